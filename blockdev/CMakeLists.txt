@@ -1,6 +1,3 @@
-foreach(room device image cipher layers volume nbd vhost_user ublk)
+foreach(room device image cipher layers volume nbd vhost_user ublk rbd chunks snapshot exports host cloud)
   add_subdirectory(${room})
 endforeach()
-add_subdirectory(rbd)
-add_subdirectory(chunks)
-add_subdirectory(snapshot)

@@ -1,12 +1,10 @@
 find_package(CLI11 REQUIRED)
-find_package(fmt REQUIRED)
-find_package(nlohmann_json REQUIRED)
 
 configure_file(base/version.h.in ${CMAKE_CURRENT_BINARY_DIR}/include/strata/base/version.h @ONLY)
 add_library(strata_version INTERFACE)
 target_include_directories(strata_version INTERFACE ${CMAKE_CURRENT_BINARY_DIR}/include)
 
-foreach(room options base attach exports control disks images ec2 ebs gce move console cli init offline serve)
+foreach(room options base attach places control move console cli init offline serve)
   add_subdirectory(${room})
 endforeach()
 

@@ -1,1 +1,1 @@
-strata_room(common_io DEPS common_base)
+strata_room(common_io DEPS common_base fmt::fmt)

@@ -57,7 +57,7 @@ async::Task<void> AzureHandler::handle(http::Exchange& exchange) {
   Answer reply =
       co_await answer(head, exchange.peer(), exchange.body(), exchange.request_id(), operation);
   exchange.set_operation(operation);
-  const Status sent = co_await wire::send(exchange, reply);
+  const Status sent = co_await front::send(exchange, reply);
   if (sent.ok() || exchange.responded()) co_return;
   // The stream failed before its first byte left: there is still time for an error.
   Answer failure = error_answer(sent.error(), exchange.request_id());
@@ -113,7 +113,7 @@ AnswerTask AzureHandler::try_answer(const http::RequestHead& head, std::string_v
     co_return cloud_metadata(head);
   }
   CO_TRY_ASSIGN(Target target, parse_target(head.fields.get("host"), head.path));
-  CO_TRY_ASSIGN(const wire::Parameters query, wire::Parameters::parse(head.query));
+  CO_TRY_ASSIGN(const front::Parameters query, front::Parameters::parse(head.query));
   if (head.method == "OPTIONS") {
     operation = "Preflight Blob Request";
     Result<Answer> preflight = co_await answer_preflight(service_.store, head);

@@ -5,10 +5,10 @@
 
 #include "common/async/take_memory.h"
 #include "common/base/parse.h"
+#include "common/front/batch.h"
 #include "common/http/server.h"
 #include "objstore/azure/azure_handler.h"
 #include "objstore/azure/request/errors.h"
-#include "objstore/wire/calls_in_parts.h"
 
 namespace strata::azure {
 
@@ -39,29 +39,30 @@ bool fits_in_batch(const http::RequestHead& head) {
 
 }  // namespace
 
-wire::AnswerTask answer_batch(AzureHandler& handler, const http::RequestHead& head,
-                              std::string_view peer, async::ByteSource& body,
-                              MemoryAccount* memory) {
+front::AnswerTask answer_batch(AzureHandler& handler, const http::RequestHead& head,
+                               std::string_view peer, async::ByteSource& body,
+                               MemoryAccount* memory) {
   if (head.method != "POST") co_return refuse(code::kUnsupportedVerb);
   CO_TRY_ASSIGN(const std::string boundary, boundary_of(head.fields.get("content-type")));
   const uint64_t stated = std::min<uint64_t>(head.content_length.value_or(kMiB), kBatchBytesMax);
   CO_TRY_ASSIGN(MemoryLease lease, co_await async::take_memory(memory, stated * 3));
   CO_TRY_ASSIGN(const std::string text, co_await http::read_all(body, kBatchBytesMax));
-  CO_TRY_ASSIGN(std::vector<wire::CallInParts> calls, wire::parse_calls(text, boundary, kCallsMax));
+  CO_TRY_ASSIGN(std::vector<front::CallInParts> calls,
+                front::parse_calls(text, boundary, kCallsMax));
   std::string out;
-  for (wire::CallInParts& call : calls) {
+  for (front::CallInParts& call : calls) {
     if (!fits_in_batch(call.head)) co_return refuse(code::kInvalidInput);
-    wire::inherit(head, wire::Credentials::kOfEach, call.head);
+    front::inherit(head, front::Credentials::kOfEach, call.head);
     async::MemorySource source(as_bytes(call.body));
     std::string_view operation;
     const Answer answer =
         co_await handler.answer(call.head, peer, source, call.content_id, operation);
-    wire::append_answer(out, call.content_id, answer);
+    front::append_answer(out, call.content_id, answer);
   }
-  wire::end_answers(out);
+  front::end_answers(out);
   Answer answer = empty_answer(202);
   answer.head.fields.add("content-type",
-                         "multipart/mixed; boundary=" + std::string(wire::kAnswerBoundary));
+                         "multipart/mixed; boundary=" + std::string(front::kAnswerBoundary));
   answer.body = std::move(out);
   answer.memory = std::move(lease);
   co_return std::move(answer);

@@ -5,8 +5,8 @@
 
 #include "common/async/byte_source.h"
 #include "common/base/memory_account.h"
+#include "common/front/answer.h"
 #include "common/http/message.h"
-#include "objstore/wire/answer.h"
 
 namespace strata::azure {
 
@@ -14,8 +14,8 @@ class AzureHandler;
 
 // Each request in it is answered as if it had come alone, with a signature of its own. InvalidInput
 // for what is no batch.
-[[nodiscard]] wire::AnswerTask answer_batch(AzureHandler& handler, const http::RequestHead& head,
-                                            std::string_view peer, async::ByteSource& body,
-                                            MemoryAccount* memory);
+[[nodiscard]] front::AnswerTask answer_batch(AzureHandler& handler, const http::RequestHead& head,
+                                             std::string_view peer, async::ByteSource& body,
+                                             MemoryAccount* memory);
 
 }  // namespace strata::azure

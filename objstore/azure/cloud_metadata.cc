@@ -21,11 +21,11 @@ bool asks_for_cloud_metadata(const http::RequestHead& head) noexcept {
   return head.method == "GET" && head.path == "/metadata/endpoints";
 }
 
-wire::Answer cloud_metadata(const http::RequestHead& head) {
+front::Answer cloud_metadata(const http::RequestHead& head) {
   const std::string host(head.fields.get("host"));
-  if (!is_host(host)) return wire::empty_answer(400);
-  const std::string address = wire::address_of_request(head) + "/";
-  wire::Answer answer = wire::empty_answer(200);
+  if (!is_host(host)) return front::empty_answer(400);
+  const std::string address = front::address_of_request(head) + "/";
+  front::Answer answer = front::empty_answer(200);
   answer.head.fields.add("content-type", "application/json");
   answer.body = R"({"name": "AzureCloud", "resourceManager": ")" + address +
                 R"(", "microsoftGraphResourceId": ")" + address +

@@ -4,8 +4,8 @@
 // Pure functions, safe from any thread.
 #pragma once
 
+#include "common/front/answer.h"
 #include "common/http/message.h"
-#include "objstore/wire/answer.h"
 
 namespace strata::azure {
 
@@ -13,6 +13,6 @@ namespace strata::azure {
 
 // A cloud whose storage accounts are ACCOUNT.blob.HOST, HOST being what the request came to. It has
 // nothing but storage: the other addresses are there because clients want them filled in.
-[[nodiscard]] wire::Answer cloud_metadata(const http::RequestHead& head);
+[[nodiscard]] front::Answer cloud_metadata(const http::RequestHead& head);
 
 }  // namespace strata::azure

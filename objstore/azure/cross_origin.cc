@@ -17,7 +17,7 @@ std::string join(const std::vector<std::string>& items) {
 
 }  // namespace
 
-wire::AnswerTask answer_preflight(object::ObjectStore& store, const http::RequestHead& head) {
+front::AnswerTask answer_preflight(object::ObjectStore& store, const http::RequestHead& head) {
   settings::CorsRequest request;
   request.origin = head.fields.get("origin");
   request.method = head.fields.get("access-control-request-method");

@@ -4,15 +4,15 @@
 #pragma once
 
 #include "common/async/task.h"
+#include "common/front/answer.h"
 #include "common/http/message.h"
 #include "objstore/object/object_store.h"
-#include "objstore/wire/answer.h"
 
 namespace strata::azure {
 
 // What a browser asks before a page's request. CorsPreflightFailure where no rule allows it.
-[[nodiscard]] wire::AnswerTask answer_preflight(object::ObjectStore& store,
-                                                const http::RequestHead& head);
+[[nodiscard]] front::AnswerTask answer_preflight(object::ObjectStore& store,
+                                                 const http::RequestHead& head);
 
 // Adds to an answer what lets the page read it, where a rule allows it. All outlives the task.
 [[nodiscard]] async::Task<void> add_cross_origin_fields(object::ObjectStore& store,

@@ -16,7 +16,7 @@ Level level_of(const Target& target) noexcept {
 
 // "a+b": both headers.
 bool is_selected(std::string_view selector, const http::Fields& fields,
-                 const wire::Parameters& query) {
+                 const front::Parameters& query) {
   if (selector.starts_with('?')) {
     const size_t equals = std::min(selector.find('='), selector.size());
     const std::string* const value = query.find(selector.substr(1, equals - 1));
@@ -32,7 +32,7 @@ bool is_selected(std::string_view selector, const http::Fields& fields,
 
 }  // namespace
 
-Result<const OperationInfo*> route(const http::RequestHead& head, const wire::Parameters& query,
+Result<const OperationInfo*> route(const http::RequestHead& head, const front::Parameters& query,
                                    Target& target) {
   const std::string_view restype = query.get("restype");
   const std::string_view comp = query.get("comp");

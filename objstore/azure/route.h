@@ -2,10 +2,10 @@
 #pragma once
 
 #include "common/base/result.h"
+#include "common/front/parameters.h"
 #include "common/http/message.h"
 #include "objstore/azure/call/operation.h"
 #include "objstore/azure/request/target.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::azure {
 
@@ -13,6 +13,6 @@ namespace strata::azure {
 // UnsupportedHttpVerb where no operation has the method, InvalidQueryParameterValue for what no
 // operation is asked by.
 [[nodiscard]] Result<const OperationInfo*> route(const http::RequestHead& head,
-                                                 const wire::Parameters& query, Target& target);
+                                                 const front::Parameters& query, Target& target);
 
 }  // namespace strata::azure

@@ -5,12 +5,12 @@
 
 #include "common/async/take_memory.h"
 #include "common/base/parse.h"
+#include "common/front/batch.h"
 #include "common/http/server.h"
 #include "objstore/gcs/gcs_handler.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/gcs/request/related.h"
 #include "objstore/gcs/request/target.h"
-#include "objstore/wire/calls_in_parts.h"
 
 namespace strata::gcs {
 
@@ -38,21 +38,21 @@ AnswerTask answer_batch(GcsHandler& handler, const http::RequestHead& head, std:
   const uint64_t stated = std::min<uint64_t>(head.content_length.value_or(kMiB), kBatchBytesMax);
   CO_TRY_ASSIGN(MemoryLease lease, co_await async::take_memory(memory, stated * 3));
   CO_TRY_ASSIGN(const std::string text, co_await http::read_all(body, kBatchBytesMax));
-  CO_TRY_ASSIGN(std::vector<wire::CallInParts> calls,
-                wire::parse_calls(text, boundary, kBatchCallsMax));
+  CO_TRY_ASSIGN(std::vector<front::CallInParts> calls,
+                front::parse_calls(text, boundary, kBatchCallsMax));
   std::string out;
-  for (wire::CallInParts& call : calls) {
+  for (front::CallInParts& call : calls) {
     if (!fits_in_batch(call.head)) co_return invalid("A batch holds calls that move no data.");
-    wire::inherit(head, wire::Credentials::kOfBatch, call.head);
+    front::inherit(head, front::Credentials::kOfBatch, call.head);
     async::MemorySource source(as_bytes(call.body));
     std::string_view operation;
     const Answer answer = co_await handler.answer(call.head, peer, source, operation);
-    wire::append_answer(out, answer_id(call.content_id), answer);
+    front::append_answer(out, answer_id(call.content_id), answer);
   }
-  wire::end_answers(out);
+  front::end_answers(out);
   Answer answer = empty_answer(200);
   answer.head.fields.add("content-type",
-                         "multipart/mixed; boundary=" + std::string(wire::kAnswerBoundary));
+                         "multipart/mixed; boundary=" + std::string(front::kAnswerBoundary));
   answer.body = std::move(out);
   answer.memory = std::move(lease);
   co_return std::move(answer);

@@ -4,6 +4,8 @@
 
 #include "common/base/log.h"
 #include "common/base/parse.h"
+#include "common/front/parameters.h"
+#include "common/front/selection.h"
 #include "objstore/gcs/batch.h"
 #include "objstore/gcs/call/gunzip_body.h"
 #include "objstore/gcs/call/operations.h"
@@ -11,10 +13,8 @@
 #include "objstore/gcs/call/preconditions.h"
 #include "objstore/gcs/cors_answer.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/gcs/request/selection.h"
 #include "objstore/gcs/request/signed_body.h"
 #include "objstore/gcs/route.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -57,7 +57,7 @@ http::RequestHead head_of_unpacked(const http::RequestHead& head) {
 
 // Other operations ignore the parameter, and must not be judged by it.
 Result<std::optional<uint64_t>> generation_acted_on(const OperationInfo& row,
-                                                    const wire::Parameters& query) {
+                                                    const front::Parameters& query) {
   for (const auto handler : {get_object, download_object, delete_object, restore_object,
                              object_access_controls, xml_get_object, xml_delete_object}) {
     if (row.handler == handler) return generation_of(query);
@@ -94,7 +94,7 @@ async::Task<void> GcsHandler::handle(http::Exchange& exchange) {
   co_await add_cors_fields(service_, head, reply.head.fields);
   exchange.set_operation(operation);
   reply.head.fields.add("x-guploader-uploadid", exchange.request_id());
-  const Status sent = co_await wire::send(exchange, reply);
+  const Status sent = co_await front::send(exchange, reply);
   if (sent.ok() || exchange.responded()) co_return;
   // The stream failed before its first byte left: there is still time for an error.
   Answer failure = error_answer(sent.error(), Surface::kJson);
@@ -121,7 +121,7 @@ AnswerTask GcsHandler::try_answer(const http::RequestHead& head, std::string_vie
                                   async::ByteSource& body, std::string_view& operation) {
   static const rules::ParsedSettings kNoSettings;
   CO_TRY_ASSIGN(Target target, parse_target(head.path));
-  CO_TRY_ASSIGN(const wire::Parameters query, wire::Parameters::parse(head.query, "permissions"));
+  CO_TRY_ASSIGN(const front::Parameters query, front::Parameters::parse(head.query, "permissions"));
   if (target.surface == Surface::kBatch) {
     operation = "batch";
     Result<Answer> batch = co_await answer_batch(*this, head, peer, body, service_.memory);
@@ -174,7 +174,7 @@ AnswerTask GcsHandler::try_answer(const http::RequestHead& head, std::string_vie
   const std::string* const fields = query.find("fields");
   if (fields != nullptr && !fields->empty() && !done.body.empty() &&
       done.head.fields.get("content-type") == kJsonType) {
-    CO_TRY_ASSIGN(done.body, select_fields(done.body, *fields));
+    CO_TRY_ASSIGN(done.body, front::select_fields(done.body, *fields));
   }
   co_return std::move(done);
 }

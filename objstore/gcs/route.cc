@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
+#include "common/front/parameters.h"
 #include "objstore/gcs/operation_table.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -57,7 +57,7 @@ bool is_one_of(const std::string_view (&names)[N], std::string_view name) {
 }
 
 // What is to be done to a part of an object or a bucket must never be done to all of it.
-Status check_subresources(const OperationInfo& row, const wire::Parameters& query) {
+Status check_subresources(const OperationInfo& row, const front::Parameters& query) {
   for (const auto& [name, value] : query.all()) {
     const bool signature = name.starts_with("X-Goog-") || name.starts_with("X-Amz-");
     if (name == row.selector || signature || is_one_of(kXmlModifiers, name)) continue;
@@ -70,7 +70,7 @@ Status check_subresources(const OperationInfo& row, const wire::Parameters& quer
 
 }  // namespace
 
-Result<Route> route(std::string_view method, Target target, const wire::Parameters& query) {
+Result<Route> route(std::string_view method, Target target, const front::Parameters& query) {
   bool path_known = false;
   for (const OperationInfo& row : operations()) {
     if (row.surface != target.surface || !has_form(row.pattern, target.segments)) continue;

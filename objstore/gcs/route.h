@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/operation.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -20,6 +20,6 @@ struct Route {
 // notFound for a path that is none of the API's, methodNotAllowed where no operation has the
 // method.
 [[nodiscard]] Result<Route> route(std::string_view method, Target target,
-                                  const wire::Parameters& query);
+                                  const front::Parameters& query);
 
 }  // namespace strata::gcs

@@ -1,7 +1,7 @@
 // Access keys of users.
 #include <algorithm>
 
-#include "objstore/access/credentials.h"
+#include "common/access/credentials.h"
 #include "objstore/iam/operations.h"
 
 namespace strata::iam {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "common/access/policy_syntax.h"
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
-#include "objstore/access/policy_syntax.h"
 #include "objstore/iam/entity_codec.h"
 
 namespace strata::iam {

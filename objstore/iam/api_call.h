@@ -11,12 +11,12 @@
 #include <string_view>
 #include <vector>
 
+#include "common/access/caller.h"
+#include "common/access/global_context.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
 #include "common/codec/xml.h"
 #include "common/io/clock.h"
-#include "objstore/access/caller.h"
-#include "objstore/access/global_context.h"
 #include "objstore/iam/state.h"
 
 namespace strata::iam {

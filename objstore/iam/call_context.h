@@ -5,7 +5,7 @@
 // and "... for AWS Security Token Service". Thread rule: plain data.
 #pragma once
 
-#include "objstore/access/global_context.h"
+#include "common/access/global_context.h"
 #include "objstore/iam/api_call.h"
 
 namespace strata::iam {

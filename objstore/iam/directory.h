@@ -18,10 +18,10 @@
 #include <utility>
 #include <vector>
 
+#include "common/access/credentials.h"
 #include "common/async/key_mutex.h"
 #include "common/async/task.h"
 #include "common/base/result.h"
-#include "objstore/access/credentials.h"
 #include "objstore/iam/principals.h"
 #include "objstore/iam/state.h"
 #include "objstore/replica/store.h"

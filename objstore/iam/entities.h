@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "objstore/access/policy.h"
+#include "common/access/policy.h"
 
 namespace strata::iam {
 

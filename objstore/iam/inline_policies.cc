@@ -1,6 +1,6 @@
 // Policies that belong to one user, group or role alone.
+#include "common/access/policy_syntax.h"
 #include "common/codec/text.h"
-#include "objstore/access/policy_syntax.h"
 #include "objstore/iam/operations.h"
 
 namespace strata::iam {

@@ -1,8 +1,8 @@
 #include "objstore/iam/principals.h"
 
+#include "common/access/policy_syntax.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
-#include "objstore/access/policy_syntax.h"
 
 namespace strata::iam {
 

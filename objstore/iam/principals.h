@@ -5,7 +5,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "objstore/access/credentials.h"
+#include "common/access/credentials.h"
 #include "objstore/iam/state.h"
 
 namespace strata::iam {

@@ -1,7 +1,7 @@
 #include "objstore/iam/query_api.h"
 
+#include "common/access/authorize.h"
 #include "common/codec/text.h"
-#include "objstore/access/authorize.h"
 #include "objstore/iam/call_context.h"
 #include "objstore/iam/operation_table.h"
 #include "objstore/iam/tags.h"

@@ -3,10 +3,10 @@
 // Source: AWS Security Token Service API reference.
 #include <algorithm>
 
+#include "common/access/evaluate.h"
+#include "common/access/policy_syntax.h"
 #include "common/base/parse.h"
 #include "common/codec/text.h"
-#include "objstore/access/evaluate.h"
-#include "objstore/access/policy_syntax.h"
 #include "objstore/iam/call_context.h"
 #include "objstore/iam/operations.h"
 #include "objstore/iam/principals.h"

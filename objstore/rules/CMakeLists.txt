@@ -1,2 +1,2 @@
 strata_room(objstore_rules DEPS objstore_settings objstore_object objstore_object_records objstore_encryption
-  objstore_access common_async common_base)
+  common_access common_async common_base)

@@ -9,8 +9,8 @@
 #include <string>
 #include <unordered_map>
 
+#include "common/access/bucket_access.h"
 #include "common/base/result.h"
-#include "objstore/access/bucket_access.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::rules {

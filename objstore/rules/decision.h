@@ -7,9 +7,9 @@
 #include <optional>
 #include <string_view>
 
+#include "common/access/authorize.h"
 #include "common/async/task.h"
 #include "common/base/result.h"
-#include "objstore/access/authorize.h"
 #include "objstore/object/object_store.h"
 #include "objstore/rules/bucket_rules.h"
 

@@ -1,1 +1,2 @@
-strata_room(objstore_website DEPS objstore_s3 objstore_rules objstore_object objstore_access objstore_settings common_http common_codec common_async common_io common_base)
+strata_room(objstore_website DEPS objstore_rules objstore_object common_access objstore_settings common_http
+  common_codec common_io common_base objstore_s3_request objstore_s3_call objstore_object_records)

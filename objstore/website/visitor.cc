@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "objstore/access/acl.h"
-#include "objstore/access/authorize.h"
-#include "objstore/access/caller.h"
+#include "common/access/acl.h"
+#include "common/access/authorize.h"
+#include "common/access/caller.h"
 #include "objstore/s3/call/request_context.h"
 
 namespace strata::website {

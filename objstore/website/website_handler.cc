@@ -3,11 +3,11 @@
 #include <array>
 #include <utility>
 
+#include "common/access/caller.h"
 #include "common/base/log.h"
 #include "common/codec/encoded_word.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
-#include "objstore/access/caller.h"
 #include "objstore/s3/call/request_fields.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/settings/website_routing.h"

@@ -3,8 +3,8 @@
 #include <optional>
 #include <utility>
 
+#include "common/access/global_context.h"
 #include "common/base/parse.h"
-#include "objstore/access/global_context.h"
 #include "objstore/rules/decision.h"
 
 namespace strata::wire {
@@ -15,7 +15,7 @@ namespace {
 class RequestView final : public access::GlobalContext {
  public:
   RequestView(const access::Principal& who, const access::RequestFacts& facts,
-              const Parameters& query, std::span<const ConditionName> names,
+              const front::Parameters& query, std::span<const ConditionName> names,
               const object::Tags* tags)
       : GlobalContext(who, facts), query_(query), names_(names), tags_(tags) {}
 
@@ -38,7 +38,7 @@ class RequestView final : public access::GlobalContext {
     return std::nullopt;
   }
 
-  const Parameters& query_;
+  const front::Parameters& query_;
   std::span<const ConditionName> names_;
   const object::Tags* tags_;
 };

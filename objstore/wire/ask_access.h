@@ -7,14 +7,14 @@
 #include <string>
 #include <string_view>
 
+#include "common/access/authorize.h"
 #include "common/async/task.h"
 #include "common/base/result.h"
+#include "common/front/parameters.h"
 #include "common/http/message.h"
 #include "common/io/clock.h"
-#include "objstore/access/authorize.h"
 #include "objstore/object/object_store.h"
 #include "objstore/rules/bucket_rules.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::wire {
 
@@ -25,7 +25,7 @@ struct Asker {
   const std::string& region;
   const http::RequestHead& head;
   std::string_view peer;
-  const Parameters& query;
+  const front::Parameters& query;
   const access::Caller& caller;
 };
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "common/access/global_context.h"
 #include "common/base/parse.h"
-#include "objstore/access/global_context.h"
 
 namespace strata::wire {
 

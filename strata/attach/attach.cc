@@ -6,12 +6,12 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "blockdev/host/blank.h"
+#include "blockdev/host/command.h"
+#include "blockdev/host/device_use.h"
 #include "blockdev/volume/export_name.h"
 #include "common/base/random.h"
 #include "strata/attach/attach_job.h"
-#include "strata/attach/blank.h"
-#include "strata/attach/command.h"
-#include "strata/attach/device_use.h"
 #include "strata/attach/volume_writer.h"
 #include "strata/base/control_client.h"
 
@@ -26,7 +26,7 @@ std::string new_token() {
   return out;
 }
 
-Status check_same(const Attachment& known, const AttachRequest& request) {
+Status check_same(const host::Attachment& known, const AttachRequest& request) {
   if (known.read_only != request.read_only) {
     return Error(Code::kConflict,
                  fmt::format("the volume '{}' is attached {} as {}; detach it first", known.volume,
@@ -47,15 +47,15 @@ Status check_same(const Attachment& known, const AttachRequest& request) {
 // The filesystem and the mount that are asked for.
 Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
              uint64_t allocated_bytes) {
-  Attachment& attachment = attached.attachment;
+  host::Attachment& attachment = attached.attachment;
   if (!request.mkfs.empty()) {
-    TRY(check_blank(attachment.device, allocated_bytes));
+    TRY(host::check_blank(attachment.device, allocated_bytes));
     // In blocks that volumes are best at, which small filesystems would not have by themselves.
     // They fit smaller sectors too.
     const std::vector<std::string> blocks = request.mkfs == "xfs"
                                                 ? std::vector<std::string>{"-s", "size=4096"}
                                                 : std::vector<std::string>{"-b", "4096"};
-    TRY(run_or_fail(
+    TRY(host::run_or_fail(
         {"mkfs." + request.mkfs, "-q", blocks.front(), blocks.back(), attachment.device},
         std::chrono::minutes(10)));
   }
@@ -77,7 +77,7 @@ Status check_no_writer(const AttachRequest& request) {
 
 Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given) {
   AttachRequest request = given;
-  if (!request.mount.empty()) request.mount = real_path(request.mount);
+  if (!request.mount.empty()) request.mount = host::real_path(request.mount);
   AttachJob job(files, request.data, request.volume);
   TRY(job.begin());
   TRY_ASSIGN(const nlohmann::json volume,
@@ -132,9 +132,9 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
 
 std::string broken_attachment(io::FileSystem& files, const std::string& data,
                               const volume::VolumeInfo& volume) {
-  const auto known = AttachmentStore(files, data).load(volume.name);
+  const auto known = host::AttachmentStore(files, data).load(volume.name);
   if (!known.ok() || !*known) return {};
-  const Attachment& one = **known;
+  const host::Attachment& one = **known;
   const bool connected = std::ranges::count(volume.attachments, volume::short_token(one.token)) > 0;
   if (connected || one.device.empty() || one.method == "ublk" || one.volume_id != volume.id) {
     return {};
@@ -148,15 +148,15 @@ std::string broken_attachment(io::FileSystem& files, const std::string& data,
 
 std::vector<VolumeInUse> attached_in_use(io::FileSystem& files, const std::string& data) {
   std::vector<VolumeInUse> out;
-  for (const Attachment& one : AttachmentStore(files, data).all()) {
+  for (const host::Attachment& one : host::AttachmentStore(files, data).all()) {
     if (one.device.empty()) continue;
-    const std::vector<std::string> points = mounts_of(one.device);
-    const Status unused = check_unused(one.device, false);
+    const std::vector<std::string> points = host::mounts_of(one.device);
+    const Status unused = host::check_unused(one.device, false);
     if (unused.ok()) continue;
     out.push_back(
         {.volume = one.volume,
          .device = one.device,
-         .use = points.empty() ? unused.error().message : "mounted on " + joined(points),
+         .use = points.empty() ? unused.error().message : "mounted on " + host::joined(points),
          .advice = one.method == "ublk"
                        ? "whoever uses it waits until the server is started again"
                        : fmt::format("what was not flushed is lost, and its device fails until "

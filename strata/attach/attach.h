@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
+#include "blockdev/host/attachment.h"
 #include "blockdev/volume/catalog.h"
 #include "common/base/result.h"
 #include "strata/attach/attach_ublk.h"
-#include "strata/attach/attachment.h"
 
 namespace strata::roof {
 
@@ -29,7 +29,7 @@ struct AttachRequest {
 };
 
 struct Attached {
-  Attachment attachment;
+  host::Attachment attachment;
   std::string why;       // why this method
   bool already = false;  // it was attached before
 };

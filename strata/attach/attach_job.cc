@@ -11,15 +11,15 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "blockdev/host/command.h"
+#include "blockdev/host/device_content.h"
+#include "blockdev/host/device_use.h"
 #include "blockdev/volume/export_name.h"
 #include "common/base/unique_fd.h"
+#include "common/base/wait_until.h"
 #include "common/io/posix_file_system.h"
-#include "strata/attach/command.h"
-#include "strata/attach/device_content.h"
-#include "strata/attach/device_use.h"
 #include "strata/base/comparison_package.h"
 #include "strata/base/control_client.h"
-#include "strata/base/wait_until.h"
 
 namespace strata::roof {
 namespace {
@@ -56,32 +56,33 @@ bool AttachJob::alive(const nlohmann::json& shown) const {
   const auto own = volume::short_token(known_->token);
   if (std::find(connected.begin(), connected.end(), own) == connected.end()) return false;
   if (known_->method == "fuse") {
-    const auto loops = loops_over(store_.disk_path(volume_));
+    const auto loops = host::loops_over(store_.disk_path(volume_));
     if (std::find(loops.begin(), loops.end(), known_->device) == loops.end()) return false;
   }
   return readable(known_->device);
 }
 
-Status AttachJob::connect(Attachment& attachment, const UblkOptions& options, std::string& why) {
-  TRY(connect_once(attachment, options, kSectorBytesUsual, why));
-  const Result<uint32_t> sector_bytes = sector_bytes_for(attachment.device);
-  if (sector_bytes.ok() && *sector_bytes != kSectorBytesUsual) {
+Status AttachJob::connect(host::Attachment& attachment, const UblkOptions& options,
+                          std::string& why) {
+  TRY(connect_once(attachment, options, host::kSectorBytesUsual, why));
+  const Result<uint32_t> sector_bytes = host::sector_bytes_for(attachment.device);
+  if (sector_bytes.ok() && *sector_bytes != host::kSectorBytesUsual) {
     remember(attachment);
     TRY(undo(true));
     why += fmt::format("; sectors of {} bytes, as its partition table has them", *sector_bytes);
     TRY(connect_once(attachment, options, *sector_bytes, why));
   }
-  find_partitions(attachment.device);
+  host::find_partitions(attachment.device);
   return {};
 }
 
-Status AttachJob::mount(Attachment& attachment, const std::string& folder, std::string& why) {
+Status AttachJob::mount(host::Attachment& attachment, const std::string& folder, std::string& why) {
   std::error_code failed;
   fs::create_directories(folder, failed);
   if (failed || !fs::is_directory(folder)) {
     return Error(Code::kInvalidArgument, fmt::format("{} is not a folder to mount on", folder));
   }
-  if (is_mounted(folder)) {
+  if (host::is_mounted(folder)) {
     return Error(Code::kConflict, fmt::format("something is mounted on {} already", folder));
   }
   if (!fs::is_empty(folder, failed)) {
@@ -89,7 +90,7 @@ Status AttachJob::mount(Attachment& attachment, const std::string& folder, std::
   }
   attachment.mount = folder;
   TRY(store_.save(attachment));
-  const auto mounted = mount_device(attachment.device, folder, attachment.read_only);
+  const auto mounted = host::mount_device(attachment.device, folder, attachment.read_only);
   if (mounted.ok()) {
     if (!mounted->empty()) why += "; " + *mounted;
     return {};
@@ -99,7 +100,7 @@ Status AttachJob::mount(Attachment& attachment, const std::string& folder, std::
   return mounted.error();
 }
 
-Status AttachJob::connect_once(Attachment& attachment, const UblkOptions& options,
+Status AttachJob::connect_once(host::Attachment& attachment, const UblkOptions& options,
                                uint32_t sector_bytes, std::string& why) {
   TRY(store_.save(attachment));
   if (attachment.method == "ublk") {
@@ -119,37 +120,38 @@ Status AttachJob::connect_once(Attachment& attachment, const UblkOptions& option
   return store_.save(attachment);
 }
 
-Status AttachJob::connect_fuse(Attachment& attachment, const std::string& name,
+Status AttachJob::connect_fuse(host::Attachment& attachment, const std::string& name,
                                uint32_t sector_bytes) {
   const std::string disk = store_.disk_path(volume_);
   const UniqueFd made(open(disk.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   if (!made.valid()) return errno_error(errno, "making " + disk);
-  const std::vector<std::string> serve = {own_program(), "volume", kServeFileAction, name,
-                                          disk,          "--data", real_path(data_)};
-  TRY_ASSIGN(const pid_t daemon, start_daemon(serve, store_.log_path(volume_)));
+  const std::vector<std::string> serve = {own_program(), "volume", host::kServeFileAction, name,
+                                          disk,          "--data", host::real_path(data_)};
+  TRY_ASSIGN(const pid_t daemon, host::start_daemon(serve, store_.log_path(volume_)));
   const std::string process = fmt::format("/proc/{}", daemon);
   const bool ready = wait_until(
       [&] {
         struct stat info{};
-        const bool served = is_mounted(disk) && stat(disk.c_str(), &info) == 0 && info.st_size > 0;
+        const bool served =
+            host::is_mounted(disk) && stat(disk.c_str(), &info) == 0 && info.st_size > 0;
         return served || !fs::exists(process);
       },
       kConnectTime);
-  if (!ready || !is_mounted(disk)) {
+  if (!ready || !host::is_mounted(disk)) {
     return Error(Code::kIo, fmt::format("the volume cannot be shown as a file: {}", log_end()));
   }
   // Without direct I/O the loop device sends one request at a time.
   std::vector<std::string> loop = {"losetup", "--find", "--show", "--partscan", "--direct-io=on"};
-  if (sector_bytes != kSectorBytesUsual) {
+  if (sector_bytes != host::kSectorBytesUsual) {
     loop.insert(loop.end(), {"--sector-size", std::to_string(sector_bytes)});
   }
   if (attachment.read_only) loop.emplace_back("--read-only");
   loop.push_back(disk);
-  TRY_ASSIGN(attachment.device, run_or_fail(loop));
+  TRY_ASSIGN(attachment.device, host::run_or_fail(loop));
   return {};
 }
 
-Status AttachJob::connect_nbd(Attachment& attachment, const NbdAddress& server,
+Status AttachJob::connect_nbd(host::Attachment& attachment, const NbdAddress& server,
                               const std::string& name, uint32_t sector_bytes) {
   for (int i = 0; i < kNbdDevices; ++i) {
     const std::string device = fmt::format("/dev/nbd{}", i);
@@ -159,7 +161,7 @@ Status AttachJob::connect_nbd(Attachment& attachment, const NbdAddress& server,
     command.insert(command.end(), {device, "-N", name, "-b", std::to_string(sector_bytes)});
     attachment.device = device;
     TRY(store_.save(attachment));
-    TRY(run_or_fail(command));
+    TRY(host::run_or_fail(command));
     return {};
   }
   return Error(Code::kBusy, "every /dev/nbdN is in use; load the module with a larger nbds_max");

@@ -11,10 +11,10 @@
 #include <optional>
 #include <string>
 
+#include "blockdev/host/attachment.h"
 #include "common/base/result.h"
 #include "common/io/file_system.h"
 #include "strata/attach/attach_ublk.h"
-#include "strata/attach/attachment.h"
 #include "strata/base/nbd_address.h"
 
 namespace strata::roof {
@@ -29,26 +29,27 @@ class AttachJob {
   // Keeps other attaches and detaches of the volume away for as long as this lives.
   [[nodiscard]] Status begin();
   // What is remembered of an earlier attach.
-  [[nodiscard]] const std::optional<Attachment>& known() const noexcept { return known_; }
-  void remember(const Attachment& attachment) { known_ = attachment; }
+  [[nodiscard]] const std::optional<host::Attachment>& known() const noexcept { return known_; }
+  void remember(const host::Attachment& attachment) { known_ = attachment; }
   // The device is there, and the server is connected to it. That a read succeeds says neither: what
   // the page cache holds can be read long after the server died. `shown` is what the server says of
   // the volume.
   [[nodiscard]] bool alive(const nlohmann::json& shown) const;
   // Makes the device, with its partitions. What the user should know of it is added to `why`.
-  [[nodiscard]] Status connect(Attachment& attachment, const UblkOptions& options,
+  [[nodiscard]] Status connect(host::Attachment& attachment, const UblkOptions& options,
                                std::string& why);
   // On an empty folder, which is made if it is missing.
-  [[nodiscard]] Status mount(Attachment& attachment, const std::string& folder, std::string& why);
+  [[nodiscard]] Status mount(host::Attachment& attachment, const std::string& folder,
+                             std::string& why);
   // Undoes everything. With `force` also what is in use: only for a device that is dead anyway.
   [[nodiscard]] Status undo(bool force);
 
  private:
-  [[nodiscard]] Status connect_once(Attachment& attachment, const UblkOptions& options,
+  [[nodiscard]] Status connect_once(host::Attachment& attachment, const UblkOptions& options,
                                     uint32_t sector_bytes, std::string& why);
-  [[nodiscard]] Status connect_fuse(Attachment& attachment, const std::string& name,
+  [[nodiscard]] Status connect_fuse(host::Attachment& attachment, const std::string& name,
                                     uint32_t sector_bytes);
-  [[nodiscard]] Status connect_nbd(Attachment& attachment, const NbdAddress& server,
+  [[nodiscard]] Status connect_nbd(host::Attachment& attachment, const NbdAddress& server,
                                    const std::string& name, uint32_t sector_bytes);
   [[nodiscard]] Status unmount(const std::string& folder, bool force);
   [[nodiscard]] Status undo_ublk(bool force);
@@ -61,11 +62,11 @@ class AttachJob {
   [[nodiscard]] std::string log_end() const;
 
   io::FileSystem& files_;
-  AttachmentStore store_;
+  host::AttachmentStore store_;
   const std::string data_;
   const std::string volume_;
   std::unique_ptr<io::FileLock> lock_;
-  std::optional<Attachment> known_;
+  std::optional<host::Attachment> known_;
 };
 
 }  // namespace strata::roof

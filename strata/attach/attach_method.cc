@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
+#include "blockdev/host/command.h"
 #include "strata/attach/attach.h"
-#include "strata/attach/command.h"
 
 namespace strata::roof {
 
@@ -23,13 +23,13 @@ Result<std::string> choose_method(const std::string& wanted, std::string& why,
   std::string nbd_lacks;
   if (!std::filesystem::exists("/sys/module/nbd") && !std::filesystem::exists("/dev/nbd0")) {
     nbd_lacks = "this kernel has no NBD client (try: modprobe nbd)";
-  } else if (!has_program("nbd-client")) {
+  } else if (!host::has_program("nbd-client")) {
     nbd_lacks = "nbd-client is not installed (Debian: nbd-client)";
   }
   std::string fuse_lacks;
   if (!std::filesystem::exists("/dev/fuse")) fuse_lacks = "this kernel has no FUSE";
   if (!std::filesystem::exists("/dev/loop-control")) fuse_lacks = "this kernel has no loop devices";
-  if (!has_program("losetup")) fuse_lacks = "losetup is not installed (Debian: mount)";
+  if (!host::has_program("losetup")) fuse_lacks = "losetup is not installed (Debian: mount)";
   if (wanted != "fuse" && nbd_lacks.empty()) {
     why = "the kernel's own NBD client is here";
     return std::string("nbd");

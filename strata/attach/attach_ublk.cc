@@ -7,10 +7,10 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "blockdev/exports/ublk_list.h"
 #include "blockdev/ublk/device.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
-#include "strata/base/json.h"
-#include "strata/base/ublk_list.h"
 
 namespace strata::roof {
 namespace {
@@ -21,13 +21,13 @@ Result<nlohmann::json> served(const std::string& data) {
   return ask_server(data, "GET", "/v1/ublk", "");
 }
 
-Result<std::optional<UblkRecord>> listed(io::FileSystem& files, const std::string& data,
-                                         const std::string& volume) {
-  TRY_ASSIGN(const auto records, load_ublk_list(files, ublk_list_path(data)));
-  const auto found =
-      std::ranges::find_if(records, [&](const UblkRecord& one) { return one.volume == volume; });
-  if (found == records.end()) return std::optional<UblkRecord>();
-  return std::optional<UblkRecord>(*found);
+Result<std::optional<exports::UblkRecord>> listed(io::FileSystem& files, const std::string& data,
+                                                  const std::string& volume) {
+  TRY_ASSIGN(const auto records, exports::load_ublk_list(files, exports::ublk_list_path(data)));
+  const auto found = std::ranges::find_if(
+      records, [&](const exports::UblkRecord& one) { return one.volume == volume; });
+  if (found == records.end()) return std::optional<exports::UblkRecord>();
+  return std::optional<exports::UblkRecord>(*found);
 }
 
 }  // namespace
@@ -38,19 +38,20 @@ std::string ublk_lacks() {
          "linux-image-6.12-amd64)";
 }
 
-Result<std::string> connect_ublk(const std::string& data, const Attachment& attachment,
+Result<std::string> connect_ublk(const std::string& data, const host::Attachment& attachment,
                                  const UblkOptions& options, uint32_t sector_bytes,
                                  std::string& why) {
-  TRY_ASSIGN(const nlohmann::json made, ask_server(data, "POST", "/v1/ublk",
-                                                   dump_json({{"volume", attachment.volume},
-                                                              {"token", attachment.token},
-                                                              {"read_only", attachment.read_only},
-                                                              {"queues", options.queues},
-                                                              {"sector_bytes", sector_bytes},
-                                                              {"copy", options.copy}})));
+  TRY_ASSIGN(const nlohmann::json made,
+             ask_server(data, "POST", "/v1/ublk",
+                        codec::dump_json({{"volume", attachment.volume},
+                                          {"token", attachment.token},
+                                          {"read_only", attachment.read_only},
+                                          {"queues", options.queues},
+                                          {"sector_bytes", sector_bytes},
+                                          {"copy", options.copy}})));
   why += made.value("zero_copy", false) ? "; zero copy" : "; data is copied";
   if (!made.value("recoverable", false)) why += "; the device ends with the server";
-  return json_string(made, "device");
+  return codec::json_string(made, "device");
 }
 
 Result<std::string> find_ublk(io::FileSystem& files, const std::string& data,
@@ -58,7 +59,7 @@ Result<std::string> find_ublk(io::FileSystem& files, const std::string& data,
   const Result<nlohmann::json> answer = served(data);
   if (answer.ok()) {
     for (const nlohmann::json& one : answer->value("devices", nlohmann::json::array())) {
-      if (one.value("volume", "") == volume) return json_string(one, "device");
+      if (one.value("volume", "") == volume) return codec::json_string(one, "device");
     }
     return std::string();
   }
@@ -73,7 +74,7 @@ Result<std::string> find_ublk(io::FileSystem& files, const std::string& data,
 Status release_ublk(io::FileSystem& files, const std::string& data, const std::string& volume,
                     bool force) {
   const Result<nlohmann::json> ended = ask_server(
-      data, "POST", fmt::format("/v1/ublk/{}/end", volume), dump_json({{"force", force}}));
+      data, "POST", fmt::format("/v1/ublk/{}/end", volume), codec::dump_json({{"force", force}}));
   if (ended.ok() || ended.error().code == Code::kNotFound) return {};
   if (ended.error().code != Code::kClosed) return ended.error();
   TRY_ASSIGN(const auto record, listed(files, data, volume));

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
+#include "blockdev/host/attachment.h"
 #include "common/base/result.h"
 #include "common/io/file_system.h"
-#include "strata/attach/attachment.h"
 
 namespace strata::roof {
 
@@ -21,7 +21,7 @@ struct UblkOptions {
 // Asks the server of the data folder to make the volume a device; its path. why: what of the device
 // the user should know is added to it.
 [[nodiscard]] Result<std::string> connect_ublk(const std::string& data,
-                                               const Attachment& attachment,
+                                               const host::Attachment& attachment,
                                                const UblkOptions& options, uint32_t sector_bytes,
                                                std::string& why);
 

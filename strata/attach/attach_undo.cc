@@ -10,11 +10,11 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "blockdev/host/command.h"
+#include "blockdev/host/device_use.h"
 #include "common/base/unique_fd.h"
-#include "strata/attach/command.h"
-#include "strata/attach/device_use.h"
+#include "common/base/wait_until.h"
 #include "strata/base/control_client.h"
-#include "strata/base/wait_until.h"
 
 namespace strata::roof {
 namespace {
@@ -34,15 +34,15 @@ Status AttachJob::undo(bool force) {
   }
   if (known_ && !known_->mount.empty()) TRY(unmount(known_->mount, force));
   const std::string disk = store_.disk_path(volume_);
-  std::vector<std::string> devices = loops_over(disk);
+  std::vector<std::string> devices = host::loops_over(disk);
   if (known_ && known_->method == "nbd" && !known_->device.empty()) {
     devices.push_back(known_->device);
   }
   for (const std::string& device : devices) TRY(release_device(device, force));
-  if (is_mounted(disk)) {
-    const auto gone = run_command({"umount", disk});
-    if (is_mounted(disk)) (void)run_command({"umount", "-l", disk});
-    if (is_mounted(disk)) {
+  if (host::is_mounted(disk)) {
+    const auto gone = host::run_command({"umount", disk});
+    if (host::is_mounted(disk)) (void)host::run_command({"umount", "-l", disk});
+    if (host::is_mounted(disk)) {
       return Error(Code::kConflict, fmt::format("{} cannot be unmounted: {}", disk,
                                                 gone.ok() ? gone->errors : gone.error().message));
     }
@@ -54,17 +54,17 @@ Status AttachJob::undo(bool force) {
 }
 
 Status AttachJob::unmount(const std::string& folder, bool force) {
-  if (!is_mounted(folder)) return {};
-  const auto tried = run_command({"umount", folder});
-  if (!is_mounted(folder)) return {};
-  if (force) (void)run_command({"umount", "-l", folder});
-  if (!is_mounted(folder)) return {};
-  const auto holders = holders_of(folder);
+  if (!host::is_mounted(folder)) return {};
+  const auto tried = host::run_command({"umount", folder});
+  if (!host::is_mounted(folder)) return {};
+  if (force) (void)host::run_command({"umount", "-l", folder});
+  if (!host::is_mounted(folder)) return {};
+  const auto holders = host::holders_of(folder);
   return Error(
       Code::kConflict,
-      fmt::format("{} is in use{}{}; the volume stays attached", folder,
-                  holders.empty() ? "" : " by ",
-                  holders.empty() ? (tried.ok() ? ": " + tried->errors : "") : joined(holders)));
+      fmt::format(
+          "{} is in use{}{}; the volume stays attached", folder, holders.empty() ? "" : " by ",
+          holders.empty() ? (tried.ok() ? ": " + tried->errors : "") : host::joined(holders)));
 }
 
 Status AttachJob::undo_ublk(bool force) {
@@ -72,11 +72,11 @@ Status AttachJob::undo_ublk(bool force) {
   if (device.empty()) return {};
   if (!force) {
     if (!known_->mount.empty()) TRY(unmount(known_->mount, false));
-    TRY(check_unused(device, true));
+    TRY(host::check_unused(device, true));
     return release_ublk(files_, data_, volume_, false);
   }
   // Who uses a device that nobody serves waits, and goes on when the server is there again.
-  if (const Status unused = check_unused(device, false); !unused.ok() && !server_answers()) {
+  if (const Status unused = host::check_unused(device, false); !unused.ok() && !server_answers()) {
     return Error(Code::kConflict,
                  fmt::format("{}. It waits for the server: start that, and it goes on",
                              unused.error().message));
@@ -87,7 +87,8 @@ Status AttachJob::undo_ublk(bool force) {
   }
   TRY(std::move(gone));
   // Only now: unmounting would have waited for it.
-  for (const std::string& point : mounts_of(device)) (void)run_command({"umount", "-l", point});
+  for (const std::string& point : host::mounts_of(device))
+    (void)host::run_command({"umount", "-l", point});
   return {};
 }
 
@@ -96,18 +97,19 @@ bool AttachJob::server_answers() const {
 }
 
 Status AttachJob::release_device(const std::string& device, bool force) {
-  if (!force) TRY(check_unused(device, true));
-  for (const std::string& point : mounts_of(device)) (void)run_command({"umount", "-l", point});
-  if (!partitions_of(device).empty()) (void)run_command({"partx", "--delete", device});
+  if (!force) TRY(host::check_unused(device, true));
+  for (const std::string& point : host::mounts_of(device))
+    (void)host::run_command({"umount", "-l", point});
+  if (!host::partitions_of(device).empty()) (void)host::run_command({"partx", "--delete", device});
   if (device.starts_with("/dev/nbd")) {
-    TRY(run_command({"nbd-client", "-d", device}));
+    TRY(host::run_command({"nbd-client", "-d", device}));
     return {};
   }
-  (void)run_command({"blockdev", "--flushbufs", device});
-  TRY(run_command({"losetup", "--detach", device}));
+  (void)host::run_command({"blockdev", "--flushbufs", device});
+  TRY(host::run_command({"losetup", "--detach", device}));
   const std::string disk = store_.disk_path(volume_);
-  if (wait_until([&] { return loops_over(disk).empty(); }, kUndoTime)) return {};
-  TRY(check_unused(device, false));
+  if (wait_until([&] { return host::loops_over(disk).empty(); }, kUndoTime)) return {};
+  TRY(host::check_unused(device, false));
   return Error(Code::kConflict, fmt::format("{} is still held by the kernel", device));
 }
 
@@ -135,7 +137,7 @@ pid_t AttachJob::process_with_argument(const std::string& argument) {
     // Earlier versions attached with nbdfuse.
     const bool serves =
         line.substr(0, line.find('\0')).ends_with("nbdfuse") ||
-        line.find('\0' + std::string(kServeFileAction) + '\0') != std::string_view::npos;
+        line.find('\0' + std::string(host::kServeFileAction) + '\0') != std::string_view::npos;
     const std::string whole = '\0' + argument + '\0';
     if (serves && line.find(whole) != std::string_view::npos) return std::stoi(name);
   }

@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/base/wait_until.h"
 #include "strata/base/control_client.h"
-#include "strata/base/wait_until.h"
 
 namespace strata::roof {
 

@@ -8,9 +8,9 @@
 #include <cerrno>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "common/http/server.h"
 #include "strata/base/data_folder.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/options/options.h"
 
@@ -56,15 +56,15 @@ Result<nlohmann::json> ask_server(const std::string& data, std::string_view meth
                              "STRATA_DATA, or its file with --config",
                              socket, response.error().message, data));
   }
-  TRY_ASSIGN(nlohmann::json answer, parse_json(response->body, kJsonBytesMax));
+  TRY_ASSIGN(nlohmann::json answer, codec::parse_json(response->body, codec::kJsonBytesMax));
   if (response->status < 300) return answer;
   if (!answer.is_object() || !answer.contains("error")) {
     return Error(Code::kInternal, fmt::format("the server answered {} without saying why; its log "
                                               "may say more",
                                               response->status));
   }
-  TRY_ASSIGN(const std::string code, json_string(answer["error"], "code"));
-  TRY_ASSIGN(std::string message, json_string(answer["error"], "message"));
+  TRY_ASSIGN(const std::string code, codec::json_string(answer["error"], "code"));
+  TRY_ASSIGN(std::string message, codec::json_string(answer["error"], "message"));
   return Error(code_from_name(code), std::move(message));
 }
 

@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "blockdev/host/attachment.h"
 #include "blockdev/volume/catalog.h"
 #include "common/base/typed.h"
 #include "common/io/posix_file_system.h"
-#include "strata/attach/attachment.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
 
@@ -32,11 +32,11 @@ std::string free_name_for(const std::string& path, const std::set<std::string>& 
 }  // namespace
 
 Result<AttachTarget> find_attach_target(const std::string& data, const std::string& name_or_file) {
-  const std::string path = real_path(expand_home(name_or_file));
+  const std::string path = host::real_path(expand_home(name_or_file));
   std::set<std::string> names;
   std::string of_file;
   io::PosixFileSystem files;
-  for (const Attachment& one : AttachmentStore(files, data).all()) {
+  for (const host::Attachment& one : host::AttachmentStore(files, data).all()) {
     names.insert(one.volume);
     if (one.image == path) of_file = one.volume;
   }

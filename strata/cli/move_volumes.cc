@@ -7,9 +7,9 @@
 #include <thread>
 
 #include "common/base/parse.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 
 namespace strata::roof {
@@ -18,7 +18,7 @@ namespace {
 constexpr std::chrono::milliseconds kJobLook{200};
 
 Result<nlohmann::json> ask_snapshots(const std::string& data, const nlohmann::json& request) {
-  return ask_server(data, "POST", kSnapshotsPath, dump_json(request));
+  return ask_server(data, "POST", kSnapshotsPath, codec::dump_json(request));
 }
 
 Status wait_for_job(const std::string& data, uint64_t id) {

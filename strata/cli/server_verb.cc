@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/find_server.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 
 namespace strata::roof {
@@ -36,8 +36,9 @@ ExitCode ask_and_print(const std::string& data, std::string_view method, std::st
   const Result<nlohmann::json> answer = ask_server(data, method, target, body);
   if (!answer.ok()) return report(answer.error());
   if (!json) return print_answer(*answer, Reader::kPerson, text);
-  return print_answer(*answer, Reader::kProgram,
-                      [](const nlohmann::json& value) { return dump_json(value, 2) + "\n"; });
+  return print_answer(*answer, Reader::kProgram, [](const nlohmann::json& value) {
+    return codec::dump_json(value, 2) + "\n";
+  });
 }
 
 }  // namespace strata::roof

@@ -4,10 +4,10 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "common/io/posix_file_system.h"
 #include "common/io/text_file.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/server_verb.h"
 
@@ -74,7 +74,8 @@ ExitCode ask_to_make(const AccountArguments& arguments, const std::string& targe
     print_error(request.error().message);
     return ExitCode::kUsage;
   }
-  return ask_and_print(arguments.data, "POST", target, dump_json(*request), arguments.json, text);
+  return ask_and_print(arguments.data, "POST", target, codec::dump_json(*request), arguments.json,
+                       text);
 }
 
 std::string credentials_text(const nlohmann::json& made) {
@@ -146,7 +147,7 @@ ExitCode create_user(const AccountArguments& arguments) {
 
 ExitCode attach_to_user(const AccountArguments& arguments) {
   return ask_and_print(arguments.data, "POST", users_target(arguments) + "/" + arguments.name,
-                       dump_json({{"policies", arguments.policies}}), arguments.json,
+                       codec::dump_json({{"policies", arguments.policies}}), arguments.json,
                        [](const nlohmann::json& user) {
                          return users_text({{"users", nlohmann::json::array({user})}});
                        });

@@ -4,13 +4,13 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
+#include "blockdev/host/fuse_file.h"
 #include "blockdev/ublk/protocol.h"
 #include "common/base/typed.h"
+#include "common/codec/json.h"
 #include "common/io/posix_file_system.h"
 #include "strata/attach/attach.h"
-#include "strata/attach/fuse_file.h"
 #include "strata/base/control_client.h"
-#include "strata/base/json.h"
 #include "strata/base/nbd_address.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/attach_target.h"
@@ -46,16 +46,16 @@ ExitCode attach(const VolumeArguments& arguments) {
   if (!target.ok()) return report_usage(target.error());
   const Result<Attached> attached = attach_target(arguments, *target);
   if (!attached.ok()) return report(attached.error());
-  const Attachment& now = attached->attachment;
+  const host::Attachment& now = attached->attachment;
   if (arguments.json) {
-    print_exact(dump_json({{"volume", now.volume},
-                           {"device", now.device},
-                           {"method", now.method},
-                           {"why", attached->why},
-                           {"read_only", now.read_only},
-                           {"mount", now.mount},
-                           {"already", attached->already}},
-                          2) +
+    print_exact(codec::dump_json({{"volume", now.volume},
+                                  {"device", now.device},
+                                  {"method", now.method},
+                                  {"why", attached->why},
+                                  {"read_only", now.read_only},
+                                  {"mount", now.mount},
+                                  {"already", attached->already}},
+                                 2) +
                 "\n");
     return ExitCode::kOk;
   }
@@ -70,7 +70,7 @@ ExitCode detach(const VolumeArguments& arguments) {
   const Result<AttachTarget> target = find_attach_target(arguments.data, arguments.name);
   if (!target.ok()) return report_usage(target.error());
   io::PosixFileSystem files;
-  const auto known = AttachmentStore(files, arguments.data).load(target->volume);
+  const auto known = host::AttachmentStore(files, arguments.data).load(target->volume);
   const auto detached = detach_volume(files, arguments.data, target->volume);
   if (!detached.ok()) return report(detached.error());
   print(lines("volume {} {}\n", target->new_image.empty() ? target->volume : arguments.name,
@@ -92,8 +92,9 @@ ExitCode detach(const VolumeArguments& arguments) {
 Status serve_export(const VolumeArguments& arguments) {
   TRY_ASSIGN(const NbdAddress server, NbdAddress::find(arguments.data));
   TRY_ASSIGN(UniqueFd socket, server.connect());
-  TRY_ASSIGN(const NbdConnection disk, NbdConnection::open(std::move(socket), arguments.name));
-  return serve_as_file(disk, arguments.other);
+  TRY_ASSIGN(const host::NbdConnection disk,
+             host::NbdConnection::open(std::move(socket), arguments.name));
+  return host::serve_as_file(disk, arguments.other);
 }
 
 ExitCode serve_file(const VolumeArguments& arguments) {
@@ -127,8 +128,8 @@ void add_attach_actions(CLI::App& verb, const SharedVolumeArguments& arguments,
                              chosen, detach);
   add_attach_target(*off, arguments);
   // For attach itself, so help does not show it.
-  CLI::App* file =
-      add_action(verb, kServeFileAction, "Show an export as a file", arguments, chosen, serve_file);
+  CLI::App* file = add_action(verb, host::kServeFileAction, "Show an export as a file", arguments,
+                              chosen, serve_file);
   file->group("");
   file->add_option("EXPORT", arguments->name)->required();
   file->add_option("FILE", arguments->other)->required();

@@ -3,10 +3,10 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "objstore/object/records/names.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/server_verb.h"
@@ -49,7 +49,7 @@ std::string bucket_target(const BucketArguments& arguments, const char* rest = "
 ExitCode create_bucket(const BucketArguments& arguments) {
   nlohmann::json request = {{"name", arguments.name}, {"if_absent", arguments.if_absent}};
   if (arguments.everybody) request["access"] = "read";
-  return ask_and_print(arguments.data, "POST", kBucketsPath, dump_json(request), false,
+  return ask_and_print(arguments.data, "POST", kBucketsPath, codec::dump_json(request), false,
                        [](const nlohmann::json& answer) {
                          return fmt::format("the bucket {} is {}\n", answer.value("name", ""),
                                             answer.value("made", true) ? "made" : "there already");
@@ -79,8 +79,8 @@ Result<uint64_t> empty_bucket(const BucketArguments& arguments) {
   for (bool more = true; more;) {
     TRY_ASSIGN(const nlohmann::json answer,
                ask_server(data, "POST", bucket_target(arguments, "/empty"), ""));
-    TRY_ASSIGN(const uint64_t count, json_u64(answer, "deleted"));
-    TRY_ASSIGN(more, json_flag(answer, "more"));
+    TRY_ASSIGN(const uint64_t count, codec::json_u64(answer, "deleted"));
+    TRY_ASSIGN(more, codec::json_flag(answer, "more"));
     deleted += count;
     if (more) print_progress(fmt::format("{} objects and versions deleted", deleted));
   }
@@ -108,7 +108,7 @@ ExitCode ask_for_access(const BucketArguments& arguments, const char* access,
                         std::string_view words) {
   const nlohmann::json request = {{"access", access}};
   return ask_and_print(arguments.data, "POST", bucket_target(arguments, "/access"),
-                       dump_json(request), false, [&](const nlohmann::json&) {
+                       codec::dump_json(request), false, [&](const nlohmann::json&) {
                          return fmt::format("the bucket {} is {}\n", arguments.name, words);
                        });
 }

@@ -4,13 +4,13 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
+#include "blockdev/host/attachment.h"
+#include "blockdev/host/image_source.h"
 #include "common/base/parse.h"
 #include "common/base/typed.h"
-#include "strata/attach/attachment.h"
-#include "strata/attach/image_source.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/server_verb.h"
 #include "strata/cli/verb_volume.h"
@@ -29,7 +29,7 @@ Status create_from_snapshot(const VolumeArguments& arguments, nlohmann::json req
   request["volume"] = arguments.name;
   if (!arguments.place.empty()) request["place"] = arguments.place;
   if (size) request["size_bytes"] = *size;
-  TRY(ask_server(arguments.data, "POST", kSnapshotsPath, dump_json(request),
+  TRY(ask_server(arguments.data, "POST", kSnapshotsPath, codec::dump_json(request),
                  arguments.on == "ceph" ? kFillTimeout : kAnswerTimeout));
   return {};
 }
@@ -41,14 +41,14 @@ Status create_on_device(const VolumeArguments& arguments, nlohmann::json request
   request["name"] = arguments.name;
   request["device"] = arguments.device;
   request["adopt"] = arguments.adopt;
-  TRY(ask_server(arguments.data, "POST", "/v1/volumes", dump_json(request), kDeviceTimeout));
+  TRY(ask_server(arguments.data, "POST", "/v1/volumes", codec::dump_json(request), kDeviceTimeout));
   return {};
 }
 
 Status create_blank(const VolumeArguments& arguments, nlohmann::json request, uint64_t size) {
   request["name"] = arguments.name;
   request["size_bytes"] = size;
-  TRY(ask_server(arguments.data, "POST", "/v1/volumes", dump_json(request)));
+  TRY(ask_server(arguments.data, "POST", "/v1/volumes", codec::dump_json(request)));
   return {};
 }
 
@@ -103,12 +103,12 @@ ExitCode create_volume(const VolumeArguments& arguments) {
 
 Status create_in_place(const VolumeArguments& arguments, const std::string& file,
                        nlohmann::json limits) {
-  const std::string path = real_path(expand_home(file));
-  TRY(check_raw_image(path));
+  const std::string path = host::real_path(expand_home(file));
+  TRY(host::check_raw_image(path));
   limits["name"] = arguments.name;
   limits["path"] = path;
   limits["read_only"] = arguments.read_only;
-  TRY(ask_server(arguments.data, "POST", kImageFilesPath, dump_json(limits)));
+  TRY(ask_server(arguments.data, "POST", kImageFilesPath, codec::dump_json(limits)));
   return {};
 }
 

@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/parse.h"
+#include "common/codec/json.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/drive_list.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/server_verb.h"
 
@@ -76,8 +76,8 @@ ExitCode tell_drive(const DriveArguments& arguments, const nlohmann::json& reque
     }
     return out;
   };
-  return ask_and_print(arguments.data, "POST", kDrivesPath, dump_json(request), arguments.json,
-                       text);
+  return ask_and_print(arguments.data, "POST", kDrivesPath, codec::dump_json(request),
+                       arguments.json, text);
 }
 
 ExitCode add_drive(const DriveArguments& arguments) {

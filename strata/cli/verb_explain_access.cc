@@ -4,8 +4,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/cli/server_verb.h"
 
 namespace strata::roof {
@@ -52,7 +52,7 @@ ExitCode explain_access(const ExplainArguments& arguments) {
                                   {"resource", arguments.resource},
                                   {"account", arguments.account},
                                   {"context", context}};
-  return ask_and_print(arguments.data, "POST", kExplainAccessPath, dump_json(request),
+  return ask_and_print(arguments.data, "POST", kExplainAccessPath, codec::dump_json(request),
                        arguments.json, answer_text);
 }
 

@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include "blockdev/vhost_user/server.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/server_verb.h"
 #include "strata/cli/verb_volume.h"
@@ -38,7 +38,7 @@ ExitCode unexport_volume(const VolumeArguments& arguments) {
                                   {"in_use", arguments.in_use}};
   const Result<nlohmann::json> ended =
       ask_server(arguments.data, "POST", fmt::format("/v1/exports/{}/end", arguments.name),
-                 dump_json(request));
+                 codec::dump_json(request));
   if (!ended.ok()) return report(ended.error());
   print(lines("volume {} is no virtual machine's disk any more\n", arguments.name));
   return ExitCode::kOk;
@@ -70,7 +70,7 @@ ExitCode export_vhost_user(const VolumeArguments& arguments) {
                                   {"queues", arguments.queues},
                                   {"read_only", arguments.read_only}};
   const Result<nlohmann::json> made =
-      ask_server(arguments.data, "POST", "/v1/exports", dump_json(request));
+      ask_server(arguments.data, "POST", "/v1/exports", codec::dump_json(request));
   if (!made.ok()) return report(made.error());
   // Without a number QEMU has a queue for each processor of the machine.
   const std::string queues = arguments.queues < vhost_user::kServerQueuesMax

@@ -9,19 +9,19 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "blockdev/host/command.h"
+#include "blockdev/host/image_source.h"
+#include "blockdev/host/unnamed_file.h"
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/volume_folder.h"
 #include "common/base/bytes.h"
 #include "common/base/parse.h"
 #include "common/base/random.h"
-#include "strata/attach/command.h"
-#include "strata/attach/image_source.h"
-#include "strata/attach/unnamed_file.h"
+#include "common/codec/json.h"
 #include "strata/attach/volume_writer.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/data_folder.h"
-#include "strata/base/json.h"
 #include "strata/base/nbd_address.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/server_verb.h"
@@ -35,7 +35,7 @@ namespace {
 constexpr std::chrono::minutes kTakeTime{10};
 constexpr std::chrono::hours kSendTime{24};
 
-Result<uint64_t> size_for(const ImageSource& image, const std::string& wanted) {
+Result<uint64_t> size_for(const host::ImageSource& image, const std::string& wanted) {
   const uint64_t least = round_up(std::max<uint64_t>(image.disk_bytes(), 4096), 4096);
   if (wanted.empty()) return least;
   TRY_ASSIGN(const uint64_t size, parse_size(wanted));
@@ -92,11 +92,12 @@ Status export_to_file(const VolumeArguments& arguments) {
   TRY_ASSIGN(const NbdAddress server, NbdAddress::find(data));
   constexpr mode_t kMode = 0644;
   const std::string name = std::filesystem::path(target).filename().string();
-  TRY_ASSIGN(UnnamedFile file, UnnamedFile::create(io::parent_path(target), name + ".part", kMode));
-  TRY(run_or_fail({"qemu-img", "convert", "-f", "raw", "-O",
-                   arguments.format == "auto" ? "raw" : arguments.format,
-                   server.uri(arguments.name + ":ro"), file.path()},
-                  kCopyTime));
+  TRY_ASSIGN(host::UnnamedFile file,
+             host::UnnamedFile::create(io::parent_path(target), name + ".part", kMode));
+  TRY(host::run_or_fail({"qemu-img", "convert", "-f", "raw", "-O",
+                         arguments.format == "auto" ? "raw" : arguments.format,
+                         server.uri(arguments.name + ":ro"), file.path()},
+                        host::kCopyTime));
   return file.give_name(target);
 }
 
@@ -121,14 +122,16 @@ Status import_image(const VolumeArguments& arguments, const std::string& source,
   TRY_ASSIGN(const volume::ProvisionChange limits, limits_change(request));
   TRY(volume::apply_change({}, limits));
   TRY(check_name_free(data, arguments.name));
-  TRY_ASSIGN(const ImageSource image, ImageSource::open(source, arguments.format, data));
+  TRY_ASSIGN(const host::ImageSource image,
+             host::ImageSource::open(source, arguments.format, data));
   TRY_ASSIGN(const uint64_t size, size_for(image, arguments.size));
   // Beside the volumes, so that it becomes the image of one by its name alone. Until it is whole no
   // server knows of it, and nobody has to remove it.
   const std::string volumes = volumes_path(data);
   const std::string incoming = fmt::format("{}{:x}", volume::kIncomingImage, random_number());
   constexpr mode_t kOwnerOnly = 0600;
-  TRY_ASSIGN(UnnamedFile file, UnnamedFile::create(volumes, incoming + ".part", kOwnerOnly));
+  TRY_ASSIGN(host::UnnamedFile file,
+             host::UnnamedFile::create(volumes, incoming + ".part", kOwnerOnly));
   TRY(file.set_size(size));
   file.set_owner_of(volumes);
   TRY(image.copy_to(file, volumes));
@@ -138,7 +141,7 @@ Status import_image(const VolumeArguments& arguments, const std::string& source,
   request["size_bytes"] = size;
   if (arguments.on == "ceph") request["on"] = arguments.on;
   const auto made = ask_server(
-      data, "POST", volume_target(arguments.name) + "/import", dump_json(request),
+      data, "POST", volume_target(arguments.name) + "/import", codec::dump_json(request),
       arguments.on == "ceph" || arguments.encrypted ? std::chrono::seconds(kSendTime) : kTakeTime);
   if (made.ok()) return {};
   // The server has taken it away, or never will.

@@ -4,8 +4,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/cli/server_verb.h"
 
 namespace strata::roof {
@@ -52,8 +52,8 @@ ExitCode list_instances(const InstanceArguments& arguments) {
 ExitCode add_instance_now(const InstanceArguments& arguments) {
   nlohmann::json request = {{"name", arguments.name}};
   if (!arguments.address.empty()) request["address"] = arguments.address;
-  return ask_and_print(arguments.data, "POST", kInstancesPath, dump_json(request), arguments.json,
-                       instance_text);
+  return ask_and_print(arguments.data, "POST", kInstancesPath, codec::dump_json(request),
+                       arguments.json, instance_text);
 }
 
 ExitCode remove_instance(const InstanceArguments& arguments) {

@@ -4,8 +4,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/server_verb.h"
 
@@ -50,7 +50,7 @@ ExitCode print_keys(const KeyArguments& arguments) {
 
 ExitCode tell_key(const KeyArguments& arguments, const char* action) {
   const nlohmann::json request = {{"action", action}, {"name", arguments.name}};
-  return ask_and_print(arguments.data, "POST", kKeysPath, dump_json(request), arguments.json,
+  return ask_and_print(arguments.data, "POST", kKeysPath, codec::dump_json(request), arguments.json,
                        [](const nlohmann::json& key) {
                          return fmt::format("key {}: generation {}, {} in all\n",
                                             key.value("name", ""), key.value("generation", ""),

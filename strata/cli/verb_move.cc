@@ -8,9 +8,9 @@
 #include <thread>
 
 #include "common/base/parse.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/move_volumes.h"
 #include "strata/cli/server_verb.h"
@@ -101,7 +101,8 @@ ExitCode follow(const MoveArguments& arguments, uint64_t failures_before,
     }
     const std::string state = answer->value("state", "");
     if (std::ranges::count(ends, state) > 0 && answer->value("error", "").empty()) {
-      print(arguments.json ? dump_json(*answer) + "\n" : move_text(*answer) + next_text(*answer));
+      print(arguments.json ? codec::dump_json(*answer) + "\n"
+                           : move_text(*answer) + next_text(*answer));
       return ExitCode::kOk;
     }
     if (!arguments.json) print_progress(shown_line(*answer));
@@ -128,10 +129,10 @@ ExitCode run_move(const MoveArguments& arguments) {
   if (!before.ok()) return report(before.error());
   const uint64_t failures = before->value("failures", uint64_t{0});
   const Result<nlohmann::json> told =
-      ask_server(arguments.data, "POST", kMovePath, dump_json(request));
+      ask_server(arguments.data, "POST", kMovePath, codec::dump_json(request));
   if (!told.ok()) return report(told.error());
   if (arguments.cancel) {
-    print(arguments.json ? dump_json(*told) + "\n"
+    print(arguments.json ? codec::dump_json(*told) + "\n"
                          : "the move is given up; the copy stays as it is\n");
     return ExitCode::kOk;
   }

@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/parse.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/server_verb.h"
@@ -39,11 +39,11 @@ ExitCode rbd_snapshot(const VolumeArguments& arguments) {
   constexpr std::chrono::hours kLong{24};
   const Result<nlohmann::json> answer =
       ask_server(arguments.data, "POST", volume_target(arguments.name) + "/rbd-snapshot",
-                 dump_json(request), kLong);
+                 codec::dump_json(request), kLong);
   if (!answer.ok()) return report(answer.error());
   const Reader reader = arguments.json ? Reader::kProgram : Reader::kPerson;
   return print_answer(*answer, reader, [&](const nlohmann::json& value) {
-    return arguments.json ? dump_json(value, 2) + "\n" : rbd_snapshots_text(value);
+    return arguments.json ? codec::dump_json(value, 2) + "\n" : rbd_snapshots_text(value);
   });
 }
 

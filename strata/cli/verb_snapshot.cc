@@ -6,9 +6,9 @@
 #include <thread>
 
 #include "common/base/parse.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/server_verb.h"
@@ -50,13 +50,13 @@ nlohmann::json request_of(const SnapshotArguments& arguments, const char* action
 }
 
 Result<nlohmann::json> ask(const SnapshotArguments& arguments, const nlohmann::json& request) {
-  return ask_server(arguments.data, "POST", kSnapshotsPath, dump_json(request));
+  return ask_server(arguments.data, "POST", kSnapshotsPath, codec::dump_json(request));
 }
 
 ExitCode ask_for(const SnapshotArguments& arguments, const nlohmann::json& request,
                  const std::function<std::string(const nlohmann::json&)>& text) {
-  return ask_and_print(arguments.data, "POST", kSnapshotsPath, dump_json(request), arguments.json,
-                       text);
+  return ask_and_print(arguments.data, "POST", kSnapshotsPath, codec::dump_json(request),
+                       arguments.json, text);
 }
 
 void show_progress(const nlohmann::json& job) {
@@ -89,7 +89,7 @@ ExitCode run_job(const SnapshotArguments& arguments, const nlohmann::json& reque
       return ExitCode::kFailed;
     }
     if (arguments.json) {
-      print_exact(dump_json(*job, 2) + "\n");
+      print_exact(codec::dump_json(*job, 2) + "\n");
     } else {
       print(lines("{}\n", job->value("message", "")));
     }

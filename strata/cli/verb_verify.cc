@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/parse.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/server_verb.h"
@@ -90,7 +90,7 @@ std::string receipts_text(const nlohmann::json& answer, bool json, bool whole_bu
     tally.copies += receipt.value("copies", nlohmann::json::array()).size();
     if (!good) ++tally.bad_objects;
     if (json) {
-      out += dump_json(receipt) + "\n";
+      out += codec::dump_json(receipt) + "\n";
     } else if (!whole_bucket || !good) {
       out += receipt_text(receipt);  // of a bucket only what needs attention
     }
@@ -107,7 +107,7 @@ ExitCode print_receipts(const VerifyArguments& arguments) {
   Tally tally;
   for (uint64_t i = 0; i < kRequestsMax; ++i) {
     const Result<nlohmann::json> answer =
-        ask_server(arguments.data, "POST", kVerifyPath, dump_json(request), kVerifyTimeout);
+        ask_server(arguments.data, "POST", kVerifyPath, codec::dump_json(request), kVerifyTimeout);
     if (!answer.ok()) return report(answer.error());
     const Reader reader = arguments.json ? Reader::kProgram : Reader::kPerson;
     const ExitCode printed = print_answer(*answer, reader, [&](const nlohmann::json& receipts) {

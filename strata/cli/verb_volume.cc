@@ -9,8 +9,8 @@
 
 #include "blockdev/volume/catalog.h"
 #include "common/base/parse.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/server_verb.h"
@@ -132,7 +132,7 @@ ExitCode set_volume(const VolumeArguments& arguments) {
               "say what to set: --profile, --iops, --throughput, --latency, --layer"));
   }
   return ask_and_print(arguments.data, "POST", volume_target(arguments.name) + "/set",
-                       dump_json(*request), arguments.json, volume_text);
+                       codec::dump_json(*request), arguments.json, volume_text);
 }
 
 ExitCode resize_volume(const VolumeArguments& arguments) {
@@ -140,13 +140,13 @@ ExitCode resize_volume(const VolumeArguments& arguments) {
   if (!size.ok()) return report_usage(size.error());
   const nlohmann::json request = {{"size_bytes", *size}};
   return ask_and_print(arguments.data, "POST", volume_target(arguments.name) + "/resize",
-                       dump_json(request), arguments.json, volume_text);
+                       codec::dump_json(request), arguments.json, volume_text);
 }
 
 ExitCode rename_volume(const VolumeArguments& arguments) {
   const nlohmann::json request = {{"to", arguments.other}};
   return ask_and_print(arguments.data, "POST", volume_target(arguments.name) + "/rename",
-                       dump_json(request), arguments.json, volume_text);
+                       codec::dump_json(request), arguments.json, volume_text);
 }
 
 ExitCode delete_volume(const VolumeArguments& arguments) {
@@ -179,11 +179,11 @@ ExitCode fsck_volume(const VolumeArguments& arguments) {
   constexpr std::chrono::hours kLong{24};
   const Result<nlohmann::json> answer =
       ask_server(arguments.data, "POST", volume_target(arguments.name) + "/fsck",
-                 dump_json(request), arguments.read ? kLong : kAnswerTimeout);
+                 codec::dump_json(request), arguments.read ? kLong : kAnswerTimeout);
   if (!answer.ok()) return report(answer.error());
   const Reader reader = arguments.json ? Reader::kProgram : Reader::kPerson;
   const ExitCode printed = print_answer(*answer, reader, [&](const nlohmann::json& value) {
-    return arguments.json ? dump_json(value, 2) + "\n" : fsck_text(value);
+    return arguments.json ? codec::dump_json(value, 2) + "\n" : fsck_text(value);
   });
   if (printed != ExitCode::kOk) return printed;
   return answer->value("clean", false) ? ExitCode::kOk : ExitCode::kFailed;

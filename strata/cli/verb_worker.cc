@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/parse.h"
+#include "common/codec/json.h"
 #include "common/worker/settings.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/base/time_text.h"
 #include "strata/cli/server_verb.h"
@@ -71,7 +71,7 @@ ExitCode print_workers(const WorkerArguments& arguments) {
 
 ExitCode print_told_worker(const WorkerArguments& arguments, const nlohmann::json& request) {
   return ask_and_print(arguments.data, "POST", fmt::format("{}/{}", kWorkersPath, arguments.name),
-                       dump_json(request), false, [&](const nlohmann::json& worker) {
+                       codec::dump_json(request), false, [&](const nlohmann::json& worker) {
                          return fmt::format("worker {}: {}, rate {}\n", arguments.name,
                                             state_text(worker), worker_rate_text(worker));
                        });

@@ -55,7 +55,8 @@ Status Comparison::start(bool quick) {
   TRY(make_folder(files_, into));
   std::vector<std::string> words = {own_program(), "compare", "--out", into};
   if (quick) words.emplace_back("--quick");
-  TRY_ASSIGN(program_, ChildProgram::start(words, io::join_path(into, std::string(kLogName))));
+  TRY_ASSIGN(program_,
+             host::ChildProgram::start(words, io::join_path(into, std::string(kLogName))));
   id_ = id;
   started_ms_ = clock_.wall_now().time_since_epoch().count();
   stopped_ = false;

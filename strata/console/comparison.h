@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
+#include "blockdev/host/child_program.h"
 #include "common/io/clock.h"
 #include "common/io/file_system.h"
-#include "strata/attach/child_program.h"
 
 namespace strata::roof {
 
@@ -57,7 +57,7 @@ class Comparison {
   const io::Clock& clock_;
   const std::string folder_;
   std::mutex mutex_;  // guards what follows
-  ChildProgram program_;
+  host::ChildProgram program_;
   std::string id_;  // of the run that was started last
   int64_t started_ms_ = 0;
   bool stopped_ = false;  // by request, which is no failure

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/console/console_answer.h"
 
 namespace strata::roof {
@@ -55,8 +55,8 @@ async::Task<void> show_report(http::Exchange& exchange, Comparison& comparison,
 }
 
 Status start_as_asked(Comparison& comparison, const std::string& json) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(json, kJsonRequestBytesMax));
-  TRY_ASSIGN(const bool quick, json_flag(request, "quick"));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(json, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const bool quick, codec::json_flag(request, "quick"));
   return comparison.start(quick);
 }
 
@@ -69,7 +69,8 @@ async::Task<void> answer_comparison(http::Exchange& exchange, Comparison& compar
     co_await show_report(exchange, comparison, pool);
     co_return;
   }
-  const Result<std::string> body = co_await http::read_all(exchange.body(), kJsonRequestBytesMax);
+  const Result<std::string> body =
+      co_await http::read_all(exchange.body(), codec::kJsonRequestBytesMax);
   if (!body.ok()) {
     co_await respond_failure(exchange, body.error());
     co_return;

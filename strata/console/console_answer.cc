@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/control/control_api.h"
 
 namespace strata::roof {
@@ -25,13 +25,13 @@ async::Task<void> send_text(http::Exchange& exchange, int status, std::string te
 
 async::Task<void> respond_json(http::Exchange& exchange, int status, const nlohmann::json& value,
                                http::Fields fields) {
-  return send_text(exchange, status, dump_json(value), std::move(fields));
+  return send_text(exchange, status, codec::dump_json(value), std::move(fields));
 }
 
 async::Task<void> respond_error(http::Exchange& exchange, int status, std::string_view code,
                                 std::string_view message, http::Fields fields) {
   const nlohmann::json value = {{"error", {{"code", code}, {"message", message}}}};
-  return send_text(exchange, status, dump_json(value), std::move(fields));
+  return send_text(exchange, status, codec::dump_json(value), std::move(fields));
 }
 
 async::Task<void> respond_failure(http::Exchange& exchange, const Error& error) {

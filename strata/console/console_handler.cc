@@ -4,8 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/json.h"
 #include "strata/console/comparison_calls.h"
 #include "strata/console/console_answer.h"
 #include "strata/console/presign.h"
@@ -173,7 +173,8 @@ async::Task<void> ConsoleHandler::pass_iam(http::Exchange& exchange, const Signe
 }
 
 async::Task<void> ConsoleHandler::presign(http::Exchange& exchange, const SignedIn& who) const {
-  const Result<std::string> body = co_await http::read_all(exchange.body(), kJsonRequestBytesMax);
+  const Result<std::string> body =
+      co_await http::read_all(exchange.body(), codec::kJsonRequestBytesMax);
   const std::string base = s3_url(exchange.request());
   Result<std::string> link = Error(Code::kUnsupported, "this server has no S3 port (--s3 off)");
   if (!body.ok()) {
@@ -208,7 +209,7 @@ async::Task<void> ConsoleHandler::tell_requests(http::Exchange& exchange) const 
   const uint64_t after = parse_u64(number_after(exchange.request().query, "after=")).value_or(0);
   nlohmann::json list = nlohmann::json::array();
   uint64_t last = after;
-  for (const RecentRequest& one : ground_.requests.after(after)) {
+  for (const front::RecentRequest& one : ground_.requests.after(after)) {
     last = one.id;
     list.push_back({{"id", one.id},
                     {"time_ms", one.time_ms},

@@ -22,8 +22,8 @@
 #include <string>
 
 #include "common/base/parse.h"
+#include "common/front/recent_requests.h"
 #include "common/http/server.h"
-#include "strata/base/recent_requests.h"
 #include "strata/console/comparison.h"
 #include "strata/console/image_jobs.h"
 #include "strata/console/page.h"
@@ -38,7 +38,7 @@ struct ConsoleGround {
   http::Handler& others;   // answers what is not the console's, such as health and metrics
   http::Handler& s3;       // and IAM and STS
   http::Handler& control;  // the control API
-  const RecentRequests& requests;
+  const front::RecentRequests& requests;
   const io::Clock& clock;
   RandomSource& random;  // safe from any thread and fit for secrets
   async::BlockingPool& pool;

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "strata/attach/command.h"
+#include "blockdev/host/command.h"
+#include "common/codec/json.h"
 #include "strata/base/comparison_package.h"
-#include "strata/base/json.h"
 
 namespace strata::roof {
 namespace {
@@ -36,16 +36,16 @@ Status check_image_volume(std::string_view name) {
 }  // namespace
 
 Result<ImageWish> read_image_wish(std::string_view json) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(json, kJsonRequestBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(json, codec::kJsonRequestBytesMax));
   ImageWish wish;
-  TRY_ASSIGN(const std::string action, json_string(request, "action"));
+  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   if (action != "import" && action != "export") {
     return Error(Code::kInvalidArgument, "an action is import or export");
   }
   wish.is_export = action == "export";
-  TRY_ASSIGN(wish.volume, json_string(request, "volume"));
+  TRY_ASSIGN(wish.volume, codec::json_string(request, "volume"));
   TRY(check_image_volume(wish.volume));
-  TRY_ASSIGN(wish.place, json_string(request, wish.is_export ? "file" : "source"));
+  TRY_ASSIGN(wish.place, codec::json_string(request, wish.is_export ? "file" : "source"));
   const bool is_url = wish.place.starts_with("http://") || wish.place.starts_with("https://");
   if (!wish.place.starts_with('/') && (wish.is_export || !is_url)) {
     return Error(Code::kInvalidArgument, wish.is_export
@@ -53,7 +53,7 @@ Result<ImageWish> read_image_wish(std::string_view json) {
                                              : "a source is a path that begins with /, or a URL");
   }
   if (request.contains("format")) {
-    TRY_ASSIGN(wish.format, json_string(request, "format"));
+    TRY_ASSIGN(wish.format, codec::json_string(request, "format"));
   }
   const bool only_read = !wish.is_export && (wish.format == "vhd" || wish.format == "vmdk");
   if (!only_read && wish.format != "auto" && wish.format != "raw" && wish.format != "qcow2") {
@@ -61,9 +61,9 @@ Result<ImageWish> read_image_wish(std::string_view json) {
                  "a format is auto, raw or qcow2; of an import also vhd or vmdk");
   }
   if (request.contains("size_bytes")) {
-    TRY_ASSIGN(wish.size_bytes, json_u64(request, "size_bytes"));
+    TRY_ASSIGN(wish.size_bytes, codec::json_u64(request, "size_bytes"));
   }
-  TRY_ASSIGN(wish.while_in_use, json_flag(request, "while_in_use"));
+  TRY_ASSIGN(wish.while_in_use, codec::json_flag(request, "while_in_use"));
   return wish;
 }
 
@@ -95,7 +95,7 @@ Result<uint64_t> ImageJobs::start(ImageWish wish) {
   next.job.number = ++last_;
   next.log = io::join_path(data_, fmt::format("image-job-{}.log", next.job.number));
   (void)files_.remove_file(next.log);  // of a server that was killed
-  TRY_ASSIGN(next.program, ChildProgram::start(command(wish), next.log));
+  TRY_ASSIGN(next.program, host::ChildProgram::start(command(wish), next.log));
   next.job.wish = std::move(wish);
   jobs_.push_front(std::move(next));
   if (jobs_.size() > kKeptMax && jobs_.back().job.ended) jobs_.pop_back();
@@ -135,7 +135,7 @@ std::vector<ImageJob> ImageJobs::list() {
 }
 
 Status ImageJobs::import_now(const ImageWish& wish) const {
-  TRY_ASSIGN(const CommandOutput done, run_command(command(wish), kCopyTime));
+  TRY_ASSIGN(const host::CommandOutput done, host::run_command(command(wish), host::kCopyTime));
   if (done.status == 0) return {};
   return Error(Code::kInvalidArgument, last_words(done.errors));
 }

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "blockdev/host/child_program.h"
 #include "common/io/file_system.h"
-#include "strata/attach/child_program.h"
 
 namespace strata::roof {
 
@@ -55,7 +55,7 @@ class ImageJobs {
  private:
   struct Running {
     ImageJob job;
-    ChildProgram program;
+    host::ChildProgram program;
     std::string log;
   };
   [[nodiscard]] std::vector<std::string> command(const ImageWish& wish) const;

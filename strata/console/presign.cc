@@ -4,8 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "common/codec/text.h"
-#include "strata/base/json.h"
 
 namespace strata::roof {
 namespace {
@@ -15,26 +15,26 @@ constexpr uint64_t kLinkSecondsMax = uint64_t{7} * 24 * 3600;
 }  // namespace
 
 Result<LinkWish> read_link_wish(std::string_view json) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(json, kJsonRequestBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(json, codec::kJsonRequestBytesMax));
   LinkWish wish;
   if (request.contains("method")) {
-    TRY_ASSIGN(wish.method, json_string(request, "method"));
+    TRY_ASSIGN(wish.method, codec::json_string(request, "method"));
   }
   if (wish.method != "GET" && wish.method != "PUT" && wish.method != "HEAD") {
     return Error(Code::kInvalidArgument, "a link is for GET, HEAD or PUT");
   }
-  TRY_ASSIGN(const std::string bucket, json_string(request, "bucket"));
-  TRY_ASSIGN(const std::string key, json_string(request, "key"));
+  TRY_ASSIGN(const std::string bucket, codec::json_string(request, "bucket"));
+  TRY_ASSIGN(const std::string key, codec::json_string(request, "key"));
   if (bucket.empty() || key.empty()) {
     return Error(Code::kInvalidArgument, "a link needs a bucket and a key");
   }
   wish.path = fmt::format("/{}/{}", codec::uri_encode(bucket, true), codec::uri_encode(key, false));
   if (request.contains("version") && !request["version"].is_null()) {
-    TRY_ASSIGN(const std::string version, json_string(request, "version"));
+    TRY_ASSIGN(const std::string version, codec::json_string(request, "version"));
     if (!version.empty()) wish.query = "versionId=" + codec::uri_encode(version, true);
   }
   if (request.contains("seconds")) {
-    TRY_ASSIGN(const uint64_t seconds, json_u64(request, "seconds"));
+    TRY_ASSIGN(const uint64_t seconds, codec::json_u64(request, "seconds"));
     if (seconds == 0 || seconds > kLinkSecondsMax) {
       return Error(Code::kInvalidArgument, "a link is valid for 1 second to 7 days");
     }

@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/log.h"
+#include "common/codec/json.h"
 #include "common/codec/xml.h"
-#include "strata/base/json.h"
 #include "strata/console/console_answer.h"
 #include "strata/console/web_origin.h"
 
@@ -30,12 +30,12 @@ std::string session_field(const http::RequestHead& request, std::string_view tok
 }  // namespace
 
 Result<sigv4::Keys> read_sign_in(std::string_view json) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(json, kSignInBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(json, kSignInBytesMax));
   sigv4::Keys keys;
-  TRY_ASSIGN(keys.access_key, json_string(request, "access_key"));
-  TRY_ASSIGN(keys.secret, json_string(request, "secret"));
+  TRY_ASSIGN(keys.access_key, codec::json_string(request, "access_key"));
+  TRY_ASSIGN(keys.secret, codec::json_string(request, "secret"));
   if (request.contains("session_token")) {
-    TRY_ASSIGN(keys.session_token, json_string(request, "session_token"));
+    TRY_ASSIGN(keys.session_token, codec::json_string(request, "session_token"));
   }
   if (keys.access_key.empty() || keys.secret.empty()) {
     return Error(Code::kInvalidArgument, "an access key and its secret are needed");

@@ -4,11 +4,11 @@
 
 #include <nlohmann/json.hpp>
 
+#include "blockdev/host/unnamed_file.h"
+#include "common/codec/json.h"
 #include "common/io/space_ledger.h"
-#include "strata/attach/unnamed_file.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/data_folder.h"
-#include "strata/base/json.h"
 #include "strata/console/console_answer.h"
 #include "strata/console/inner_exchange.h"
 #include "strata/console/s3_target.h"
@@ -78,7 +78,7 @@ async::Task<Result<nlohmann::json>> describe_volume(http::Exchange& exchange,
   if (answer.status != 200) {
     co_return Error(Code::kNotFound, fmt::format("there is no volume '{}'", name));
   }
-  co_return parse_json(answer.body, kJsonBytesMax);
+  co_return codec::parse_json(answer.body, codec::kJsonBytesMax);
 }
 
 async::Task<void> send_image(http::Exchange& exchange, const ImageGround& ground,
@@ -113,7 +113,7 @@ async::Task<void> send_image(http::Exchange& exchange, const ImageGround& ground
 
 // The body into the file, as far as the filesystem has room.
 async::Task<Status> receive_image(http::Exchange& exchange, const ImageGround& ground,
-                                  const UnnamedFile& file) {
+                                  const host::UnnamedFile& file) {
   uint64_t at = 0;
   while (true) {
     CO_TRY_ASSIGN(const Bytes piece, co_await exchange.body().next());
@@ -136,9 +136,9 @@ async::Task<Status> import_body(http::Exchange& exchange, const ImageGround& gro
   constexpr mode_t kOwnerOnly = 0600;
   constexpr std::string_view kSize = "size_bytes=";
   const std::string folder = volumes_path(ground.data);
-  CO_TRY_ASSIGN(const UnnamedFile file,
-                UnnamedFile::create(folder, fmt::format(".incoming-{}.part", exchange.request_id()),
-                                    kOwnerOnly));
+  CO_TRY_ASSIGN(const host::UnnamedFile file,
+                host::UnnamedFile::create(
+                    folder, fmt::format(".incoming-{}.part", exchange.request_id()), kOwnerOnly));
   CO_TRY(co_await receive_image(exchange, ground, file));
   ImageWish wish;
   wish.volume = name;
@@ -162,7 +162,8 @@ Result<nlohmann::json> start_job(const ImageGround& ground, const std::string& t
 }
 
 async::Task<void> begin_job(http::Exchange& exchange, const ImageGround& ground) {
-  const Result<std::string> body = co_await http::read_all(exchange.body(), kJsonRequestBytesMax);
+  const Result<std::string> body =
+      co_await http::read_all(exchange.body(), codec::kJsonRequestBytesMax);
   const Result<ImageWish> wish =
       body.ok() ? read_image_wish(*body) : Result<ImageWish>(body.error());
   if (!wish.ok()) {

@@ -1,6 +1,6 @@
 #include "strata/control/administrators.h"
 
-#include "objstore/access/authorize.h"
+#include "common/access/authorize.h"
 #include "objstore/s3/call/request_context.h"
 
 namespace strata::roof {

@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "common/codec/json.h"
 #include "common/codec/xml.h"
-#include "strata/base/json.h"
 
 namespace strata::roof {
 namespace {
@@ -29,7 +29,8 @@ std::string_view item_name(std::string_view list) {
 
 Status write_value(codec::XmlWriter& xml, std::string_view name, const nlohmann::json& value,
                    int depth) {
-  if (depth > kJsonDepthMax) return Error(Code::kInvalidArgument, "the document is too deep");
+  if (depth > codec::kJsonDepthMax)
+    return Error(Code::kInvalidArgument, "the document is too deep");
   if (value.is_array()) {
     // A TagSet is an element with its tags inside; other lists are their items alone.
     const bool wrapped = name == "TagSet";

@@ -3,12 +3,12 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "common/access/authorize.h"
 #include "common/base/parse.h"
-#include "objstore/access/authorize.h"
+#include "common/codec/json.h"
 #include "objstore/iam/principals.h"
 #include "objstore/rules/bucket_rules.h"
 #include "objstore/s3/call/request_context.h"
-#include "strata/base/json.h"
 #include "strata/control/control_accounts.h"
 
 namespace strata::roof {
@@ -140,13 +140,13 @@ Result<access::Decision> decide(const AccessGround& ground, const AccessQuestion
 }
 
 Result<nlohmann::json> explain(const AccessGround& ground, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string user, json_string(request, "user"));
-  TRY_ASSIGN(const std::string action, json_string(request, "action"));
-  TRY_ASSIGN(const std::string named, json_string(request, "resource"));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string user, codec::json_string(request, "user"));
+  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
+  TRY_ASSIGN(const std::string named, codec::json_string(request, "resource"));
   std::string account = "-";
   if (request.contains("account")) {
-    TRY_ASSIGN(account, json_string(request, "account"));
+    TRY_ASSIGN(account, codec::json_string(request, "account"));
   }
   TRY_ASSIGN(account, account_id(ground.directory, account));
   AccessQuestion question;
@@ -169,7 +169,7 @@ ControlRoute explain_access_route(AccessGround ground) {
     }
     const Result<nlohmann::json> answer = explain(ground, body);
     if (!answer.ok()) return control_error(answer.error());
-    return ControlAnswer{200, dump_json(*answer)};
+    return ControlAnswer{200, codec::dump_json(*answer)};
   };
 }
 

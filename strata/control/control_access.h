@@ -18,12 +18,12 @@
 // "-": the account of the server's own keys.
 #pragma once
 
+#include "common/async/loop_threads.h"
 #include "common/base/random.h"
 #include "common/io/clock.h"
 #include "objstore/iam/directory.h"
 #include "objstore/object/object_store.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/loop_threads.h"
 #include "strata/control/control_api.h"
 
 namespace strata::roof {
@@ -32,7 +32,7 @@ namespace strata::roof {
 struct AccessGround {
   iam::Directory& directory;
   object::ObjectStore& objects;
-  LoopThreads& loops;
+  async::LoopThreads& loops;
   const io::Clock& clock;
   RandomSource& random;
   std::string region;

@@ -4,9 +4,9 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "objstore/iam/accounts.h"
 #include "objstore/iam/user_admin.h"
-#include "strata/base/json.h"
 #include "strata/control/control_access.h"
 
 namespace strata::roof {
@@ -14,7 +14,7 @@ namespace {
 
 ControlAnswer access_answer(const Result<nlohmann::json>& result, int status = 200) {
   if (!result.ok()) return control_error(result.error());
-  return {status, dump_json(*result)};
+  return {status, codec::dump_json(*result)};
 }
 
 ControlAnswer access_answer(const Status& status) {
@@ -43,10 +43,10 @@ Error wrong_access_method(const std::string& path, std::string_view methods) {
 template <typename Wanted>
 Status read_keys(const nlohmann::json& request, Wanted& wanted) {
   if (request.contains("access_key")) {
-    TRY_ASSIGN(wanted.access_key, json_string(request, "access_key"));
+    TRY_ASSIGN(wanted.access_key, codec::json_string(request, "access_key"));
   }
   if (request.contains("secret")) {
-    TRY_ASSIGN(wanted.secret, json_string(request, "secret"));
+    TRY_ASSIGN(wanted.secret, codec::json_string(request, "secret"));
   }
   return {};
 }
@@ -59,9 +59,9 @@ nlohmann::json account_json(const iam::Account& account) {
 }
 
 Result<nlohmann::json> make_account(const AccessGround& ground, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   iam::NewAccount wanted;
-  TRY_ASSIGN(wanted.name, json_string(request, "name"));
+  TRY_ASSIGN(wanted.name, codec::json_string(request, "name"));
   TRY(read_keys(request, wanted));
   TRY_ASSIGN(const iam::Account account,
              ground.loops.run(iam::create_account(ground.directory, std::move(wanted),
@@ -123,7 +123,7 @@ Result<std::vector<std::string>> policies_in(const nlohmann::json& request) {
 
 Result<nlohmann::json> attach_to(const AccessGround& ground, const std::string& account,
                                  const std::string& name, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(std::vector<std::string> policies, policies_in(request));
   TRY_ASSIGN(const iam::User user, ground.loops.run(iam::attach_policies(
                                        ground.directory, account, name, std::move(policies))));
@@ -132,10 +132,10 @@ Result<nlohmann::json> attach_to(const AccessGround& ground, const std::string& 
 
 Result<nlohmann::json> make_user(const AccessGround& ground, const std::string& account,
                                  const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   iam::NewUser wanted;
   wanted.account = account;
-  TRY_ASSIGN(wanted.name, json_string(request, "name"));
+  TRY_ASSIGN(wanted.name, codec::json_string(request, "name"));
   TRY(read_keys(request, wanted));
   TRY_ASSIGN(wanted.policies, policies_in(request));
   TRY_ASSIGN(const iam::User user,
@@ -170,7 +170,7 @@ ControlRoute accounts_route(AccessGround ground) {
   return [ground](const std::string& method, const std::string& path, const std::string& body) {
     const std::string name = rest_of(path, kAccountsPath).first;
     if (name.empty() && method == "GET") {
-      return ControlAnswer{200, dump_json(accounts_json(ground.directory))};
+      return ControlAnswer{200, codec::dump_json(accounts_json(ground.directory))};
     }
     if (name.empty() && method == "POST") return access_answer(make_account(ground, body), 201);
     if (!name.empty() && method == "DELETE") return access_answer(delete_account(ground, name));
@@ -185,7 +185,7 @@ ControlRoute users_route(AccessGround ground) {
     const Result<std::string> account = account_id(ground.directory, rest.first);
     if (!account.ok()) return control_error(account.error());
     if (rest.second.empty() && method == "GET") {
-      return ControlAnswer{200, dump_json(users_json(ground.directory, *account))};
+      return ControlAnswer{200, codec::dump_json(users_json(ground.directory, *account))};
     }
     if (rest.second.empty() && method == "POST") {
       return access_answer(make_user(ground, *account, body), 201);

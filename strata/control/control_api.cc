@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 
 namespace strata::roof {
 namespace {
@@ -13,7 +13,7 @@ std::string error_body(const Error& error) {
   nlohmann::json body;
   body["error"]["code"] = std::string(code_name(error.code));
   body["error"]["message"] = error.message;
-  return dump_json(body);
+  return codec::dump_json(body);
 }
 
 // Whether the path is the prefix or below it.
@@ -65,7 +65,7 @@ void ControlHandler::mount(std::string prefix, ControlRoute route) {
 ControlHandler::Answer ControlHandler::answer(const std::string& method, const std::string& path,
                                               const std::string& body) const {
   if (path == "/v1/status") {
-    if (method == "GET") return {200, dump_json(status_())};
+    if (method == "GET") return {200, codec::dump_json(status_())};
   } else {
     for (const auto& [prefix, route] : routes_) {
       if (is_under(path, prefix)) return route(method, path, body);
@@ -79,7 +79,7 @@ async::Task<void> ControlHandler::handle(http::Exchange& exchange) {
   exchange.set_operation("Control");
   http::ResponseHead head;
   head.fields.add("content-type", "application/json");
-  Result<std::string> body = co_await http::read_all(exchange.body(), kJsonRequestBytesMax);
+  Result<std::string> body = co_await http::read_all(exchange.body(), codec::kJsonRequestBytesMax);
   if (!body.ok()) {
     head.status = control_status(body.error().code);
     std::string text = error_body(body.error());

@@ -7,9 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "common/async/when_all.h"
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/control/public_bucket.h"
-#include "strata/exports/snapshot_bucket.h"
+#include "strata/places/snapshot_bucket.h"
 
 namespace strata::roof {
 namespace {
@@ -28,7 +28,7 @@ constexpr std::array<AccessName, 4> kAccessNames = {{{"none", PublicAccess::kNon
                                                      {"upload", PublicAccess::kUpload}}};
 
 Result<PublicAccess> read_access(const nlohmann::json& request) {
-  TRY_ASSIGN(const std::string given, json_string(request, "access"));
+  TRY_ASSIGN(const std::string given, codec::json_string(request, "access"));
   for (const AccessName& row : kAccessNames) {
     if (row.name == given) return row.access;
   }
@@ -59,7 +59,8 @@ Result<nlohmann::json> list_all(const BucketGround& ground) {
 }
 
 ControlAnswer answer_with(const Result<nlohmann::json>& result, int status = 200) {
-  return result.ok() ? ControlAnswer{status, dump_json(*result)} : control_error(result.error());
+  return result.ok() ? ControlAnswer{status, codec::dump_json(*result)}
+                     : control_error(result.error());
 }
 
 ControlAnswer answer_with(const Status& status) {
@@ -67,16 +68,16 @@ ControlAnswer answer_with(const Status& status) {
 }
 
 Result<nlohmann::json> make_new(const BucketGround& ground, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   object::CreateBucketRequest create;
-  TRY_ASSIGN(create.name, json_string(request, "name"));
+  TRY_ASSIGN(create.name, codec::json_string(request, "name"));
   create.region = ground.region;
   create.settings = s3::settings_of_new(ground.new_buckets);
   if (request.contains("access")) {
     TRY_ASSIGN(const PublicAccess access, read_access(request));
     open_to_public(create.settings, create.name, access);
   }
-  TRY_ASSIGN(const bool if_absent, json_flag(request, "if_absent"));
+  TRY_ASSIGN(const bool if_absent, codec::json_flag(request, "if_absent"));
   const std::string name = create.name;
   const Status made = ground.loops.run(ground.objects.create_bucket(std::move(create)));
   // One of another account is no success.
@@ -87,7 +88,7 @@ Result<nlohmann::json> make_new(const BucketGround& ground, const std::string& t
 
 Status change_access(const BucketGround& ground, const std::string& bucket,
                      const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const PublicAccess access, read_access(request));
   return ground.loops.run(set_public_access(ground.objects, bucket, access));
 }

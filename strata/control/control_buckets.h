@@ -13,10 +13,10 @@
 
 #include <string>
 
+#include "common/async/loop_threads.h"
 #include "objstore/object/object_store.h"
 #include "objstore/s3/call/new_bucket.h"
 #include "strata/base/control_paths.h"
-#include "strata/base/loop_threads.h"
 #include "strata/control/control_api.h"
 
 namespace strata::roof {
@@ -24,7 +24,7 @@ namespace strata::roof {
 // What the route works with; objects and loops outlive it.
 struct BucketGround {
   object::ObjectStore& objects;
-  LoopThreads& loops;
+  async::LoopThreads& loops;
   std::string region;  // of new buckets
   s3::NewBuckets new_buckets;
 };

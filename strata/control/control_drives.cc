@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/options/drive_paths.h"
 
 namespace strata::roof {
@@ -53,17 +53,17 @@ Status with_new_folder(const Rooms& rooms, const std::string& path, bool& rememb
 }
 
 Status tell_drives(const Rooms& rooms, const std::string& text, bool& remembered) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string action, json_string(request, "action"));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   if (action == "drain") {
-    TRY_ASSIGN(const std::string drive, json_string(request, "drive"));
+    TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
     return rooms.store.drain_drive(name_in_store(rooms, drive));
   }
   if (action == "accept_loss") {
-    TRY_ASSIGN(const std::string drive, json_string(request, "drive"));
+    TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
     return rooms.store.accept_drive_loss(name_in_store(rooms, drive));
   }
-  TRY_ASSIGN(std::string path, json_string(request, "path"));
+  TRY_ASSIGN(std::string path, codec::json_string(request, "path"));
   if (!path.starts_with('/') && is_drive(rooms, path)) path = absolute_path(path);
   if (!path.starts_with('/')) {
     return Error(Code::kInvalidArgument, "the path of a drive begins with /");
@@ -74,7 +74,7 @@ Status tell_drives(const Rooms& rooms, const std::string& text, bool& remembered
     });
   }
   if (action == "replace") {
-    TRY_ASSIGN(const std::string drive, json_string(request, "drive"));
+    TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
     const std::string old = name_in_store(rooms, drive);
     return with_new_folder(rooms, path, remembered, [&](replica::DriveFolderOption folder) {
       return rooms.store.replace_drive(old, std::move(folder));
@@ -122,7 +122,7 @@ ControlRoute drives_route(replica::ReplicaSet& store, io::FileSystem& files, Dri
     }
     nlohmann::json answer = drives_json(rooms.store.status());
     if (method == "POST") answer["remembered"] = remembered;
-    return ControlAnswer{200, dump_json(answer)};
+    return ControlAnswer{200, codec::dump_json(answer)};
   };
 }
 

@@ -9,17 +9,17 @@
 // An export has "volume", "socket", "queues", "read_only", "connected" and "problem".
 #pragma once
 
+#include "blockdev/exports/vhost_exports.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
-#include "strata/exports/vhost_exports.h"
 
 namespace strata::roof {
 
 // The exports outlive the route.
-[[nodiscard]] ControlRoute exports_route(VhostExports& exports);
+[[nodiscard]] ControlRoute exports_route(exports::VhostExports& exports);
 
 // The volumes' route, with what the exports have to do with it: an exported volume is not deleted
 // or renamed, and one that grew is announced to its machine.
-[[nodiscard]] ControlRoute with_exports(ControlRoute volumes, VhostExports& exports);
+[[nodiscard]] ControlRoute with_exports(ControlRoute volumes, exports::VhostExports& exports);
 
 }  // namespace strata::roof

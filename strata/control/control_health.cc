@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 
 namespace strata::roof {
 
@@ -11,10 +11,10 @@ ControlRoute health_route(std::function<Readiness()> readiness) {
                                             const std::string&) {
     if (method != "GET") return control_error(Error(Code::kUnsupported, "health takes GET"));
     const Readiness now = readiness();
-    return ControlAnswer{200, dump_json({{"ready", now.ready},
-                                         {"state", now.why},
-                                         {"drives_away", now.drives_away},
-                                         {"volumes_failed", now.volumes_failed}})};
+    return ControlAnswer{200, codec::dump_json({{"ready", now.ready},
+                                                {"state", now.why},
+                                                {"drives_away", now.drives_away},
+                                                {"volumes_failed", now.volumes_failed}})};
   };
 }
 

@@ -6,13 +6,13 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/control/control_volumes.h"
 
 namespace strata::roof {
 namespace {
 
-nlohmann::json shown_instance(const Instance& one, const Instances& instances,
+nlohmann::json shown_instance(const exports::Instance& one, const exports::Instances& instances,
                               const std::vector<volume::VolumeKey>& volumes) {
   nlohmann::json out = {{"id", one.id},
                         {"name", one.name},
@@ -20,28 +20,28 @@ nlohmann::json shown_instance(const Instance& one, const Instances& instances,
                         {"address", one.address},
                         {"registered_ms", one.registered_ms},
                         {"volumes", nlohmann::json::array()}};
-  for (const Reservation& kept : instances.reservations()) {
+  for (const exports::Reservation& kept : instances.reservations()) {
     const auto found = std::ranges::find(volumes, kept.volume, &volume::VolumeKey::id);
     if (kept.instance == one.id && found != volumes.end()) out["volumes"].push_back(found->name);
   }
   return out;
 }
 
-Result<Instance> add_instance(Instances& instances, const std::string& owner,
-                              const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string name, json_string(request, "name"));
+Result<exports::Instance> add_instance(exports::Instances& instances, const std::string& owner,
+                                       const std::string& text) {
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
   std::optional<std::string> address;
   if (request.contains("address")) {
-    TRY_ASSIGN(address, json_string(request, "address"));
+    TRY_ASSIGN(address, codec::json_string(request, "address"));
   }
   return instances.add(owner, name, address);
 }
 
-Status end_instance(Instances& instances, const std::vector<volume::VolumeKey>& volumes,
+Status end_instance(exports::Instances& instances, const std::vector<volume::VolumeKey>& volumes,
                     const std::string& owner, const std::string& name) {
-  const std::vector<Instance> all = instances.list();
-  const auto found = std::ranges::find_if(all, [&](const Instance& one) {
+  const std::vector<exports::Instance> all = instances.list();
+  const auto found = std::ranges::find_if(all, [&](const exports::Instance& one) {
     return one.id == name || (one.name == name && one.account == owner);
   });
   if (found == all.end()) return Error(Code::kNotFound, "there is no instance " + name);
@@ -52,7 +52,7 @@ Status end_instance(Instances& instances, const std::vector<volume::VolumeKey>& 
 
 }  // namespace
 
-ControlRoute instances_route(Instances& instances, const volume::Catalog& volumes,
+ControlRoute instances_route(exports::Instances& instances, const volume::Catalog& volumes,
                              std::string owner) {
   return [&instances, &volumes, owner = std::move(owner)](
              const std::string& method, const std::string& path, const std::string& body) {
@@ -61,15 +61,15 @@ ControlRoute instances_route(Instances& instances, const volume::Catalog& volume
     if (rest.empty() && method == "GET") {
       nlohmann::json out;
       out["instances"] = nlohmann::json::array();
-      for (const Instance& one : instances.list()) {
+      for (const exports::Instance& one : instances.list()) {
         out["instances"].push_back(shown_instance(one, instances, all));
       }
-      return ControlAnswer{200, dump_json(out)};
+      return ControlAnswer{200, codec::dump_json(out)};
     }
     if (rest.empty() && method == "POST") {
       const auto made = add_instance(instances, owner, body);
       if (!made.ok()) return control_error(made.error());
-      return ControlAnswer{201, dump_json(shown_instance(*made, instances, all))};
+      return ControlAnswer{201, codec::dump_json(shown_instance(*made, instances, all))};
     }
     if (!rest.empty() && method == "DELETE") {
       const Status ended = end_instance(instances, all, owner, rest.substr(1));
@@ -80,7 +80,7 @@ ControlRoute instances_route(Instances& instances, const volume::Catalog& volume
   };
 }
 
-ControlRoute with_instances(ControlRoute route, const Instances& instances,
+ControlRoute with_instances(ControlRoute route, const exports::Instances& instances,
                             const volume::Catalog& volumes) {
   return [route = std::move(route), &instances, &volumes](
              const std::string& method, const std::string& path, const std::string& body) {

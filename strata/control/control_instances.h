@@ -10,20 +10,20 @@
 // those that are attached to it.
 #pragma once
 
+#include "blockdev/exports/instances.h"
 #include "blockdev/volume/catalog.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
-#include "strata/exports/instances.h"
 
 namespace strata::roof {
 
 // Instances and volumes outlive the routes. owner: the account of those that are made here.
-[[nodiscard]] ControlRoute instances_route(Instances& instances, const volume::Catalog& volumes,
-                                           std::string owner);
+[[nodiscard]] ControlRoute instances_route(exports::Instances& instances,
+                                           const volume::Catalog& volumes, std::string owner);
 
 // The volumes' route, with what instances have to do with it: a volume that is attached to one is
 // not deleted or renamed.
-[[nodiscard]] ControlRoute with_instances(ControlRoute route, const Instances& instances,
+[[nodiscard]] ControlRoute with_instances(ControlRoute route, const exports::Instances& instances,
                                           const volume::Catalog& volumes);
 
 }  // namespace strata::roof

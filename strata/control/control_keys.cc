@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 
 namespace strata::roof {
 namespace {
@@ -21,14 +21,14 @@ ControlAnswer list_keys(encryption::KeyRing& keys) {
   nlohmann::json body;
   nlohmann::json& list = body["keys"] = nlohmann::json::array();
   for (const encryption::KeyInfo& key : keys.list()) list.push_back(key_json(key));
-  return {200, dump_json(body)};
+  return {200, codec::dump_json(body)};
 }
 
 // The key that was made or rotated, as it is now.
 Result<nlohmann::json> tell_keys(encryption::KeyRing& keys, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string action, json_string(request, "action"));
-  TRY_ASSIGN(const std::string name, json_string(request, "name"));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
+  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
   if (action == "create") {
     TRY(keys.create(name));
   } else if (action == "rotate") {
@@ -52,7 +52,7 @@ ControlRoute keys_route(encryption::KeyRing& keys) {
       return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
     }
     const Result<nlohmann::json> told = tell_keys(keys, body);
-    return told.ok() ? ControlAnswer{200, dump_json(*told)} : control_error(told.error());
+    return told.ok() ? ControlAnswer{200, codec::dump_json(*told)} : control_error(told.error());
   };
 }
 

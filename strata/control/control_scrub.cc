@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/control/control_workers.h"
 
 namespace strata::roof {
@@ -23,7 +23,7 @@ ControlAnswer show_scrub(const worker::Crew& crew, const replica::Scrub& scrub) 
       {"failed", counts.failed.load()}};
   nlohmann::json& findings = body["findings"] = nlohmann::json::object();
   for (const auto& kind : counts.by_kind()) findings[std::string(kind.name)] = kind.count;
-  return {200, dump_json(body)};
+  return {200, codec::dump_json(body)};
 }
 
 }  // namespace

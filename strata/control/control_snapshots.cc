@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/log.h"
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/control/control_volumes.h"
 
 namespace strata::roof {
@@ -29,7 +29,7 @@ struct SnapshotRooms {
 
 Result<std::string> string_or(const json& request, const char* name, std::string otherwise) {
   if (!request.contains(name)) return otherwise;
-  return json_string(request, name);
+  return codec::json_string(request, name);
 }
 
 Result<std::string> place_of(const json& request) {
@@ -54,18 +54,18 @@ using Answer = Result<ControlAnswer>;
 
 Answer job_begun(const Result<uint64_t>& job) {
   if (!job.ok()) return job.error();
-  return ControlAnswer{202, dump_json({{"job", *job}})};
+  return ControlAnswer{202, codec::dump_json({{"job", *job}})};
 }
 
 Answer answer_create(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const std::string volume, json_string(request, "volume"));
+  TRY_ASSIGN(const std::string volume, codec::json_string(request, "volume"));
   TRY_ASSIGN(const std::string name, string_or(request, "name", ""));
   TRY_ASSIGN(const std::string place, place_of(request));
   uint64_t rate = 0;
   if (request.contains("rate")) {
-    TRY_ASSIGN(rate, json_u64(request, "rate"));
+    TRY_ASSIGN(rate, codec::json_u64(request, "rate"));
   }
-  TRY_ASSIGN(const bool full, json_flag(request, "full"));
+  TRY_ASSIGN(const bool full, codec::json_flag(request, "full"));
   return job_begun(rooms.snapshots.create(volume, name, place, rate, {.full = full}));
 }
 
@@ -75,18 +75,18 @@ Answer answer_list(const SnapshotRooms& rooms, const json& request) {
   json body;
   body["snapshots"] = json::array();
   for (const snapshot::SnapshotInfo& one : all) body["snapshots"].push_back(snapshot_json(one));
-  return ControlAnswer{200, dump_json(body)};
+  return ControlAnswer{200, codec::dump_json(body)};
 }
 
 Answer show(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const std::string name, json_string(request, "name"));
+  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
   TRY_ASSIGN(const std::string place, place_of(request));
   TRY_ASSIGN(const auto info, rooms.snapshots.show(name, place));
-  return ControlAnswer{200, dump_json(snapshot_json(info))};
+  return ControlAnswer{200, codec::dump_json(snapshot_json(info))};
 }
 
 Answer remove(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const std::string name, json_string(request, "name"));
+  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
   TRY_ASSIGN(const std::string place, place_of(request));
   TRY(rooms.snapshots.remove(name, place));
   if (place == snapshot::kOwnPlace) rooms.hurry("snapshot-gc");
@@ -94,8 +94,8 @@ Answer remove(const SnapshotRooms& rooms, const json& request) {
 }
 
 Answer diff(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const std::string from, json_string(request, "from"));
-  TRY_ASSIGN(const std::string to, json_string(request, "to"));
+  TRY_ASSIGN(const std::string from, codec::json_string(request, "from"));
+  TRY_ASSIGN(const std::string to, codec::json_string(request, "to"));
   TRY_ASSIGN(const std::string place, place_of(request));
   TRY_ASSIGN(const auto ranges, rooms.snapshots.diff(from, to, place));
   json body;
@@ -108,16 +108,16 @@ Answer diff(const SnapshotRooms& rooms, const json& request) {
   }
   body["changed_bytes"] = bytes;
   body["complete"] = ranges.size() <= kRangesMax;
-  return ControlAnswer{200, dump_json(body)};
+  return ControlAnswer{200, codec::dump_json(body)};
 }
 
 Answer restore(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const std::string name, json_string(request, "name"));
-  TRY_ASSIGN(const std::string volume, json_string(request, "volume"));
+  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
+  TRY_ASSIGN(const std::string volume, codec::json_string(request, "volume"));
   TRY_ASSIGN(const std::string place, place_of(request));
   snapshot::RestoreOptions options;
   if (request.contains("size_bytes")) {
-    TRY_ASSIGN(options.size_bytes, json_u64(request, "size_bytes"));
+    TRY_ASSIGN(options.size_bytes, codec::json_u64(request, "size_bytes"));
   }
   TRY_ASSIGN(const auto limits, limits_change(request));
   TRY_ASSIGN(options.provision, volume::apply_change({}, limits));
@@ -125,18 +125,18 @@ Answer restore(const SnapshotRooms& rooms, const json& request) {
   TRY_ASSIGN(options.data_key, wanted_data_key(request, rooms.snapshots.data_keys()));
   TRY_ASSIGN(const auto made, rooms.snapshots.restore(name, place, volume, options));
   rooms.hurry("hydration");
-  return ControlAnswer{201, dump_json(volume_json(made))};
+  return ControlAnswer{201, codec::dump_json(volume_json(made))};
 }
 
 Answer answer_verify(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const std::string name, json_string(request, "name"));
+  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
   TRY_ASSIGN(const std::string place, place_of(request));
   return job_begun(rooms.snapshots.verify(name, place));
 }
 
 Answer collect(const SnapshotRooms& rooms, const json& request) {
   TRY_ASSIGN(const std::string place, place_of(request));
-  TRY_ASSIGN(const bool forget_missing, json_flag(request, "forget_missing"));
+  TRY_ASSIGN(const bool forget_missing, codec::json_flag(request, "forget_missing"));
   return job_begun(rooms.snapshots.collect(place, forget_missing));
 }
 
@@ -151,11 +151,11 @@ Answer hydration(const SnapshotRooms& rooms, const json& /*request*/) {
                                {"total_bytes", one.total_bytes},
                                {"error", one.error}});
   }
-  return ControlAnswer{200, dump_json(body)};
+  return ControlAnswer{200, codec::dump_json(body)};
 }
 
 Answer job(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const uint64_t id, json_u64(request, "job"));
+  TRY_ASSIGN(const uint64_t id, codec::json_u64(request, "job"));
   TRY_ASSIGN(const snapshot::JobStatus status, rooms.snapshots.jobs().show(id));
   const json body = {{"job", status.id},
                      {"what", status.what},
@@ -165,11 +165,11 @@ Answer job(const SnapshotRooms& rooms, const json& request) {
                      {"code", status.failed ? std::string(code_name(status.code)) : ""},
                      {"done_bytes", status.done_bytes},
                      {"total_bytes", status.total_bytes}};
-  return ControlAnswer{200, dump_json(body)};
+  return ControlAnswer{200, codec::dump_json(body)};
 }
 
 Answer cancel(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const uint64_t id, json_u64(request, "job"));
+  TRY_ASSIGN(const uint64_t id, codec::json_u64(request, "job"));
   TRY(rooms.snapshots.jobs().cancel(id));
   return ControlAnswer{200, "{}"};
 }
@@ -191,8 +191,8 @@ constexpr Action kActions[] = {{"create", answer_create},
                                {"cancel", cancel}};
 
 Answer answer_snapshots(const SnapshotRooms& rooms, const std::string& body) {
-  TRY_ASSIGN(const json request, parse_json(body, kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string wanted, json_string(request, "action"));
+  TRY_ASSIGN(const json request, codec::parse_json(body, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string wanted, codec::json_string(request, "action"));
   for (const Action& action : kActions) {
     if (action.name == wanted) return action.answer(rooms, request);
   }

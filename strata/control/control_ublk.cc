@@ -6,13 +6,13 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/control/control_volumes.h"
 
 namespace strata::roof {
 namespace {
 
-nlohmann::json device_json(const UblkStatus& one) {
+nlohmann::json device_json(const exports::UblkStatus& one) {
   return {{"volume", one.record.volume},
           {"device", ublk::block_path(one.record.number)},
           {"read_only", one.record.read_only},
@@ -22,44 +22,46 @@ nlohmann::json device_json(const UblkStatus& one) {
           {"problem", one.problem}};
 }
 
-Result<UblkStatus> make_device(UblkDevices& devices, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
-  UblkWish wanted;
-  TRY_ASSIGN(wanted.volume, json_string(request, "volume"));
-  TRY_ASSIGN(wanted.read_only, json_flag(request, "read_only"));
-  TRY_ASSIGN(wanted.copy, json_flag(request, "copy"));
+Result<exports::UblkStatus> make_device(exports::UblkDevices& devices, const std::string& text) {
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
+  exports::UblkWish wanted;
+  TRY_ASSIGN(wanted.volume, codec::json_string(request, "volume"));
+  TRY_ASSIGN(wanted.read_only, codec::json_flag(request, "read_only"));
+  TRY_ASSIGN(wanted.copy, codec::json_flag(request, "copy"));
   if (request.contains("token")) {
-    TRY_ASSIGN(wanted.token, json_string(request, "token"));
+    TRY_ASSIGN(wanted.token, codec::json_string(request, "token"));
   }
   if (request.contains("queues")) {
-    TRY_ASSIGN(const uint64_t queues, json_u64(request, "queues"));
+    TRY_ASSIGN(const uint64_t queues, codec::json_u64(request, "queues"));
     wanted.queues = static_cast<uint32_t>(std::min<uint64_t>(queues, UINT32_MAX));
   }
   if (request.contains("sector_bytes")) {
-    TRY_ASSIGN(const uint64_t bytes, json_u64(request, "sector_bytes"));
+    TRY_ASSIGN(const uint64_t bytes, codec::json_u64(request, "sector_bytes"));
     wanted.sector_bytes = static_cast<uint32_t>(std::min<uint64_t>(bytes, UINT32_MAX));
   }
   return devices.add(wanted);
 }
 
-Status end_device(UblkDevices& devices, const std::string& volume, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
-  TRY_ASSIGN(const bool force, json_flag(request, "force"));
+Status end_device(exports::UblkDevices& devices, const std::string& volume,
+                  const std::string& text) {
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const bool force, codec::json_flag(request, "force"));
   return devices.remove(volume, force);
 }
 
-ControlAnswer answer_ublk(UblkDevices& devices, const std::string& method, std::string_view rest,
-                          const std::string& text) {
+ControlAnswer answer_ublk(exports::UblkDevices& devices, const std::string& method,
+                          std::string_view rest, const std::string& text) {
   if (rest.empty() && method == "GET") {
     nlohmann::json body;
     body["devices"] = nlohmann::json::array();
-    for (const UblkStatus& one : devices.list()) body["devices"].push_back(device_json(one));
-    return {200, dump_json(body)};
+    for (const exports::UblkStatus& one : devices.list())
+      body["devices"].push_back(device_json(one));
+    return {200, codec::dump_json(body)};
   }
   if (rest.empty() && method == "POST") {
-    const Result<UblkStatus> made = make_device(devices, text);
+    const Result<exports::UblkStatus> made = make_device(devices, text);
     if (!made.ok()) return control_error(made.error());
-    return {201, dump_json(device_json(*made))};
+    return {201, codec::dump_json(device_json(*made))};
   }
   constexpr std::string_view kEnd = "/end";
   if (rest.ends_with(kEnd) && method == "POST") {
@@ -73,14 +75,14 @@ ControlAnswer answer_ublk(UblkDevices& devices, const std::string& method, std::
 
 }  // namespace
 
-ControlRoute ublk_route(UblkDevices& devices) {
+ControlRoute ublk_route(exports::UblkDevices& devices) {
   return [&devices](const std::string& method, const std::string& path, const std::string& body) {
     return answer_ublk(devices, method, std::string_view(path).substr(std::strlen(kUblkPath)),
                        body);
   };
 }
 
-ControlRoute with_ublk(ControlRoute volumes, UblkDevices& devices) {
+ControlRoute with_ublk(ControlRoute volumes, exports::UblkDevices& devices) {
   return [volumes = std::move(volumes), &devices](
              const std::string& method, const std::string& path, const std::string& body) {
     const VolumeRequest asked = volume_request(method, path);

@@ -9,17 +9,17 @@
 // "problem".
 #pragma once
 
+#include "blockdev/exports/ublk_devices.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
-#include "strata/exports/ublk_devices.h"
 
 namespace strata::roof {
 
 // The devices outlive the route.
-[[nodiscard]] ControlRoute ublk_route(UblkDevices& devices);
+[[nodiscard]] ControlRoute ublk_route(exports::UblkDevices& devices);
 
 // The volumes' route, with what the devices have to do with it: a volume that is a device is not
 // deleted or renamed, and when one has grown the kernel is told.
-[[nodiscard]] ControlRoute with_ublk(ControlRoute volumes, UblkDevices& devices);
+[[nodiscard]] ControlRoute with_ublk(ControlRoute volumes, exports::UblkDevices& devices);
 
 }  // namespace strata::roof

@@ -6,8 +6,8 @@
 #include <mutex>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "objstore/object/receipt.h"
-#include "strata/base/json.h"
 
 namespace strata::roof {
 namespace {
@@ -97,10 +97,10 @@ Result<nlohmann::json> verify_bucket(replica::Inspector& inspector, const std::s
 
 Result<nlohmann::json> verify(replica::Inspector& inspector, const std::string& text,
                               const object::GoOn& go_on) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string bucket, json_string(request, "bucket"));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string bucket, codec::json_string(request, "bucket"));
   if (request.contains("key")) {
-    TRY_ASSIGN(const std::string key, json_string(request, "key"));
+    TRY_ASSIGN(const std::string key, codec::json_string(request, "key"));
     TRY_ASSIGN(const object::ObjectReceipt receipt,
                object::make_receipt(inspector, bucket, key, go_on));
     nlohmann::json body = {{"objects", nlohmann::json::array()}, {"next", nullptr}};
@@ -109,7 +109,7 @@ Result<nlohmann::json> verify(replica::Inspector& inspector, const std::string& 
   }
   std::string after;
   if (request.contains("after")) {
-    TRY_ASSIGN(after, json_string(request, "after"));
+    TRY_ASSIGN(after, codec::json_string(request, "after"));
   }
   return verify_bucket(inspector, bucket, after, go_on);
 }
@@ -131,7 +131,7 @@ ControlRoute verify_route(replica::Inspector& inspector, const std::atomic<bool>
     const object::GoOn go_on = [&stopping] { return !stopping.load(); };
     const Result<nlohmann::json> answer = verify(inspector, body, go_on);
     if (!answer.ok()) return control_error(answer.error());
-    return {200, dump_json(*answer)};
+    return {200, codec::dump_json(*answer)};
   };
 }
 

@@ -9,7 +9,7 @@
 
 #include "blockdev/layers/layer_spec.h"
 #include "common/base/deadline.h"
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 
 namespace strata::roof {
 namespace {
@@ -42,10 +42,10 @@ auto when_left(const volume::Catalog& catalog, const std::string& name, Change c
 Result<nlohmann::json> rbd_snapshots(volume::Catalog& catalog, const std::string& name,
                                      const nlohmann::json& request) {
   TRY_ASSIGN(const volume::ClusterVolume volume, catalog.in_cluster(name));
-  TRY_ASSIGN(const std::string action, json_string(request, "action"));
+  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   volume::ClusterVolumes& cluster = *catalog.cluster();
   if (action != "list") {
-    TRY_ASSIGN(const std::string snapshot, json_string(request, "snapshot"));
+    TRY_ASSIGN(const std::string snapshot, codec::json_string(request, "snapshot"));
     TRY(volume::check_volume_name(snapshot));
     if (action == "create") {
       TRY(cluster.take_snapshot(volume, snapshot));
@@ -68,19 +68,19 @@ Result<nlohmann::json> rbd_snapshots(volume::Catalog& catalog, const std::string
 }
 
 Result<volume::VolumeInfo> make(volume::Catalog& catalog, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string name, json_string(request, "name"));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
   TRY_ASSIGN(const auto change, limits_change(request));
   volume::CreateOptions options;
   uint64_t size = 0;
   if (request.contains("device")) {
     volume::DeviceWish device;
-    TRY_ASSIGN(device.path, json_string(request, "device"));
-    TRY_ASSIGN(device.adopt, json_flag(request, "adopt"));
+    TRY_ASSIGN(device.path, codec::json_string(request, "device"));
+    TRY_ASSIGN(device.adopt, codec::json_flag(request, "adopt"));
     options.device = std::move(device);
   }
   if (!options.device || request.contains("size_bytes")) {
-    TRY_ASSIGN(size, json_u64(request, "size_bytes"));
+    TRY_ASSIGN(size, codec::json_u64(request, "size_bytes"));
   }
   TRY_ASSIGN(options.provision, volume::apply_change({}, change));
   TRY_ASSIGN(options.in_cluster, wants_ceph(request));
@@ -89,11 +89,11 @@ Result<volume::VolumeInfo> make(volume::Catalog& catalog, const std::string& tex
 }
 
 Result<volume::VolumeInfo> make_in_place(volume::Catalog& catalog, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string name, json_string(request, "name"));
-  TRY_ASSIGN(const bool read_only, json_flag(request, "read_only"));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
+  TRY_ASSIGN(const bool read_only, codec::json_flag(request, "read_only"));
   volume::DeviceWish file;
-  TRY_ASSIGN(file.path, json_string(request, "path"));
+  TRY_ASSIGN(file.path, codec::json_string(request, "path"));
   file.kind = read_only ? volume::DiskKind::kReadOnlyImage : volume::DiskKind::kImage;
   volume::CreateOptions options;
   options.device = std::move(file);
@@ -106,9 +106,9 @@ Result<volume::VolumeInfo> make_in_place(volume::Catalog& catalog, const std::st
 Result<volume::VolumeInfo> make_of_image(volume::Catalog& catalog, const std::string& name,
                                          const nlohmann::json& request) {
   volume::CreateOptions options;
-  TRY_ASSIGN(options.image, json_string(request, "image"));
+  TRY_ASSIGN(options.image, codec::json_string(request, "image"));
   if (options.image.empty()) return Error(Code::kInvalidArgument, "an import needs an image");
-  TRY_ASSIGN(const uint64_t size, json_u64(request, "size_bytes"));
+  TRY_ASSIGN(const uint64_t size, codec::json_u64(request, "size_bytes"));
   TRY_ASSIGN(const auto change, limits_change(request));
   TRY_ASSIGN(options.provision, volume::apply_change({}, change));
   TRY_ASSIGN(options.in_cluster, wants_ceph(request));
@@ -119,8 +119,8 @@ Result<volume::VolumeInfo> make_of_image(volume::Catalog& catalog, const std::st
 Result<nlohmann::json> fsck(volume::Catalog& catalog, const std::string& name,
                             const nlohmann::json& request) {
   volume::FsckOptions options;
-  TRY_ASSIGN(options.repair, json_flag(request, "repair"));
-  TRY_ASSIGN(options.read_image, json_flag(request, "read"));
+  TRY_ASSIGN(options.repair, codec::json_flag(request, "repair"));
+  TRY_ASSIGN(options.read_image, codec::json_flag(request, "read"));
   TRY_ASSIGN(const volume::FsckReport report, catalog.fsck(name, options));
   nlohmann::json out;
   out["clean"] = report.clean();
@@ -136,7 +136,7 @@ Result<nlohmann::json> fsck(volume::Catalog& catalog, const std::string& name,
 
 Result<nlohmann::json> act(volume::Catalog& catalog, const std::string& name,
                            const std::string& action, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   if (!request.is_object()) return Error(Code::kInvalidArgument, "the request must be an object");
   if (action == "fsck") return fsck(catalog, name, request);
   if (action == "rbd-snapshot") return rbd_snapshots(catalog, name, request);
@@ -145,10 +145,10 @@ Result<nlohmann::json> act(volume::Catalog& catalog, const std::string& name,
     TRY_ASSIGN(const auto change, limits_change(request));
     TRY_ASSIGN(info, catalog.set(name, change));
   } else if (action == "resize") {
-    TRY_ASSIGN(const uint64_t size, json_u64(request, "size_bytes"));
+    TRY_ASSIGN(const uint64_t size, codec::json_u64(request, "size_bytes"));
     TRY_ASSIGN(info, catalog.resize(name, size));
   } else if (action == "rename") {
-    TRY_ASSIGN(const std::string to, json_string(request, "to"));
+    TRY_ASSIGN(const std::string to, codec::json_string(request, "to"));
     TRY_ASSIGN(info, when_left(catalog, name, [&] { return catalog.rename(name, to); }));
   } else if (action == "import") {
     TRY_ASSIGN(info, make_of_image(catalog, name, request));
@@ -161,7 +161,7 @@ Result<nlohmann::json> act(volume::Catalog& catalog, const std::string& name,
 
 ControlAnswer answer_of(const Result<nlohmann::json>& result) {
   if (!result.ok()) return control_error(result.error());
-  return {200, dump_json(*result)};
+  return {200, codec::dump_json(*result)};
 }
 
 ControlAnswer answer_volumes(volume::Catalog& catalog, const std::string& method,
@@ -172,12 +172,12 @@ ControlAnswer answer_volumes(volume::Catalog& catalog, const std::string& method
     for (const volume::VolumeInfo& info : catalog.list()) {
       body["volumes"].push_back(volume_json(info));
     }
-    return {200, dump_json(body)};
+    return {200, codec::dump_json(body)};
   }
   if (method != "POST") return control_error(wrong_method(kVolumesPath, "GET and POST"));
   const Result<volume::VolumeInfo> made = make(catalog, text);
   if (!made.ok()) return control_error(made.error());
-  return {201, dump_json(volume_json(*made))};
+  return {201, codec::dump_json(volume_json(*made))};
 }
 
 ControlAnswer answer_volume(volume::Catalog& catalog, const std::string& method,
@@ -195,7 +195,7 @@ ControlAnswer answer_volume(volume::Catalog& catalog, const std::string& method,
   if (method == "GET") {
     const Result<volume::VolumeInfo> info = catalog.show(name);
     if (!info.ok()) return control_error(info.error());
-    return {200, dump_json(volume_json(*info))};
+    return {200, codec::dump_json(volume_json(*info))};
   }
   if (method == "DELETE") {
     const Status removed = when_left(catalog, name, [&] { return catalog.remove(name); });
@@ -229,7 +229,7 @@ nlohmann::json meter_json(const volume::VolumeInfo& info) {
 
 Result<bool> wants_ceph(const nlohmann::json& request) {
   if (!request.contains("on")) return false;
-  TRY_ASSIGN(const std::string place, json_string(request, "on"));
+  TRY_ASSIGN(const std::string place, codec::json_string(request, "on"));
   if (place == "ceph" || place == "host") return place == "ceph";
   return Error(Code::kInvalidArgument, "a volume is on \"host\" or on \"ceph\"");
 }
@@ -237,7 +237,7 @@ Result<bool> wants_ceph(const nlohmann::json& request) {
 Result<std::optional<crypto::SealedKey>> wanted_data_key(const nlohmann::json& request,
                                                          crypto::DataKeys* keys) {
   const bool named = request.contains("key");
-  TRY_ASSIGN(const bool encrypted, json_flag(request, "encrypted"));
+  TRY_ASSIGN(const bool encrypted, codec::json_flag(request, "encrypted"));
   if (!encrypted && named) {
     return Error(Code::kInvalidArgument, "a key is for what is encrypted: say so, too");
   }
@@ -247,7 +247,7 @@ Result<std::optional<crypto::SealedKey>> wanted_data_key(const nlohmann::json& r
   }
   std::string master;
   if (named) {
-    TRY_ASSIGN(master, json_string(request, "key"));
+    TRY_ASSIGN(master, codec::json_string(request, "key"));
   }
   TRY_ASSIGN(auto made, keys->make(master));
   return std::optional(std::move(made));
@@ -261,16 +261,16 @@ void tell_encryption(nlohmann::json& out, const std::optional<crypto::SealedKey>
 Result<volume::ProvisionChange> limits_change(const nlohmann::json& request) {
   volume::ProvisionChange out;
   if (request.contains("profile")) {
-    TRY_ASSIGN(out.profile, json_string(request, "profile"));
+    TRY_ASSIGN(out.profile, codec::json_string(request, "profile"));
   }
   if (request.contains("iops")) {
-    TRY_ASSIGN(out.iops, json_u64(request, "iops"));
+    TRY_ASSIGN(out.iops, codec::json_u64(request, "iops"));
   }
   if (request.contains("throughput")) {
-    TRY_ASSIGN(out.bytes_per_second, json_u64(request, "throughput"));
+    TRY_ASSIGN(out.bytes_per_second, codec::json_u64(request, "throughput"));
   }
   if (request.contains("latency")) {
-    TRY_ASSIGN(out.latency, json_string(request, "latency"));
+    TRY_ASSIGN(out.latency, codec::json_string(request, "latency"));
   }
   if (request.contains("layers")) {
     const nlohmann::json& layers = request["layers"];
@@ -338,7 +338,7 @@ ControlRoute image_files_route(volume::Catalog& catalog) {
     if (method != "POST") return control_error(wrong_method(path, "POST"));
     const Result<volume::VolumeInfo> made = make_in_place(catalog, body);
     if (!made.ok()) return control_error(made.error());
-    return ControlAnswer{201, dump_json(volume_json(*made))};
+    return ControlAnswer{201, codec::dump_json(volume_json(*made))};
   };
 }
 

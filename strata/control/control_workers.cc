@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 
 namespace strata::roof {
 namespace {
@@ -11,24 +11,24 @@ ControlAnswer list_workers(const worker::Crew& crew) {
   nlohmann::json body;
   nlohmann::json& workers = body["workers"] = nlohmann::json::array();
   for (const worker::WorkerStatus& status : crew.list()) workers.push_back(worker_json(status));
-  return {200, dump_json(body)};
+  return {200, codec::dump_json(body)};
 }
 
 ControlAnswer show_worker(const worker::Crew& crew, const std::string& name) {
   const Result<worker::WorkerStatus> status = crew.show(name);
   if (!status.ok()) return control_error(status.error());
-  return {200, dump_json(worker_json(*status))};
+  return {200, codec::dump_json(worker_json(*status))};
 }
 
 Status tell_worker(worker::Crew& crew, const std::string& name, const std::string& body) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(body, kJsonRequestBytesMax));
-  TRY_ASSIGN(const std::string action, json_string(request, "action"));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(body, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   if (action == "start") return crew.begin(name);
   if (action == "pause") return crew.pause(name);
   if (action == "resume") return crew.resume(name);
   if (action == "rate") {
     if (!request.contains("rate")) return crew.set_rate(name, std::nullopt);
-    TRY_ASSIGN(const uint64_t rate, json_u64(request, "rate"));
+    TRY_ASSIGN(const uint64_t rate, codec::json_u64(request, "rate"));
     return crew.set_rate(name, rate);
   }
   return Error(Code::kInvalidArgument, "an action is start, pause, resume or rate");

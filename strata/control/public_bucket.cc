@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <array>
 
-#include "objstore/access/bucket_access.h"
-#include "strata/exports/snapshot_bucket.h"
+#include "common/access/bucket_access.h"
+#include "strata/places/snapshot_bucket.h"
 
 namespace strata::roof {
 namespace {

@@ -12,8 +12,8 @@
 
 #include "common/base/parse.h"
 #include "common/base/typed.h"
+#include "common/codec/json.h"
 #include "common/codec/text.h"
-#include "strata/base/json.h"
 #include "strata/control/aws_shapes.h"
 #include "strata/control/control_volumes.h"
 
@@ -47,7 +47,7 @@ Result<json> parse_document(std::string_view text, std::string_view name) {
     return bad_init(fmt::format("{} is larger than {}", name, format_size(kInitBytesMax)));
   }
   if (trim_lines(text).starts_with('{')) {
-    Result<json> document = parse_json(text, kInitBytesMax);
+    Result<json> document = codec::parse_json(text, kInitBytesMax);
     if (document.ok()) return document;
     return bad_init(fmt::format("{}: {}", name, json_syntax_error(text, document.error())));
   }
@@ -59,7 +59,7 @@ Result<json> parse_document(std::string_view text, std::string_view name) {
     return bad_init(fmt::format("{}, line {}: {}", name, error.source().begin.line,
                                 std::string(error.description())));
   }
-  return parse_json(as_json.str(), 2 * kInitBytesMax);
+  return codec::parse_json(as_json.str(), 2 * kInitBytesMax);
 }
 
 Status check_keys(const std::string& what, const json& entry,
@@ -110,7 +110,7 @@ Result<std::vector<std::string>> texts_key(const std::string& what, const json& 
 
 // A policy may be written as text, as it was copied, or as a table.
 std::string policy_text(const json& policy) {
-  return policy.is_string() ? policy.get<std::string>() : dump_json(policy);
+  return policy.is_string() ? policy.get<std::string>() : codec::dump_json(policy);
 }
 
 json public_read_policy(const std::string& bucket) {
@@ -170,7 +170,7 @@ Status add_public_access(BucketCalls& calls, const json& entry, const std::strin
   if (open != "read") return bad_init(fmt::format("{}: 'public' can be \"read\"", what));
   calls.add("public", "DELETE", "publicAccessBlock=", "");
   if (!entry.contains("policy")) {
-    calls.add("public", "PUT", "policy=", dump_json(public_read_policy(name)));
+    calls.add("public", "PUT", "policy=", codec::dump_json(public_read_policy(name)));
   }
   return {};
 }
@@ -248,7 +248,7 @@ Status plan_user(InitPlan& plan, const json& entry) {
         "Action=PutUserPolicy&Version=2010-05-08&UserName={}&PolicyName={}&PolicyDocument={}",
         codec::uri_encode(user.name, true), name, codec::uri_encode(document, true));
   };
-  if (!buckets.empty()) add_policy("buckets", dump_json(buckets_policy(buckets)));
+  if (!buckets.empty()) add_policy("buckets", codec::dump_json(buckets_policy(buckets)));
   if (const auto policy = entry.find("policy"); policy != entry.end()) {
     add_policy("policy", policy_text(*policy));
   }

@@ -9,11 +9,11 @@
 #include "common/codec/text.h"
 #include "common/codec/xml.h"
 #include "common/digest/checksum.h"
+#include "common/front/web_server.h"
 #include "common/http/client.h"
 #include "common/io/text_file.h"
 #include "common/sigv4/client.h"
 #include "objstore/iam/user_admin.h"
-#include "strata/base/web_server.h"
 #include "strata/init/init_plan.h"
 #include "strata/init/init_uploads.h"
 
@@ -145,8 +145,8 @@ Status run_init(const std::string& init, const InitGround& ground) {
   TRY_ASSIGN(const InitPlan plan, read_init_document(decode_text_file(text), name));
   const std::string socket = io::join_path(ground.data, "init.sock");
   TRY_ASSIGN(async::Listener listener, async::Listener::unix_socket(socket, 0600));
-  WebServer server("init", ground.access.loops, std::move(listener), ground.s3, ground.registry,
-                   http::ServerLimits{});
+  front::WebServer server("init", ground.access.loops, std::move(listener), ground.s3,
+                          ground.registry, http::ServerLimits{});
   server.start();
   const Status made = Init(ground, socket).run(plan, folder);
   server.stop(Deadline::after(kInitCallTimeout));

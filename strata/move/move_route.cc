@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 
 namespace strata::roof {
 namespace {
@@ -19,16 +19,16 @@ ControlAnswer show_move(const MoveWorker& worker, const worker::Crew& crew) {
                                {"passes", status.passes},
                                {"failures", status.failures},
                                {"paused", shift.ok() && shift->state == worker::State::kPaused}};
-  return {200, dump_json(body)};
+  return {200, codec::dump_json(body)};
 }
 
 Status tell_move(MoveWorker& worker, const std::string& text) {
-  TRY_ASSIGN(const nlohmann::json request, parse_json(text, kJsonRequestBytesMax));
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   if (request.contains("to")) {
-    TRY_ASSIGN(const std::string to, json_string(request, "to"));
+    TRY_ASSIGN(const std::string to, codec::json_string(request, "to"));
     return worker.start(to);
   }
-  TRY_ASSIGN(const std::string action, json_string(request, "action"));
+  TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   if (action == "finish") return worker.finish();
   if (action == "cancel") return worker.cancel();
   return Error(Code::kInvalidArgument, "an action is finish or cancel");

@@ -14,6 +14,7 @@
 #include <string>
 
 #include "common/async/blocking_pool.h"
+#include "common/async/loop_threads.h"
 #include "common/base/memory_account.h"
 #include "common/base/random.h"
 #include "common/io/clock.h"
@@ -21,7 +22,6 @@
 #include "common/worker/worker.h"
 #include "objstore/encryption/key_ring.h"
 #include "objstore/transfer/transfer.h"
-#include "strata/base/loop_threads.h"
 
 namespace strata::roof {
 
@@ -47,7 +47,7 @@ class MoveWorker final : public worker::Worker {
   struct Ground {
     replica::Store& store;
     encryption::KeyRing& keys;
-    LoopThreads& loops;
+    async::LoopThreads& loops;
     async::BlockingPool& pool;
     io::FileSystem& files;
     const io::Clock& clock;

@@ -2,7 +2,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/base/terminal.h"
 #include "strata/base/verbs.h"
 #include "strata/offline/durability_report.h"
@@ -28,7 +28,7 @@ ExitCode run_durability(const Question& arguments) {
   }
   const DurabilityAnswer answer = answer_durability(*question);
   if (arguments.json) {
-    print_exact(dump_json(durability_json(answer), 2) + "\n");
+    print_exact(codec::dump_json(durability_json(answer), 2) + "\n");
   } else {
     print(durability_text(answer));
   }

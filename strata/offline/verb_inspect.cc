@@ -2,8 +2,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
 #include "common/io/posix_file_system.h"
-#include "strata/base/json.h"
 #include "strata/base/terminal.h"
 #include "strata/base/verbs.h"
 #include "strata/offline/inspection.h"
@@ -24,7 +24,7 @@ ExitCode run_inspect(const InspectArguments& arguments) {
     return inspection.error().code == Code::kInvalidArgument ? ExitCode::kUsage : ExitCode::kFailed;
   }
   if (arguments.json) {
-    print_exact(dump_json(inspection_json(*inspection), 2) + "\n");
+    print_exact(codec::dump_json(inspection_json(*inspection), 2) + "\n");
   } else {
     print(inspection_text(*inspection));
   }

@@ -56,9 +56,9 @@ Result<std::unique_ptr<AzureFront>> AzureFront::open(const ServeOptions& options
   front->handler_ =
       std::make_unique<azure::AzureHandler>(ground.objects.objects(), ground.objects.directory(),
                                             std::move(config), ground.clock, ground.random);
-  front->server_ =
-      std::make_unique<WebServer>("azure", ground.loops, std::move(*listener), *front->handler_,
-                                  ground.registry, limits, WebServer::More{.tls = tls});
+  front->server_ = std::make_unique<front::WebServer>("azure", ground.loops, std::move(*listener),
+                                                      *front->handler_, ground.registry, limits,
+                                                      front::WebServer::More{.tls = tls});
   return front;
 }
 

@@ -139,22 +139,22 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
           },
       .data_keys = &ground.data_keys});
   TRY(self->uploads_->start());
-  self->exports_ = std::make_unique<SnapshotExports>(*volumes, *self->snapshots_);
-  TRY_ASSIGN(self->vhost_, VhostExports::open({.files = files,
-                                               .catalog = *volumes,
-                                               .exports = *self->exports_,
-                                               .registry = registry,
-                                               .random = random,
-                                               .memory = &ground.memory},
-                                              options.data));
-  TRY_ASSIGN(self->instances_, Instances::open(files, options.data, ground.clock, random));
+  self->exports_ = std::make_unique<exports::SnapshotExports>(*volumes, *self->snapshots_);
+  TRY_ASSIGN(self->vhost_, exports::VhostExports::open({.files = files,
+                                                        .catalog = *volumes,
+                                                        .exports = *self->exports_,
+                                                        .registry = registry,
+                                                        .random = random,
+                                                        .memory = &ground.memory},
+                                                       options.data));
+  TRY_ASSIGN(self->instances_, exports::Instances::open(files, options.data, ground.clock, random));
   self->guarded_exports_ =
-      std::make_unique<InstanceExports>(*self->exports_, *volumes, *self->instances_);
+      std::make_unique<exports::InstanceExports>(*self->exports_, *volumes, *self->instances_);
   TRY_ASSIGN(self->all_exports_,
-             MemoryExports::create(*self->guarded_exports_, options.memory_volumes));
+             exports::MemoryExports::create(*self->guarded_exports_, options.memory_volumes));
   TRY_ASSIGN(
       self->ublk_,
-      UblkDevices::open(
+      exports::UblkDevices::open(
           {.files = files, .exports = *self->all_exports_, .registry = registry, .random = random},
           options.data));
   registry.gauge("strata_volumes", "Volumes in the catalogue.", {},

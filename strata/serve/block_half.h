@@ -6,6 +6,12 @@
 #include <optional>
 #include <string>
 
+#include "blockdev/exports/instance_exports.h"
+#include "blockdev/exports/instances.h"
+#include "blockdev/exports/memory_exports.h"
+#include "blockdev/exports/snapshot_exports.h"
+#include "blockdev/exports/ublk_devices.h"
+#include "blockdev/exports/vhost_exports.h"
 #include "blockdev/nbd/server.h"
 #include "blockdev/snapshot/service.h"
 #include "blockdev/snapshot/uploads.h"
@@ -18,12 +24,6 @@
 #include "common/io/file_system.h"
 #include "common/io/space_ledger.h"
 #include "common/metrics/metrics.h"
-#include "strata/exports/instance_exports.h"
-#include "strata/exports/instances.h"
-#include "strata/exports/memory_exports.h"
-#include "strata/exports/snapshot_exports.h"
-#include "strata/exports/ublk_devices.h"
-#include "strata/exports/vhost_exports.h"
 #include "strata/options/options.h"
 #include "strata/serve/certificate_watch.h"
 #include "strata/serve/volume_watch.h"
@@ -69,11 +69,11 @@ class BlockHalf {
   [[nodiscard]] snapshot::SnapshotUploads& uploads() noexcept { return *uploads_; }
   // The same at every start: 16 hexadecimal digits.
   [[nodiscard]] const std::string& server_id() const noexcept { return server_id_; }
-  [[nodiscard]] Instances& instances() noexcept { return *instances_; }
+  [[nodiscard]] exports::Instances& instances() noexcept { return *instances_; }
   // Closes the NBD connections to the volume, without waiting for that.
   void disconnect(const std::string& volume);
-  [[nodiscard]] VhostExports& vhost_exports() noexcept { return *vhost_; }
-  [[nodiscard]] UblkDevices& ublk_devices() noexcept { return *ublk_; }
+  [[nodiscard]] exports::VhostExports& vhost_exports() noexcept { return *vhost_; }
+  [[nodiscard]] exports::UblkDevices& ublk_devices() noexcept { return *ublk_; }
   // Where the server really listens; absent when switched off.
   [[nodiscard]] std::optional<HostPort> tcp() const { return tcp_; }
   [[nodiscard]] std::optional<std::string> socket() const { return socket_; }
@@ -88,13 +88,13 @@ class BlockHalf {
   std::unique_ptr<snapshot::SnapshotService> snapshots_;
   std::unique_ptr<snapshot::SnapshotUploads> uploads_;
   std::string server_id_;
-  std::unique_ptr<SnapshotExports> exports_;
-  std::unique_ptr<Instances> instances_;
-  std::unique_ptr<InstanceExports> guarded_exports_;
-  std::unique_ptr<MemoryExports> all_exports_;
+  std::unique_ptr<exports::SnapshotExports> exports_;
+  std::unique_ptr<exports::Instances> instances_;
+  std::unique_ptr<exports::InstanceExports> guarded_exports_;
+  std::unique_ptr<exports::MemoryExports> all_exports_;
   std::unique_ptr<CertificateWatch> certificate_;  // of the NBD listeners
-  std::unique_ptr<VhostExports> vhost_;
-  std::unique_ptr<UblkDevices> ublk_;
+  std::unique_ptr<exports::VhostExports> vhost_;
+  std::unique_ptr<exports::UblkDevices> ublk_;
   std::unique_ptr<nbd::Server> server_;
   std::optional<HostPort> tcp_;
   std::optional<std::string> socket_;

@@ -3,12 +3,12 @@
 
 #include <memory>
 
-#include "strata/disks/cloud_images.h"
-#include "strata/disks/cloud_snapshots.h"
-#include "strata/disks/cloud_volumes.h"
-#include "strata/ebs/ebs_service.h"
-#include "strata/ec2/ec2_service.h"
-#include "strata/images/image_tasks.h"
+#include "blockdev/cloud/disks/cloud_images.h"
+#include "blockdev/cloud/disks/cloud_snapshots.h"
+#include "blockdev/cloud/disks/cloud_volumes.h"
+#include "blockdev/cloud/ebs/ebs_service.h"
+#include "blockdev/cloud/ec2/ec2_service.h"
+#include "blockdev/cloud/images/image_tasks.h"
 #include "strata/serve/object_half.h"
 
 namespace strata::roof {
@@ -17,18 +17,19 @@ namespace strata::roof {
 class CloudFront {
  public:
   // All that is handed in outlives this.
-  [[nodiscard]] static Result<std::unique_ptr<CloudFront>> open(const CloudGround& ground,
+  [[nodiscard]] static Result<std::unique_ptr<CloudFront>> open(const cloud::CloudGround& ground,
                                                                 ObjectHalf& objects,
-                                                                LoopThreads& loops,
+                                                                async::LoopThreads& loops,
                                                                 async::BlockingPool& pool,
                                                                 const std::string& region) {
     std::unique_ptr<CloudFront> self(new CloudFront(ground));
-    TRY_ASSIGN(self->tasks_, ImageTasks::open(self->snapshots_,
-                                              BucketFiles({objects.objects(), loops, pool,
-                                                           objects.keys(), region, ground.owner})));
-    self->ec2_ = std::make_unique<Ec2Service>(self->volumes_, self->snapshots_, self->images_,
-                                              *self->tasks_, pool);
-    self->ebs_ = std::make_unique<EbsService>(self->snapshots_, pool);
+    TRY_ASSIGN(self->tasks_,
+               cloud::ImageTasks::open(self->snapshots_,
+                                       BucketFiles({objects.objects(), loops, pool, objects.keys(),
+                                                    region, ground.owner})));
+    self->ec2_ = std::make_unique<cloud::Ec2Service>(self->volumes_, self->snapshots_,
+                                                     self->images_, *self->tasks_, pool);
+    self->ebs_ = std::make_unique<cloud::EbsService>(self->snapshots_, pool);
     objects.add_service(*self->ec2_);
     objects.add_service(*self->ebs_);
     return self;
@@ -36,20 +37,20 @@ class CloudFront {
   void start() { tasks_->start(); }
   void stop() { tasks_->stop(); }
 
-  [[nodiscard]] CloudVolumes& volumes() noexcept { return volumes_; }
-  [[nodiscard]] CloudSnapshots& snapshots() noexcept { return snapshots_; }
-  [[nodiscard]] CloudImages& images() noexcept { return images_; }
+  [[nodiscard]] cloud::CloudVolumes& volumes() noexcept { return volumes_; }
+  [[nodiscard]] cloud::CloudSnapshots& snapshots() noexcept { return snapshots_; }
+  [[nodiscard]] cloud::CloudImages& images() noexcept { return images_; }
 
  private:
-  explicit CloudFront(const CloudGround& ground)
+  explicit CloudFront(const cloud::CloudGround& ground)
       : snapshots_(ground), volumes_(ground, snapshots_), images_(ground, snapshots_) {}
 
-  CloudSnapshots snapshots_;
-  CloudVolumes volumes_;
-  CloudImages images_;
-  std::unique_ptr<ImageTasks> tasks_;
-  std::unique_ptr<Ec2Service> ec2_;
-  std::unique_ptr<EbsService> ebs_;
+  cloud::CloudSnapshots snapshots_;
+  cloud::CloudVolumes volumes_;
+  cloud::CloudImages images_;
+  std::unique_ptr<cloud::ImageTasks> tasks_;
+  std::unique_ptr<cloud::Ec2Service> ec2_;
+  std::unique_ptr<cloud::EbsService> ebs_;
 };
 
 }  // namespace strata::roof

@@ -11,7 +11,7 @@
 #include <sstream>
 
 #include "common/base/typed.h"
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 
 namespace strata::roof {
 namespace {
@@ -194,7 +194,7 @@ std::string seed_document(const std::string& seed) {
     document["objects"].push_back(
         {{"bucket", name}, {"folder", fs::absolute(at->path(), unknown).string()}});
   }
-  return document.is_null() ? std::string() : dump_json(document);
+  return document.is_null() ? std::string() : codec::dump_json(document);
 }
 
 // FAKE_GCS_PORT_HTTP stands for -port-http.
@@ -232,7 +232,7 @@ Result<EmulatorCommand> translate_azurite(const std::vector<std::string>& words,
   if (const char* const accounts = variable("AZURITE_ACCOUNTS");
       accounts != nullptr && *accounts != '\0') {
     TRY_ASSIGN(const nlohmann::json users, azurite_users(accounts, arguments));
-    arguments.init = dump_json({{"users", users}});
+    arguments.init = codec::dump_json({{"users", users}});
     arguments.defaults["azure_clients"] = "keys";
   }
   return std::move(to.command);

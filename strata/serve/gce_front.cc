@@ -16,10 +16,11 @@ Result<std::unique_ptr<GceFront>> GceFront::open(const ServeOptions& options,
   if (!listener) return std::unique_ptr<GceFront>();
   TRY_ASSIGN(gcs::AuthenticatorOptions clients, google_clients(options, credentials, ground.files));
   std::unique_ptr<GceFront> front(new GceFront());
-  front->handler_ = std::make_unique<GceHandler>(ground.parts, std::move(clients), options.region);
-  front->server_ =
-      std::make_unique<WebServer>("gce", ground.loops, std::move(*listener), *front->handler_,
-                                  ground.registry, limits, WebServer::More{.tls = tls});
+  front->handler_ =
+      std::make_unique<cloud::GceHandler>(ground.parts, std::move(clients), options.region);
+  front->server_ = std::make_unique<front::WebServer>("gce", ground.loops, std::move(*listener),
+                                                      *front->handler_, ground.registry, limits,
+                                                      front::WebServer::More{.tls = tls});
   return front;
 }
 

@@ -3,11 +3,11 @@
 
 #include <memory>
 
+#include "blockdev/cloud/gce/gce_handler.h"
+#include "common/async/loop_threads.h"
+#include "common/front/web_server.h"
 #include "common/http/server.h"
 #include "common/tls/current_context.h"
-#include "strata/base/loop_threads.h"
-#include "strata/base/web_server.h"
-#include "strata/gce/gce_handler.h"
 #include "strata/options/credentials.h"
 #include "strata/options/options.h"
 
@@ -18,8 +18,8 @@ class GceFront {
  public:
   // What it stands on; outlives this.
   struct Ground {
-    GceHandler::Parts parts;
-    LoopThreads& loops;
+    cloud::GceHandler::Parts parts;
+    async::LoopThreads& loops;
     metrics::Registry& registry;
     io::FileSystem& files;
   };
@@ -31,12 +31,12 @@ class GceFront {
                                                               const Ground& ground,
                                                               http::ServerLimits limits,
                                                               const tls::CurrentContext* tls);
-  [[nodiscard]] WebServer& server() noexcept { return *server_; }
+  [[nodiscard]] front::WebServer& server() noexcept { return *server_; }
 
  private:
   GceFront() = default;
   std::unique_ptr<http::Handler> handler_;
-  std::unique_ptr<WebServer> server_;
+  std::unique_ptr<front::WebServer> server_;
 };
 
 }  // namespace strata::roof

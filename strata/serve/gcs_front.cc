@@ -25,12 +25,12 @@ Result<std::unique_ptr<GcsFront>> GcsFront::open(const ServeOptions& options,
   std::unique_ptr<GcsFront> front(new GcsFront());
   front->handler_ = std::make_unique<gcs::GcsHandler>(
       ground.objects.objects(), ground.objects.directory(), std::move(config), ground.clock);
-  front->server_ =
-      std::make_unique<WebServer>("gcs", ground.loops, std::move(*listener), *front->handler_,
-                                  ground.registry, limits, WebServer::More{.tls = tls});
+  front->server_ = std::make_unique<front::WebServer>("gcs", ground.loops, std::move(*listener),
+                                                      *front->handler_, ground.registry, limits,
+                                                      front::WebServer::More{.tls = tls});
   TRY_ASSIGN(listener, listen_if_free(options.gcs_plain, true, "gcs"));
   if (listener) {
-    front->plain_server_ = std::make_unique<WebServer>(
+    front->plain_server_ = std::make_unique<front::WebServer>(
         "gcs_plain", ground.loops, std::move(*listener), *front->handler_, ground.registry, limits);
   }
   return front;

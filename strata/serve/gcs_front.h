@@ -3,14 +3,14 @@
 
 #include <memory>
 
+#include "common/async/loop_threads.h"
 #include "common/base/random.h"
+#include "common/front/web_server.h"
 #include "common/http/server.h"
 #include "common/io/clock.h"
 #include "common/io/file_system.h"
 #include "common/metrics/metrics.h"
 #include "common/tls/current_context.h"
-#include "strata/base/loop_threads.h"
-#include "strata/base/web_server.h"
 #include "strata/options/credentials.h"
 #include "strata/options/options.h"
 #include "strata/serve/object_half.h"
@@ -23,7 +23,7 @@ class GcsFront {
   // What it stands on; outlives this.
   struct Ground {
     ObjectHalf& objects;
-    LoopThreads& loops;
+    async::LoopThreads& loops;
     metrics::Registry& registry;
     const io::Clock& clock;
     MemoryAccount& memory;
@@ -38,15 +38,15 @@ class GcsFront {
                                                               Ground ground,
                                                               http::ServerLimits limits,
                                                               const tls::CurrentContext* tls);
-  [[nodiscard]] WebServer& server() noexcept { return *server_; }
+  [[nodiscard]] front::WebServer& server() noexcept { return *server_; }
   void start();
   void stop(Deadline deadline);
 
  private:
   GcsFront() = default;
   std::unique_ptr<http::Handler> handler_;
-  std::unique_ptr<WebServer> server_;
-  std::unique_ptr<WebServer> plain_server_;  // of ServeOptions::gcs_plain; or null
+  std::unique_ptr<front::WebServer> server_;
+  std::unique_ptr<front::WebServer> plain_server_;  // of ServeOptions::gcs_plain; or null
 };
 
 }  // namespace strata::roof

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "blockdev/exports/volume_file.h"
 #include "common/async/socket.h"
 #include "common/base/descriptors.h"
 #include "common/base/log.h"
@@ -26,7 +27,6 @@
 #include "strata/control/control_verify.h"
 #include "strata/control/control_volumes.h"
 #include "strata/control/control_workers.h"
-#include "strata/exports/volume_file.h"
 #include "strata/init/init_run.h"
 #include "strata/move/move_route.h"
 #include "strata/serve/ports.h"
@@ -84,7 +84,7 @@ Status House::open_rooms() {
   TRY_ASSIGN(trial, start_thread("the server", [] {}));
   trial.join();
   pool_ = std::make_unique<async::BlockingPool>("calls", kPoolThreads);
-  TRY_ASSIGN(loops_, LoopThreads::start(options_.threads));
+  TRY_ASSIGN(loops_, async::LoopThreads::start(options_.threads));
   // Drives and volumes that share a filesystem share its free space.
   const auto ledger = std::make_shared<io::SpaceLedger>();
   const ObjectHalf::Ground ground{*files_,   clock_,       random_, *store_pool_, *loops_,
@@ -137,15 +137,16 @@ http::ServerLimits House::web_limits() noexcept {
   return limits;
 }
 
-Result<std::unique_ptr<WebServer>> House::open_web(const char* wire, const HostPort& address,
-                                                   http::Handler& handler, WebServer::More more) {
+Result<std::unique_ptr<front::WebServer>> House::open_web(const char* wire, const HostPort& address,
+                                                          http::Handler& handler,
+                                                          front::WebServer::More more) {
   Result<async::Listener> listener = async::Listener::tcp(address);
   if (!listener.ok()) return listen_error(listener.error(), wire);
   http::ServerLimits limits = web_limits();
   // Who looks after the server comes in small numbers, and gets in where its users have to wait.
   if (std::string_view(wire) == "admin") limits.connections_max = kOperatorConnectionsMax;
-  return std::make_unique<WebServer>(wire, *loops_, std::move(*listener), handler, registry_,
-                                     limits, more);
+  return std::make_unique<front::WebServer>(wire, *loops_, std::move(*listener), handler, registry_,
+                                            limits, more);
 }
 
 Status House::open_admin(const AccessGround& access) {
@@ -170,7 +171,7 @@ Status House::open_admin(const AccessGround& access) {
                       clock_, random_, *pool_, *comparison_, *images_, *files_, options_.data,
                       std::move(administers),
                       [this](const std::string& volume) {
-                        return open_volume_file(blocks_->catalog(), volume);
+                        return exports::open_volume_file(blocks_->catalog(), volume);
                       }},
         std::move(facts));
     handler = console_.get();
@@ -211,21 +212,22 @@ Status House::mount_volumes() {
   const std::string owner = objects_->directory().owner_account();
   control_handler_->mount(kVolumesPath, volumes);
   control_handler_->mount(kImageFilesPath, image_files_route(blocks_->catalog()));
-  const CloudGround ground{blocks_->catalog(),
-                           blocks_->snapshots(),
-                           blocks_->uploads(),
-                           *crew_,
-                           *files_,
-                           clock_,
-                           random_,
-                           absolute_path(options_.data),
-                           blocks_->server_id(),
-                           owner,
-                           volumes,
-                           objects_->keys(),
-                           blocks_->instances(),
-                           [this](const std::string& volume) { blocks_->disconnect(volume); },
-                           options_.cloud_state_delay};
+  const cloud::CloudGround ground{
+      blocks_->catalog(),
+      blocks_->snapshots(),
+      blocks_->uploads(),
+      *crew_,
+      *files_,
+      clock_,
+      random_,
+      absolute_path(options_.data),
+      blocks_->server_id(),
+      owner,
+      volumes,
+      objects_->keys(),
+      blocks_->instances(),
+      [this](const std::string& volume) { blocks_->disconnect(volume); },
+      options_.cloud_state_delay};
   TRY_ASSIGN(cloud_front_, CloudFront::open(ground, *objects_, *loops_, *pool_, options_.region));
   control_handler_->mount(kInstancesPath,
                           instances_route(blocks_->instances(), blocks_->catalog(), owner));
@@ -277,8 +279,8 @@ Status House::open_servers() {
              async::Listener::unix_socket(control_socket_path(options_.data), 0600));
   http::ServerLimits control_limits;
   control_limits.connections_max = kOperatorConnectionsMax;
-  control_server_ = std::make_unique<WebServer>("control", *loops_, std::move(control),
-                                                *control_handler_, registry_, control_limits);
+  control_server_ = std::make_unique<front::WebServer>(
+      "control", *loops_, std::move(control), *control_handler_, registry_, control_limits);
   TRY(blocks_->start(options_));
   if (!options_.init.empty()) {
     TRY(run_init(options_.init, {*files_, access, blocks_->catalog(), objects_->handler(),
@@ -370,7 +372,8 @@ ServerStatus House::status() const {
   out.warnings = warnings_;
   out.listeners = listeners();
   out.nbd_tls = nbd_tls_name(options_.nbd_tls);
-  for (const WebServer* server : {s3_server_.get(), website_server_.get(), admin_server_.get()}) {
+  for (const front::WebServer* server :
+       {s3_server_.get(), website_server_.get(), admin_server_.get()}) {
     if (server != nullptr) out.http_connections += server->connections();
   }
   if (gcs_front_) out.http_connections += gcs_front_->server().connections();

@@ -6,8 +6,10 @@
 #include <optional>
 
 #include "common/async/blocking_pool.h"
+#include "common/async/loop_threads.h"
 #include "common/base/memory_account.h"
 #include "common/base/random.h"
+#include "common/front/web_server.h"
 #include "common/io/clock.h"
 #include "common/io/file_system.h"
 #include "common/metrics/metrics.h"
@@ -15,8 +17,6 @@
 #include "objstore/encryption/volume_keys.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/drive_list.h"
-#include "strata/base/loop_threads.h"
-#include "strata/base/web_server.h"
 #include "strata/console/console_handler.h"
 #include "strata/control/admin_handler.h"
 #include "strata/control/control_access.h"
@@ -64,10 +64,10 @@ class House {
   // What the verbs ask of volumes, and of drives.
   [[nodiscard]] Status mount_volumes();
   void mount_drives();
-  [[nodiscard]] Result<std::unique_ptr<WebServer>> open_web(const char* wire,
-                                                            const HostPort& address,
-                                                            http::Handler& handler,
-                                                            WebServer::More more);
+  [[nodiscard]] Result<std::unique_ptr<front::WebServer>> open_web(const char* wire,
+                                                                   const HostPort& address,
+                                                                   http::Handler& handler,
+                                                                   front::WebServer::More more);
   // Health and metrics, and the console if the options want it.
   [[nodiscard]] Status open_admin(const AccessGround& access);
   [[nodiscard]] http::ServerLimits web_limits() noexcept;
@@ -97,7 +97,7 @@ class House {
   // Calls on pool_ wait for the store. With one pool they could take every thread that it needs.
   std::unique_ptr<async::BlockingPool> store_pool_;
   std::unique_ptr<async::BlockingPool> pool_;
-  std::unique_ptr<LoopThreads> loops_;
+  std::unique_ptr<async::LoopThreads> loops_;
   std::unique_ptr<ObjectHalf> objects_;
   std::unique_ptr<encryption::VolumeKeys> volume_keys_;
   std::unique_ptr<MoveWorker> move_;
@@ -107,18 +107,18 @@ class House {
   std::unique_ptr<AdminHandler> admin_handler_;
   std::unique_ptr<S3Front> s3_front_;
   std::unique_ptr<ControlHandler> control_handler_;
-  RecentRequests recent_requests_;  // on the S3 port
+  front::RecentRequests recent_requests_;  // on the S3 port
   std::unique_ptr<Comparison> comparison_;
   std::unique_ptr<ImageJobs> images_;
   std::unique_ptr<ConsoleHandler> console_;        // null: switched off
   std::unique_ptr<CertificateWatch> certificate_;  // null: S3 is served in the clear
-  std::unique_ptr<WebServer> s3_server_;
-  std::unique_ptr<WebServer> website_server_;
+  std::unique_ptr<front::WebServer> s3_server_;
+  std::unique_ptr<front::WebServer> website_server_;
   std::unique_ptr<GcsFront> gcs_front_;      // null: Google Cloud Storage is not served
   std::unique_ptr<AzureFront> azure_front_;  // null: Azure Blob Storage is not served
   std::unique_ptr<GceFront> gce_front_;      // null: Compute Engine is not served
-  std::unique_ptr<WebServer> admin_server_;
-  std::unique_ptr<WebServer> control_server_;
+  std::unique_ptr<front::WebServer> admin_server_;
+  std::unique_ptr<front::WebServer> control_server_;
   std::atomic<bool> draining_{false};
   std::atomic<int64_t> ready_ms_{0};
 };

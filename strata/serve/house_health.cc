@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "common/io/set_aside.h"
 #include "strata/attach/attach.h"
-#include "strata/base/set_aside.h"
 #include "strata/serve/house.h"
 
 namespace strata::roof {
@@ -104,7 +104,7 @@ void House::warn_of_lists_set_aside() {
   const auto names = files_->list(options_.data);
   if (!names.ok()) return;
   for (const std::string& name : *names) {
-    if (!name.ends_with(kSetAsideEnding)) continue;
+    if (!name.ends_with(io::kSetAsideEnding)) continue;
     warnings_.push_back(fmt::format(
         "{} could not be read and was set aside, so exports or tasks that it lists may be missing. "
         "Make them again, and remove the file",

@@ -6,16 +6,16 @@
 #include <atomic>
 #include <memory>
 
+#include "common/async/loop_threads.h"
 #include "common/worker/worker.h"
 #include "objstore/replica/store.h"
-#include "strata/base/loop_threads.h"
 
 namespace strata::roof {
 
 class LeasedWorker final : public worker::Worker {
  public:
   // All outlive this.
-  LeasedWorker(worker::Worker& worker, replica::Gateways& others, LoopThreads& loops)
+  LeasedWorker(worker::Worker& worker, replica::Gateways& others, async::LoopThreads& loops)
       : worker_(worker), others_(others), loops_(loops) {}
   [[nodiscard]] std::string_view name() const noexcept override { return worker_.name(); }
   [[nodiscard]] std::string_view purpose() const noexcept override { return worker_.purpose(); }
@@ -26,7 +26,7 @@ class LeasedWorker final : public worker::Worker {
  private:
   worker::Worker& worker_;
   replica::Gateways& others_;
-  LoopThreads& loops_;
+  async::LoopThreads& loops_;
   std::unique_ptr<replica::Lease> lease_;  // while a pass is under way
   std::atomic<bool> elsewhere_{false};
 };

@@ -14,8 +14,8 @@
 #include "objstore/s3/s3_handler.h"
 #include "objstore/website/website_handler.h"
 #include "strata/control/public_bucket.h"
-#include "strata/exports/snapshot_bucket.h"
 #include "strata/move/move_worker.h"
+#include "strata/places/snapshot_bucket.h"
 #include "strata/serve/leased_worker.h"
 #include "strata/serve/store_keys.h"
 

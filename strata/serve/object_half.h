@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/async/blocking_pool.h"
+#include "common/async/loop_threads.h"
 #include "common/base/memory_account.h"
 #include "common/base/random.h"
 #include "common/http/server.h"
@@ -15,7 +16,6 @@
 #include "common/worker/worker.h"
 #include "objstore/replica/members/replica_set.h"
 #include "strata/base/drive_list.h"
-#include "strata/base/loop_threads.h"
 #include "strata/options/credentials.h"
 #include "strata/options/options.h"
 
@@ -46,7 +46,7 @@ class ObjectHalf {
     const io::Clock& clock;
     RandomSource& random;
     async::BlockingPool& pool;
-    LoopThreads& loops;
+    async::LoopThreads& loops;
     metrics::Registry& registry;
     DriveList& drive_list;  // without drives where a cluster has the objects
     std::shared_ptr<io::SpaceLedger> ledger;

@@ -6,9 +6,9 @@
 
 #include "objstore/object/object_store.h"
 #include "objstore/replica/scrub/scrub.h"
-#include "strata/exports/own_place.h"
-#include "strata/exports/s3_place.h"
-#include "strata/exports/snapshot_bucket.h"
+#include "strata/places/own_place.h"
+#include "strata/places/s3_place.h"
+#include "strata/places/snapshot_bucket.h"
 
 namespace strata::roof {
 namespace {
@@ -44,8 +44,9 @@ class DamageWatch {
   int64_t seen_ms_ = 0;    // under mutex_
 };
 
-Result<Place> bucket_place(ObjectHalf& objects, LoopThreads& loops, const std::string& region,
-                           std::string_view rest, const std::function<int64_t()>& damage) {
+Result<Place> bucket_place(ObjectHalf& objects, async::LoopThreads& loops,
+                           const std::string& region, std::string_view rest,
+                           const std::function<int64_t()>& damage) {
   if (rest.find_first_of("?#%") != std::string_view::npos) {
     return Error(Code::kInvalidArgument,
                  "a place for snapshots is 's3://BUCKET[/PREFIX]', without other characters");
@@ -61,7 +62,7 @@ Result<Place> bucket_place(ObjectHalf& objects, LoopThreads& loops, const std::s
 
 }  // namespace
 
-snapshot::SnapshotService::MakePlace snapshot_places(ObjectHalf& objects, LoopThreads& loops,
+snapshot::SnapshotService::MakePlace snapshot_places(ObjectHalf& objects, async::LoopThreads& loops,
                                                      const io::Clock& clock, std::string region) {
   const auto watch = std::make_shared<DamageWatch>(objects, clock);
   const std::function<int64_t()> damage = [watch] { return watch->seen_ms(); };

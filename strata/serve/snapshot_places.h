@@ -2,7 +2,7 @@
 #pragma once
 
 #include "blockdev/snapshot/service.h"
-#include "strata/base/loop_threads.h"
+#include "common/async/loop_threads.h"
 #include "strata/serve/object_half.h"
 
 namespace strata::roof {
@@ -11,7 +11,7 @@ namespace strata::roof {
 // elsewhere, with the keys that s3_place.h finds. kInvalidArgument for another name. All outlive
 // what it makes.
 [[nodiscard]] snapshot::SnapshotService::MakePlace snapshot_places(ObjectHalf& objects,
-                                                                   LoopThreads& loops,
+                                                                   async::LoopThreads& loops,
                                                                    const io::Clock& clock,
                                                                    std::string region);
 

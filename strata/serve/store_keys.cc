@@ -30,7 +30,7 @@ async::Task<Status> write_keys(replica::Store& store, std::optional<replica::Row
 
 class KeysInRow final : public encryption::KeyPlace {
  public:
-  KeysInRow(replica::Store& store, LoopThreads& loops) : store_(store), loops_(loops) {}
+  KeysInRow(replica::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
   [[nodiscard]] Result<ByteVector> read() override {
     TRY_ASSIGN(before_, loops_.run(read_keys(store_)));
     if (!before_) return Error(Code::kNotFound, "there are no keys yet");
@@ -44,14 +44,15 @@ class KeysInRow final : public encryption::KeyPlace {
 
  private:
   replica::Store& store_;
-  LoopThreads& loops_;
+  async::LoopThreads& loops_;
   std::optional<replica::Row> before_;
 };
 
 // Tells the other servers of each write, so that they stop encrypting with an older generation.
 class AnnouncedKeys final : public encryption::KeyPlace {
  public:
-  AnnouncedKeys(std::unique_ptr<KeyPlace> place, replica::Gateways& others, LoopThreads& loops)
+  AnnouncedKeys(std::unique_ptr<KeyPlace> place, replica::Gateways& others,
+                async::LoopThreads& loops)
       : place_(std::move(place)), others_(others), loops_(loops) {}
   [[nodiscard]] Result<ByteVector> read() override { return place_->read(); }
   [[nodiscard]] Status write(Bytes text) override {
@@ -63,7 +64,7 @@ class AnnouncedKeys final : public encryption::KeyPlace {
  private:
   const std::unique_ptr<KeyPlace> place_;
   replica::Gateways& others_;
-  LoopThreads& loops_;
+  async::LoopThreads& loops_;
 };
 
 async::Task<void> hear_of_keys(encryption::KeyRing& ring) {
@@ -75,8 +76,8 @@ async::Task<void> hear_of_keys(encryption::KeyRing& ring) {
 
 Result<std::unique_ptr<StoreKeys>> StoreKeys::open(replica::Store& store,
                                                    std::unique_ptr<encryption::KeyPlace> file,
-                                                   LoopThreads& loops, const io::Clock& clock,
-                                                   RandomSource& random) {
+                                                   async::LoopThreads& loops,
+                                                   const io::Clock& clock, RandomSource& random) {
   std::unique_ptr<encryption::KeyPlace> place = std::move(file);
   if (!place) place = std::make_unique<KeysInRow>(store, loops);
   replica::Gateways* const others = store.gateways();

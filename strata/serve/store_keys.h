@@ -4,10 +4,10 @@
 
 #include <memory>
 
+#include "common/async/loop_threads.h"
 #include "objstore/encryption/key_ring.h"
 #include "objstore/object/object_store.h"
 #include "objstore/replica/store.h"
-#include "strata/base/loop_threads.h"
 
 namespace strata::roof {
 
@@ -16,7 +16,7 @@ class StoreKeys {
  public:
   // Reads the keys and makes none. file: null for keys in the store. The rest outlives this.
   [[nodiscard]] static Result<std::unique_ptr<StoreKeys>> open(
-      replica::Store& store, std::unique_ptr<encryption::KeyPlace> file, LoopThreads& loops,
+      replica::Store& store, std::unique_ptr<encryption::KeyPlace> file, async::LoopThreads& loops,
       const io::Clock& clock, RandomSource& random);
   ~StoreKeys();
   StoreKeys(const StoreKeys&) = delete;
@@ -28,9 +28,9 @@ class StoreKeys {
   [[nodiscard]] encryption::KeyRing& ring() noexcept { return *ring_; }
 
  private:
-  StoreKeys(replica::Store& store, LoopThreads& loops) : store_(store), loops_(loops) {}
+  StoreKeys(replica::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
   replica::Store& store_;
-  LoopThreads& loops_;
+  async::LoopThreads& loops_;
   std::unique_ptr<encryption::KeyRing> ring_;
 };
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "common/base/check.h"
+#include "common/front/batch.h"
 #include "objstore/azure/call/blob_fields.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/container_state.h"
@@ -15,7 +16,6 @@
 #include "objstore/azure/request/shared_key.h"
 #include "objstore/azure/request/tag_query.h"
 #include "objstore/azure/route.h"
-#include "objstore/wire/calls_in_parts.h"
 
 using namespace strata;
 using namespace strata::azure;
@@ -37,7 +37,7 @@ void fuzz_line(std::string_view text) {
   (void)stated_body(head).ok();
   (void)parse_shared_key(text);
   Result<Target> target = parse_target(text.substr(0, text.size() / 2), text);
-  const Result<wire::Parameters> query = wire::Parameters::parse(text);
+  const Result<front::Parameters> query = front::Parameters::parse(text);
   if (!target.ok() || !query.ok()) return;
   (void)shared_key_text(head, *target, *query, false);
   const Result<Grant> grant = parse_grant(*query);
@@ -71,7 +71,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   fuzz_line(text);
   fuzz_documents(text);
-  const auto calls = wire::parse_calls(text, "b", 100);
+  const auto calls = front::parse_calls(text, "b", 100);
   if (calls.ok()) CHECK(calls->size() <= 100);
   return 0;
 }

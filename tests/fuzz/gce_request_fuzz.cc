@@ -4,13 +4,13 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "blockdev/cloud/gce/gce_filter.h"
+#include "blockdev/cloud/gce/gce_methods.h"
+#include "blockdev/cloud/gce/gce_names.h"
 #include "common/base/check.h"
-#include "strata/gce/gce_filter.h"
-#include "strata/gce/gce_methods.h"
-#include "strata/gce/gce_names.h"
 
 using namespace strata;
-using namespace strata::roof;
+using namespace strata::cloud;
 
 namespace {
 
@@ -21,7 +21,7 @@ void fuzz_path(std::string_view text) {
     const std::string_view path = route->method->path;
     CHECK(route->method->verb == verb);
     CHECK(static_cast<size_t>(std::ranges::count(path, '*')) == route->names.size());
-    const auto query = wire::Parameters::parse(text);
+    const auto query = front::Parameters::parse(text);
     const nlohmann::json body = nlohmann::json::parse(text, nullptr, false);
     if (query.ok() && body.is_object()) (void)check_gce_request(*route->method, *query, body).ok();
   }

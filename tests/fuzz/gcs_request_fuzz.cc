@@ -5,18 +5,18 @@
 #include <cstdint>
 
 #include "common/base/check.h"
+#include "common/front/parameters.h"
+#include "common/front/selection.h"
 #include "objstore/gcs/call/bucket_resource.h"
 #include "objstore/gcs/call/object_resource.h"
 #include "objstore/gcs/call/upload_sessions.h"
 #include "objstore/gcs/object/content_range.h"
 #include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/request/authenticator.h"
-#include "objstore/gcs/request/selection.h"
 #include "objstore/gcs/request/signature.h"
 #include "objstore/gcs/request/signed_url.h"
 #include "objstore/gcs/route.h"
 #include "objstore/wire/local_program.h"
-#include "objstore/wire/parameters.h"
 
 using namespace strata;
 using namespace strata::gcs;
@@ -26,7 +26,7 @@ namespace {
 void fuzz_line(std::string_view text) {
   const auto target = parse_target(text);
   if (target.ok()) CHECK(target->segments.size() <= kSegmentsMax);
-  const auto query = wire::Parameters::parse(text);
+  const auto query = front::Parameters::parse(text);
   if (target.ok() && query.ok()) {
     const auto found = route("GET", *target, *query);
     if (found.ok()) CHECK(found->operation != nullptr);
@@ -58,7 +58,7 @@ void fuzz_documents(std::string_view text) {
   bucket.settings = std::make_shared<const object::BucketSettings>(std::move(settings));
   const std::string told = bucket_json(bucket, "http://localhost");
   CHECK(parse_json_object(told).ok(), "what was taken can be told");
-  (void)select_fields(told, text.substr(0, 100)).ok();
+  (void)front::select_fields(told, text.substr(0, 100)).ok();
 }
 
 }  // namespace
@@ -67,7 +67,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   fuzz_line(text);
   fuzz_documents(text);
-  (void)select_fields(R"({"a": {"b": [1, {"c": 2}]}})", text).ok();
+  (void)front::select_fields(R"({"a": {"b": [1, {"c": 2}]}})", text).ok();
   const size_t half = size / 2;
   if (check_glob(text.substr(0, half)).ok()) {
     (void)glob_matches(text.substr(0, half), text.substr(half, 100));

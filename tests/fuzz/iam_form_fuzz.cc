@@ -1,4 +1,4 @@
-// fuzz-deps: objstore_iam objstore_access common_digest common_codec common_base
+// fuzz-deps: objstore_iam common_access common_digest common_codec common_base
 // Forms of the query APIs and rows of the directory: bounded and refused, or understood.
 #include <cstddef>
 #include <cstdint>

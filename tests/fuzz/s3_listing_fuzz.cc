@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "common/base/check.h"
-#include "strata/exports/s3_listing.h"
+#include "strata/places/s3_listing.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata;

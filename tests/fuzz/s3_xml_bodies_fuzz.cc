@@ -1,4 +1,4 @@
-// fuzz-deps: objstore_s3 objstore_iam objstore_access common_base
+// fuzz-deps: objstore_s3 objstore_iam common_access common_base
 // The XML documents of requests: whatever comes, the bounds hold.
 #include <cstddef>
 #include <cstdint>

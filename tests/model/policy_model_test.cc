@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "common/access/authorize.h"
 #include "common/base/random.h"
-#include "objstore/access/authorize.h"
 #include "tests/support/seeds.h"
 
 namespace strata::access {

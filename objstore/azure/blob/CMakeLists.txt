@@ -1,2 +1,2 @@
-strata_room(objstore_azure_blob DEPS objstore_azure_call objstore_azure_request objstore_wire objstore_object
-  objstore_object_records objstore_encryption common_http common_digest common_codec common_async common_io common_base)
+strata_room(objstore_azure_blob DEPS objstore_azure_call objstore_azure_request objstore_object objstore_object_records
+  common_http common_digest common_codec common_base)

@@ -50,7 +50,7 @@ Status check_sequence(const http::Fields& fields, const BlobState& state) {
   for (const SequenceRule& rule : kSequenceRules) {
     const std::string* const text = fields.find(rule.field);
     if (text == nullptr) continue;
-    const std::optional<uint64_t> number = wire::parse_long(*text);
+    const std::optional<uint64_t> number = front::parse_long(*text);
     if (!number) return bad_header(rule.field);
     if (!rule.holds(state.sequence, *number)) return refuse(code::kSequenceCondition);
   }

@@ -139,7 +139,7 @@ Result<object::Tags> parse_tags_field(const http::Fields& fields) {
   object::Tags tags;
   const std::string* const sent = fields.find("x-ms-tags");
   if (sent == nullptr) return tags;
-  const Result<wire::Parameters> parsed = wire::Parameters::parse(*sent);
+  const Result<front::Parameters> parsed = front::Parameters::parse(*sent);
   if (!parsed.ok()) return Error(Code::kInvalidArgument, object::reason::kInvalidTag, "x-ms-tags");
   return parsed->all();
 }

@@ -16,7 +16,7 @@ constexpr uint64_t kDocumentCopies = 8;  // of a document's bytes, once it is pa
 }  // namespace
 
 std::string address_of_account(const Call& call) {
-  const std::string address = wire::address_of_request(call.head);
+  const std::string address = front::address_of_request(call.head);
   return call.target.in_host ? address : address + "/" + call.target.account;
 }
 

@@ -9,6 +9,8 @@
 #include "common/async/byte_source.h"
 #include "common/base/memory_account.h"
 #include "common/base/random.h"
+#include "common/front/answer.h"
+#include "common/front/parameters.h"
 #include "common/http/message.h"
 #include "common/io/clock.h"
 #include "objstore/azure/call/operation.h"
@@ -20,14 +22,12 @@
 #include "objstore/object/object_store.h"
 #include "objstore/rules/bucket_rules.h"
 #include "objstore/rules/parsed_settings.h"
-#include "objstore/wire/answer.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::azure {
 
-using wire::Answer;
-using wire::AnswerTask;
-using wire::empty_answer;
+using front::Answer;
+using front::AnswerTask;
+using front::empty_answer;
 
 // What operations work with.
 struct Service {
@@ -55,7 +55,7 @@ struct Call {
   const http::RequestHead& head;
   std::string_view peer;
   const Target& target;
-  const wire::Parameters& query;
+  const front::Parameters& query;
   const Identity& identity;
   async::ByteSource& body;
   // The bucket of the target's container as it was when it was looked up, once; without a name

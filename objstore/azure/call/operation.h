@@ -8,15 +8,15 @@
 #include "common/async/task.h"
 #include "common/base/result.h"
 
-namespace strata::wire {
+namespace strata::front {
 struct Answer;
-}  // namespace strata::wire
+}  // namespace strata::front
 
 namespace strata::azure {
 
 struct Call;
 // See call.h.
-using OperationHandler = async::Task<Result<wire::Answer>> (*)(const Call& call);
+using OperationHandler = async::Task<Result<front::Answer>> (*)(const Call& call);
 
 enum class Level : uint8_t { kService, kContainer, kBlob };
 

@@ -25,7 +25,7 @@ struct SourceUrl {
   std::string host;
   http::RequestHead head;  // as if the source itself were asked for
   Target target;
-  wire::Parameters query;
+  front::Parameters query;
 };
 
 std::string_view port_of(std::string_view host) {
@@ -67,7 +67,7 @@ Result<SourceUrl> parse_source(const Call& call) {
   source.head.fields.add("host", source.host);
   source.head.secure = call.head.secure;
   TRY_ASSIGN(source.target, parse_target(source.host, source.head.path));
-  TRY_ASSIGN(source.query, wire::Parameters::parse(source.head.query));
+  TRY_ASSIGN(source.query, front::Parameters::parse(source.head.query));
   if (source.target.container.empty()) return refuse(code::kInvalidSourceUrl);
   if (source.target.blob.empty()) {
     source.target.blob = std::exchange(source.target.container, std::string(kRootContainer));

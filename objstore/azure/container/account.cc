@@ -75,7 +75,7 @@ AnswerTask get_user_delegation_key(const Call& call) {
   const std::string signed_fields = fmt::format(
       "skoid={}&sktid={}&skt={}&ske={}&sks=b&skv={}", oid, tid, codec::uri_encode(from, true),
       codec::uri_encode(until, true), codec::uri_encode(version, true));
-  CO_TRY_ASSIGN(const wire::Parameters parameters, wire::Parameters::parse(signed_fields));
+  CO_TRY_ASSIGN(const front::Parameters parameters, front::Parameters::parse(signed_fields));
   codec::XmlWriter xml("UserDelegationKey", "");
   xml.element("SignedOid", oid).element("SignedTid", tid).element("SignedStart", from);
   xml.element("SignedExpiry", until).element("SignedService", "b");

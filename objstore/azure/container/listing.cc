@@ -69,13 +69,13 @@ void write_properties(const Call& call, const ListedBlob& blob, const BlobState&
 
 }  // namespace
 
-Result<size_t> entries_wanted(const wire::Parameters& query) {
+Result<size_t> entries_wanted(const front::Parameters& query) {
   TRY_ASSIGN(const std::optional<uint64_t> wanted, query.number("maxresults"));
   if (wanted == 0) return refuse(code::kOutOfRangeQuery);
   return std::min<size_t>(wanted.value_or(kEntriesMax), kEntriesMax);
 }
 
-bool includes(const wire::Parameters& query, std::string_view what) {
+bool includes(const front::Parameters& query, std::string_view what) {
   std::string_view list = query.get("include");
   while (!list.empty()) {
     const size_t end = std::min(list.find(','), list.size());

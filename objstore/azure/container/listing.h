@@ -14,10 +14,10 @@ inline constexpr size_t kEntriesMax = 5000;
 
 // "maxresults": 1 to kEntriesMax, which it also is where the client asks for more. 0 is
 // OutOfRangeQueryParameterValue.
-[[nodiscard]] Result<size_t> entries_wanted(const wire::Parameters& query);
+[[nodiscard]] Result<size_t> entries_wanted(const front::Parameters& query);
 
 // Whether "include" names it, among others.
-[[nodiscard]] bool includes(const wire::Parameters& query, std::string_view what);
+[[nodiscard]] bool includes(const front::Parameters& query, std::string_view what);
 
 // <Metadata><name>value</name></Metadata>
 void write_metadata(codec::XmlWriter& xml, const Metadata& metadata);

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "objstore/access/bucket_access.h"
+#include "common/access/bucket_access.h"
 #include "objstore/azure/container/public_statements.h"
 #include "objstore/azure/request/errors.h"
 

@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "objstore/access/bucket_policy.h"
+#include "common/access/bucket_policy.h"
 
 namespace strata::azure {
 

@@ -37,10 +37,10 @@ Status check_source_grant(const Call& call, const std::string& from) {
   if (!call.identity.grant) return {};
   const std::string_view field = call.fields().get("x-ms-rename-source");
   const size_t question = field.find('?');
-  TRY_ASSIGN(const wire::Parameters own, wire::Parameters::parse(question == std::string_view::npos
-                                                                     ? ""
-                                                                     : field.substr(question + 1)));
-  const wire::Parameters& query = has_grant(own) ? own : call.query;
+  TRY_ASSIGN(const front::Parameters own,
+             front::Parameters::parse(
+                 question == std::string_view::npos ? "" : field.substr(question + 1)));
+  const front::Parameters& query = has_grant(own) ? own : call.query;
   Target source = call.target;
   source.blob = from;
   TRY_ASSIGN(const Identity mover,

@@ -20,7 +20,7 @@ std::string piece_name(uint64_t position) {
   return std::string(as_text(name));
 }
 
-Result<uint64_t> position_of(const wire::Parameters& query) {
+Result<uint64_t> position_of(const front::Parameters& query) {
   TRY_ASSIGN(const std::optional<uint64_t> position, query.number("position"));
   if (!position) return refuse(code::kMissingQuery);
   return *position;

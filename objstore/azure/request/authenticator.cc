@@ -32,7 +32,7 @@ bool signed_by(const std::vector<std::string>& keys, std::string_view text,
 
 bool signed_request(const SharedKeyClaim& claim, const std::vector<std::string>& keys,
                     const http::RequestHead& head, const Target& target,
-                    const wire::Parameters& query) {
+                    const front::Parameters& query) {
   if (signed_by(keys, shared_key_text(head, target, query, claim.lite), claim.signature)) {
     return true;
   }
@@ -82,7 +82,7 @@ std::optional<Authenticator::Account> Authenticator::find_account(const std::str
 
 Result<Identity> Authenticator::identify(const http::RequestHead& head, std::string_view peer,
                                          const Target& target,
-                                         const wire::Parameters& query) const {
+                                         const front::Parameters& query) const {
   const std::string_view authorization = trim(head.fields.get("authorization"));
   if (head.fields.count("authorization") > 1) return refuse(code::kInvalidAuthentication);
   Identity identity;

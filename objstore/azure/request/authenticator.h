@@ -13,14 +13,14 @@
 #include <string_view>
 #include <vector>
 
+#include "common/access/credentials.h"
 #include "common/base/result.h"
+#include "common/front/parameters.h"
 #include "common/http/message.h"
 #include "common/io/clock.h"
-#include "objstore/access/credentials.h"
 #include "objstore/azure/request/bearer_token.h"
 #include "objstore/azure/request/shared_access.h"
 #include "objstore/azure/request/target.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::azure {
 
@@ -49,7 +49,7 @@ class Authenticator {
 
   [[nodiscard]] Result<Identity> identify(const http::RequestHead& head, std::string_view peer,
                                           const Target& target,
-                                          const wire::Parameters& query) const;
+                                          const front::Parameters& query) const;
 
   // An account as its clients sign for it.
   struct Account {

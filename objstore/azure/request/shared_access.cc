@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
+#include "common/access/global_context.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
-#include "objstore/access/global_context.h"
 #include "objstore/azure/request/errors.h"
 
 namespace strata::azure {
@@ -39,7 +39,7 @@ Error malformed(std::string_view what) {
 
 class Lines {
  public:
-  explicit Lines(const wire::Parameters& query) : query_(query) {}
+  explicit Lines(const front::Parameters& query) : query_(query) {}
   Lines& text(std::string_view value) {
     out_.append(value).append("\n");
     return *this;
@@ -56,13 +56,13 @@ class Lines {
   [[nodiscard]] std::string take() && { return std::move(out_); }
 
  private:
-  const wire::Parameters& query_;
+  const front::Parameters& query_;
   std::string out_;
 };
 
 // What the grant is about: of a directory the path up to its depth.
 std::string canonical_name(const Grant& grant, const Target& target,
-                           const wire::Parameters& query) {
+                           const front::Parameters& query) {
   std::string name = "/blob/" + target.account + "/" + target.container;
   if (grant.resource == "c" || target.blob.empty()) return name;
   if (grant.resource != "d") return name + "/" + target.blob;
@@ -91,7 +91,7 @@ bool in_range(std::string_view range, std::string_view peer) {
 
 }  // namespace
 
-bool has_grant(const wire::Parameters& query) noexcept {
+bool has_grant(const front::Parameters& query) noexcept {
   return query.has("sig") && query.has("sv");
 }
 
@@ -104,7 +104,7 @@ std::optional<io::WallTime> parse_grant_time(std::string_view text) {
   return codec::parse_iso8601(whole);
 }
 
-Result<Grant> parse_grant(const wire::Parameters& query) {
+Result<Grant> parse_grant(const front::Parameters& query) {
   Grant grant;
   grant.permissions = query.get("sp");
   grant.types = query.get("srt");
@@ -137,7 +137,7 @@ Result<Grant> parse_grant(const wire::Parameters& query) {
   return grant;
 }
 
-std::string grant_text(const Grant& grant, const Target& target, const wire::Parameters& query) {
+std::string grant_text(const Grant& grant, const Target& target, const front::Parameters& query) {
   const std::string_view version = query.get("sv");
   Lines lines(query);
   if (grant.kind == Grant::Kind::kAccount) {
@@ -164,7 +164,7 @@ std::string grant_text(const Grant& grant, const Target& target, const wire::Par
   return std::move(lines).finish();
 }
 
-std::string delegation_key(std::string_view account_key, const wire::Parameters& signed_key) {
+std::string delegation_key(std::string_view account_key, const front::Parameters& signed_key) {
   std::string text = "strata user delegation key 1";
   for (const char* name : {"skoid", "sktid", "skt", "ske", "sks", "skv"}) {
     text.append("\n").append(signed_key.get(name));

@@ -9,10 +9,10 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/front/parameters.h"
 #include "common/http/message.h"
 #include "common/io/clock.h"
 #include "objstore/azure/request/target.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::azure {
 
@@ -33,15 +33,15 @@ struct Grant {
 };
 
 // Whether the URL has one.
-[[nodiscard]] bool has_grant(const wire::Parameters& query) noexcept;
+[[nodiscard]] bool has_grant(const front::Parameters& query) noexcept;
 // Not yet verified. AuthenticationFailed for what is malformed.
-[[nodiscard]] Result<Grant> parse_grant(const wire::Parameters& query);
+[[nodiscard]] Result<Grant> parse_grant(const front::Parameters& query);
 // What was signed.
 [[nodiscard]] std::string grant_text(const Grant& grant, const Target& target,
-                                     const wire::Parameters& query);
+                                     const front::Parameters& query);
 // The secret that signs what a user delegates, from the secret of the account.
 [[nodiscard]] std::string delegation_key(std::string_view account_key,
-                                         const wire::Parameters& signed_key);
+                                         const front::Parameters& signed_key);
 
 // Whether the grant holds here and now, for a request like this. Azure's error of what does not.
 [[nodiscard]] Status check_grant(const Grant& grant, const http::RequestHead& head,

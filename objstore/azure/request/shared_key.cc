@@ -29,7 +29,7 @@ std::string canonical_fields(const http::Fields& fields) {
 }
 
 std::string canonical_resource(const http::RequestHead& head, const Target& target,
-                               const wire::Parameters& query, bool lite) {
+                               const front::Parameters& query, bool lite) {
   std::string out = (target.account.empty() ? "" : "/" + target.account) + head.path;
   if (lite) {
     if (const std::string* comp = query.find("comp")) out += "?comp=" + *comp;
@@ -64,7 +64,7 @@ std::optional<SharedKeyClaim> parse_shared_key(std::string_view authorization) {
 }
 
 std::string shared_key_text(const http::RequestHead& head, const Target& target,
-                            const wire::Parameters& query, bool lite) {
+                            const front::Parameters& query, bool lite) {
   const http::Fields& fields = head.fields;
   const std::string_view date = fields.find("x-ms-date") != nullptr ? "" : fields.get("date");
   std::string out = head.method + "\n";

@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
+#include "common/front/parameters.h"
 #include "common/http/message.h"
 #include "objstore/azure/request/target.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::azure {
 
@@ -24,6 +24,6 @@ struct SharedKeyClaim {
 
 // Without the account where the target names none.
 [[nodiscard]] std::string shared_key_text(const http::RequestHead& head, const Target& target,
-                                          const wire::Parameters& query, bool lite);
+                                          const front::Parameters& query, bool lite);
 
 }  // namespace strata::azure

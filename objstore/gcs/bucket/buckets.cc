@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/access/bucket_access.h"
 #include "common/codec/text.h"
-#include "objstore/access/bucket_access.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/bucket_resource.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
@@ -15,7 +16,6 @@
 #include "objstore/object/records/lock_configuration.h"
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/versioning.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -36,7 +36,7 @@ Status check_bucket_conditions(const object::Conditions& conditions,
   return {};
 }
 
-bool names_lists(const wire::Parameters& query) {
+bool names_lists(const front::Parameters& query) {
   return query.has("predefinedAcl") || query.has("predefinedDefaultObjectAcl");
 }
 

@@ -8,10 +8,10 @@
 #include <optional>
 #include <utility>
 
+#include "common/access/bucket_access.h"
+#include "common/access/bucket_policy.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
-#include "objstore/access/bucket_access.h"
-#include "objstore/access/bucket_policy.h"
 #include "objstore/gcs/call/bucket_resource.h"
 #include "objstore/gcs/call/member_names.h"
 #include "objstore/gcs/call/operations.h"

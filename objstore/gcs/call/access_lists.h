@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/access/acl.h"
 #include "common/base/result.h"
-#include "objstore/access/acl.h"
 #include "objstore/gcs/request/json.h"
 
 namespace strata::gcs {

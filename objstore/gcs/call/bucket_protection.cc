@@ -4,11 +4,11 @@
 #include <string>
 
 #include "common/codec/http_date.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/bucket_resource.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/soft_delete.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -27,7 +27,7 @@ Result<seconds> seconds_in(const Json& object, const char* name) {
   std::optional<uint64_t> number;
   if (found != object.end() && found->is_number_unsigned()) number = found->get<uint64_t>();
   if (found != object.end() && found->is_string()) {
-    number = wire::parse_long(found->get_ref<const std::string&>());
+    number = front::parse_long(found->get_ref<const std::string&>());
   }
   const auto most = static_cast<uint64_t>(object::kRetentionPeriodMax.count());
   if (!number || *number > most) return invalid("Invalid value for " + std::string(name) + ".");

@@ -5,10 +5,11 @@
 #include <optional>
 #include <utility>
 
+#include "common/access/bucket_access.h"
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
-#include "objstore/access/bucket_access.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/access_lists.h"
 #include "objstore/gcs/call/bucket_protection.h"
 #include "objstore/gcs/call/cors_rules.h"
@@ -22,7 +23,6 @@
 #include "objstore/settings/default_encryption.h"
 #include "objstore/settings/tag_document.h"
 #include "objstore/settings/website.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 

@@ -13,6 +13,8 @@
 #include "common/base/memory_account.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
+#include "common/front/answer.h"
+#include "common/front/parameters.h"
 #include "common/http/message.h"
 #include "common/io/clock.h"
 #include "objstore/encryption/key_ring.h"
@@ -23,15 +25,13 @@
 #include "objstore/object/object_store.h"
 #include "objstore/rules/bucket_rules.h"
 #include "objstore/rules/parsed_settings.h"
-#include "objstore/wire/answer.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
-using wire::address_of_request;
-using wire::Answer;
-using wire::AnswerTask;
-using wire::empty_answer;
+using front::address_of_request;
+using front::Answer;
+using front::AnswerTask;
+using front::empty_answer;
 
 // What operations work with.
 struct Service {
@@ -58,7 +58,7 @@ struct Call {
   const OperationInfo& operation;
   const http::RequestHead& head;
   std::string_view peer;
-  const wire::Parameters& query;
+  const front::Parameters& query;
   const access::Caller& caller;
   async::ByteSource& body;
   // The names in the path, decoded; empty where it has none.

@@ -1,7 +1,7 @@
 #include "objstore/gcs/call/json_members.h"
 
+#include "common/front/parameters.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -25,7 +25,7 @@ Result<std::optional<int64_t>> number_in(const Json& object, const char* name) {
   constexpr uint64_t kMost = 2'147'483'647;
   std::optional<uint64_t> number;
   if (found->is_number_integer() && found->get<int64_t>() >= 0) number = found->get<uint64_t>();
-  if (found->is_string()) number = wire::parse_long(found->get_ref<const std::string&>());
+  if (found->is_string()) number = front::parse_long(found->get_ref<const std::string&>());
   if (!number || *number > kMost) {
     return invalid("Invalid value for " + std::string(name) + ": it is a number.");
   }

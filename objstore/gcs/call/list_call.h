@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "common/access/acl.h"
 #include "common/base/result.h"
-#include "objstore/access/acl.h"
 #include "objstore/gcs/call/access_lists.h"
 #include "objstore/gcs/call/call.h"
 #include "objstore/gcs/request/json.h"

@@ -8,15 +8,15 @@
 #include "common/base/result.h"
 #include "objstore/gcs/request/target.h"
 
-namespace strata::wire {
+namespace strata::front {
 struct Answer;
-}  // namespace strata::wire
+}  // namespace strata::front
 
 namespace strata::gcs {
 
 struct Call;
 // See call.h.
-using OperationHandler = async::Task<Result<wire::Answer>> (*)(const Call& call);
+using OperationHandler = async::Task<Result<front::Answer>> (*)(const Call& call);
 
 enum class Trait : uint8_t {
   kNone = 0,

@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/rules/decision.h"
 #include "objstore/wire/ask_access.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 

@@ -8,8 +8,8 @@
 
 #include "common/async/task.h"
 #include "common/base/result.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/call.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -26,7 +26,7 @@ struct Asker {
   Service& service;
   const http::RequestHead& head;
   std::string_view peer;
-  const wire::Parameters& query;
+  const front::Parameters& query;
   const access::Caller& caller;
 };
 [[nodiscard]] inline Asker asker_of(const Call& call) {

@@ -4,9 +4,9 @@
 
 #include "common/base/parse.h"
 #include "common/codec/text.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/object/conditions.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -26,14 +26,14 @@ constexpr NumberNames kOfSource = {"ifSourceGenerationMatch", "ifSourceGeneratio
 Result<std::optional<uint64_t>> number_field(const http::Fields& fields, std::string_view name) {
   const std::string* const value = fields.find(name);
   if (value == nullptr) return std::optional<uint64_t>();
-  const std::optional<uint64_t> number = wire::parse_long(trim(*value));
+  const std::optional<uint64_t> number = front::parse_long(trim(*value));
   if (!number) return invalid("The header " + std::string(name) + " is no number.");
   return number;
 }
 
 }  // namespace
 
-Result<object::Conditions> conditions_of_query(const wire::Parameters& query, bool source) {
+Result<object::Conditions> conditions_of_query(const front::Parameters& query, bool source) {
   const NumberNames& names = source ? kOfSource : kOfObject;
   object::Conditions conditions;
   TRY_ASSIGN(conditions.if_generation, query.number(names.generation));
@@ -53,14 +53,14 @@ Result<object::Conditions> conditions_of_fields(const http::Fields& fields) {
   return conditions;
 }
 
-Result<std::optional<uint64_t>> generation_of(const wire::Parameters& query,
+Result<std::optional<uint64_t>> generation_of(const front::Parameters& query,
                                               std::string_view name) {
   TRY_ASSIGN(const std::optional<uint64_t> generation, query.number(name));
   if (generation && *generation == 0) return std::optional<uint64_t>();
   return generation;
 }
 
-bool names_generation(const wire::Parameters& query) noexcept {
+bool names_generation(const front::Parameters& query) noexcept {
   const Result<std::optional<uint64_t>> generation = generation_of(query);
   return !generation.ok() || generation->has_value();
 }
@@ -107,8 +107,8 @@ Status add_etag_conditions(const http::Fields& fields, object::Conditions& condi
   conditions.if_generation = kNever;
   if (slash == std::string::npos) return {};
   const std::string_view text = numbers;
-  conditions.if_generation = wire::parse_long(text.substr(0, slash)).value_or(kNever);
-  conditions.if_metageneration = wire::parse_long(text.substr(slash + 1)).value_or(kNever);
+  conditions.if_generation = front::parse_long(text.substr(0, slash)).value_or(kNever);
+  conditions.if_metageneration = front::parse_long(text.substr(slash + 1)).value_or(kNever);
   return {};
 }
 

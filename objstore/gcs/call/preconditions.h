@@ -6,22 +6,22 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/front/parameters.h"
 #include "common/http/message.h"
 #include "objstore/object/records/types.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
 // ifGenerationMatch and its three siblings; with `source`, ifSourceGenerationMatch and so on.
-[[nodiscard]] Result<object::Conditions> conditions_of_query(const wire::Parameters& query,
+[[nodiscard]] Result<object::Conditions> conditions_of_query(const front::Parameters& query,
                                                              bool source = false);
 // x-goog-if-generation-match and its siblings.
 [[nodiscard]] Result<object::Conditions> conditions_of_fields(const http::Fields& fields);
 
 // Whether "generation" names a version: some clients send 0 for the current one.
-[[nodiscard]] bool names_generation(const wire::Parameters& query) noexcept;
+[[nodiscard]] bool names_generation(const front::Parameters& query) noexcept;
 // Which version is meant; absent: the current one.
-[[nodiscard]] Result<std::optional<uint64_t>> generation_of(const wire::Parameters& query,
+[[nodiscard]] Result<std::optional<uint64_t>> generation_of(const front::Parameters& query,
                                                             std::string_view name = "generation");
 
 // An object's entity tag, without quotes: new whenever its data or its metadata is.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "objstore/access/bucket_access.h"
+#include "common/access/bucket_access.h"
 #include "objstore/gcs/call/access_lists.h"
 #include "objstore/gcs/call/bucket_resource.h"
 #include "objstore/gcs/call/object_resource.h"

@@ -7,8 +7,8 @@
 
 #include <string_view>
 
+#include "common/access/acl.h"
 #include "common/base/result.h"
-#include "objstore/access/acl.h"
 #include "objstore/gcs/call/call.h"
 #include "objstore/gcs/request/json.h"
 

@@ -6,9 +6,9 @@
 
 #include "common/codec/text.h"
 #include "common/crypto/aes_gcm.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -113,14 +113,14 @@ Result<UploadSession> UploadSessions::open(std::string_view token, std::string b
   if (!parts) return no_session();
   const TokenParts& part = *parts;
   session.upload_id = part[0];
-  session.conditions.if_generation = wire::parse_long(part[1]);
-  session.conditions.if_not_generation = wire::parse_long(part[2]);
-  session.conditions.if_metageneration = wire::parse_long(part[3]);
-  session.conditions.if_not_metageneration = wire::parse_long(part[4]);
-  session.size_bytes = wire::parse_long(part[5]);
+  session.conditions.if_generation = front::parse_long(part[1]);
+  session.conditions.if_not_generation = front::parse_long(part[2]);
+  session.conditions.if_metageneration = front::parse_long(part[3]);
+  session.conditions.if_not_metageneration = front::parse_long(part[4]);
+  session.size_bytes = front::parse_long(part[5]);
   session.crc32c = codec::from_hex(part[6]).value_or("");
   session.md5 = codec::from_hex(part[7]).value_or("");
-  session.source_generation = wire::parse_long(part[8]);
+  session.source_generation = front::parse_long(part[8]);
   session.xml = part[9] == "x";
   session.customer_key = find_key(session.upload_id, codec::from_hex(part[10]).value_or(""));
   return session;

@@ -1,2 +1,2 @@
-strata_room(objstore_gcs_object DEPS objstore_gcs_call objstore_gcs_request objstore_wire objstore_object objstore_object_records objstore_access
-  common_http common_codec common_async common_base)
+strata_room(objstore_gcs_object DEPS objstore_gcs_call objstore_gcs_request objstore_object objstore_object_records
+  common_http common_codec common_async common_base common_front)

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/call/object_answer.h"
 #include "objstore/gcs/call/operations.h"
@@ -11,7 +12,6 @@
 #include "objstore/gcs/call/writing.h"
 #include "objstore/gcs/object/uploading.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -29,7 +29,7 @@ Result<std::optional<uint64_t>> long_member(const Json& object, const char* name
   const auto found = object.find(name);
   if (found == object.end() || found->is_null()) return std::optional<uint64_t>();
   if (found->is_number_unsigned()) return std::optional<uint64_t>(found->get<uint64_t>());
-  const std::optional<uint64_t> number = wire::parse_long(text_in(object, name));
+  const std::optional<uint64_t> number = front::parse_long(text_in(object, name));
   if (!number) return invalid("Invalid value for " + std::string(name) + ".");
   return number;
 }

@@ -1,8 +1,8 @@
 #include "objstore/gcs/object/content_range.h"
 
 #include "common/base/parse.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -30,17 +30,17 @@ Result<ContentRange> parse_content_range(const http::RequestHead& head) {
   const std::string_view total = trim(text.substr(slash + 1));
   const std::string_view piece = trim(text.substr(kUnit.size(), slash - kUnit.size()));
   if (total != "*") {
-    range.total = wire::parse_long(total);
+    range.total = front::parse_long(total);
     if (!range.total) return bad_content_range(*field);
   }
   if (piece == "*") return range;
   const size_t dash = piece.find('-');
   if (dash == std::string_view::npos) return bad_content_range(*field);
-  range.first = wire::parse_long(piece.substr(0, dash));
+  range.first = front::parse_long(piece.substr(0, dash));
   if (!range.first) return bad_content_range(*field);
   const std::string_view last = piece.substr(dash + 1);
   if (last == "*") return range;
-  range.last = wire::parse_long(last);
+  range.last = front::parse_long(last);
   if (!range.last || *range.last < *range.first || (range.total && *range.last >= *range.total)) {
     return bad_content_range(*field);
   }

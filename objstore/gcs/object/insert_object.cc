@@ -4,6 +4,7 @@
 
 #include "common/base/parse.h"
 #include "common/codec/text.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/call/object_answer.h"
 #include "objstore/gcs/call/operations.h"
@@ -14,7 +15,6 @@
 #include "objstore/gcs/request/errors.h"
 #include "objstore/gcs/request/related.h"
 #include "objstore/object/conditions.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -146,7 +146,7 @@ AnswerTask begin_upload(const Call& call, NewObject object, std::string_view pat
   session.md5 = std::move(object.stated.md5);
   session.xml = xml;
   if (const std::string* length = call.head.fields.find("x-upload-content-length")) {
-    session.size_bytes = wire::parse_long(trim(*length));
+    session.size_bytes = front::parse_long(trim(*length));
     if (!session.size_bytes) co_return invalid("X-Upload-Content-Length is no number.");
   }
   // What already fails now would fail after gigabytes too.

@@ -1,10 +1,10 @@
 // Listings of versions, and of what was removed and is kept for a while.
 #include <utility>
 
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/object_answer.h"
 #include "objstore/gcs/object/listing.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -47,7 +47,7 @@ AnswerTask list_soft_deleted(const Call& call, const ListWish& wish, PageStart s
   request.prefix = wish.prefix;
   request.delimiter = wish.delimiter;
   request.after_key = std::move(start.name);
-  request.after_generation = wire::parse_long(start.version).value_or(0);
+  request.after_generation = front::parse_long(start.version).value_or(0);
   request.versions_max = wish.most;
   CO_TRY_ASSIGN(const object::ListSoftDeletedPage page,
                 co_await call.service.store.list_soft_deleted(std::move(request)));

@@ -4,9 +4,9 @@
 #include <optional>
 
 #include "common/codec/text.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -14,7 +14,7 @@ bool ListWish::takes(std::string_view name) const {
   return name >= start && (end.empty() || name < end) && (glob.empty() || glob_matches(glob, name));
 }
 
-Result<ListWish> parse_wish(const wire::Parameters& query) {
+Result<ListWish> parse_wish(const front::Parameters& query) {
   ListWish wish;
   wish.prefix = query.get("prefix");
   wish.delimiter = query.get("delimiter");
@@ -38,7 +38,7 @@ std::string page_token(std::string_view name, std::string_view version) {
   return codec::to_base64(text);
 }
 
-Result<PageStart> page_start(const wire::Parameters& query) {
+Result<PageStart> page_start(const front::Parameters& query) {
   const std::string_view token = query.get("pageToken");
   if (token.empty()) return PageStart();
   const std::optional<std::string> text = codec::from_base64(token);

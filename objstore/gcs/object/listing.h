@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "common/base/result.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/call.h"
 #include "objstore/gcs/request/json.h"
 #include "objstore/object/records/types.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -25,7 +25,7 @@ struct ListWish {
   // Whether offsets and glob let the name through; prefix and delimiter are the store's to see to.
   [[nodiscard]] bool takes(std::string_view name) const;
 };
-[[nodiscard]] Result<ListWish> parse_wish(const wire::Parameters& query);
+[[nodiscard]] Result<ListWish> parse_wish(const front::Parameters& query);
 
 // Where the page before ended: the last name, and of versions the version after it.
 struct PageStart {
@@ -33,7 +33,7 @@ struct PageStart {
   std::string version;
 };
 [[nodiscard]] std::string page_token(std::string_view name, std::string_view version = {});
-[[nodiscard]] Result<PageStart> page_start(const wire::Parameters& query);
+[[nodiscard]] Result<PageStart> page_start(const front::Parameters& query);
 
 // What begins every page; the list of items comes after it.
 void write_page_head(JsonText& out, std::string_view next_token,

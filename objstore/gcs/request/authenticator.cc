@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "common/access/global_context.h"
 #include "common/base/parse.h"
 #include "common/codec/text.h"
 #include "common/sigv4/authorization.h"
 #include "common/sigv4/signing_key.h"
 #include "common/sigv4/version2.h"
-#include "objstore/access/global_context.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/gcs/request/signature.h"
 #include "objstore/wire/local_program.h"

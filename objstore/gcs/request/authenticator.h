@@ -13,10 +13,10 @@
 #include <string>
 #include <string_view>
 
+#include "common/access/credentials.h"
 #include "common/base/result.h"
 #include "common/http/message.h"
 #include "common/io/clock.h"
-#include "objstore/access/credentials.h"
 #include "objstore/forms/form_upload.h"
 #include "objstore/gcs/request/service_accounts.h"
 #include "objstore/gcs/request/signed_url.h"

@@ -10,11 +10,11 @@
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
+#include "common/front/parameters.h"
 #include "common/sigv4/authorization.h"
 #include "common/sigv4/canonical.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/gcs/request/signature.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -45,12 +45,12 @@ std::vector<std::string> split_names(std::string_view list) {
   return names;
 }
 
-Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const wire::Parameters& query,
+Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const front::Parameters& query,
                                     io::WallTime now) {
   const std::string_view credential = query.get("X-Goog-Credential");
   const std::string_view date = query.get("X-Goog-Date");
   const auto signed_at = codec::parse_iso8601_basic(date);
-  const std::optional<uint64_t> seconds = wire::parse_long(query.get("X-Goog-Expires"));
+  const std::optional<uint64_t> seconds = front::parse_long(query.get("X-Goog-Expires"));
   const auto longest = static_cast<uint64_t>(sigv4::kPresignedValidityMax.count());
   const size_t slash = credential.find('/');
   if (!signed_at || !seconds || *seconds > longest || slash == std::string_view::npos) {
@@ -93,7 +93,7 @@ std::string extension_headers(const http::Fields& fields) {
 }
 
 // The path, and what else the URL names of the object.
-std::string signed_resource(const http::RequestHead& head, const wire::Parameters& query) {
+std::string signed_resource(const http::RequestHead& head, const front::Parameters& query) {
   std::map<std::string, std::string> more;
   for (const auto& [name, value] : query.all()) {
     if (std::find(std::begin(kUnsigned), std::end(kUnsigned), name) != std::end(kUnsigned))
@@ -111,10 +111,10 @@ std::string signed_resource(const http::RequestHead& head, const wire::Parameter
   return resource;
 }
 
-Result<UrlClaim> claim_of_version_2(const http::RequestHead& head, const wire::Parameters& query,
+Result<UrlClaim> claim_of_version_2(const http::RequestHead& head, const front::Parameters& query,
                                     io::WallTime now) {
   const std::string expires(query.get("Expires"));
-  const std::optional<uint64_t> seconds = wire::parse_long(expires);
+  const std::optional<uint64_t> seconds = front::parse_long(expires);
   constexpr uint64_t kSecondsMax = 253'402'300'799;  // the year 9999
   if (!seconds || *seconds > kSecondsMax) return invalid("Expires is no time.");
   if (now > io::WallTime(std::chrono::seconds(static_cast<int64_t>(*seconds)))) return expired();
@@ -138,7 +138,7 @@ bool is_signed_url(std::string_view raw_query) noexcept {
 }
 
 Result<UrlClaim> parse_signed_url(const http::RequestHead& head, io::WallTime now) {
-  TRY_ASSIGN(const wire::Parameters query, wire::Parameters::parse(head.query));
+  TRY_ASSIGN(const front::Parameters query, front::Parameters::parse(head.query));
   if (query.has("GoogleAccessId")) return claim_of_version_2(head, query, now);
   return claim_of_version_4(head, query, now);
 }

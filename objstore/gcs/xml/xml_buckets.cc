@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/access/bucket_access.h"
 #include "common/async/take_memory.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
 #include "common/codec/xml.h"
-#include "objstore/access/bucket_access.h"
 #include "objstore/gcs/call/access_lists.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/storage_class.h"

@@ -5,6 +5,7 @@
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
 #include "common/codec/xml.h"
+#include "common/front/parameters.h"
 #include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
@@ -14,7 +15,6 @@
 #include "objstore/gcs/request/errors.h"
 #include "objstore/gcs/xml/xml_fields.h"
 #include "objstore/object/ranges.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 
@@ -69,7 +69,7 @@ AnswerTask copy_here(const Call& call, NewObject target, std::string_view source
   copy.source_bucket = source.bucket;
   copy.source_key = source.object;
   copy.source_conditions.if_generation =
-      wire::parse_long(call.head.fields.get("x-goog-copy-source-generation"));
+      front::parse_long(call.head.fields.get("x-goog-copy-source-generation"));
   copy.bucket = call.bucket_name;
   copy.key = call.object_name;
   copy.conditions = std::move(target.conditions);

@@ -1,7 +1,7 @@
 // A bucket's policy, and what opens or closes it to the public.
 #include <utility>
 
-#include "objstore/access/bucket_policy.h"
+#include "common/access/bucket_policy.h"
 #include "objstore/iam/principals.h"
 #include "objstore/s3/call/acl_fields.h"
 #include "objstore/s3/call/operations.h"

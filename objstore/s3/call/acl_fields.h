@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "common/access/acl.h"
 #include "common/base/result.h"
-#include "objstore/access/acl.h"
 #include "objstore/iam/directory.h"
 #include "objstore/s3/call/operations.h"
 

@@ -4,9 +4,9 @@
 #include <optional>
 #include <utility>
 
+#include "common/access/authorize.h"
 #include "common/base/check.h"
 #include "common/base/log.h"
-#include "objstore/access/authorize.h"
 #include "objstore/rules/decision.h"
 #include "objstore/s3/call/request_context.h"
 #include "objstore/s3/call/versions.h"

@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/access/global_context.h"
 #include "common/io/clock.h"
-#include "objstore/access/global_context.h"
 #include "objstore/object/records/types.h"
 #include "objstore/s3/request/authenticator.h"
 

@@ -4,8 +4,8 @@
 
 #include <string_view>
 
+#include "common/access/bucket_access.h"
 #include "common/base/result.h"
-#include "objstore/access/bucket_access.h"
 
 namespace strata::s3 {
 

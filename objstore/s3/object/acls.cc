@@ -1,8 +1,8 @@
 // The access control lists of buckets and objects.
 #include <utility>
 
+#include "common/access/bucket_access.h"
 #include "common/http/server.h"
-#include "objstore/access/bucket_access.h"
 #include "objstore/s3/call/acl_fields.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/permission.h"

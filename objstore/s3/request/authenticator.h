@@ -10,11 +10,11 @@
 #include <string_view>
 #include <utility>
 
+#include "common/access/credentials.h"
 #include "common/io/clock.h"
 #include "common/sigv4/authorization.h"
 #include "common/sigv4/canonical.h"
 #include "common/sigv4/signing_key.h"
-#include "objstore/access/credentials.h"
 #include "objstore/forms/form_upload.h"
 #include "objstore/s3/request/parsed_request.h"
 

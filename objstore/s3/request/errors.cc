@@ -1,10 +1,10 @@
 #include "objstore/s3/request/errors.h"
 
+#include "common/access/policy.h"
 #include "common/codec/xml.h"
 #include "common/sigv4/authorization.h"
 #include "common/sigv4/chunked_decoder.h"
 #include "common/sigv4/version2.h"
-#include "objstore/access/policy.h"
 #include "objstore/encryption/vault.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/records/types.h"

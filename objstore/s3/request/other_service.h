@@ -9,11 +9,11 @@
 #include <string>
 #include <string_view>
 
+#include "common/access/caller.h"
+#include "common/access/global_context.h"
 #include "common/async/task.h"
 #include "common/base/buffer_pool.h"
 #include "common/http/message.h"
-#include "objstore/access/caller.h"
-#include "objstore/access/global_context.h"
 
 namespace strata::s3 {
 

@@ -1,8 +1,8 @@
-#include "objstore/access/acl.h"
+#include "common/access/acl.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/access/bucket_access.h"
+#include "common/access/bucket_access.h"
 
 namespace strata::access {
 namespace {

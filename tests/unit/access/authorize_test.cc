@@ -1,8 +1,8 @@
-#include "objstore/access/authorize.h"
+#include "common/access/authorize.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/access/credentials.h"
+#include "common/access/credentials.h"
 #include "tests/unit/access/map_context.h"
 
 namespace strata::access {

@@ -1,4 +1,4 @@
-#include "objstore/access/condition.h"
+#include "common/access/condition.h"
 
 #include <gtest/gtest.h>
 

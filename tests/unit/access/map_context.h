@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "objstore/access/pattern.h"
+#include "common/access/pattern.h"
 
 namespace strata::access {
 

@@ -1,8 +1,8 @@
-#include "objstore/access/policy.h"
+#include "common/access/policy.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/access/bucket_policy.h"
+#include "common/access/bucket_policy.h"
 #include "tests/unit/access/map_context.h"
 
 namespace strata::access {

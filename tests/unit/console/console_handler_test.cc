@@ -84,7 +84,7 @@ class Console : public s3::S3Fixture {
   io::PosixFileSystem files_;
   EchoHandler others_{"others"};
   EchoHandler control_{"control"};
-  RecentRequests requests_;
+  front::RecentRequests requests_;
   async::BlockingPool pool_{"test", 1};
   Comparison comparison_{files_, clock_, folder_.path() + "/compare"};
   ImageJobs images_{files_, folder_.path()};
@@ -248,11 +248,11 @@ TEST_F(Console, requests_are_told_once_and_without_secrets) {
   record.operation = "GetObject";
   record.path = "/bucket/key";
   record.head = &head;
-  for (size_t i = 0; i < RecentRequests::kKept + 5; ++i) requests_.add(record);
+  for (size_t i = 0; i < front::RecentRequests::kKept + 5; ++i) requests_.add(record);
   sign_in();
   const Reply reply = ask("GET", "/console/requests?after=0");
   const nlohmann::json told = nlohmann::json::parse(reply.body);
-  EXPECT_EQ(told["requests"].size(), RecentRequests::kKept);
+  EXPECT_EQ(told["requests"].size(), front::RecentRequests::kKept);
   EXPECT_EQ(told["requests"][0]["id"], 6);
   EXPECT_EQ(told["requests"][0]["access_key"], "AK");
   EXPECT_EQ(reply.body.find("top"), std::string::npos);

@@ -1,4 +1,4 @@
-strata_tests(test_disks LABELS unit DEPS strata_gce strata_ec2 strata_ebs strata_disks strata_control strata_base objstore_wire objstore_s3 objstore_encryption objstore_access
+strata_tests(test_disks LABELS unit DEPS blockdev_cloud_gce blockdev_cloud_ec2 blockdev_cloud_ebs blockdev_cloud_disks strata_control strata_base objstore_wire objstore_s3 objstore_encryption common_access
   blockdev_snapshot blockdev_chunks blockdev_volume blockdev_device common_worker common_ring common_codec common_io
   common_base)
 if(TARGET test_disks)

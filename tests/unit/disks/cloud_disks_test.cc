@@ -3,16 +3,16 @@
 
 #include <fstream>
 
+#include "blockdev/cloud/disks/cloud_access.h"
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/disks/cloud_instances.h"
+#include "blockdev/cloud/ebs/ebs_operations.h"
+#include "blockdev/cloud/ebs/ebs_tokens.h"
+#include "blockdev/cloud/ec2/ec2_operations.h"
 #include "common/codec/text.h"
-#include "strata/disks/cloud_access.h"
-#include "strata/disks/cloud_errors.h"
-#include "strata/disks/cloud_instances.h"
-#include "strata/ebs/ebs_operations.h"
-#include "strata/ebs/ebs_tokens.h"
-#include "strata/ec2/ec2_operations.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
-namespace strata::roof {
+namespace strata::cloud {
 namespace {
 
 TEST_F(CloudDisks, the_same_token_gives_the_same_volume) {
@@ -111,7 +111,7 @@ TEST_F(CloudDisks, what_was_answered_of_instances_survives_a_power_cut) {
   ASSERT_TRUE(instances_->reserve({"v2", node, "/dev/sdg", 1}).ok());
   ASSERT_TRUE(instances_->release("v1").ok());
   const auto after = disk_.crash_copy(random_, {.survival = io::Survival::kNothing});
-  const auto again = Instances::open(*after, "/", clock_, random_);
+  const auto again = exports::Instances::open(*after, "/", clock_, random_);
   ASSERT_TRUE(again.ok()) << again.error().message;
   EXPECT_EQ((*again)->add(kOwner, "node", {})->id, node);
   EXPECT_FALSE((*again)->reservation("v1"));
@@ -121,13 +121,13 @@ TEST_F(CloudDisks, what_was_answered_of_instances_survives_a_power_cut) {
   EXPECT_TRUE((*again)->lets_in("v1", device::kThisMachine));
 }
 
-TEST(Instances, addresses_are_those_of_nbd_clients) {
-  EXPECT_EQ(client_at("::ffff:192.0.2.7"), "192.0.2.7");
-  EXPECT_EQ(client_at("127.0.0.9"), device::kThisMachine);
-  EXPECT_EQ(client_at("::1"), device::kThisMachine);
-  EXPECT_EQ(client_at("2001:DB8:0::1"), "2001:db8::1");
-  EXPECT_FALSE(client_at("node1"));
-  EXPECT_FALSE(client_at("1.2.3"));
+TEST(exports::Instances, addresses_are_those_of_nbd_clients) {
+  EXPECT_EQ(exports::client_at("::ffff:192.0.2.7"), "192.0.2.7");
+  EXPECT_EQ(exports::client_at("127.0.0.9"), device::kThisMachine);
+  EXPECT_EQ(exports::client_at("::1"), device::kThisMachine);
+  EXPECT_EQ(exports::client_at("2001:DB8:0::1"), "2001:db8::1");
+  EXPECT_FALSE(exports::client_at("node1"));
+  EXPECT_FALSE(exports::client_at("1.2.3"));
 }
 
 TEST(VolumeTypes, have_the_rules_of_ebs) {
@@ -186,4 +186,4 @@ TEST(CloudDocumentation, the_page_says_what_the_tables_say) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::cloud

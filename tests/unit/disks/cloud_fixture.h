@@ -4,14 +4,14 @@
 
 #include <gtest/gtest.h>
 
+#include "blockdev/cloud/disks/cloud_volumes.h"
 #include "common/worker/crew.h"
 #include "strata/control/control_volumes.h"
-#include "strata/disks/cloud_volumes.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/snapshot_fixture.h"
 
-namespace strata::roof {
+namespace strata::cloud {
 
 inline constexpr const char* kOwner = "000000000001";
 inline constexpr const char* kTeam = "000000000002";
@@ -46,11 +46,12 @@ class CloudDisks : public ::testing::Test, protected testing::SnapshotFixture {
   io::ManualClock clock_;
   SystemRandom random_;
   io::MemoryFileSystem disk_;  // of the list of instances
-  std::unique_ptr<Instances> instances_ = Instances::open(disk_, "/", clock_, random_).value();
+  std::unique_ptr<exports::Instances> instances_ =
+      exports::Instances::open(disk_, "/", clock_, random_).value();
   worker::Crew crew_;
   snapshot::SnapshotUploads uploads_;
   CloudSnapshots snapshots_;
   CloudVolumes volumes_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::cloud

@@ -1,9 +1,9 @@
 // States that pass by themselves, as clients meet them on AWS.
-#include "strata/disks/cloud_errors.h"
-#include "strata/disks/cloud_instances.h"
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/disks/cloud_instances.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
-namespace strata::roof {
+namespace strata::cloud {
 namespace {
 
 constexpr std::chrono::seconds kStateLength{10};
@@ -68,4 +68,4 @@ TEST_F(CloudStates, a_snapshot_that_is_complete_is_pending_for_a_while) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::cloud

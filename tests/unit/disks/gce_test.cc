@@ -3,15 +3,15 @@
 
 #include <fstream>
 
-#include "strata/disks/cloud_errors.h"
-#include "strata/gce/disk_types.h"
-#include "strata/gce/gce_errors.h"
-#include "strata/gce/gce_filter.h"
-#include "strata/gce/gce_methods.h"
-#include "strata/gce/gce_names.h"
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/gce/disk_types.h"
+#include "blockdev/cloud/gce/gce_errors.h"
+#include "blockdev/cloud/gce/gce_filter.h"
+#include "blockdev/cloud/gce/gce_methods.h"
+#include "blockdev/cloud/gce/gce_names.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
-namespace strata::roof {
+namespace strata::cloud {
 namespace {
 
 using nlohmann::json;
@@ -25,7 +25,7 @@ class GoogleDisks : public CloudDisks {
            const std::string& query = "") {
     const auto route = find_gce_method(verb, path);
     if (!route.ok()) return {{"reason", std::string(route.error().reason)}};
-    const auto parameters = wire::Parameters::parse(query);
+    const auto parameters = front::Parameters::parse(query);
     if (const Status fits = check_gce_request(*route->method, *parameters, body); !fits.ok()) {
       return {{"reason", std::string(fits.error().reason)}};
     }
@@ -295,4 +295,4 @@ TEST(GoogleDocumentation, the_page_says_what_the_table_says) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::cloud

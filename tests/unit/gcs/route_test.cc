@@ -5,11 +5,11 @@
 #include <fstream>
 #include <map>
 
+#include "common/front/parameters.h"
+#include "common/front/selection.h"
 #include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/operation_table.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/gcs/request/selection.h"
-#include "objstore/wire/parameters.h"
 
 namespace strata::gcs {
 namespace {
@@ -17,7 +17,7 @@ namespace {
 std::string routed(std::string_view method, std::string_view path, std::string_view query = "") {
   auto target = parse_target(path);
   if (!target.ok()) return std::string(target.error().reason);
-  const auto found = route(method, std::move(*target), *wire::Parameters::parse(query));
+  const auto found = route(method, std::move(*target), *front::Parameters::parse(query));
   if (!found.ok()) return std::string(found.error().reason);
   std::string out(found->operation->name);
   for (const std::string& name : found->names) out += name.empty() ? "" : " " + name;
@@ -71,7 +71,7 @@ TEST(GcsRoute, the_page_says_what_the_table_says) {
 TEST(GcsSelection, keeps_what_is_named) {
   const std::string document = R"({"a":{"b":1,"c":2},"items":[{"n":1,"m":2}],"z":3})";
   const auto selected = [&](std::string_view fields) {
-    const auto out = select_fields(document, fields);
+    const auto out = front::select_fields(document, fields);
     return out.ok() ? *out : std::string(out.error().reason);
   };
   EXPECT_EQ(selected("a/b,items(n)"), R"({"a":{"b":1},"items":[{"n":1}]})");

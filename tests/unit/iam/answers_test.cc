@@ -1,5 +1,5 @@
 // Answers of IAM and STS that programs written against AWS depend on.
-#include "objstore/access/policy_syntax.h"
+#include "common/access/policy_syntax.h"
 #include "tests/unit/iam/iam_fixture.h"
 
 namespace strata::iam {

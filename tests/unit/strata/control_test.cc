@@ -4,11 +4,11 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json.h"
+#include "common/front/web_server.h"
 #include "common/io/posix_file_system.h"
 #include "strata/base/control_client.h"
 #include "strata/base/data_folder.h"
-#include "strata/base/json.h"
-#include "strata/base/web_server.h"
 #include "strata/control/admin_handler.h"
 #include "strata/control/control_api.h"
 #include "strata/control/control_volumes.h"
@@ -24,11 +24,11 @@ class Control : public ::testing::Test {
  protected:
   void SetUp() override {
     catalog_ = *volume::Catalog::open(files_, volumes_path(folder_.path()), clock_, random_);
-    loops_ = *LoopThreads::start(2);
+    loops_ = *async::LoopThreads::start(2);
     handler_ =
         std::make_unique<ControlHandler>(pool_, [] { return nlohmann::json{{"version", "0"}}; });
     handler_->mount(kVolumesPath, volumes_route(*catalog_));
-    server_ = std::make_unique<WebServer>(
+    server_ = std::make_unique<front::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),
         *handler_, registry_, http::ServerLimits{});
     server_->start();
@@ -55,9 +55,9 @@ class Control : public ::testing::Test {
   metrics::Registry registry_;
   async::BlockingPool pool_{"test", 2};
   std::unique_ptr<volume::Catalog> catalog_;
-  std::unique_ptr<LoopThreads> loops_;
+  std::unique_ptr<async::LoopThreads> loops_;
   std::unique_ptr<ControlHandler> handler_;
-  std::unique_ptr<WebServer> server_;
+  std::unique_ptr<front::WebServer> server_;
 };
 
 TEST_F(Control, a_volume_is_made_listed_shown_and_deleted) {
@@ -111,7 +111,7 @@ TEST_F(Control, failures_come_back_with_their_code) {
 }
 
 TEST_F(Control, a_body_larger_than_any_request_is_refused) {
-  EXPECT_EQ(code_of("POST", "/v1/volumes", std::string(kJsonRequestBytesMax + 1, ' ')),
+  EXPECT_EQ(code_of("POST", "/v1/volumes", std::string(codec::kJsonRequestBytesMax + 1, ' ')),
             Code::kTooLarge);
 }
 
@@ -138,10 +138,10 @@ TEST_F(Control, traffic_is_counted) {
 class Admin : public ::testing::Test {
  protected:
   void SetUp() override {
-    loops_ = *LoopThreads::start(1);
-    server_ = std::make_unique<WebServer>("admin", *loops_,
-                                          *async::Listener::unix_socket(folder_.path() + "/a"),
-                                          handler_, registry_, http::ServerLimits{});
+    loops_ = *async::LoopThreads::start(1);
+    server_ = std::make_unique<front::WebServer>(
+        "admin", *loops_, *async::Listener::unix_socket(folder_.path() + "/a"), handler_, registry_,
+        http::ServerLimits{});
     server_->start();
   }
   void TearDown() override {
@@ -162,8 +162,8 @@ class Admin : public ::testing::Test {
   AdminHandler handler_{registry_, [this] {
                           return ready_ ? Readiness{true, "ready"} : Readiness{false, "no drives"};
                         }};
-  std::unique_ptr<LoopThreads> loops_;
-  std::unique_ptr<WebServer> server_;
+  std::unique_ptr<async::LoopThreads> loops_;
+  std::unique_ptr<front::WebServer> server_;
 };
 
 TEST_F(Admin, health_is_served_under_both_names) {

@@ -1,4 +1,4 @@
-#include "strata/exports/s3_place.h"
+#include "strata/places/s3_place.h"
 
 #include <gtest/gtest.h>
 

@@ -6,8 +6,8 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
+#include "common/front/web_server.h"
 #include "strata/base/data_folder.h"
-#include "strata/base/web_server.h"
 #include "strata/command_line.h"
 #include "strata/control/control_api.h"
 #include "tests/support/temp_folder.h"
@@ -50,7 +50,7 @@ nlohmann::json tricky_answer() {
 class Terminal : public ::testing::Test {
  protected:
   void SetUp() override {
-    loops_ = *LoopThreads::start(1);
+    loops_ = *async::LoopThreads::start(1);
     handler_ = std::make_unique<ControlHandler>(pool_, tricky_answer);
     handler_->mount("/v1/scrub", [](const auto&, const auto&, const auto&) {
       nlohmann::json answer = tricky_answer();
@@ -69,7 +69,7 @@ class Terminal : public ::testing::Test {
     handler_->mount("/v1", [](const auto&, const auto&, const auto&) {
       return ControlAnswer{200, tricky_answer().dump()};
     });
-    server_ = std::make_unique<WebServer>(
+    server_ = std::make_unique<front::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),
         *handler_, registry_, http::ServerLimits{});
     server_->start();
@@ -91,9 +91,9 @@ class Terminal : public ::testing::Test {
   testing::TempFolder folder_;
   metrics::Registry registry_;
   async::BlockingPool pool_{"test", 1};
-  std::unique_ptr<LoopThreads> loops_;
+  std::unique_ptr<async::LoopThreads> loops_;
   std::unique_ptr<ControlHandler> handler_;
-  std::unique_ptr<WebServer> server_;
+  std::unique_ptr<front::WebServer> server_;
 };
 
 TEST_F(Terminal, text_of_users_stays_text_in_every_verb) {

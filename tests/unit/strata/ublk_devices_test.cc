@@ -1,12 +1,12 @@
 // The server's ublk devices over a simulated driver: made, remembered, taken up and ended.
-#include "strata/exports/ublk_devices.h"
+#include "blockdev/exports/ublk_devices.h"
 
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 
 #include "blockdev/device/memory_device.h"
-#include "strata/base/json.h"
+#include "common/codec/json.h"
 #include "strata/control/control_ublk.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/block_exports.h"
@@ -55,7 +55,7 @@ class RoofUblk : public ::testing::Test {
   void start() { start(exports_); }
   void start(device::ExportTable& exports) {
     registry_ = std::make_unique<metrics::Registry>();
-    auto opened = UblkDevices::open(
+    auto opened = exports::UblkDevices::open(
         {.files = files_,
          .exports = exports,
          .registry = *registry_,
@@ -75,7 +75,7 @@ class RoofUblk : public ::testing::Test {
   }
   [[nodiscard]] nlohmann::json list() {
     const auto bytes = io::read_file(files_, "/data/ublk.json", kMiB).value();
-    return parse_json(as_text(bytes), kMiB).value()["devices"];
+    return codec::parse_json(as_text(bytes), kMiB).value()["devices"];
   }
 
   static constexpr const char* kToken = "0123456789abcdef0123456789abcdef";
@@ -87,7 +87,7 @@ class RoofUblk : public ::testing::Test {
   testing::SimulatedUblk kernel_;
   bool kernel_has_ublk_ = true;
   std::unique_ptr<metrics::Registry> registry_;
-  std::unique_ptr<UblkDevices> devices_;
+  std::unique_ptr<exports::UblkDevices> devices_;
 };
 
 TEST_F(RoofUblk, a_device_is_on_the_list_before_it_appears_and_until_it_is_gone) {
@@ -168,7 +168,7 @@ TEST_F(RoofUblk, a_list_that_is_damaged_or_newer_is_not_touched) {
         R"({"version": 1, "devices": [{"volume": "../db", "token": "", "read_only": false,
             "number": 0, "identity": "0000000000000001"}]})"}) {
     ASSERT_TRUE(io::write_file_atomic(files_, "/data/ublk.json", as_bytes(text)).ok());
-    const auto loaded = load_ublk_list(files_, "/data/ublk.json");
+    const auto loaded = exports::load_ublk_list(files_, "/data/ublk.json");
     ASSERT_FALSE(loaded.ok()) << text;
     EXPECT_EQ(loaded.error().code, Code::kCorrupt);
     EXPECT_NE(loaded.error().message.find("/data/ublk.json"), std::string::npos);

@@ -1,4 +1,4 @@
-#include "strata/attach/unnamed_file.h"
+#include "blockdev/host/unnamed_file.h"
 
 #include <gtest/gtest.h>
 #include <signal.h>
@@ -13,9 +13,9 @@ namespace {
 // With and without a name until then.
 class UnnamedFiles : public ::testing::TestWithParam<bool> {
  protected:
-  [[nodiscard]] Result<UnnamedFile> make() const {
-    return GetParam() ? UnnamedFile::of_name(folder_.path(), "part", 0600)
-                      : UnnamedFile::create(folder_.path(), "part", 0600);
+  [[nodiscard]] Result<host::UnnamedFile> make() const {
+    return GetParam() ? host::UnnamedFile::of_name(folder_.path(), "part", 0600)
+                      : host::UnnamedFile::create(folder_.path(), "part", 0600);
   }
   [[nodiscard]] std::vector<std::string> names() { return *files_.list(folder_.path()); }
   void write(const std::string& path) {

@@ -1,0 +1,3 @@
+foreach(room disks images ec2 ebs gce)
+  add_subdirectory(${room})
+endforeach()

@@ -1,0 +1,108 @@
+#include "blockdev/cloud/disks/cloud_encryption.h"
+
+#include <nlohmann/json.hpp>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "common/codec/json.h"
+#include "objstore/encryption/volume_keys.h"
+#include "objstore/rules/encryption_choice.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr std::string_view kDefaultsPrefix = "account-notes/";
+constexpr uint64_t kDefaultsBytesMax = 4 * kKiB;
+
+Result<EncryptionDefaults> parse_defaults(Bytes text) {
+  const auto parsed = codec::parse_json(as_text(text), kDefaultsBytesMax);
+  const auto encrypted = parsed.ok() ? codec::json_flag(*parsed, "encrypted") : parsed.error();
+  const auto master = parsed.ok() ? codec::json_string(*parsed, "key") : parsed.error();
+  // Writing in the clear would break a promise.
+  if (!encrypted.ok() || !master.ok()) {
+    return Error(Code::kCorrupt, "what the account has set for encryption cannot be read");
+  }
+  return EncryptionDefaults{*encrypted, *master};
+}
+
+}  // namespace
+
+std::string CloudEncryption::key_arn(const std::string& account, std::string_view region,
+                                     std::string_view master) {
+  return rules::key_arn({.region = region, .account = account}, master);
+}
+
+Result<std::string> CloudEncryption::master_of(const std::string& account, std::string_view region,
+                                               const std::string& key) {
+  const rules::KeyPlace place{.keys = &ground_.keys, .region = region, .account = account};
+  TRY_ASSIGN(const encryption::Choice choice, rules::kms_choice(place, key));
+  // The usual one is always there, by all of its names.
+  const bool make = choice.make_key || choice.key_name == encryption::kVolumeKeyName;
+  TRY(ground_.keys.key_to_wrap(choice.key_name, make));
+  return choice.key_name;
+}
+
+Result<CloudEncryption::DataKey> CloudEncryption::decide(const std::string& account,
+                                                         std::string_view region,
+                                                         const EncryptionWish& wish,
+                                                         const std::string& source) {
+  const bool asked = wish.encrypted.value_or(false);
+  if (!wish.key.empty() && !asked) {
+    return cloud::error(cloud::kDependency,
+                        "The parameter KmsKeyId requires the parameter Encrypted to be set.");
+  }
+  std::string master;
+  if (!wish.key.empty()) {
+    TRY_ASSIGN(master, master_of(account, region, wish.key));
+  }
+  if (!source.empty()) {
+    // What is encrypted stays so, with its own data key where no other master key is asked for.
+    if (master.empty() || master == source) return DataKey();
+  } else {
+    TRY_ASSIGN(const EncryptionDefaults set, defaults(account));
+    if (!asked && !set.encrypted) return DataKey();
+    if (master.empty()) master = set.master;
+  }
+  crypto::DataKeys* const keys = ground_.catalog.data_keys();
+  if (keys == nullptr) return cloud::error(cloud::kUnsupported, "This server has no keys.");
+  TRY_ASSIGN(crypto::SealedKey made, keys->make(master));
+  return DataKey(std::move(made));
+}
+
+Result<EncryptionDefaults> CloudEncryption::defaults(const std::string& account) {
+  TRY_ASSIGN(snapshot::Repository * place, ground_.snapshots.repository(own_place_name()));
+  const auto text =
+      place->store().place().get(std::string(kDefaultsPrefix) + account, kDefaultsBytesMax);
+  if (!text.ok() && text.error().code == Code::kNotFound) return EncryptionDefaults();
+  if (!text.ok()) return text.error();
+  return parse_defaults(*text);
+}
+
+Status CloudEncryption::change(const std::string& account,
+                               const std::function<void(EncryptionDefaults& defaults)>& edit) {
+  TRY_ASSIGN(snapshot::Repository * place, ground_.snapshots.repository(own_place_name()));
+  const auto edited = [&edit](const ByteVector* before) -> Result<std::string> {
+    EncryptionDefaults now;
+    if (before != nullptr) {
+      TRY_ASSIGN(now, parse_defaults(*before));
+    }
+    edit(now);
+    return codec::dump_json({{"encrypted", now.encrypted}, {"key", now.master}});
+  };
+  return place->store().place().update(std::string(kDefaultsPrefix) + account, kDefaultsBytesMax,
+                                       edited);
+}
+
+Status CloudEncryption::set_encrypted(const std::string& account, bool encrypted) {
+  return change(account, [&](EncryptionDefaults& now) { now.encrypted = encrypted; });
+}
+
+Status CloudEncryption::set_key(const std::string& account, std::string_view region,
+                                const std::string& key) {
+  std::string master;
+  if (!key.empty()) {
+    TRY_ASSIGN(master, master_of(account, region, key));
+  }
+  return change(account, [&](EncryptionDefaults& now) { now.master = master; });
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,54 @@
+// Errors of volumes and snapshots: their reasons are EC2's codes, which clients act on.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "common/base/result.h"
+#include "common/crypto/sealed_key.h"
+
+namespace strata::cloud {
+
+inline constexpr std::string_view kDependency = "InvalidParameterDependency";
+inline constexpr std::string_view kNotPermitted = "OperationNotPermitted";
+inline constexpr std::string_view kDenied = "UnauthorizedOperation";
+inline constexpr std::string_view kDeviceInUse = "InvalidParameterValue";
+inline constexpr std::string_view kImageName = "InvalidAMIName.Malformed";
+inline constexpr std::string_view kImageNameTaken = "InvalidAMIName.Duplicate";
+inline constexpr std::string_view kIncorrectState = "IncorrectState";
+inline constexpr std::string_view kInstanceLimit = "InstanceLimitExceeded";
+inline constexpr std::string_view kModifying = "IncorrectModificationState";
+inline constexpr std::string_view kNoAttachment = "InvalidAttachment.NotFound";
+inline constexpr std::string_view kNoImage = "InvalidAMIID.NotFound";
+inline constexpr std::string_view kNoImportTask = "InvalidConversionTaskId";
+inline constexpr std::string_view kNoInstance = "InvalidInstanceID.NotFound";
+inline constexpr std::string_view kNoModification = "InvalidVolumeModification.NotFound";
+inline constexpr std::string_view kNoRoom = "InsufficientVolumeCapacity";
+inline constexpr std::string_view kNoSnapshot = "InvalidSnapshot.NotFound";
+inline constexpr std::string_view kNoVolume = "InvalidVolume.NotFound";
+inline constexpr std::string_view kOtherParameters = "IdempotentParameterMismatch";
+// Of errors of encrypted volumes and snapshots, whose key is not there; not a code of EC2's.
+inline constexpr std::string_view kKeyAway = crypto::kVolumeKeyReason;
+inline constexpr std::string_view kMissing = "MissingParameter";
+inline constexpr std::string_view kCombination = "InvalidParameterCombination";
+inline constexpr std::string_view kSnapshotInUse = "InvalidSnapshot.InUse";
+inline constexpr std::string_view kSnapshotLimit = "ConcurrentSnapshotLimitExceeded";
+inline constexpr std::string_view kSnapshotRate = "SnapshotCreationPerVolumeRateExceeded";
+inline constexpr std::string_view kTagLimit = "TagLimitExceeded";
+inline constexpr std::string_view kTaskLimit = "ResourceCountExceeded";
+inline constexpr std::string_view kUnsupported = "UnsupportedOperation";
+inline constexpr std::string_view kValue = "InvalidParameterValue";
+inline constexpr std::string_view kVolumeInUse = "VolumeInUse";
+inline constexpr std::string_view kVolumeLimit = "VolumeLimitExceeded";
+
+[[nodiscard]] inline Error error(std::string_view reason, std::string text) {
+  return {Code::kInvalidArgument, reason, std::move(text)};
+}
+[[nodiscard]] inline Error no_volume(std::string_view id) {
+  return {Code::kNotFound, kNoVolume, "The volume '" + std::string(id) + "' does not exist."};
+}
+[[nodiscard]] inline Error no_snapshot(std::string_view id) {
+  return {Code::kNotFound, kNoSnapshot, "The snapshot '" + std::string(id) + "' does not exist."};
+}
+
+}  // namespace strata::cloud

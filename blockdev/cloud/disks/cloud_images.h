@@ -1,0 +1,69 @@
+// CloudImages: machine images as the clouds' APIs see them: a name for snapshots, and what a
+// machine would do with each. The data is the snapshots'.
+//
+// An account sees its own and those that were shared with it. The reasons of errors are EC2's
+// codes. Thread rule: from any thread that may block.
+#pragma once
+
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "blockdev/cloud/disks/cloud_ground.h"
+#include "blockdev/cloud/disks/cloud_notes.h"
+#include "blockdev/cloud/disks/cloud_snapshots.h"
+
+namespace strata::cloud {
+
+inline constexpr std::string_view kImagePrefix = "ami-";
+
+struct CloudImage {
+  std::string id;  // "ami-..."
+  // As that of its snapshots together.
+  SnapshotState state = SnapshotState::kCompleted;
+  CloudNote note;  // with `image`
+
+  [[nodiscard]] const ImageFacts& facts() const { return *note.image; }
+};
+
+struct CloudImageWish {
+  ImageFacts facts;  // sizes of 0 are those of the snapshots
+  std::string description;
+  CloudTags tags;
+  std::vector<std::string> shared_with = {};
+  std::string place = {};        // where its name counts, for an API that has such places
+  std::string source_name = {};  // how the client calls what it is made of
+};
+
+class CloudImages {
+ public:
+  // The snapshots outlive this.
+  CloudImages(const CloudGround& ground, CloudSnapshots& snapshots);
+
+  // By id.
+  [[nodiscard]] Result<std::vector<CloudImage>> list(const std::string& account);
+  [[nodiscard]] Result<CloudImage> find(const std::string& account, const std::string& id);
+  // The same, and kDenied for one that is only shared with the account.
+  [[nodiscard]] Result<CloudImage> find_own(const std::string& account, const std::string& id);
+
+  // The name is one that the account has for no other image. Each device has a snapshot that the
+  // account sees.
+  [[nodiscard]] Result<CloudImage> create(const std::string& account, CloudImageWish wish);
+  // The snapshots stay.
+  [[nodiscard]] Status remove(const std::string& account, const std::string& id);
+  [[nodiscard]] Status edit(const std::string& account, const std::string& id,
+                            const std::function<Status(CloudNote& note)>& change);
+  // The id of an image that needs the snapshot; empty: none does.
+  [[nodiscard]] Result<std::string> user_of(const std::string& snapshot);
+
+ private:
+  [[nodiscard]] CloudImage host::joined(const CloudNote& note,
+                                        const std::vector<CloudSnapshot>& snapshots) const;
+  const CloudGround ground_;
+  CloudSnapshots& snapshots_;
+  CloudNotes notes_;
+  std::mutex creating_;
+};
+
+}  // namespace strata::cloud

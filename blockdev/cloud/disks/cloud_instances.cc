@@ -1,0 +1,65 @@
+#include "blockdev/cloud/disks/cloud_instances.h"
+
+#include <algorithm>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr size_t kIdShown = 64;
+
+CloudInstance seen(const exports::Instance& one) {
+  return {
+      .id = one.id, .name = one.name, .address = one.address, .registered_ms = one.registered_ms};
+}
+
+}  // namespace
+
+std::vector<CloudInstance> cloud_instances(const CloudGround& ground, const std::string& account) {
+  std::vector<CloudInstance> out;
+  if (account == ground.owner) {
+    out.push_back({.id = ground.host_instance(), .is_host = true, .name = {}, .address = {}});
+  }
+  for (const exports::Instance& one : ground.instances.list()) {
+    if (one.account == account) out.push_back(seen(one));
+  }
+  std::ranges::sort(out, {}, &CloudInstance::id);
+  return out;
+}
+
+Result<CloudInstance> find_instance(const CloudGround& ground, const std::string& account,
+                                    const std::string& id) {
+  const std::vector<CloudInstance> all = cloud_instances(ground, account);
+  const auto found = std::ranges::find(all, id, &CloudInstance::id);
+  if (found != all.end()) return *found;
+  return Error(Code::kNotFound, cloud::kNoInstance,
+               "The instance ID '" + id.substr(0, kIdShown) + "' does not exist");
+}
+
+Result<CloudInstance> register_instance(const CloudGround& ground, const std::string& account,
+                                        const std::string& name,
+                                        const std::optional<std::string>& address) {
+  const auto made = ground.instances.add(account, name, address);
+  if (made.ok()) return seen(*made);
+  if (made.error().code == Code::kTooLarge) {
+    return cloud::error(cloud::kInstanceLimit, made.error().message);
+  }
+  return made.error();
+}
+
+Status deregister_instance(const CloudGround& ground, const std::string& account,
+                           const std::string& id) {
+  TRY_ASSIGN(const CloudInstance found, find_instance(ground, account, id));
+  if (found.is_host) {
+    return cloud::error(cloud::kUnsupported, "The server's own host cannot be removed.");
+  }
+  const std::vector<volume::VolumeKey> volumes = ground.catalog.keys();
+  Status removed = ground.instances.remove(id, [&](const std::string& volume) {
+    return std::ranges::find(volumes, volume, &volume::VolumeKey::id) != volumes.end();
+  });
+  if (removed.ok() || removed.error().code != Code::kConflict) return removed;
+  return cloud::error(cloud::kIncorrectState, removed.error().message);
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,174 @@
+#include "blockdev/cloud/disks/cloud_note.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "common/codec/json.h"
+
+namespace strata::cloud {
+namespace {
+
+using nlohmann::json;
+
+constexpr size_t kNoteBytesMax = 256 * kKiB;
+constexpr size_t kDigits = 17;
+constexpr size_t kTagKeyMax = 127;
+constexpr size_t kTagValueMax = 255;
+
+std::string text_of(const json& object, const char* name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
+}
+
+template <typename T = uint64_t>
+T number_of(const json& object, const char* name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_number_integer() ? found->get<T>() : T{0};
+}
+
+json values_json(const VolumeModification::Values& values) {
+  return {{"type", values.type},
+          {"gib", values.gib},
+          {"iops", values.iops},
+          {"throughput", values.throughput}};
+}
+
+VolumeModification::Values values_of(const json& object) {
+  return {text_of(object, "type"), number_of(object, "gib"), number_of(object, "iops"),
+          number_of(object, "throughput")};
+}
+
+json image_json(const ImageFacts& image) {
+  json out = {{"name", image.name},
+              {"family", image.family},
+              {"architecture", image.architecture},
+              {"root_device", image.root_device},
+              {"devices", json::array()}};
+  for (const ImageDevice& one : image.devices) {
+    out["devices"].push_back({{"device", one.device},
+                              {"snapshot", one.snapshot},
+                              {"gib", one.gib},
+                              {"type", one.type},
+                              {"ends_with_machine", one.ends_with_machine}});
+  }
+  return out;
+}
+
+ImageFacts image_of(const json& in) {
+  ImageFacts out{.name = text_of(in, "name"),
+                 .family = text_of(in, "family"),
+                 .architecture = text_of(in, "architecture"),
+                 .root_device = text_of(in, "root_device")};
+  for (const json& one : in.value("devices", json::array())) {
+    if (!one.is_object()) continue;
+    out.devices.push_back({text_of(one, "device"), text_of(one, "snapshot"), number_of(one, "gib"),
+                           text_of(one, "type"),
+                           one.value("ends_with_machine", json(true)) != json(false)});
+  }
+  return out;
+}
+
+size_t letters(std::string_view text) {
+  return static_cast<size_t>(std::ranges::count_if(
+      text, [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; }));
+}
+
+}  // namespace
+
+std::string encode_note(const CloudNote& note) {
+  json out = {
+      {"id", note.id},         {"whole_id", note.whole_id},       {"host", note.host},
+      {"owner", note.owner},   {"made_ms", note.made_ms},         {"tags", note.tags},
+      {"token", note.token},   {"request", note.request},         {"description", note.description},
+      {"source", note.source}, {"size_bytes", note.size_bytes},   {"shared_with", note.shared_with},
+      {"device", note.device}, {"attached_ms", note.attached_ms}, {"key", note.key}};
+  if (!note.place.empty()) {
+    out["name"] = note.name;
+    out["place"] = note.place;
+  }
+  if (!note.link.empty()) out["link"] = note.link;
+  if (!note.source_name.empty()) out["source_name"] = note.source_name;
+  if (!note.kind.empty()) out["kind"] = note.kind;
+  if (note.modification) {
+    out["modification"] = {{"from", values_json(note.modification->from)},
+                           {"to", values_json(note.modification->to)},
+                           {"when_ms", note.modification->when_ms}};
+  }
+  if (note.fast_ms != 0) out["fast_ms"] = note.fast_ms;
+  if (note.image) out["image"] = image_json(*note.image);
+  return codec::dump_json(out);
+}
+
+Result<CloudNote> decode_note(Bytes text) {
+  const Result<json> parsed = codec::parse_json(as_text(text), kNoteBytesMax);
+  if (!parsed.ok() || !parsed->is_object()) {
+    return Error(Code::kCorrupt, "a note of a volume or snapshot is damaged");
+  }
+  const json& in = *parsed;
+  CloudNote out;
+  out.id = text_of(in, "id");
+  out.whole_id = text_of(in, "whole_id");
+  out.host = text_of(in, "host");
+  out.owner = text_of(in, "owner");
+  out.name = text_of(in, "name");
+  out.place = text_of(in, "place");
+  out.link = text_of(in, "link");
+  out.source_name = text_of(in, "source_name");
+  out.kind = text_of(in, "kind");
+  out.made_ms = number_of<int64_t>(in, "made_ms");
+  out.token = text_of(in, "token");
+  out.request = text_of(in, "request");
+  out.description = text_of(in, "description");
+  out.source = text_of(in, "source");
+  out.size_bytes = number_of(in, "size_bytes");
+  out.device = text_of(in, "device");
+  out.key = text_of(in, "key");
+  out.attached_ms = number_of<int64_t>(in, "attached_ms");
+  out.fast_ms = number_of<int64_t>(in, "fast_ms");
+  const json tags = in.value("tags", json::object());
+  for (const auto& [key, value] : tags.items()) {
+    if (value.is_string()) out.tags[key] = value.get<std::string>();
+  }
+  for (const json& account : in.value("shared_with", json::array())) {
+    if (account.is_string()) out.shared_with.push_back(account.get<std::string>());
+  }
+  if (const auto change = in.find("modification"); change != in.end() && change->is_object()) {
+    out.modification = VolumeModification{values_of(change->value("from", json::object())),
+                                          values_of(change->value("to", json::object())),
+                                          number_of<int64_t>(*change, "when_ms")};
+  }
+  if (const auto image = in.find("image"); image != in.end() && image->is_object()) {
+    out.image = image_of(*image);
+  }
+  return out;
+}
+
+std::string cloud_id(std::string_view prefix, std::string_view whole_id) {
+  return std::string(prefix) + std::string(whole_id.substr(0, kDigits));
+}
+
+bool is_cloud_id(std::string_view prefix, std::string_view id) noexcept {
+  constexpr size_t kDigitsMax = 32;
+  if (!id.starts_with(prefix)) return false;
+  id.remove_prefix(prefix.size());
+  return !id.empty() && id.size() <= kDigitsMax &&
+         id.find_first_not_of("0123456789abcdef") == std::string_view::npos;
+}
+
+Status merge_tags(CloudTags& into, const CloudTags& added) {
+  for (const auto& [key, value] : added) {
+    if (key.empty() || letters(key) > kTagKeyMax || letters(value) > kTagValueMax) {
+      return cloud::error(cloud::kValue,
+                          "Tag keys have 1 to 127 characters, and values up to 255.");
+    }
+    if (key.starts_with("aws:")) {
+      return cloud::error(cloud::kValue, "Tag keys starting with 'aws:' are reserved.");
+    }
+    into[key] = value;
+  }
+  if (into.size() <= kCloudTagsMax) return {};
+  return cloud::error(cloud::kTagLimit, "A resource has at most 50 tags.");
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,229 @@
+// CloudSnapshots: those that clients write, copies, and reading by blocks.
+#include <algorithm>
+#include <set>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/disks/cloud_snapshots.h"
+#include "blockdev/snapshot/recoding.h"
+
+namespace strata::cloud {
+namespace {
+
+// How old what is known of an open snapshot may be: whether it is there, and who may see it.
+constexpr std::chrono::seconds kOpenFor{2};
+constexpr size_t kOpenMax = 8;
+constexpr size_t kOpenEntriesMax = 2 * kMiB;  // of their manifests together: 72 MiB
+
+Error upload_error(const Error& error) {
+  if (error.code == Code::kBusy) return cloud::error(cloud::kSnapshotLimit, error.message);
+  if (error.code == Code::kInvalidArgument) return cloud::error(cloud::kValue, error.message);
+  return error;
+}
+
+}  // namespace
+
+Result<std::optional<CloudSnapshot>> CloudSnapshots::find_token(const std::string& account,
+                                                                const SnapshotWish& wish) {
+  if (wish.token.empty()) return std::optional<CloudSnapshot>();
+  TRY_ASSIGN(const auto all, list(account));
+  for (const CloudSnapshot& one : all) {
+    if (one.note.token != wish.token || one.note.owner != account) continue;
+    if (one.note.request == wish.request) return std::optional<CloudSnapshot>(one);
+    return Error(Code::kConflict, cloud::kOtherParameters,
+                 "The client token was used before with other parameters.");
+  }
+  return std::optional<CloudSnapshot>();
+}
+
+Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, uint64_t size_bytes,
+                                                   const std::string& parent,
+                                                   std::chrono::minutes patience,
+                                                   const SnapshotWish& wish) {
+  const std::lock_guard one_at_a_time(creating_);
+  TRY_ASSIGN(auto same, find_token(account, wish));
+  if (same) return std::move(*same);
+  std::string parent_name;
+  std::string parent_key;
+  if (!parent.empty()) {
+    TRY_ASSIGN(const CloudSnapshot begins_as, find(account, parent));
+    if (begins_as.state != SnapshotState::kCompleted) {
+      return cloud::error(cloud::kIncorrectState, "The parent snapshot is not complete.");
+    }
+    parent_name = begins_as.name;
+    parent_key = begins_as.key;
+  }
+  CloudNote note = new_note(account, wish);
+  note.size_bytes = size_bytes;
+  note.key = wish.data_key ? wish.data_key->master : parent_key;
+  TRY(notes_.put(note.id, note));
+  const Status begun = ground_.uploads.begin({.name = note.id,
+                                              .id = note.whole_id,
+                                              .size_bytes = size_bytes,
+                                              .patience = patience,
+                                              .data_key = wish.data_key},
+                                             parent_name);
+  if (begun.ok()) return unfinished(note.id, note);
+  (void)notes_.remove(note.id);
+  return upload_error(begun.error());
+}
+
+Result<CloudSnapshot> CloudSnapshots::copy(const std::string& account, const std::string& id,
+                                           const SnapshotWish& wish) {
+  TRY_ASSIGN(const CloudSnapshot from, find(account, id));
+  if (wish.data_key) return copy_encrypted(account, from, wish);
+  TRY_ASSIGN(const CloudSnapshot begun,
+             begin_upload(account, from.size_bytes, id, std::chrono::minutes(10), wish));
+  if (const Status done = ground_.uploads.complete(begun.name, {}); !done.ok()) {
+    (void)ground_.uploads.abandon(begun.name);
+    (void)notes_.remove(begun.name);
+    return upload_error(done.error());
+  }
+  return find(account, begun.id);
+}
+
+// Every block is read and stored again: it goes on when this returns.
+Result<CloudSnapshot> CloudSnapshots::copy_encrypted(const std::string& account,
+                                                     const CloudSnapshot& from,
+                                                     const SnapshotWish& wish) {
+  if (from.state != SnapshotState::kCompleted) {
+    return cloud::error(cloud::kIncorrectState, "The source snapshot is not complete.");
+  }
+  CloudNote note = new_note(account, wish);
+  note.size_bytes = from.size_bytes;
+  note.key = wish.data_key->master;
+  TRY(notes_.put(note.id, note));
+  const auto job = ground_.snapshots.copy_encrypted(
+      from.name, own_place_name(),
+      {.name = note.id, .id = note.whole_id, .data_key = *wish.data_key});
+  if (!job.ok()) {
+    (void)notes_.remove(note.id);
+    return upload_error(job.error());
+  }
+  note_job(note.id, *job);
+  return unfinished(note.id, note);
+}
+
+Result<CloudNote> CloudSnapshots::look_again(const OpenSnapshot& before) {
+  const CloudSnapshot& known = before.snapshot;
+  TRY_ASSIGN(const auto note, notes_.find(known.name));
+  // What is known of manifests is kept: none is read for this.
+  TRY_ASSIGN(const auto all, ground_.snapshots.list(own_place_name()));
+  const bool there = std::ranges::any_of(all, [&](const snapshot::SnapshotInfo& one) {
+    return one.name == known.name && one.id == known.note.whole_id;
+  });
+  if (!there) return cloud::no_snapshot(known.id);
+  CloudNote out = note ? *note : CloudNote();
+  out.id = known.id;
+  out.whole_id = known.note.whole_id;
+  return out;
+}
+
+Result<std::shared_ptr<const OpenSnapshot>> CloudSnapshots::open(const std::string& account,
+                                                                 const std::string& id,
+                                                                 bool to_write) {
+  const SteadyTime now = std::chrono::steady_clock::now();
+  std::shared_ptr<const OpenSnapshot> before;
+  {
+    const std::lock_guard lock(mutex_);
+    const auto found =
+        std::ranges::find_if(opened_, [&](const auto& one) { return one.first == id; });
+    if (found != opened_.end() && (found->second.snapshot->manifest == nullptr) == to_write &&
+        visible(account, found->second.snapshot->snapshot.note)) {
+      opened_.splice(opened_.begin(), opened_, found);
+      before = found->second.snapshot;
+      if (now - found->second.looked < kOpenFor) return before;
+      // One looks again; the others go on meanwhile.
+      found->second.looked = now;
+    }
+  }
+  auto opened = std::make_shared<OpenSnapshot>();
+  if (before && !to_write) {
+    *opened = *before;
+    const auto note = look_again(*before);
+    if (!note.ok() || !visible(account, *note)) {
+      const std::lock_guard lock(mutex_);
+      opened_.remove_if([&](const auto& one) { return one.first == id; });
+      return note.ok() ? cloud::no_snapshot(id) : note.error();
+    }
+    opened->snapshot.note = *note;
+  } else {
+    TRY_ASSIGN(opened->snapshot, to_write ? find_own(account, id) : find(account, id));
+    const bool complete = opened->snapshot.state == SnapshotState::kCompleted;
+    if (complete == to_write || (to_write && !ground_.uploads.has(opened->snapshot.name))) {
+      return cloud::error(cloud::kIncorrectState, to_write
+                                                      ? "The snapshot is not one that is written."
+                                                      : "The snapshot is not complete.");
+    }
+  }
+  if (!to_write && !opened->manifest) {
+    TRY_ASSIGN(snapshot::Repository * from, ground_.snapshots.repository(own_place_name()));
+    TRY_ASSIGN(chunks::Manifest manifest, from->store().manifest(opened->snapshot.name));
+    opened->manifest = std::make_shared<chunks::Manifest>(std::move(manifest));
+  }
+  keep_open(id, {opened, now});
+  return std::shared_ptr<const OpenSnapshot>(std::move(opened));
+}
+
+void CloudSnapshots::keep_open(const std::string& id, Opened opened) {
+  const std::lock_guard lock(mutex_);
+  opened_.remove_if([&](const auto& one) { return one.first == id; });
+  opened_.emplace_front(id, std::move(opened));
+  size_t entries = 0;
+  size_t kept = 0;
+  opened_.remove_if([&](const auto& one) {
+    const auto& manifest = one.second.snapshot->manifest;
+    entries += manifest ? manifest->chunks.size() : 0;
+    ++kept;
+    return kept > 1 && (kept > kOpenMax || entries > kOpenEntriesMax);
+  });
+}
+
+Result<chunks::ChunkId> CloudSnapshots::read_block(const OpenSnapshot& snapshot, uint32_t index,
+                                                   MutableBytes to) {
+  const chunks::ChunkId* const stored = snapshot.manifest->find(index);
+  CHECK(stored != nullptr, "a block of zeroes is not stored");
+  TRY_ASSIGN(snapshot::Repository * from, ground_.snapshots.repository(own_place_name()));
+  TRY(from->store().get_chunk(*stored, to));
+  TRY_ASSIGN(const auto decryption,
+             snapshot::Recoding::make(ground_.snapshots.data_keys(), snapshot.manifest->data_key,
+                                      std::nullopt));
+  if (decryption == nullptr) return *stored;
+  decryption->apply(index, to);
+  return chunks::chunk_id(to);
+}
+
+void CloudSnapshots::note_progress(const std::string& name, unsigned percent) {
+  const std::lock_guard lock(mutex_);
+  if (progress_.size() < 2 * snapshot::kUploadsMax || progress_.contains(name)) {
+    progress_[name] = percent;
+  }
+}
+
+Status CloudSnapshots::complete_upload(const CloudSnapshot& snapshot,
+                                       const snapshot::UploadClaim& claim) {
+  TRY(ground_.uploads.complete(snapshot.name, claim));
+  const std::lock_guard lock(mutex_);
+  progress_.erase(snapshot.name);
+  opened_.remove_if([&](const auto& one) { return one.first == snapshot.id; });
+  return {};
+}
+
+Result<bool> CloudSnapshots::related(const chunks::Manifest& a, const chunks::Manifest& b) {
+  TRY_ASSIGN(const auto all, ground_.snapshots.list(own_place_name()));
+  std::map<std::string_view, const snapshot::SnapshotInfo*> by_id;
+  for (const snapshot::SnapshotInfo& one : all) by_id.emplace(one.id, &one);
+  // The snapshot, those that it was made from, and their volumes.
+  const auto line_of = [&](const std::string& id) {
+    std::set<std::string_view> out;
+    for (auto at = by_id.find(id); at != by_id.end(); at = by_id.find(at->second->parent_id)) {
+      if (!out.insert(at->first).second) break;
+      if (at->second->volume_id != snapshot::kNoVolumeId) out.insert(at->second->volume_id);
+    }
+    return out;
+  };
+  const auto first = line_of(a.id);
+  const auto second = line_of(b.id);
+  return std::ranges::any_of(first, [&](std::string_view one) { return second.contains(one); });
+}
+
+}  // namespace strata::cloud

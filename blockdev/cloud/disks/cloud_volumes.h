@@ -1,0 +1,158 @@
+// CloudVolumes: volumes as the clouds' APIs see them.
+//
+// An account sees the volumes that it made; those without a note belong to the account of the
+// server's own keys. The reasons of errors are EC2's codes. Thread rule: from any thread that may
+// block.
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "blockdev/cloud/disks/cloud_ground.h"
+#include "blockdev/cloud/disks/cloud_notes.h"
+#include "blockdev/cloud/disks/cloud_snapshots.h"
+#include "blockdev/cloud/disks/volume_types.h"
+#include "blockdev/host/attachment.h"
+
+namespace strata::cloud {
+
+enum class AttachmentState : uint8_t { kAttaching, kAttached, kDetaching };
+enum class ModificationState : uint8_t { kModifying, kOptimizing, kCompleted };
+
+// To whichever instance.
+struct CloudAttachment {
+  std::string instance;
+  std::string device;  // the name that was asked for, else the device itself
+  int64_t since_ms = 0;
+  AttachmentState state = AttachmentState::kAttached;
+};
+
+struct CloudVolume {
+  std::string id;  // "vol-..."
+  volume::VolumeInfo info;
+  CloudNote note;
+  std::optional<host::Attachment> attached;  // to this host
+  std::optional<CloudAttachment> attachment;
+  bool creating = false;
+  // Of note.modification.
+  ModificationState modification = ModificationState::kCompleted;
+  unsigned modified_percent = 100;
+
+  [[nodiscard]] bool in_use() const { return attachment || info.clients > 0; }
+  // What its attachment is called.
+  [[nodiscard]] std::string device() const { return attachment ? attachment->device : ""; }
+};
+
+struct CloudVolumeWish {
+  VolumeTypeWish type;  // without a size: the snapshot's
+  TypeRules rules = provision_of;
+  std::string snapshot;  // an id; empty: zeroes
+  EncryptionWish encryption = {};
+  std::string region = {};  // of the ARNs of keys
+  CloudTags tags;
+  std::string token;    // the same token gives the same volume; empty: none
+  std::string request;  // digest of what was asked with it
+  std::string description = {};
+  // Of the note, with its place; and of `strata volume`, if nobody has it there. Empty: the id.
+  std::string name = {};
+  std::string place = {};
+  std::string source_name = {};  // how the client calls the snapshot
+  MayBeMade may_be_made = {};    // absent: yes
+};
+
+// How a volume is attached.
+struct AttachWish {
+  std::string device;         // how the client calls it
+  std::string link;           // what it is called in /dev/disk/by-id; empty: as EC2 calls it
+  std::string instance = {};  // empty: this host, which the others are about
+  bool read_only = false;
+};
+
+// What is absent stays as it is.
+struct VolumeChange {
+  std::optional<std::string> type;
+  std::optional<uint64_t> gib;
+  std::optional<uint64_t> iops;
+  std::optional<uint64_t> throughput;
+};
+
+class CloudVolumes {
+ public:
+  // The snapshots outlive this.
+  CloudVolumes(const CloudGround& ground, CloudSnapshots& snapshots);
+
+  // By id.
+  [[nodiscard]] Result<std::vector<CloudVolume>> list(const std::string& account);
+  [[nodiscard]] Result<CloudVolume> find(const std::string& account, const std::string& id);
+
+  [[nodiscard]] Result<CloudVolume> create(const std::string& account, const CloudVolumeWish& wish);
+  [[nodiscard]] Status remove(const std::string& account, const std::string& id);
+  [[nodiscard]] Result<CloudVolume> modify(const std::string& account, const std::string& id,
+                                           const VolumeChange& change);
+  // Only larger. And how fast it may be.
+  [[nodiscard]] Result<CloudVolume> grow(const std::string& account, const std::string& id,
+                                         uint64_t gib);
+  [[nodiscard]] Result<CloudVolume> provide(const std::string& account, const std::string& id,
+                                            const volume::Provision& wanted);
+  // To this host, by what strata/attach can do here; or keeps it for another machine, which then
+  // connects by itself.
+  [[nodiscard]] Result<CloudVolume> attach(const std::string& account, const std::string& id,
+                                           const AttachWish& wish);
+  // device: as EC2 names them, "/dev/sdf".
+  [[nodiscard]] Result<CloudVolume> attach(const std::string& account, const std::string& id,
+                                           const std::string& device,
+                                           const std::string& instance = {});
+  // What it was before. IncorrectState while it is used; `force` closes NBD connections of another
+  // machine.
+  [[nodiscard]] Result<CloudVolume> detach(const std::string& account, const std::string& id,
+                                           bool force = false);
+  [[nodiscard]] Status edit(const std::string& account, const std::string& id,
+                            const std::function<Status(CloudNote& note)>& change);
+
+ private:
+  [[nodiscard]] CloudVolume host::joined(volume::VolumeInfo info, const CloudNotes::All& notes,
+                                         const std::vector<host::Attachment>& attachments) const;
+  // Made with the token before: its note, and perhaps no volume.
+  [[nodiscard]] Result<std::optional<CloudNote>> find_token(const std::string& account,
+                                                            const CloudVolumeWish& wish,
+                                                            const CloudNotes::All& notes) const;
+  // Notes of volumes that `strata volume delete` has deleted.
+  void forget_gone(const CloudNotes::All& notes);
+  // name: of `strata volume`.
+  [[nodiscard]] Result<volume::VolumeInfo> make(const CloudNote& note, const std::string& name,
+                                                uint64_t gib, const volume::Provision& provision,
+                                                const std::optional<CloudSnapshot>& from,
+                                                const CloudEncryption::DataKey& data_key);
+  [[nodiscard]] Status attach_here(const CloudVolume& volume, const AttachWish& wish);
+  [[nodiscard]] Status keep_for(const CloudVolume& volume, const std::string& device,
+                                const std::string& instance);
+  [[nodiscard]] Status release(const CloudVolume& volume, bool force);
+  // VolumeInUse if it still has some then.
+  [[nodiscard]] Status wait_for_clients(const CloudVolume& volume,
+                                        std::chrono::seconds limit) const;
+  void show_ended(const CloudVolume& volume);
+  void add_hydration(CloudVolume& volume) const;
+  // What passes by itself; see CloudGround::state_delay.
+  void add_states(CloudVolume& volume) const;
+  // A request to the control socket's route.
+  [[nodiscard]] Status ask(const std::string& method, const std::string& path,
+                           const std::string& body) const;
+
+  const CloudGround ground_;
+  CloudSnapshots& snapshots_;
+  CloudNotes notes_;
+  std::mutex creating_;
+  std::mutex attaching_;
+  // Attachments that have ended and are still shown, by volume id.
+  struct Ended {
+    CloudAttachment attachment;
+    int64_t when_ms = 0;
+  };
+  mutable std::mutex ended_mutex_;
+  mutable std::map<std::string, Ended> ended_;  // under ended_mutex_
+};
+
+}  // namespace strata::cloud

@@ -1,0 +1,147 @@
+#include "blockdev/cloud/disks/volume_types.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+
+namespace strata::cloud {
+namespace {
+
+struct VolumeType {
+  std::string_view name;
+  uint64_t gib_min = 1;
+  uint64_t gib_max = 0;
+  uint64_t iops_min = 0;  // 0: they cannot be asked for
+  uint64_t iops_max = 0;
+  uint64_t iops_per_gib = 0;
+  bool iops_needed = false;
+  bool throughput = false;
+};
+
+constexpr auto kVolumeTypes = std::to_array<VolumeType>({
+    {.name = "gp2", .gib_max = 16'384},
+    {.name = "gp3",
+     .gib_max = 65'536,
+     .iops_min = 3000,
+     .iops_max = 80'000,
+     .iops_per_gib = 500,
+     .throughput = true},
+    {.name = "io1",
+     .gib_min = 4,
+     .gib_max = 16'384,
+     .iops_min = 100,
+     .iops_max = 64'000,
+     .iops_per_gib = 50,
+     .iops_needed = true},
+    {.name = "io2",
+     .gib_min = 4,
+     .gib_max = 65'536,
+     .iops_min = 100,
+     .iops_max = 256'000,
+     .iops_per_gib = 1000,
+     .iops_needed = true},
+    {.name = "st1", .gib_min = 125, .gib_max = 16'384},
+    {.name = "sc1", .gib_min = 125, .gib_max = 16'384},
+    {.name = "standard", .gib_max = 1024},
+});
+constexpr uint64_t kGp3IopsUsual = 3000;
+constexpr uint64_t kThroughputMin = 125;
+constexpr uint64_t kThroughputMax = 2000;
+constexpr uint64_t kIopsPerThroughput = 4;
+
+Status check_iops(const VolumeType& type, const VolumeTypeWish& wish) {
+  if (!wish.iops) {
+    if (!type.iops_needed) return {};
+    return cloud::error(cloud::kMissing,
+                        "The parameter iops must be specified for " + wish.type + " volumes.");
+  }
+  if (type.iops_max == 0) {
+    return cloud::error(cloud::kCombination,
+                        "The parameter iops is not supported for " + wish.type + " volumes.");
+  }
+  if (*wish.iops < type.iops_min || *wish.iops > type.iops_max) {
+    return cloud::error(cloud::kValue,
+                        fmt::format("Volume iops of {} is not valid for {}: from {} to {}.",
+                                    *wish.iops, wish.type, type.iops_min, type.iops_max));
+  }
+  // What every volume of the type has is not a matter of its size.
+  if (*wish.iops > type.iops_per_gib * wish.gib && *wish.iops != kGp3IopsUsual) {
+    return cloud::error(cloud::kCombination,
+                        fmt::format("Iops to volume size ratio of {} is too high; maximum is {}.",
+                                    *wish.iops / wish.gib, type.iops_per_gib));
+  }
+  return {};
+}
+
+Status check_throughput(const VolumeType& type, const VolumeTypeWish& wish) {
+  if (!wish.throughput) return {};
+  if (!type.throughput) {
+    return cloud::error(cloud::kCombination,
+                        "The parameter throughput is not supported for " + wish.type + " volumes.");
+  }
+  if (*wish.throughput < kThroughputMin || *wish.throughput > kThroughputMax) {
+    return cloud::error(cloud::kValue, fmt::format("Throughput is from {} to {} MiB/s.",
+                                                   kThroughputMin, kThroughputMax));
+  }
+  if (*wish.throughput * kIopsPerThroughput <= wish.iops.value_or(kGp3IopsUsual)) return {};
+  return cloud::error(cloud::kCombination,
+                      "Throughput (MiB/s) to iops ratio is too high; maximum is 0.25 MiB/s per "
+                      "iops.");
+}
+
+}  // namespace
+
+Result<volume::Provision> provision_of(const VolumeTypeWish& wish) {
+  const auto* const type = std::ranges::find(kVolumeTypes, wish.type, &VolumeType::name);
+  if (type == kVolumeTypes.end()) {
+    return cloud::error(cloud::kValue, "Value (" + wish.type.substr(0, 64) +
+                                           ") for parameter volumeType is invalid.");
+  }
+  if (wish.gib < type->gib_min || wish.gib > type->gib_max) {
+    return cloud::error(cloud::kValue,
+                        fmt::format("Volume of {}GiB is too {} for volume type {}; {} is {}GiB.",
+                                    wish.gib, wish.gib < type->gib_min ? "small" : "large",
+                                    wish.type, wish.gib < type->gib_min ? "minimum" : "maximum",
+                                    wish.gib < type->gib_min ? type->gib_min : type->gib_max));
+  }
+  TRY(check_iops(*type, wish));
+  TRY(check_throughput(*type, wish));
+  volume::Provision out{.profile = wish.type,
+                        .iops = wish.iops.value_or(0),
+                        .bytes_per_second = wish.throughput.value_or(0) * kMiB};
+  if (const Status good = volume::check_provision(out); !good.ok()) {
+    return cloud::error(cloud::kValue, good.error().message);
+  }
+  return out;
+}
+
+VolumeModification::Values type_values(const volume::VolumeInfo& info) {
+  const volume::Provision& given = info.provision;
+  VolumeModification::Values out;
+  out.gib = gib_of(info.size_bytes);
+  const layers::RateSettings& rate = info.limits.rate;
+  if (std::ranges::find(kVolumeTypes, given.profile, &VolumeType::name) == kVolumeTypes.end()) {
+    out.type = "gp3";
+    out.iops = rate.iops.per_second != 0 ? rate.iops.per_second : kGp3IopsUsual;
+    out.throughput = std::max<uint64_t>(rate.bytes.per_second / kMiB, 1);
+    if (rate.bytes.per_second == 0) out.throughput = kThroughputMin;
+    return out;
+  }
+  out.type = given.profile;
+  if (out.type == "gp2") {
+    const uint64_t baseline = rate.iops_credit.per_second;
+    out.iops = baseline != 0 ? baseline : rate.iops.per_second;
+  } else if (out.type == "gp3" || out.type == "io1" || out.type == "io2") {
+    out.iops = given.iops != 0 ? given.iops : kGp3IopsUsual;
+  }
+  if (out.type == "gp3") {
+    out.throughput = given.bytes_per_second / kMiB;
+    if (out.throughput == 0) out.throughput = kThroughputMin;
+  }
+  return out;
+}
+
+}  // namespace strata::cloud

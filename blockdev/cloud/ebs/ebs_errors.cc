@@ -1,0 +1,75 @@
+#include "blockdev/cloud/ebs/ebs_errors.h"
+
+#include <algorithm>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/snapshot/uploads.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr std::string_view kValidation = "ValidationException";
+
+struct EbsWord {
+  std::string_view given;  // the reason of an error
+  int status;
+  std::string_view type;
+  std::string_view reason;
+};
+constexpr EbsWord kEbsWords[] = {
+    {cloud::kNoSnapshot, 404, "ResourceNotFoundException", "SNAPSHOT_NOT_FOUND"},
+    {cloud::kOtherParameters, 409, "ConflictException", ""},
+    {cloud::kDenied, 403, "AccessDeniedException", "UNAUTHORIZED_ACCOUNT"},
+    {cloud::kKeyAway, 403, "AccessDeniedException", "DEPENDENCY_ACCESS_DENIED"},
+    {cloud::kSnapshotLimit, 400, "ConcurrentLimitExceededException", ""},
+    {cloud::kIncorrectState, 400, kValidation, ebs::kSnapshotId},
+    {cloud::kTagLimit, 400, kValidation, ebs::kTag},
+    {cloud::kValue, 400, kValidation, ebs::kValue},
+    {snapshot::kUploadDiffers, 400, kValidation, ebs::kValue},
+    {ebs::kNoOperation, 404, ebs::kNoOperation, ""},
+    {"InvalidAccessKeyId", 403, "UnrecognizedClientException", ""},
+    {"InvalidToken", 403, "UnrecognizedClientException", ""},
+    {"ExpiredToken", 403, "ExpiredTokenException", ""},
+    {"SignatureDoesNotMatch", 403, "InvalidSignatureException", ""},
+};
+
+bool is_ebs_reason(std::string_view reason) {
+  return !reason.empty() &&
+         std::ranges::all_of(reason, [](char c) { return (c >= 'A' && c <= 'Z') || c == '_'; });
+}
+
+}  // namespace
+
+Error ebs_error(std::string_view reason, std::string text) {
+  return {Code::kInvalidArgument, reason, std::move(text)};
+}
+
+EbsFailure ebs_failure(const Error& error) {
+  const auto* const word = std::ranges::find(kEbsWords, error.reason, &EbsWord::given);
+  if (word != std::end(kEbsWords)) return {word->status, word->type, word->reason, error.message};
+  if (is_ebs_reason(error.reason)) return {400, kValidation, error.reason, error.message};
+  switch (error.code) {
+    case Code::kInvalidArgument:
+    case Code::kTooLarge:
+    case Code::kUnsupported:
+      return {400, kValidation, ebs::kValue, error.message};
+    case Code::kOutOfRange:
+      return {400, kValidation, ebs::kBlock, error.message};
+    case Code::kNotFound:
+      return {404, "ResourceNotFoundException", "SNAPSHOT_NOT_FOUND", error.message};
+    case Code::kPermissionDenied:
+    case Code::kUnauthenticated:
+      return {403, "InvalidSignatureException", "", error.message};
+    case Code::kNoSpace:
+      return {402, "ServiceQuotaExceededException", "DEPENDENCY_SERVICE_QUOTA_EXCEEDED",
+              error.message};
+    case Code::kBusy:
+    case Code::kClosed:
+    case Code::kTimeout:
+      return {400, "RequestThrottledException", "ACCOUNT_THROTTLED", "Try again later."};
+    default:
+      return {500, "InternalServerException", "", "The request could not be carried out."};
+  }
+}
+
+}  // namespace strata::cloud

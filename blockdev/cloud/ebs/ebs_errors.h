@@ -1,0 +1,36 @@
+// Errors in the words of the EBS direct API: a type, a reason, an HTTP status.
+//
+// Source: EBS direct APIs reference, "Errors". Thread rule: pure functions.
+#pragma once
+
+#include <string_view>
+
+#include "common/base/result.h"
+
+namespace strata::cloud {
+
+// Reasons of a ValidationException.
+namespace ebs {
+inline constexpr std::string_view kBlock = "INVALID_BLOCK";
+inline constexpr std::string_view kBlockToken = "INVALID_BLOCK_TOKEN";
+inline constexpr std::string_view kPageToken = "INVALID_PAGE_TOKEN";
+inline constexpr std::string_view kSnapshotId = "INVALID_SNAPSHOT_ID";
+inline constexpr std::string_view kTag = "INVALID_TAG";
+inline constexpr std::string_view kUnrelated = "UNRELATED_SNAPSHOTS";
+inline constexpr std::string_view kValue = "INVALID_PARAMETER_VALUE";
+inline constexpr std::string_view kVolumeSize = "INVALID_VOLUME_SIZE";
+// The type of an error, for a path that means nothing.
+inline constexpr std::string_view kNoOperation = "UnknownOperationException";
+}  // namespace ebs
+
+struct EbsFailure {
+  int status = 400;
+  std::string_view type;
+  std::string_view reason;  // empty: none
+  std::string message;
+};
+[[nodiscard]] EbsFailure ebs_failure(const Error& error);
+
+[[nodiscard]] Error ebs_error(std::string_view reason, std::string text);
+
+}  // namespace strata::cloud

@@ -1,0 +1,108 @@
+#include "blockdev/cloud/ec2/ec2_answers.h"
+
+#include "common/codec/http_date.h"
+
+namespace strata::cloud {
+
+std::string ec2_time(int64_t time_ms) {
+  return codec::format_iso8601(codec::Time(std::chrono::milliseconds(time_ms)));
+}
+
+std::string_view ec2_volume_state(const CloudVolume& volume) {
+  if (!volume.info.health.usable() && !volume.in_use()) return "error";
+  if (volume.creating) return "creating";
+  return volume.in_use() ? "in-use" : "available";
+}
+
+std::string_view ec2_attachment_state(AttachmentState state) {
+  switch (state) {
+    case AttachmentState::kAttaching:
+      return "attaching";
+    case AttachmentState::kDetaching:
+      return "detaching";
+    case AttachmentState::kAttached:
+      break;
+  }
+  return "attached";
+}
+
+std::string_view ec2_snapshot_state(const CloudSnapshot& snapshot) {
+  switch (snapshot.state) {
+    case SnapshotState::kPending:
+      return "pending";
+    case SnapshotState::kFailed:
+      return "error";
+    case SnapshotState::kCompleted:
+      break;
+  }
+  return "completed";
+}
+
+void write_tags(codec::XmlWriter& xml, const CloudTags& tags) {
+  xml.open("tagSet");
+  for (const auto& [key, value] : tags) {
+    xml.open("item").element("key", key).element("value", value).close();
+  }
+  xml.close();
+}
+
+void write_attachment(const Ec2Call& call, const CloudAttachment& attachment,
+                      const std::string& volume, std::string_view state) {
+  codec::XmlWriter& xml = call.xml;
+  xml.element("volumeId", volume).element("instanceId", attachment.instance);
+  xml.element("device", attachment.device);
+  xml.element("status", state.empty() ? ec2_attachment_state(attachment.state) : state);
+  xml.element("attachTime", ec2_time(attachment.since_ms));
+  xml.element("deleteOnTermination", false);
+}
+
+void write_volume(const Ec2Call& call, const CloudVolume& volume) {
+  codec::XmlWriter& xml = call.xml;
+  const VolumeModification::Values type = type_values(volume.info);
+  xml.element("volumeId", volume.id).element("size", type.gib);
+  xml.element("snapshotId", volume.note.source).element("availabilityZone", call.zone());
+  xml.element("status", ec2_volume_state(volume));
+  xml.element("createTime", ec2_time(volume.info.created_ms));
+  xml.open("attachmentSet");
+  if (volume.attachment) {
+    xml.open("item");
+    write_attachment(call, *volume.attachment, volume.id);
+    xml.close();
+  }
+  xml.close();
+  write_tags(xml, volume.note.tags);
+  xml.element("volumeType", type.type);
+  if (type.iops != 0) xml.element("iops", type.iops);
+  if (type.throughput != 0) xml.element("throughput", type.throughput);
+  const auto& key = volume.info.data_key;
+  xml.element("encrypted", key.has_value()).element("multiAttachEnabled", false);
+  if (key) xml.element("kmsKeyId", call.key_arn(key->master));
+}
+
+void write_snapshot(const Ec2Call& call, const CloudSnapshot& snapshot, std::string_view state) {
+  codec::XmlWriter& xml = call.xml;
+  xml.element("snapshotId", snapshot.id).element("volumeId", snapshot.volume);
+  xml.element(state, ec2_snapshot_state(snapshot));
+  if (!snapshot.problem.empty()) xml.element("statusMessage", snapshot.problem);
+  xml.element("startTime", ec2_time(snapshot.started_ms));
+  xml.element("progress", std::to_string(snapshot.percent) + "%");
+  xml.element("ownerId", call.ground().owner_of(snapshot.note));
+  xml.element("volumeSize", gib_of(snapshot.size_bytes));
+  xml.element("description", snapshot.note.description);
+  write_tags(xml, snapshot.note.tags);
+  xml.element("encrypted", !snapshot.key.empty()).element("storageTier", "standard");
+  if (!snapshot.key.empty()) {
+    // Of who has it, whoever it is shared with.
+    const std::string& owner = call.ground().owner_of(snapshot.note);
+    xml.element("kmsKeyId", CloudEncryption::key_arn(owner, call.region(), snapshot.key));
+  }
+  if (snapshot.state == SnapshotState::kCompleted) {
+    xml.element("fullSnapshotSizeInBytes", snapshot.data_bytes);
+  }
+}
+
+void write_next_token(codec::XmlWriter& xml, std::string_view token) {
+  if (!token.empty()) xml.element("nextToken", token);
+}
+
+}  // namespace strata::cloud

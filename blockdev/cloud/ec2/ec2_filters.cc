@@ -1,0 +1,83 @@
+#include "blockdev/cloud/ec2/ec2_filters.h"
+
+#include <algorithm>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "common/access/pattern.h"
+#include "common/codec/text.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr size_t kFilterValuesMax = 200;
+constexpr uint64_t kPageMin = 5;
+constexpr size_t kPageMax = 1000;
+constexpr std::string_view kTagFilter = "tag:";
+
+bool any_matches(const std::vector<std::string>& wanted, std::string_view value) {
+  return std::ranges::any_of(
+      wanted, [&](const std::string& one) { return access::glob_matches(one, value); });
+}
+
+}  // namespace
+
+Result<Ec2Filters> Ec2Filters::parse(const Ec2Call& call, std::span<const std::string_view> known) {
+  Ec2Filters out;
+  // One call names them otherwise.
+  const std::string list = call.find("Filters.1.Name") != nullptr ? "Filters." : "Filter.";
+  for (size_t i = 1; i <= kFilterValuesMax; ++i) {
+    const std::string item = list + std::to_string(i);
+    const std::string* const name = call.find(item + ".Name");
+    if (name == nullptr) break;
+    const bool good = name->starts_with(kTagFilter) || *name == "tag-key" ||
+                      std::ranges::find(known, *name) != known.end();
+    if (!good) {
+      return cloud::error(cloud::kValue, "The filter '" + name->substr(0, 64) + "' is invalid");
+    }
+    Filter filter{*name, call.list(item + ".Value")};
+    if (filter.values.empty() || filter.values.size() > kFilterValuesMax) {
+      return cloud::error(cloud::kValue, "A filter has from 1 to 200 values.");
+    }
+    out.filters_.push_back(std::move(filter));
+  }
+  return out;
+}
+
+bool Ec2Filters::hold(const Ec2Facts& facts) const {
+  return std::ranges::all_of(filters_, [&](const Filter& filter) {
+    if (filter.name.starts_with(kTagFilter)) {
+      if (facts.tags == nullptr) return false;
+      const auto tag = facts.tags->find(filter.name.substr(kTagFilter.size()));
+      return tag != facts.tags->end() && any_matches(filter.values, tag->second);
+    }
+    if (filter.name == "tag-key") {
+      return facts.tags != nullptr && std::ranges::any_of(*facts.tags, [&](const auto& tag) {
+               return any_matches(filter.values, tag.first);
+             });
+    }
+    return std::ranges::any_of(facts.values, [&](const auto& fact) {
+      return fact.first == filter.name && any_matches(filter.values, fact.second);
+    });
+  });
+}
+
+Result<Ec2Page> page_of_list(const Ec2Call& call, const std::vector<std::string>& ids) {
+  TRY_ASSIGN(const auto wanted, call.number("MaxResults"));
+  if (wanted && *wanted < kPageMin) {
+    return cloud::error(cloud::kValue, "Value (" + std::to_string(*wanted) +
+                                           ") for parameter maxResults is invalid. Expecting a "
+                                           "value greater than 5.");
+  }
+  Ec2Page page;
+  if (const std::string token = call.text("NextToken"); !token.empty()) {
+    const auto after = codec::from_base64(token);
+    if (!after) return cloud::error(cloud::kValue, "Unable to parse pagination token");
+    page.begin = static_cast<size_t>(std::ranges::upper_bound(ids, *after) - ids.begin());
+  }
+  const size_t most = std::min<size_t>(wanted.value_or(kPageMax), kPageMax);
+  page.end = std::min(ids.size(), page.begin + most);
+  if (page.end < ids.size()) page.next = codec::to_base64(ids[page.end - 1]);
+  return page;
+}
+
+}  // namespace strata::cloud

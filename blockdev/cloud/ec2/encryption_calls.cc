@@ -1,0 +1,56 @@
+// Encryption by default: whether an account's new volumes are encrypted, and with which key.
+#include "blockdev/cloud/ec2/ec2_operations.h"
+#include "objstore/encryption/volume_keys.h"
+
+namespace strata::cloud {
+namespace {
+
+Status tell_default(const Ec2Call& call) {
+  TRY_ASSIGN(const EncryptionDefaults set, call.snapshots.encryption().defaults(call.account()));
+  call.xml.element("ebsEncryptionByDefault", set.encrypted);
+  return {};
+}
+
+Status tell_key(const Ec2Call& call) {
+  TRY_ASSIGN(const EncryptionDefaults set, call.snapshots.encryption().defaults(call.account()));
+  call.xml.element("kmsKeyId", set.master.empty()
+                                   ? "alias/" + std::string(encryption::kVolumeKeyName)
+                                   : call.key_arn(set.master));
+  return {};
+}
+
+}  // namespace
+
+Status enable_encryption(Ec2Call& call) {
+  TRY(call.snapshots.encryption().set_encrypted(call.account(), true));
+  return tell_default(call);
+}
+
+Status disable_encryption(Ec2Call& call) {
+  TRY(call.snapshots.encryption().set_encrypted(call.account(), false));
+  return tell_default(call);
+}
+
+Status get_encryption(Ec2Call& call) {
+  TRY(tell_default(call));
+  TRY_ASSIGN(const EncryptionDefaults set, call.snapshots.encryption().defaults(call.account()));
+  call.xml.element("sseType", set.encrypted ? "sse-kms" : "none");
+  return {};
+}
+
+Status get_default_key(Ec2Call& call) {
+  return tell_key(call);
+}
+
+Status modify_default_key(Ec2Call& call) {
+  TRY_ASSIGN(const std::string key, call.need("KmsKeyId"));
+  TRY(call.snapshots.encryption().set_key(call.account(), call.region(), key));
+  return tell_key(call);
+}
+
+Status reset_default_key(Ec2Call& call) {
+  TRY(call.snapshots.encryption().set_key(call.account(), call.region(), ""));
+  return tell_key(call);
+}
+
+}  // namespace strata::cloud

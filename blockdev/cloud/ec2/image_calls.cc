@@ -1,0 +1,268 @@
+// Machine images: register, make of an instance's volumes, describe, deregister.
+#include <algorithm>
+#include <set>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/disks/cloud_images.h"
+#include "blockdev/cloud/disks/cloud_instances.h"
+#include "blockdev/cloud/ec2/ec2_answers.h"
+#include "blockdev/cloud/ec2/ec2_filters.h"
+#include "blockdev/cloud/ec2/ec2_operations.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr std::string_view kImageFilters[] = {"architecture",
+                                              "block-device-mapping.device-name",
+                                              "block-device-mapping.snapshot-id",
+                                              "description",
+                                              "image-id",
+                                              "image-type",
+                                              "is-public",
+                                              "name",
+                                              "owner-id",
+                                              "root-device-name",
+                                              "root-device-type",
+                                              "state",
+                                              "virtualization-type"};
+constexpr std::string_view kMapping = "BlockDeviceMapping.";
+constexpr std::string_view kMappingParts[] = {"DeviceName", "Ebs.DeleteOnTermination",
+                                              "Ebs.SnapshotId", "Ebs.VolumeSize", "Ebs.VolumeType"};
+// What machines call the disk that they start from.
+constexpr std::string_view kRootDevices[] = {"/dev/sda1", "/dev/xvda", "/dev/sda", "/dev/vda",
+                                             "/dev/nvme0n1"};
+constexpr std::string_view kArchitectures[] = {"i386", "x86_64", "arm64"};
+
+std::string_view image_state(const CloudImage& image) {
+  switch (image.state) {
+    case SnapshotState::kPending:
+      return "pending";
+    case SnapshotState::kFailed:
+      return "failed";
+    case SnapshotState::kCompleted:
+      break;
+  }
+  return "available";
+}
+
+bool is_public(const CloudImage& image) {
+  const auto& shared = image.note.shared_with;
+  return std::ranges::find(shared, "all") != shared.end();
+}
+
+// Parts of a mapping that would ask for something else are refused.
+Status check_mappings(const Ec2Call& call) {
+  for (auto at = call.parameters.lower_bound(kMapping);
+       at != call.parameters.end() && at->first.starts_with(kMapping); ++at) {
+    const std::string_view rest = std::string_view(at->first).substr(kMapping.size());
+    const size_t dot = rest.find('.');
+    const std::string_view part = dot == std::string_view::npos ? "" : rest.substr(dot + 1);
+    if (std::ranges::find(kMappingParts, part) != std::end(kMappingParts)) continue;
+    return cloud::error("UnknownParameter",
+                        "The parameter " + at->first.substr(0, 64) + " is not served here.");
+  }
+  return {};
+}
+
+Result<std::vector<ImageDevice>> mapped_devices(const Ec2Call& call) {
+  TRY(check_mappings(call));
+  std::vector<ImageDevice> out;
+  for (size_t i = 1; i <= kEc2ListMax; ++i) {
+    const std::string item = std::string(kMapping) + std::to_string(i);
+    const std::string* const device = call.find(item + ".DeviceName");
+    if (device == nullptr) break;
+    ImageDevice one;
+    one.device = *device;
+    one.snapshot = call.text(item + ".Ebs.SnapshotId");
+    if (one.snapshot.empty()) {
+      return cloud::error("InvalidBlockDeviceMapping",
+                          "Each device of an image here has a snapshot.");
+    }
+    TRY_ASSIGN(const auto size, call.number(item + ".Ebs.VolumeSize"));
+    one.gib = size.value_or(0);
+    one.type = call.text(item + ".Ebs.VolumeType");
+    if (one.type.empty()) one.type = kUsualVolumeType;
+    if (call.find(item + ".Ebs.DeleteOnTermination") != nullptr) {
+      TRY_ASSIGN(one.ends_with_machine, call.flag(item + ".Ebs.DeleteOnTermination"));
+    }
+    out.push_back(std::move(one));
+  }
+  return out;
+}
+
+Ec2Facts image_facts(const Ec2Call& call, const CloudImage& image) {
+  const ImageFacts& facts = image.facts();
+  Ec2Facts out{.values = {{"architecture", facts.architecture},
+                          {"description", image.note.description},
+                          {"image-id", image.id},
+                          {"image-type", "machine"},
+                          {"is-public", is_public(image) ? "true" : "false"},
+                          {"name", facts.name},
+                          {"owner-id", call.ground().owner_of(image.note)},
+                          {"root-device-name", facts.root_device},
+                          {"root-device-type", "ebs"},
+                          {"state", std::string(image_state(image))},
+                          {"virtualization-type", "hvm"}},
+               .tags = &image.note.tags};
+  for (const ImageDevice& one : facts.devices) {
+    out.values.emplace_back("block-device-mapping.device-name", one.device);
+    out.values.emplace_back("block-device-mapping.snapshot-id", one.snapshot);
+  }
+  return out;
+}
+
+void write_image_item(const Ec2Call& call, const CloudImage& image,
+                      const std::set<std::string>& encrypted) {
+  codec::XmlWriter& xml = call.xml;
+  const ImageFacts& facts = image.facts();
+  const std::string& owner = call.ground().owner_of(image.note);
+  xml.open("item").element("imageId", image.id).element("imageState", image_state(image));
+  xml.element("imageLocation", owner + "/" + facts.name).element("imageOwnerId", owner);
+  xml.element("creationDate", ec2_time(image.note.made_ms)).element("isPublic", is_public(image));
+  xml.element("architecture", facts.architecture).element("imageType", "machine");
+  xml.element("name", facts.name).element("description", image.note.description);
+  xml.element("rootDeviceType", "ebs").element("rootDeviceName", facts.root_device);
+  xml.open("blockDeviceMapping");
+  for (const ImageDevice& one : facts.devices) {
+    xml.open("item").element("deviceName", one.device).open("ebs");
+    xml.element("snapshotId", one.snapshot).element("volumeSize", one.gib);
+    xml.element("volumeType", one.type).element("deleteOnTermination", one.ends_with_machine);
+    xml.element("encrypted", encrypted.contains(one.snapshot)).close().close();
+  }
+  xml.close().element("virtualizationType", "hvm");
+  write_tags(xml, image.note.tags);
+  xml.close();
+}
+
+bool wants_image(const Ec2Call& call, const CloudImage& image) {
+  const std::string& owner = call.ground().owner_of(image.note);
+  const auto names = [&](const std::vector<std::string>& list, const std::string& account) {
+    return std::ranges::any_of(list, [&](const std::string& one) {
+      return one == account || (one == "self" && account == call.account());
+    });
+  };
+  const std::vector<std::string> owners = call.list("Owner");
+  const std::vector<std::string> users = call.list("ExecutableBy");
+  const auto& shared = image.note.shared_with;
+  return (owners.empty() || names(owners, owner)) &&
+         (users.empty() || names(users, owner) ||
+          std::ranges::any_of(shared, [&](const std::string& one) { return names(users, one); }));
+}
+
+}  // namespace
+
+Status register_image(Ec2Call& call) {
+  CloudImageWish wish;
+  TRY_ASSIGN(wish.facts.name, call.need("Name"));
+  TRY_ASSIGN(wish.facts.devices, mapped_devices(call));
+  if (wish.facts.devices.empty()) {
+    return cloud::error(cloud::kMissing,
+                        "The request must contain the parameter "
+                        "blockDeviceMapping with a snapshot");
+  }
+  const std::string virtualization = call.text("VirtualizationType");
+  if (!virtualization.empty() && virtualization != "hvm") {
+    return cloud::error(cloud::kUnsupported, "The virtualization type of images is hvm.");
+  }
+  wish.facts.architecture = call.text("Architecture");
+  if (wish.facts.architecture.empty()) wish.facts.architecture = "x86_64";
+  if (std::ranges::find(kArchitectures, wish.facts.architecture) == std::end(kArchitectures)) {
+    return cloud::error(cloud::kValue, "The architecture is i386, x86_64 or arm64.");
+  }
+  wish.facts.root_device = call.text("RootDeviceName");
+  if (wish.facts.root_device.empty()) wish.facts.root_device = wish.facts.devices.front().device;
+  const auto& devices = wish.facts.devices;
+  if (std::ranges::find(devices, wish.facts.root_device, &ImageDevice::device) == devices.end()) {
+    return cloud::error("InvalidBlockDeviceMapping", "Snapshot required for root device");
+  }
+  wish.description = call.text("Description");
+  TRY_ASSIGN(wish.tags, call.new_tags("image"));
+  TRY_ASSIGN(const CloudImage made, call.images.create(call.account(), std::move(wish)));
+  call.xml.element("imageId", made.id);
+  return {};
+}
+
+Status create_image(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("InstanceId"));
+  CloudImageWish wish;
+  TRY_ASSIGN(wish.facts.name, call.need("Name"));
+  TRY_ASSIGN(wish.tags, call.new_tags("image"));
+  TRY(find_instance(call.ground(), call.account(), id));
+  TRY_ASSIGN(const auto all, call.volumes.list(call.account()));
+  std::vector<volume::VolumeInfo> volumes;
+  for (const CloudVolume& one : all) {
+    if (!one.attachment || one.attachment->instance != id) continue;
+    volumes.push_back(one.info);
+    ImageDevice& device = wish.facts.devices.emplace_back();
+    device.device = one.device();
+    device.type = type_values(one.info).type;
+    const bool root = std::ranges::find(kRootDevices, one.device()) != std::end(kRootDevices);
+    if (root) wish.facts.root_device = one.device();
+  }
+  if (wish.facts.root_device.empty()) {
+    return cloud::error(cloud::kUnsupported,
+                        "The instance does not start from a volume of this server: none is "
+                        "attached to it as /dev/sda1 or /dev/xvda.");
+  }
+  wish.facts.architecture = "x86_64";
+  wish.description = call.text("Description");
+  const std::string about = "Created by CreateImage(" + id + ")";
+  TRY_ASSIGN(const auto made, call.snapshots.create_together(call.account(), volumes,
+                                                             {.description = about, .tags = {}}));
+  for (size_t i = 0; i < made.size(); ++i) wish.facts.devices[i].snapshot = made[i].id;
+  const auto image = call.images.create(call.account(), std::move(wish));
+  if (!image.ok()) {
+    for (const CloudSnapshot& one : made) (void)call.snapshots.remove(call.account(), one.id);
+    return image.error();
+  }
+  call.xml.element("imageId", image->id);
+  return {};
+}
+
+Status describe_images(Ec2Call& call) {
+  TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kImageFilters));
+  TRY_ASSIGN(auto all, call.images.list(call.account()));
+  const std::vector<std::string> wanted = call.list("ImageId");
+  for (const std::string& id : wanted) TRY(call.images.find(call.account(), id));
+  std::erase_if(all, [&](const CloudImage& one) {
+    return (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) ||
+           !wants_image(call, one) || !filters.hold(image_facts(call, one));
+  });
+  std::vector<std::string> ids;
+  ids.reserve(all.size());
+  for (const CloudImage& one : all) ids.push_back(one.id);
+  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids));
+  call.xml.open("imagesSet");
+  TRY_ASSIGN(const auto snapshots, call.snapshots.list(call.account()));
+  std::set<std::string> encrypted;
+  for (const CloudSnapshot& one : snapshots) {
+    if (!one.key.empty()) encrypted.insert(one.id);
+  }
+  for (size_t i = page.begin; i < page.end; ++i) write_image_item(call, all[i], encrypted);
+  call.xml.close();
+  write_next_token(call.xml, page.next);
+  return {};
+}
+
+Status deregister_image(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("ImageId"));
+  TRY_ASSIGN(const bool snapshots_too, call.flag("DeleteAssociatedSnapshots"));
+  TRY_ASSIGN(const CloudImage image, call.images.find_own(call.account(), id));
+  TRY(call.images.remove(call.account(), id));
+  call.xml.element("return", true);
+  if (!snapshots_too) return {};
+  call.xml.open("deleteSnapshotResultSet");
+  for (const ImageDevice& one : image.facts().devices) {
+    // One that another image needs stays.
+    const auto user = call.images.user_of(one.snapshot);
+    const bool needed = !user.ok() || !user->empty();
+    const bool gone = !needed && call.snapshots.remove(call.account(), one.snapshot).ok();
+    call.xml.open("item").element("snapshotId", one.snapshot);
+    call.xml.element("returnCode", gone ? "success" : needed ? "skipped" : "internal-error");
+    call.xml.close();
+  }
+  call.xml.close();
+  return {};
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,263 @@
+// Snapshots: create, copy, describe, delete, share.
+#include <algorithm>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/disks/cloud_instances.h"
+#include "blockdev/cloud/ec2/ec2_answers.h"
+#include "blockdev/cloud/ec2/ec2_filters.h"
+#include "blockdev/cloud/ec2/ec2_operations.h"
+#include "objstore/encryption/volume_keys.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr std::string_view kSnapshotFilters[] = {
+    "description", "encrypted",    "owner-id",  "progress",    "snapshot-id", "start-time",
+    "status",      "storage-tier", "volume-id", "volume-size", "owner-alias"};
+constexpr std::string_view kPermission = "createVolumePermission";
+constexpr size_t kDescriptionMax = 255;
+
+Ec2Facts snapshot_facts(const Ec2Call& call, const CloudSnapshot& snapshot) {
+  return {.values = {{"description", snapshot.note.description},
+                     {"encrypted", snapshot.key.empty() ? "false" : "true"},
+                     {"owner-id", call.ground().owner_of(snapshot.note)},
+                     {"progress", std::to_string(snapshot.percent) + "%"},
+                     {"snapshot-id", snapshot.id},
+                     {"start-time", ec2_time(snapshot.started_ms)},
+                     {"status", std::string(ec2_snapshot_state(snapshot))},
+                     {"storage-tier", "standard"},
+                     {"volume-id", snapshot.volume},
+                     {"volume-size", std::to_string(gib_of(snapshot.size_bytes))}},
+          .tags = &snapshot.note.tags};
+}
+
+Result<SnapshotWish> snapshot_wish(const Ec2Call& call) {
+  SnapshotWish wish;
+  wish.description = call.text("Description");
+  if (wish.description.size() > kDescriptionMax) {
+    return cloud::error(cloud::kValue, "A description has at most 255 characters.");
+  }
+  TRY_ASSIGN(wish.tags, call.new_tags("snapshot"));
+  return wish;
+}
+
+// Whether the snapshot is asked for by its owner, or by who may restore it.
+bool asked_for(const Ec2Call& call, const CloudSnapshot& snapshot) {
+  const std::string& owner = call.ground().owner_of(snapshot.note);
+  const std::vector<std::string> owners = call.list("Owner");
+  const auto is_owner = [&](const std::string& one) {
+    return one == owner || (one == "self" && owner == call.account());
+  };
+  if (!owners.empty() && std::ranges::none_of(owners, is_owner)) return false;
+  const std::vector<std::string> users = call.list("RestorableBy");
+  const auto& shared = snapshot.note.shared_with;
+  return users.empty() || std::ranges::any_of(users, [&](const std::string& one) {
+           return is_owner(one) || std::ranges::find(shared, one) != shared.end() ||
+                  (one == "self" && owner != call.account());
+         });
+}
+
+// What the accounts and groups of a call are, in either of its two forms.
+std::vector<std::string> named_accounts(const Ec2Call& call, const std::string& operation) {
+  std::vector<std::string> out;
+  for (size_t i = 1; i <= kEc2ListMax; ++i) {
+    const std::string item = "CreateVolumePermission." + operation + "." + std::to_string(i) + ".";
+    const std::string user = call.text(item + "UserId");
+    const std::string group = call.text(item + "Group");
+    if (user.empty() && group.empty()) break;
+    out.push_back(user.empty() ? group : user);
+  }
+  std::string form = call.text("OperationType");
+  if (!form.empty()) form.front() = form.front() == 'a' ? 'A' : 'R';
+  if (form != operation) return out;
+  for (const char* const list : {"UserId", "UserGroup"}) {
+    for (std::string& one : call.list(list)) out.push_back(std::move(one));
+  }
+  return out;
+}
+
+// Who is to use it needs its key, too: nobody has all the world's, and the usual one is the
+// owner's.
+Status check_shareable(const CloudSnapshot& snapshot, const std::vector<std::string>& added) {
+  if (snapshot.key.empty() || added.empty()) return {};
+  if (std::ranges::find(added, "all") != added.end()) {
+    return cloud::error(cloud::kNotPermitted, "Encrypted snapshots cannot be shared publicly.");
+  }
+  if (snapshot.key != encryption::kVolumeKeyName) return {};
+  return cloud::error(cloud::kNotPermitted,
+                      "Encrypted snapshots with EBS default key cannot be shared");
+}
+
+}  // namespace
+
+Status create_snapshot(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("VolumeId"));
+  TRY_ASSIGN(const SnapshotWish wish, snapshot_wish(call));
+  TRY_ASSIGN(const CloudVolume volume, call.volumes.find(call.account(), id));
+  TRY_ASSIGN(const CloudSnapshot made, call.snapshots.create(call.account(), volume.info, wish));
+  write_snapshot(call, made);
+  return {};
+}
+
+Status create_snapshots(Ec2Call& call) {
+  TRY_ASSIGN(const std::string instance, call.need("InstanceSpecification.InstanceId"));
+  TRY(find_instance(call.ground(), call.account(), instance));
+  TRY_ASSIGN(SnapshotWish wish, snapshot_wish(call));
+  if (call.find("CopyTagsFromSource") != nullptr) {
+    return cloud::error(cloud::kUnsupported, "Give the snapshots their tags by TagSpecification.");
+  }
+  const std::vector<std::string> left_out = call.list("InstanceSpecification.ExcludeDataVolumeId");
+  TRY_ASSIGN(const auto all, call.volumes.list(call.account()));
+  std::vector<volume::VolumeInfo> volumes;
+  for (const CloudVolume& one : all) {
+    const bool wanted = std::ranges::find(left_out, one.id) == left_out.end();
+    const bool there = one.attachment && one.attachment->instance == instance;
+    if (there && wanted) volumes.push_back(one.info);
+  }
+  if (volumes.empty()) {
+    return cloud::error(cloud::kValue, "The instance has no volumes to make snapshots of.");
+  }
+  TRY_ASSIGN(const auto made, call.snapshots.create_together(call.account(), volumes, wish));
+  call.xml.open("snapshotSet");
+  for (const CloudSnapshot& one : made) {
+    call.xml.open("item");
+    write_snapshot(call, one, "state");
+    call.xml.close();
+  }
+  call.xml.close();
+  return {};
+}
+
+Status copy_snapshot(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("SourceSnapshotId"));
+  TRY_ASSIGN(const std::string region, call.need("SourceRegion"));
+  const std::string to = call.text("DestinationRegion");
+  if (region != call.region() || (!to.empty() && to != call.region())) {
+    return cloud::error(cloud::kUnsupported, "This server has one region: " + call.region() + ".");
+  }
+  TRY_ASSIGN(SnapshotWish wish, snapshot_wish(call));
+  TRY_ASSIGN(const CloudSnapshot from, call.snapshots.find(call.account(), id));
+  TRY_ASSIGN(const EncryptionWish encryption, call.encryption_wish());
+  if (!from.key.empty() && encryption.encrypted == false) {
+    return cloud::error(cloud::kValue, "The copy of an encrypted snapshot is encrypted.");
+  }
+  TRY_ASSIGN(wish.data_key, call.snapshots.encryption().decide(call.account(), call.region(),
+                                                               encryption, from.key));
+  TRY_ASSIGN(const CloudSnapshot made, call.snapshots.copy(call.account(), id, wish));
+  call.xml.element("snapshotId", made.id);
+  write_tags(call.xml, made.note.tags);
+  return {};
+}
+
+Status delete_snapshot(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("SnapshotId"));
+  TRY_ASSIGN(const std::string image, call.images.user_of(id));
+  if (!image.empty()) {
+    return cloud::error(cloud::kSnapshotInUse,
+                        "The snapshot " + id + " is currently in use by " + image);
+  }
+  TRY(call.snapshots.remove(call.account(), id));
+  call.xml.element("return", true);
+  return {};
+}
+
+Status describe_snapshots(Ec2Call& call) {
+  TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kSnapshotFilters));
+  const std::vector<std::string> wanted = call.list("SnapshotId");
+  call.snapshots.settle(wanted);
+  TRY_ASSIGN(const auto all, call.snapshots.list(call.account()));
+  for (const std::string& id : wanted) {
+    if (std::ranges::find(all, id, &CloudSnapshot::id) == all.end()) {
+      return cloud::no_snapshot(id.substr(0, 64));
+    }
+  }
+  std::vector<const CloudSnapshot*> found;
+  std::vector<std::string> ids;
+  for (const CloudSnapshot& one : all) {
+    if (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) continue;
+    if (!asked_for(call, one) || !filters.hold(snapshot_facts(call, one))) continue;
+    found.push_back(&one);
+    ids.push_back(one.id);
+  }
+  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids));
+  call.xml.open("snapshotSet");
+  for (size_t i = page.begin; i < page.end; ++i) {
+    call.xml.open("item");
+    write_snapshot(call, *found[i]);
+    call.xml.close();
+  }
+  call.xml.close();
+  write_next_token(call.xml, page.next);
+  return {};
+}
+
+Status describe_snapshot_attribute(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("SnapshotId"));
+  TRY_ASSIGN(const std::string attribute, call.need("Attribute"));
+  TRY_ASSIGN(const CloudSnapshot snapshot, call.snapshots.find_own(call.account(), id));
+  call.xml.element("snapshotId", snapshot.id);
+  if (attribute == "productCodes") {
+    call.xml.open("productCodes").close();
+    return {};
+  }
+  if (attribute != kPermission) {
+    return cloud::error(cloud::kValue, "Value (" + attribute.substr(0, 64) +
+                                           ") for parameter attribute is invalid.");
+  }
+  call.xml.open(kPermission);
+  for (const std::string& one : snapshot.note.shared_with) {
+    call.xml.open("item").element(one == "all" ? "group" : "userId", one).close();
+  }
+  call.xml.close();
+  return {};
+}
+
+Status modify_snapshot_attribute(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("SnapshotId"));
+  const std::string attribute = call.text("Attribute");
+  if (!attribute.empty() && attribute != kPermission) {
+    return cloud::error(cloud::kUnsupported, "Only createVolumePermission can be changed.");
+  }
+  const std::vector<std::string> added = named_accounts(call, "Add");
+  const std::vector<std::string> removed = named_accounts(call, "Remove");
+  for (const std::string& one : added) {
+    const bool account = one.size() == 12 && one.find_first_not_of("0123456789") == one.npos;
+    if (account || one == "all") continue;
+    return cloud::error("InvalidUserID.Malformed", "Invalid user id: '" + one.substr(0, 64) + "'");
+  }
+  const bool everybody = std::ranges::find(added, "all") != added.end();
+  if (everybody && call.snapshots.sharings().of(call.account()) != PublicSharing::kAllowed) {
+    return cloud::error("OperationNotPermitted",
+                        "The account blocks public access to its snapshots.");
+  }
+  TRY_ASSIGN(const CloudSnapshot snapshot, call.snapshots.find_own(call.account(), id));
+  TRY(check_shareable(snapshot, added));
+  const auto change = [&](CloudNote& note) -> Status {
+    std::erase_if(note.shared_with, [&](const std::string& one) {
+      return std::ranges::find(removed, one) != removed.end() ||
+             std::ranges::find(added, one) != added.end();
+    });
+    note.shared_with.insert(note.shared_with.end(), added.begin(), added.end());
+    if (note.shared_with.size() <= kEc2ListMax) return {};
+    return cloud::error(cloud::kValue, "A snapshot is shared with at most 1000 accounts.");
+  };
+  TRY(call.snapshots.edit(call.account(), id, change));
+  call.xml.element("return", true);
+  return {};
+}
+
+Status reset_snapshot_attribute(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("SnapshotId"));
+  if (call.text("Attribute") != kPermission) {
+    return cloud::error(cloud::kValue, "Only createVolumePermission can be reset.");
+  }
+  const auto change = [](CloudNote& note) {
+    note.shared_with.clear();
+    return Status();
+  };
+  TRY(call.snapshots.edit(call.account(), id, change));
+  call.xml.element("return", true);
+  return {};
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,189 @@
+// Volumes: changes of type and size, status, attributes.
+#include <algorithm>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/ec2/ec2_answers.h"
+#include "blockdev/cloud/ec2/ec2_filters.h"
+#include "blockdev/cloud/ec2/ec2_operations.h"
+
+namespace strata::cloud {
+namespace {
+
+constexpr std::string_view kModificationFilters[] = {"modification-state", "original-size",
+                                                     "target-size", "volume-id"};
+constexpr std::string_view kStatusFilters[] = {"availability-zone", "volume-status.status"};
+constexpr unsigned kWhole = 100;
+
+void write_values(codec::XmlWriter& xml, const std::string& when,
+                  const VolumeModification::Values& values) {
+  xml.element(when + "Size", values.gib).element(when + "VolumeType", values.type);
+  if (values.iops != 0) xml.element(when + "Iops", values.iops);
+  if (values.throughput != 0) xml.element(when + "Throughput", values.throughput);
+  xml.element(when + "MultiAttachEnabled", false);
+}
+
+std::string_view modification_state(const CloudVolume& volume) {
+  switch (volume.modification) {
+    case ModificationState::kModifying:
+      return "modifying";
+    case ModificationState::kOptimizing:
+      return "optimizing";
+    case ModificationState::kCompleted:
+      break;
+  }
+  return "completed";
+}
+
+void write_modification(const Ec2Call& call, const CloudVolume& volume) {
+  codec::XmlWriter& xml = call.xml;
+  const VolumeModification& change = *volume.note.modification;
+  const bool over = volume.modification == ModificationState::kCompleted;
+  xml.element("volumeId", volume.id).element("modificationState", modification_state(volume));
+  write_values(xml, "target", change.to);
+  write_values(xml, "original", change.from);
+  xml.element("progress", uint64_t{volume.modified_percent});
+  xml.element("startTime", ec2_time(change.when_ms));
+  const int64_t took_ms = 2 * call.ground().state_delay.count();
+  if (over) xml.element("endTime", ec2_time(change.when_ms + took_ms));
+}
+
+// Those that are named, all if none is; InvalidVolume.NotFound.
+Result<std::vector<CloudVolume>> named_volumes(const Ec2Call& call) {
+  TRY_ASSIGN(auto all, call.volumes.list(call.account()));
+  const std::vector<std::string> wanted = call.list("VolumeId");
+  if (wanted.empty()) return all;
+  for (const std::string& id : wanted) {
+    if (std::ranges::find(all, id, &CloudVolume::id) == all.end()) {
+      return cloud::no_volume(id.substr(0, 64));
+    }
+  }
+  std::erase_if(all, [&](const CloudVolume& one) {
+    return std::ranges::find(wanted, one.id) == wanted.end();
+  });
+  return all;
+}
+
+std::vector<std::string> ids_of(const std::vector<CloudVolume>& volumes) {
+  std::vector<std::string> out;
+  out.reserve(volumes.size());
+  for (const CloudVolume& one : volumes) out.push_back(one.id);
+  return out;
+}
+
+std::string status_of_volume(const CloudVolume& volume) {
+  return volume.info.health.ok() ? "ok" : "impaired";
+}
+
+void write_status(const Ec2Call& call, const CloudVolume& volume,
+                  const std::vector<snapshot::HydrationInfo>& hydrating) {
+  codec::XmlWriter& xml = call.xml;
+  xml.open("item").element("volumeId", volume.id).element("availabilityZone", call.zone());
+  const volume::Health& health = volume.info.health;
+  xml.open("volumeStatus").element("status", status_of_volume(volume)).open("details");
+  xml.open("item").element("name", "io-enabled");
+  xml.element("status", std::string_view(health.ok() ? "passed" : "failed")).close();
+  xml.open("item").element("name", "io-performance").element("status", "not-applicable").close();
+  xml.close().close();
+  xml.open("eventsSet");
+  if (!health.ok()) {
+    xml.open("item").element("eventId", "e" + volume.id);
+    xml.element("eventType", "potential-data-inconsistency");
+    xml.element("description", health.problem).close();
+  }
+  xml.close().open("actionsSet").close();
+  const auto lazy =
+      std::ranges::find(hydrating, volume.info.id, &snapshot::HydrationInfo::volume_id);
+  if (!volume.note.source.empty()) {
+    uint64_t done = kWhole;
+    if (lazy != hydrating.end() && lazy->total_bytes > 0) {
+      done -= std::min<uint64_t>(lazy->absent_bytes * kWhole / lazy->total_bytes, kWhole);
+    }
+    xml.open("initializationStatusDetails").element("initializationType", "default");
+    xml.element("progress", done).close();
+  }
+  xml.close();
+}
+
+}  // namespace
+
+Status modify_volume(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("VolumeId"));
+  TRY_ASSIGN(const bool shared, call.flag("MultiAttachEnabled"));
+  if (shared) {
+    return cloud::error(cloud::kUnsupported, "A volume is attached to one instance at a time.");
+  }
+  VolumeChange change;
+  if (const std::string* const type = call.find("VolumeType")) change.type = *type;
+  TRY_ASSIGN(change.gib, call.number("Size"));
+  TRY_ASSIGN(change.iops, call.number("Iops"));
+  TRY_ASSIGN(change.throughput, call.number("Throughput"));
+  TRY_ASSIGN(const CloudVolume changed, call.volumes.modify(call.account(), id, change));
+  call.xml.open("volumeModification");
+  write_modification(call, changed);
+  call.xml.close();
+  return {};
+}
+
+Status describe_volumes_modifications(Ec2Call& call) {
+  TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kModificationFilters));
+  TRY_ASSIGN(auto volumes, named_volumes(call));
+  if (call.find("VolumeId.1") != nullptr) {
+    for (const CloudVolume& one : volumes) {
+      if (one.note.modification) continue;
+      return Error(Code::kNotFound, cloud::kNoModification,
+                   "Modification for volume '" + one.id + "' does not exist.");
+    }
+  }
+  std::erase_if(volumes, [&](const CloudVolume& one) {
+    if (!one.note.modification) return true;
+    const VolumeModification& change = *one.note.modification;
+    return !filters.hold({.values = {{"modification-state", std::string(modification_state(one))},
+                                     {"original-size", std::to_string(change.from.gib)},
+                                     {"target-size", std::to_string(change.to.gib)},
+                                     {"volume-id", one.id}}});
+  });
+  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids_of(volumes)));
+  call.xml.open("volumeModificationSet");
+  for (size_t i = page.begin; i < page.end; ++i) {
+    call.xml.open("item");
+    write_modification(call, volumes[i]);
+    call.xml.close();
+  }
+  call.xml.close();
+  write_next_token(call.xml, page.next);
+  return {};
+}
+
+Status describe_volume_status(Ec2Call& call) {
+  TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kStatusFilters));
+  TRY_ASSIGN(auto volumes, named_volumes(call));
+  std::erase_if(volumes, [&](const CloudVolume& one) {
+    return !filters.hold({.values = {{"availability-zone", call.zone()},
+                                     {"volume-status.status", status_of_volume(one)}}});
+  });
+  TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids_of(volumes)));
+  const std::vector<snapshot::HydrationInfo> hydrating = call.ground().snapshots.hydrating();
+  call.xml.open("volumeStatusSet");
+  for (size_t i = page.begin; i < page.end; ++i) write_status(call, volumes[i], hydrating);
+  call.xml.close();
+  write_next_token(call.xml, page.next);
+  return {};
+}
+
+Status describe_volume_attribute(Ec2Call& call) {
+  TRY_ASSIGN(const std::string id, call.need("VolumeId"));
+  TRY_ASSIGN(const std::string attribute, call.need("Attribute"));
+  TRY_ASSIGN(const CloudVolume volume, call.volumes.find(call.account(), id));
+  call.xml.element("volumeId", volume.id);
+  if (attribute == "autoEnableIO") {
+    call.xml.open("autoEnableIO").element("value", false).close();
+  } else if (attribute == "productCodes") {
+    call.xml.open("productCodes").close();
+  } else {
+    return cloud::error(cloud::kValue, "Value (" + attribute.substr(0, 64) +
+                                           ") for parameter attribute is invalid.");
+  }
+  return {};
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,46 @@
+// The filters of Compute Engine's lists: an expression about the members of a resource.
+//
+//   name = data          (sizeGb > 10) AND (labels.team = blue OR labels.team:*)
+//   name eq "da.*"       (name eq da.*) (zone ne .*-b)
+//
+// eq and ne take a regular expression that the whole value has to match. Source: API reference,
+// the parameter "filter". Thread rule: immutable once made.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "blockdev/cloud/gce/text_pattern.h"
+#include "common/base/result.h"
+
+namespace strata::cloud {
+
+class GceFilter {
+ public:
+  // An empty text holds for everything. invalid for what is no expression.
+  [[nodiscard]] static Result<GceFilter> parse(std::string_view text);
+  [[nodiscard]] bool holds(const nlohmann::json& resource) const;
+
+  struct Term {
+    std::string field;     // "labels.team"
+    std::string_view how;  // "=", "!=", ">", ">=", "<", "<=", ":", "eq", "ne"
+    std::string value;
+    std::optional<TextPattern> pattern = {};  // of eq and ne
+  };
+  enum class Join : uint8_t { kTerm, kAll, kAny, kNot };
+  struct Node {
+    Join join = Join::kTerm;
+    size_t term = 0;
+    std::vector<size_t> parts = {};
+  };
+
+ private:
+  [[nodiscard]] bool holds(const Node& node, const nlohmann::json& resource) const;
+  std::vector<Term> terms_;
+  std::vector<Node> nodes_;  // the last one is the whole; empty: everything
+};
+
+}  // namespace strata::cloud

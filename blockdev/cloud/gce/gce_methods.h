@@ -1,0 +1,96 @@
+// The methods of Compute Engine's API that are about disks, snapshots and images, and those that
+// clients call around them.
+//
+// The table is the router. docs/gce.md is compared with it by a test. Source: Compute Engine API
+// reference (v1).
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "blockdev/cloud/gce/gce_call.h"
+
+namespace strata::cloud {
+
+inline constexpr std::string_view kGcePrefix = "/compute/v1/";
+
+struct GceMethod {
+  std::string_view name;  // "disks.insert"
+  std::string_view verb;  // of HTTP
+  std::string_view path;  // below the project; * stands for any name
+  Result<nlohmann::json> (*run)(const GceCall& call) = nullptr;  // null: refused
+  // What policies call it. Methods that only describe ask it of everything, the others of what they
+  // change.
+  std::string_view action = {};
+  // Members of the body, and parameters, that it understands, with spaces between. A call with
+  // another is refused: it would ask for something that is not done.
+  std::string_view members = {};
+  std::string_view parameters = {};
+};
+
+[[nodiscard]] std::span<const GceMethod> gce_methods() noexcept;
+
+// A request's path, and the method that it means.
+struct GceRoute {
+  const GceMethod* method = nullptr;
+  std::string project;
+  std::vector<std::string> names;
+};
+// notFound if there is no such method.
+[[nodiscard]] Result<GceRoute> find_gce_method(std::string_view verb, std::string_view raw_path);
+
+// That the call asks for nothing that is not done.
+[[nodiscard]] Status check_gce_request(const GceMethod& method, const front::Parameters& query,
+                                       const nlohmann::json& body);
+
+using GceAnswer = Result<nlohmann::json>;
+// disk_calls.cc
+[[nodiscard]] GceAnswer insert_disk(const GceCall& call);
+[[nodiscard]] GceAnswer get_disk(const GceCall& call);
+[[nodiscard]] GceAnswer list_disks(const GceCall& call);
+[[nodiscard]] GceAnswer list_all_disks(const GceCall& call);
+[[nodiscard]] GceAnswer delete_disk(const GceCall& call);
+// disk_change_calls.cc
+[[nodiscard]] GceAnswer resize_disk(const GceCall& call);
+[[nodiscard]] GceAnswer set_disk_labels(const GceCall& call);
+[[nodiscard]] GceAnswer update_disk(const GceCall& call);
+// snapshot_calls.cc
+[[nodiscard]] GceAnswer create_disk_snapshot(const GceCall& call);
+[[nodiscard]] GceAnswer insert_snapshot(const GceCall& call);
+[[nodiscard]] GceAnswer get_snapshot(const GceCall& call);
+[[nodiscard]] GceAnswer list_snapshots(const GceCall& call);
+[[nodiscard]] GceAnswer delete_snapshot_by_name(const GceCall& call);
+[[nodiscard]] GceAnswer set_snapshot_labels(const GceCall& call);
+// image_calls.cc
+[[nodiscard]] GceAnswer insert_image(const GceCall& call);
+[[nodiscard]] GceAnswer get_image(const GceCall& call);
+[[nodiscard]] GceAnswer get_image_of_family(const GceCall& call);
+[[nodiscard]] GceAnswer list_images(const GceCall& call);
+[[nodiscard]] GceAnswer delete_image(const GceCall& call);
+[[nodiscard]] GceAnswer set_image_labels(const GceCall& call);
+// instance_calls.cc
+[[nodiscard]] GceAnswer get_instance(const GceCall& call);
+[[nodiscard]] GceAnswer list_instances(const GceCall& call);
+[[nodiscard]] GceAnswer list_all_instances(const GceCall& call);
+[[nodiscard]] GceAnswer attach_disk(const GceCall& call);
+[[nodiscard]] GceAnswer detach_disk(const GceCall& call);
+// place_calls.cc
+[[nodiscard]] GceAnswer get_project(const GceCall& call);
+[[nodiscard]] GceAnswer get_zone(const GceCall& call);
+[[nodiscard]] GceAnswer list_zones(const GceCall& call);
+[[nodiscard]] GceAnswer get_region(const GceCall& call);
+[[nodiscard]] GceAnswer list_regions(const GceCall& call);
+[[nodiscard]] GceAnswer get_disk_type(const GceCall& call);
+[[nodiscard]] GceAnswer list_disk_types(const GceCall& call);
+[[nodiscard]] GceAnswer list_all_disk_types(const GceCall& call);
+// operation_calls.cc
+[[nodiscard]] GceAnswer get_operation(const GceCall& call);
+[[nodiscard]] GceAnswer list_operations(const GceCall& call);
+[[nodiscard]] GceAnswer list_all_operations(const GceCall& call);
+[[nodiscard]] GceAnswer wait_for_operation(const GceCall& call);
+[[nodiscard]] GceAnswer delete_operation(const GceCall& call);
+
+}  // namespace strata::cloud

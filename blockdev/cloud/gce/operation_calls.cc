@@ -1,0 +1,129 @@
+// Operations: how far a change is. Only snapshots take longer than their call.
+#include <algorithm>
+
+#include "blockdev/cloud/gce/gce_errors.h"
+#include "blockdev/cloud/gce/gce_lists.h"
+#include "blockdev/cloud/gce/gce_methods.h"
+#include "blockdev/cloud/gce/operation_resource.h"
+#include "common/base/wait_until.h"
+
+namespace strata::cloud {
+namespace {
+
+using nlohmann::json;
+
+// Google waits for up to two minutes; clients call again, and a thread is held here.
+constexpr std::chrono::seconds kOperationWait{3};
+
+std::string operation_zone(const GceCall& call) {
+  return call.method.path.starts_with("zones/") ? call.names.front() : std::string();
+}
+
+// How it stands now.
+GceOperation looked_at(const GceCall& call, GceOperation operation) {
+  if (operation.ended_ms != 0) return operation;
+  const auto snapshot = call.ground.snapshots.find(call.account(), operation.snapshot);
+  if (!snapshot.ok()) {
+    operation.problem = "The snapshot was deleted, or cannot be read: " + snapshot.error().message;
+  } else if (snapshot->state == SnapshotState::kPending) {
+    operation.percent = snapshot->percent;
+    return operation;
+  } else if (snapshot->state == SnapshotState::kFailed) {
+    operation.problem = snapshot->problem;
+  } else {
+    // It still holds the disk for a moment, which the client may delete next.
+    call.ground.snapshots.settle({operation.snapshot});
+  }
+  operation.percent = 100;
+  operation.ended_ms = call.disks().now_ms();
+  call.ground.operations.update(operation);
+  return operation;
+}
+
+Result<GceOperation> named_operation(const GceCall& call) {
+  const std::string zone = operation_zone(call);
+  const std::string& name = call.names.back();
+  for (const GceOperation& one : call.ground.operations.list(call.account(), call.project)) {
+    if (one.zone == zone && (one.name == name || std::to_string(one.id) == name)) {
+      return looked_at(call, one);
+    }
+  }
+  return gce_not_found(call.path(zone, "operations", name));
+}
+
+}  // namespace
+
+GceOperation awaited(const GceCall& call, GceOperation operation, std::chrono::seconds limit) {
+  const auto ended = [&] {
+    operation = looked_at(call, operation);
+    return operation.ended_ms != 0;
+  };
+  (void)wait_until(ended, limit);
+  return operation;
+}
+
+json operation_json(const GceCall& call, const GceOperation& operation) {
+  const std::string path = call.path(operation.zone, "operations", operation.name);
+  const bool done = operation.ended_ms != 0;
+  json out = {{"kind", "compute#operation"},
+              {"id", std::to_string(operation.id)},
+              {"name", operation.name},
+              {"operationType", operation.type},
+              {"targetLink", call.link(operation.target)},
+              {"targetId", std::to_string(operation.target_id)},
+              {"status", done ? "DONE" : "RUNNING"},
+              {"user", operation.user},
+              {"progress", operation.percent},
+              {"insertTime", gce_time(operation.begun_ms)},
+              {"startTime", gce_time(operation.begun_ms)},
+              {"selfLink", call.link(path)}};
+  if (!operation.request.empty()) out["clientOperationId"] = operation.request;
+  if (!operation.zone.empty()) {
+    out["zone"] = call.link("projects/" + call.project + "/zones/" + operation.zone);
+  }
+  if (done) out["endTime"] = gce_time(operation.ended_ms);
+  if (!operation.problem.empty()) {
+    out["httpErrorStatusCode"] = 400;
+    out["httpErrorMessage"] = "BAD REQUEST";
+    out["error"]["errors"] =
+        json::array({{{"code", "RESOURCE_OPERATION_FAILED"}, {"message", operation.problem}}});
+  }
+  return out;
+}
+
+GceAnswer get_operation(const GceCall& call) {
+  TRY_ASSIGN(const GceOperation found, named_operation(call));
+  return operation_json(call, found);
+}
+
+GceAnswer wait_for_operation(const GceCall& call) {
+  TRY_ASSIGN(GceOperation found, named_operation(call));
+  return operation_json(call, awaited(call, std::move(found), kOperationWait));
+}
+
+GceAnswer list_operations(const GceCall& call) {
+  const std::string zone = operation_zone(call);
+  std::vector<json> out;
+  for (const GceOperation& one : call.ground.operations.list(call.account(), call.project)) {
+    if (one.zone == zone) out.push_back(operation_json(call, looked_at(call, one)));
+  }
+  const std::string place = zone.empty() ? "global" : "zones/" + zone;
+  return gce_list(call, "compute#operationList",
+                  "projects/" + call.project + "/" + place + "/operations", std::move(out));
+}
+
+GceAnswer list_all_operations(const GceCall& call) {
+  std::vector<json> out;
+  for (const GceOperation& one : call.ground.operations.list(call.account(), call.project)) {
+    out.push_back(operation_json(call, looked_at(call, one)));
+  }
+  return gce_list_of_all(call, "compute#operationAggregatedList", "operations", std::move(out));
+}
+
+GceAnswer delete_operation(const GceCall& call) {
+  TRY_ASSIGN(const GceOperation found, named_operation(call));
+  (void)call.ground.operations.remove(found.name);
+  return json();  // 204
+}
+
+}  // namespace strata::cloud

@@ -1,0 +1,41 @@
+// What the NBD server and ublk serve of volumes that are kept for other machines: a volume of an
+// instance with an address is refused to every other machine, this one too.
+//
+// A volume is also had by its id in the clouds' APIs, "vol-0123...", whatever it is called.
+//
+// Thread rule: as every ExportTable.
+#pragma once
+
+#include "blockdev/device/export_table.h"
+#include "blockdev/exports/instances.h"
+#include "blockdev/volume/catalog.h"
+
+namespace strata::exports {
+
+class InstanceExports final : public device::ExportTable {
+ public:
+  // All outlive this. others: with the catalogue's volumes among them.
+  InstanceExports(device::ExportTable& others, const volume::Catalog& volumes,
+                  const Instances& instances)
+      : others_(others), volumes_(volumes), instances_(instances) {}
+  [[nodiscard]] std::vector<device::ExportInfo> exports() const override {
+    return others_.exports();
+  }
+  [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(std::string_view name) override;
+  [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease_for(
+      std::string_view name, std::string_view client) override;
+  [[nodiscard]] bool may_wait(std::string_view name) const override;
+
+ private:
+  struct Asked {
+    std::string name;       // of the export
+    std::string volume_id;  // empty: it is no volume
+  };
+  [[nodiscard]] Asked understood(std::string_view name) const;
+
+  device::ExportTable& others_;
+  const volume::Catalog& volumes_;
+  const Instances& instances_;
+};
+
+}  // namespace strata::exports

@@ -1,0 +1,55 @@
+// ChildProgram: a program that works for the server in the background, with its output in a file.
+//
+// Thread rule: one thread at a time; the one that starts it lives as long as the program may run.
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/base/result.h"
+
+namespace strata::host {
+
+class ChildProgram {
+ public:
+  ChildProgram() = default;
+  ~ChildProgram() { end(); }
+  ChildProgram(ChildProgram&& other) noexcept
+      : pid_(std::exchange(other.pid_, 0)), status_(other.status_) {}
+  ChildProgram& operator=(ChildProgram&& other) noexcept {
+    end();
+    pid_ = std::exchange(other.pid_, 0);
+    status_ = other.status_;
+    return *this;
+  }
+  ChildProgram(const ChildProgram&) = delete;
+  ChildProgram& operator=(const ChildProgram&) = delete;
+
+  // In a session of its own, with output to the end of `log`. kNotFound if there is no such
+  // program.
+  [[nodiscard]] static Result<ChildProgram> start(const std::vector<std::string>& arguments,
+                                                  const std::string& log);
+
+  [[nodiscard]] bool runs();
+  // Once it has ended: its exit status, or 128 + signal.
+  [[nodiscard]] std::optional<int> status();
+  // What it and those that it has started have written so far, to files and pipes; 0 once it has
+  // ended. For progress: copies write what they read.
+  [[nodiscard]] uint64_t bytes_written() const;
+  // Asks it to end, and returns at once.
+  void ask_to_end();
+  // The same, and waits; kills it and all that it has started if that takes longer than `patience`.
+  void end(std::chrono::milliseconds patience = std::chrono::seconds(10));
+
+ private:
+  pid_t pid_ = 0;  // 0: none runs
+  std::optional<int> status_;
+};
+
+}  // namespace strata::host

@@ -1,0 +1,38 @@
+// What is on a block device: a filesystem, a partition table, or something else that blkid knows;
+// and mounting it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "common/base/result.h"
+
+namespace strata::host {
+
+struct DeviceContent {
+  std::string type;             // "ext4", "LVM2_member"; empty: nothing known
+  bool filesystem = false;      // the type is one
+  std::string partition_table;  // "gpt", "dos"; empty: none
+};
+
+// offset: where on the device to look.
+[[nodiscard]] Result<DeviceContent> content_of(const std::string& device, uint64_t offset = 0);
+
+inline constexpr uint32_t kSectorBytesUsual = 512;
+inline constexpr uint32_t kSectorBytesLarge = 4096;
+
+// The size of sectors that the device must have for its partition table to make sense: tables count
+// in sectors, and `attach` once made devices with sectors of 4096 bytes. Everything else on a disk
+// counts in bytes or in blocks of its own, and is the same with sectors of 512 bytes.
+[[nodiscard]] Result<uint32_t> sector_bytes_for(const std::string& device);
+
+// Has the kernel look for partitions, where it has not by itself.
+void find_partitions(const std::string& device);
+
+// Mounts the filesystem of the device, or that of its only partition that has one. Beside another
+// of the same identity too, as a restored snapshot is. Returns what the user should know of it, or
+// nothing. kConflict if there is no filesystem, or more than one.
+[[nodiscard]] Result<std::string> mount_device(const std::string& device, const std::string& folder,
+                                               bool read_only);
+
+}  // namespace strata::host

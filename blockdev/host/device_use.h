@@ -1,0 +1,38 @@
+// What the kernel says of the host's block devices: what stands on them, and who uses that.
+//
+// A device is used through its partitions and through what LVM, device mapper or RAID made of them,
+// too; all of that is looked at. Devices are compared by their numbers, so it does not matter by
+// which of its names or links somebody opened one.
+//
+// Thread rule: from any thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/base/result.h"
+
+namespace strata::host {
+
+// The loop devices over that file.
+[[nodiscard]] std::vector<std::string> loops_over(const std::string& file);
+// Whether something is mounted exactly there. The path has no symbolic links.
+[[nodiscard]] bool is_mounted(const std::string& point);
+// The partitions that the kernel has of the device: "/dev/loop0p1".
+[[nodiscard]] std::vector<std::string> partitions_of(const std::string& device);
+// Where the device, or what stands on it, is mounted.
+[[nodiscard]] std::vector<std::string> mounts_of(const std::string& device);
+// Processes that have a file below the folder open: "1234 (postgres)". At most kHoldersMax.
+inline constexpr size_t kHoldersMax = 10;
+[[nodiscard]] std::vector<std::string> holders_of(const std::string& folder);
+
+// kConflict, saying by what and how to end it, if the device or what stands on it is used: mounted,
+// swap, part of LVM or RAID, or open. `claim`: the kernel is asked as well, by opening the device
+// for oneself alone, which also finds mounts of other containers; not for a device that nobody
+// serves, for that would wait.
+[[nodiscard]] Status check_unused(const std::string& device, bool claim);
+
+// "a, b"
+[[nodiscard]] std::string joined(const std::vector<std::string>& words);
+
+}  // namespace strata::host

@@ -1,0 +1,19 @@
+// An NBD export shown as one file by FUSE, for a loop device to make a disk of.
+//
+// Requests are passed on as they come and answered in any order, so a volume sees the queue depth
+// of its users. Nothing is cached. nbdfuse cannot do this: it has a thread for each request under
+// way, ten at most, and version 1.14 aborts when they meet.
+#pragma once
+
+#include <string>
+
+#include "blockdev/host/nbd_connection.h"
+#include "common/base/result.h"
+
+namespace strata::host {
+
+// Mounts the export over the file `path`, as root, and returns when it is unmounted. Once the
+// connection has ended every request fails with EIO.
+[[nodiscard]] Status serve_as_file(const NbdConnection& disk, const std::string& path);
+
+}  // namespace strata::host

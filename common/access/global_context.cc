@@ -1,0 +1,96 @@
+#include "common/access/global_context.h"
+
+#include <chrono>
+#include <utility>
+
+#include "common/codec/http_date.h"
+
+namespace strata::access {
+
+namespace {
+
+std::string iso_text(int64_t time_ms) {
+  return codec::format_iso8601(codec::Time(std::chrono::milliseconds(time_ms)));
+}
+
+std::string type_of(CallerKind kind) {
+  switch (kind) {
+    case CallerKind::kRoot:
+      return "Account";
+    case CallerKind::kUser:
+      return "User";
+    case CallerKind::kRole:
+      return "AssumedRole";
+    case CallerKind::kAnonymous:
+      break;
+  }
+  return "Anonymous";
+}
+
+}  // namespace
+
+std::string_view address_of_peer(std::string_view peer) noexcept {
+  const size_t colon = peer.rfind(':');
+  if (colon == std::string_view::npos) return peer;
+  std::string_view address = peer.substr(0, colon);
+  if (address.size() >= 2 && address.front() == '[' && address.back() == ']') {
+    address = address.substr(1, address.size() - 2);
+  }
+  return address;
+}
+
+GlobalContext::Values GlobalContext::one(std::string value) {
+  std::vector<std::string> values;
+  values.push_back(std::move(value));
+  return values;
+}
+
+GlobalContext::Values GlobalContext::if_any(std::string_view value) {
+  return value.empty() ? std::nullopt : one(std::string(value));
+}
+
+GlobalContext::Values GlobalContext::if_there(const std::string* value) {
+  return value == nullptr ? std::nullopt : one(*value);
+}
+
+GlobalContext::Values GlobalContext::of_caller(std::string_view key) const {
+  if (key == "aws:username") return if_any(who_.username);
+  if (key == "aws:userid") return if_any(who_.user_id);
+  // Of a session the role: policies name that.
+  if (key == "aws:principalarn") return if_any(who_.role_arn.empty() ? who_.arn : who_.role_arn);
+  if (key == "aws:principalaccount") return if_any(who_.account);
+  if (key == "aws:principaltype") return one(type_of(who_.kind));
+  constexpr std::string_view kTag = "aws:principaltag/";
+  if (key.starts_with(kTag)) return if_there(principal_tag(who_, key.substr(kTag.size())));
+  return of_session(key);
+}
+
+GlobalContext::Values GlobalContext::of_session(std::string_view key) const {
+  if (key == "aws:principalisawsservice" || key == "aws:viaawsservice") return one("false");
+  if (who_.token_issued_ms == 0) return std::nullopt;
+  if (key == "aws:multifactorauthpresent") return one("false");
+  if (key == "aws:tokenissuetime") return one(iso_text(who_.token_issued_ms));
+  return std::nullopt;
+}
+
+GlobalContext::Values GlobalContext::of_connection(std::string_view key) const {
+  if (key == "aws:sourceip") return if_any(address_of_peer(facts_.peer));
+  if (key == "aws:securetransport") {
+    return facts_.secure ? one(*facts_.secure ? "true" : "false") : std::nullopt;
+  }
+  if (key == "aws:useragent") return if_there(facts_.user_agent);
+  if (key == "aws:referer") return if_there(facts_.referer);
+  if (key == "aws:currenttime") return one(iso_text(facts_.now_ms));
+  if (key == "aws:epochtime") return one(std::to_string(facts_.now_ms / 1000));
+  if (key == "aws:requestedregion") return if_any(facts_.region);
+  if (key == "aws:resourceaccount") return if_any(facts_.resource_account);
+  return std::nullopt;
+}
+
+GlobalContext::Values GlobalContext::find(std::string_view key) const {
+  if (!key.starts_with("aws:")) return std::nullopt;
+  Values found = of_caller(key);
+  return found ? found : of_connection(key);
+}
+
+}  // namespace strata::access

@@ -1,0 +1,60 @@
+// GlobalContext: the condition keys that a request to any service has ("aws:...").
+//
+// One place for all ports, so that a policy means the same on each; a service adds its own keys by
+// deriving from it. Looked up only when a policy names a key. Source: IAM user guide, "Global
+// condition context keys". Thread rule: plain data.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/access/pattern.h"
+#include "common/access/principal.h"
+
+namespace strata::access {
+
+// How a request came and what it is about. Every value is from what was signed or from the
+// connection itself: X-Forwarded-For is believed from nobody. All that is pointed at outlives it.
+struct RequestFacts {
+  std::string_view peer{};       // "127.0.0.1:5000", "unix"; empty: unknown
+  std::optional<bool> secure{};  // under TLS; nullopt: there is no connection
+  const std::string* user_agent = nullptr;
+  const std::string* referer = nullptr;
+  int64_t now_ms = 0;                   // since 1970
+  std::string_view region{};            // that was asked
+  std::string_view resource_account{};  // whose the resource is; empty: nobody's yet
+};
+
+class GlobalContext : public Context {
+ public:
+  using Values = std::optional<std::vector<std::string>>;
+
+  // who outlives this.
+  GlobalContext(const Principal& who, const RequestFacts& facts) : who_(who), facts_(facts) {}
+
+  [[nodiscard]] Values find(std::string_view key) const override;
+
+ protected:
+  [[nodiscard]] const Principal& who() const noexcept { return who_; }
+  [[nodiscard]] const RequestFacts& facts() const noexcept { return facts_; }
+
+  [[nodiscard]] static Values one(std::string value);
+  [[nodiscard]] static Values if_any(std::string_view value);  // empty: the key is absent
+  [[nodiscard]] static Values if_there(const std::string* value);
+
+ private:
+  [[nodiscard]] Values of_caller(std::string_view key) const;
+  [[nodiscard]] Values of_session(std::string_view key) const;
+  [[nodiscard]] Values of_connection(std::string_view key) const;
+
+  const Principal& who_;
+  const RequestFacts facts_;
+};
+
+// Without the port: "127.0.0.1" of "127.0.0.1:5000", "::1" of "[::1]:5000".
+[[nodiscard]] std::string_view address_of_peer(std::string_view peer) noexcept;
+
+}  // namespace strata::access

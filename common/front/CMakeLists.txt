@@ -1,0 +1,2 @@
+strata_room(common_front DEPS common_metrics common_http common_codec common_base common_async
+  nlohmann_json::nlohmann_json)

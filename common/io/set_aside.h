@@ -1,0 +1,16 @@
+// Lists in the data folder that cannot be read, and without which the server can start.
+#pragma once
+
+#include <string>
+
+#include "common/io/file_system.h"
+
+namespace strata::io {
+
+inline constexpr std::string_view kSetAsideEnding = ".unreadable";
+
+// Adds kSetAsideEnding to the file's name, so that no new list overwrites it, and logs why. If
+// `why` is a lack of descriptors or memory it is returned instead: nothing is wrong with the file.
+[[nodiscard]] Status set_aside(io::FileSystem& files, const std::string& path, const Error& why);
+
+}  // namespace strata::io

@@ -1,1 +1,0 @@
-strata_room(objstore_access DEPS common_codec common_base)

@@ -1,0 +1,73 @@
+#include "strata/attach/host_attach.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/host/command.h"
+#include "common/base/log.h"
+#include "common/codec/json.h"
+#include "strata/base/comparison_package.h"
+
+namespace strata::roof {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::chrono::seconds kAttachTime{55};  // clients wait for a minute
+
+// The program does the steps, so that what it starts is no child of the server.
+Result<std::string> run_verb(const std::vector<std::string>& words) {
+  std::vector<std::string> command = {own_program(), "volume"};
+  command.insert(command.end(), words.begin(), words.end());
+  TRY_ASSIGN(const host::CommandOutput done, host::run_command(command, kAttachTime));
+  if (done.status == 0) return done.output;
+  std::string_view said = done.errors;
+  while (said.ends_with('\n')) said.remove_suffix(1);
+  said.remove_prefix(std::min(said.size(), said.rfind('\n') + 1));
+  constexpr std::string_view kProgramName = "strata: ";
+  if (said.starts_with(kProgramName)) said.remove_prefix(kProgramName.size());
+  return cloud::error(cloud::kIncorrectState, std::string(said));
+}
+
+fs::path link_path(const std::string& name) {
+  return fs::path("/dev/disk/by-id") / name;
+}
+
+void name_device(const std::string& name, const std::string& device) {
+  const fs::path link = link_path(name);
+  std::error_code failed;
+  fs::create_directories(link.parent_path(), failed);
+  fs::remove(link, failed);
+  fs::create_symlink(device, link, failed);
+  if (!failed) return;
+  log::warning("disks.device_not_named", {{"link", link.string()}, {"error", failed.message()}});
+}
+
+}  // namespace
+
+std::string ec2_device_link(const std::string& id) {
+  std::string plain = id;
+  std::erase(plain, '-');
+  return "nvme-Amazon_Elastic_Block_Store_" + plain;
+}
+
+Result<std::string> attach_to_host(const HostAttachment& wish) {
+  std::vector<std::string> words = {"attach", wish.volume, "--json", "--data", wish.data};
+  if (wish.read_only) words.emplace_back("--read-only");
+  TRY_ASSIGN(const std::string said, run_verb(words));
+  TRY_ASSIGN(const nlohmann::json answer, codec::parse_json(said, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(std::string device, codec::json_string(answer, "device"));
+  name_device(wish.link, device);
+  return device;
+}
+
+Status detach_from_host(const HostAttachment& there) {
+  TRY(run_verb({"detach", there.volume, "--data", there.data}));
+  std::error_code ignored;
+  fs::remove(link_path(there.link), ignored);
+  return {};
+}
+
+}  // namespace strata::roof

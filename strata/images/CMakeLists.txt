@@ -1,4 +1,0 @@
-strata_room(strata_images COLD DEPS strata_disks strata_control strata_exports strata_attach strata_base objstore_rules
-  objstore_object objstore_object_records objstore_encryption objstore_access blockdev_image blockdev_snapshot
-  blockdev_chunks blockdev_volume common_worker common_async common_digest common_codec common_io common_base
-  nlohmann_json::nlohmann_json fmt::fmt)
