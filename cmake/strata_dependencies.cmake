@@ -14,6 +14,8 @@ foreach(module liburing libxxhash libisal libtcmalloc_minimal)
   pkg_check_modules(has_${module} QUIET ${module})
   strata_need(has_${module}_FOUND "${module} (by pkg-config)")
 endforeach()
+pkg_check_modules(RE2 QUIET IMPORTED_TARGET GLOBAL re2)
+strata_need(RE2_FOUND "re2 (by pkg-config)")
 # Some distributions describe toml++ to pkg-config only, others to CMake only.
 pkg_check_modules(TOMLPP QUIET IMPORTED_TARGET GLOBAL tomlplusplus)
 if(TOMLPP_FOUND)

@@ -5,7 +5,11 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
 root=$PWD/build/arm64-sysroot
-[ ! -f "$root/complete" ] || exit 0
+libraries=()
+for package in "${packages_build[@]}"; do
+  case "$package" in lib*-dev | prometheus-cpp-dev | nlohmann-json3-dev) libraries+=("$package") ;; esac
+done
+[ "$(cat "$root/complete" 2>/dev/null)" != "${libraries[*]}" ] || exit 0
 echo "Fetching Debian's arm64 libraries into build/arm64-sysroot"
 rm -rf "$root"
 state=$root/apt
@@ -20,10 +24,6 @@ options=(
   -o "Dir::State::Lists=$state/lists" -o "Dir::Cache::archives=$state/archives"
   -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o APT::Sandbox::User=root
 )
-libraries=()
-for package in "${packages_build[@]}"; do
-  case "$package" in lib*-dev | prometheus-cpp-dev | nlohmann-json3-dev) libraries+=("$package") ;; esac
-done
 {
   apt-get "${options[@]}" update -q
   apt-get "${options[@]}" install -q -y --download-only --no-install-recommends libstdc++-12-dev "${libraries[@]}"
@@ -39,4 +39,4 @@ ln -s usr/lib "$root/lib"
 # Some CMake packages name their files from the root of a system.
 find "$root/usr/lib" -path '*/cmake/*' -name '*.cmake' -exec sed -i "s|\"/usr|\"$root/usr|g" {} +
 rm -rf "$root/unpacked" "$state"
-touch "$root/complete"
+echo "${libraries[*]}" >"$root/complete"

@@ -4,6 +4,7 @@ packages_build=(
   g++ cmake ninja-build pkg-config ccache git ca-certificates
   libboost-dev liburing-dev librocksdb-dev libxxhash-dev libisal-dev libssl-dev libpugixml-dev libcli11-dev
   libgoogle-perftools-dev libtomlplusplus-dev nlohmann-json3-dev libspdlog-dev libfmt-dev prometheus-cpp-dev
+  libre2-dev  # regular expressions and globs
   libcurl4-openssl-dev  # snapshots at another S3 endpoint
   esbuild node-react node-react-dom  # the web console's page
 )
