@@ -38,9 +38,11 @@ try_debian13() {
 # conda-forge's newest GCC, fmt, Boost and RocksDB, with a PATH on which there is no apt.
 try_conda() {
   local prefix=$work/conda tool
-  if [ ! -x "$prefix/env/bin/cmake" ]; then
+  if ! cmp -s tests/toolchains/conda.txt "$prefix/env/conda.txt"; then
     echo "Installing conda-forge's compiler and libraries into $prefix/env"
+    rm -rf "$prefix/env"
     micromamba create -q -y -p "$prefix/env" -c conda-forge --file tests/toolchains/conda.txt
+    cp tests/toolchains/conda.txt "$prefix/env/"
   fi
   copy_checkout "$prefix/src"
   mkdir -p "$prefix/bin"
