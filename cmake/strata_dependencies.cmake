@@ -26,6 +26,16 @@ else()
 endif()
 find_path(STRATA_BOOST_HEADERS boost/beast/version.hpp)
 strata_need(STRATA_BOOST_HEADERS "Boost's headers")
+# Ceph's libraries are loaded at run time; only their headers are needed, and only for Ceph. The compiler is asked,
+# because CMake would also find those of a system that the compiler does not use.
+include(CheckCXXSourceCompiles)
+check_cxx_source_compiles("#include <rbd/librbd.h>
+  int main() { return RBD_WRITE_ZEROES_FLAG_THICK_PROVISION; }" STRATA_CEPH_HEADERS)
+if(NOT STRATA_CEPH_HEADERS)
+  message(STATUS "The headers of librados and librbd (Ceph 16 or later) are missing: building without Ceph")
+  target_compile_definitions(strata_flags INTERFACE STRATA_WITHOUT_CEPH)
+  unset(STRATA_CEPH_HEADERS CACHE)  # the next configuration looks again
+endif()
 if(STRATA_TESTS)
   foreach(package GTest rapidcheck)
     find_package(${package} QUIET)

@@ -4,6 +4,7 @@ packages_build=(
   g++ cmake ninja-build pkg-config ccache git ca-certificates
   libboost-dev liburing-dev librocksdb-dev libxxhash-dev libisal-dev libssl-dev libpugixml-dev libcli11-dev
   libgoogle-perftools-dev libtomlplusplus-dev nlohmann-json3-dev libspdlog-dev libfmt-dev prometheus-cpp-dev
+  librados-dev librbd-dev  # the headers only: Ceph's libraries are loaded at run time
   libre2-dev  # regular expressions and globs
   libcurl4-openssl-dev  # snapshots at another S3 endpoint
   esbuild node-react node-react-dom  # the web console's page
@@ -15,7 +16,6 @@ packages_test=(
   python3-matplotlib s3fs chromium  # the comparison: its charts, a mounted bucket, a look at its page
   s3cmd restic  # and s3fs, rclone: clients of S3
   python3-libnbd  # nbdsh
-  librados-dev librbd-dev  # to check our declarations of Ceph's functions
   protobuf-compiler python3-grpcio python3-protobuf  # the CSI driver
 )
 packages_ceph=(ceph-mon ceph-osd ceph-mgr ceph-common librbd1 python3-rados fio)  # a cluster on loopback
@@ -42,7 +42,7 @@ packages_bench_block=(
 packages_bench_full=(postgresql xfsprogs libc6 libcrypt1 libpcre2-8-0 libssl3 zlib1g)  # the last are nginx's
 packages_profile=(linux-perf)
 packages_arm64=(g++-aarch64-linux-gnu qemu-user-static)
-packages_unit_tests=(libgtest-dev librapidcheck-dev librados-dev librbd-dev curl libnbd-bin)  # in another toolchain
+packages_unit_tests=(libgtest-dev librapidcheck-dev curl libnbd-bin)  # in another toolchain
 packages_toolchains=(debootstrap)
 packages_full_image=(bash busybox-static curl python3)  # beside the program and fio
 packages_packaging=(patchelf zstd dpkg-dev binutils python3)

@@ -65,10 +65,10 @@ void DiskQueue::submit(IoRequest& request) noexcept {
 
 void DiskQueue::start(IoRequest& request, bool flush) noexcept {
   if (flush) request.state.step = kFlushing;
-  RbdCompletion completion = nullptr;
+  rbd_completion_t completion = nullptr;
   int result = api_.aio_create_completion(&request, &DiskQueue::done, &completion);
   if (result < 0) return served(request, result);
-  const RbdImage image = disk_.image().handle();
+  const rbd_image_t image = disk_.image().handle();
   if (flush) {
     result = api_.aio_flush(image, completion);
   } else if (request.op == Op::kRead) {
@@ -80,14 +80,14 @@ void DiskQueue::start(IoRequest& request, bool flush) noexcept {
   } else {
     const bool keeps_room = request.op == Op::kWriteZeroes && !request.may_punch;
     result = api_.aio_write_zeroes(image, request.offset, request.length, completion,
-                                   keeps_room ? kZeroesTakeRoom : 0, 0);
+                                   keeps_room ? RBD_WRITE_ZEROES_FLAG_THICK_PROVISION : 0, 0);
   }
   if (result >= 0) return;
   api_.aio_release(completion);
   served(request, result);
 }
 
-void DiskQueue::done(RbdCompletion completion, void* argument) noexcept {
+void DiskQueue::done(rbd_completion_t completion, void* argument) noexcept {
   auto& request = *static_cast<IoRequest*>(argument);
   DiskQueue& queue = *static_cast<DiskQueue*>(request.state.queue);
   const ssize_t result = queue.api_.aio_get_return_value(completion);

@@ -35,7 +35,7 @@ class DiskQueue final : public device::BlockQueue {
     uint64_t rung = 0;
   };
   DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd bell);
-  static void done(RbdCompletion completion, void* request) noexcept;
+  static void done(rbd_completion_t completion, void* request) noexcept;
   void start(device::IoRequest& request, bool flush) noexcept;
   void listen() noexcept;
   void take_served() noexcept;

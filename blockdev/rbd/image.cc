@@ -34,7 +34,7 @@ Status Image::check(int64_t result, std::string_view what) const {
 }
 
 Result<std::unique_ptr<Image>> Image::open(std::shared_ptr<Link> link, const std::string& id) {
-  RbdImage handle = nullptr;
+  rbd_image_t handle = nullptr;
   const int result = link->api().open_by_id(link->handle(), id.c_str(), &handle, nullptr);
   if (result < 0) return link->error(result, "opening the RBD image of id " + id);
   return std::unique_ptr<Image>(new Image(std::move(link), handle));
@@ -42,7 +42,7 @@ Result<std::unique_ptr<Image>> Image::open(std::shared_ptr<Link> link, const std
 
 Result<std::unique_ptr<Image>> Image::open_by_name(std::shared_ptr<Link> link,
                                                    const std::string& name) {
-  RbdImage handle = nullptr;
+  rbd_image_t handle = nullptr;
   const int result = link->api().open(link->handle(), name.c_str(), &handle, nullptr);
   if (result < 0) return link->error(result, "opening the RBD image " + name);
   return std::unique_ptr<Image>(new Image(std::move(link), handle));
@@ -51,7 +51,7 @@ Result<std::unique_ptr<Image>> Image::open_by_name(std::shared_ptr<Link> link,
 Result<std::unique_ptr<Image>> Image::open_to_read(std::shared_ptr<Link> link,
                                                    const std::string& id,
                                                    const std::string& snapshot) {
-  RbdImage handle = nullptr;
+  rbd_image_t handle = nullptr;
   const int result = link->api().open_by_id_read_only(
       link->handle(), id.c_str(), &handle, snapshot.empty() ? nullptr : snapshot.c_str());
   if (result < 0) return link->error(result, "opening the RBD image of id " + id);
@@ -101,9 +101,9 @@ Status Image::set_note(const char* key, const std::string& text) {
 
 Result<bool> Image::has_cache() {
   constexpr int kSettingsLikely = 128;
-  std::vector<RbdSetting> settings;
+  std::vector<rbd_config_option_t> settings;
   int count = kSettingsLikely;
-  const int result = ask_list(settings, count, [this](RbdSetting* items, int* items_max) {
+  const int result = ask_list(settings, count, [this](rbd_config_option_t* items, int* items_max) {
     return api().config_image_list(handle_, items, items_max);
   });
   TRY(check(result, "reading an image's settings"));
@@ -120,11 +120,12 @@ Result<bool> Image::has_cache() {
 
 Result<size_t> Image::users() {
   constexpr size_t kUsersLikely = 8;
-  std::vector<RbdWatcher> watchers;
+  std::vector<rbd_image_watcher_t> watchers;
   size_t count = kUsersLikely;
-  const int result = ask_list(watchers, count, [this](RbdWatcher* items, size_t* items_max) {
-    return api().watchers_list(handle_, items, items_max);
-  });
+  const int result =
+      ask_list(watchers, count, [this](rbd_image_watcher_t* items, size_t* items_max) {
+        return api().watchers_list(handle_, items, items_max);
+      });
   TRY(check(result, "asking who uses an image"));
   api().watchers_list_cleanup(watchers.data(), count);
   return count;
@@ -135,7 +136,7 @@ Result<std::string> Image::lock_owner() {
   std::vector<char*> owners;
   size_t count = kOwnersLikely;
   const int result = ask_list(owners, count, [this](char** items, size_t* items_max) {
-    RbdLockMode mode{};
+    rbd_lock_mode_t mode{};
     return api().lock_get_owners(handle_, &mode, items, items_max);
   });
   if (result == -ENOENT) return std::string();
@@ -146,7 +147,7 @@ Result<std::string> Image::lock_owner() {
 }
 
 Status Image::acquire_lock() {
-  const int result = api().lock_acquire(handle_, RbdLockMode::kExclusive);
+  const int result = api().lock_acquire(handle_, RBD_LOCK_MODE_EXCLUSIVE);
   if (result == -EROFS || result == -EBUSY) {
     return Error(Code::kConflict, "another client of Ceph's holds the image's lock");
   }
@@ -158,22 +159,22 @@ void Image::release_lock() noexcept {
 }
 
 Status Image::break_lock(const std::string& owner) {
-  const int result = api().lock_break(handle_, RbdLockMode::kExclusive, owner.c_str());
+  const int result = api().lock_break(handle_, RBD_LOCK_MODE_EXCLUSIVE, owner.c_str());
   if (result == -ENOENT || result == -EBUSY) return {};
   return check(result, "taking an image's lock from " + owner);
 }
 
 Result<std::vector<volume::ClusterSnapshot>> Image::snapshots() {
   constexpr int kSnapshotsLikely = 16;
-  std::vector<RbdSnapshot> found;
+  std::vector<rbd_snap_info_t> found;
   int count = kSnapshotsLikely;
-  const int result = ask_list(found, count, [this](RbdSnapshot* items, int* items_max) {
+  const int result = ask_list(found, count, [this](rbd_snap_info_t* items, int* items_max) {
     return api().snap_list(handle_, items, items_max);
   });
   TRY(check(result, "listing an image's snapshots"));
   std::vector<volume::ClusterSnapshot> out;
   for (int i = 0; i < result; ++i) {
-    const RbdSnapshot& one = found[static_cast<size_t>(i)];
+    const rbd_snap_info_t& one = found[static_cast<size_t>(i)];
     timespec time{};
     (void)api().snap_get_timestamp(handle_, one.id, &time);
     constexpr int64_t kMsPerSecond = 1000;

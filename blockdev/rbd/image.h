@@ -27,7 +27,7 @@ class Image {
   Image(const Image&) = delete;
   Image& operator=(const Image&) = delete;
 
-  [[nodiscard]] RbdImage handle() const noexcept { return handle_; }
+  [[nodiscard]] rbd_image_t handle() const noexcept { return handle_; }
   [[nodiscard]] Link& link() const noexcept { return *link_; }
   [[nodiscard]] const RbdFunctions& api() const noexcept { return link_->api(); }
 
@@ -65,11 +65,11 @@ class Image {
                                                                bool exact);
 
  private:
-  Image(std::shared_ptr<Link> link, RbdImage handle) : link_(std::move(link)), handle_(handle) {}
+  Image(std::shared_ptr<Link> link, rbd_image_t handle) : link_(std::move(link)), handle_(handle) {}
   [[nodiscard]] Status check(int64_t result, std::string_view what) const;
 
   const std::shared_ptr<Link> link_;
-  const RbdImage handle_;
+  const rbd_image_t handle_;
 };
 
 }  // namespace strata::rbd

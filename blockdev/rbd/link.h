@@ -24,7 +24,7 @@ class Link {
 
   [[nodiscard]] const RbdFunctions& api() const noexcept { return api_; }
   [[nodiscard]] const ceph::Pool& pool() const noexcept { return *pool_; }
-  [[nodiscard]] RadosPool handle() const noexcept { return pool_->handle(); }
+  [[nodiscard]] rados_ioctx_t handle() const noexcept { return pool_->handle(); }
   [[nodiscard]] bool lost() const noexcept { return lost_.load(std::memory_order_relaxed); }
 
   // The error of a call that gave this, which is below 0.

@@ -19,7 +19,7 @@ constexpr const char* kVolumeRow = "volume.";
 constexpr const char* kNameRow = "name.";
 constexpr const char* kWriterRow = "writer.";
 constexpr const char* kImageKey = "image";
-constexpr uint8_t kEqual = 1;        // LIBRADOS_CMPXATTR_OP_EQ
+constexpr uint8_t kEqual = LIBRADOS_CMPXATTR_OP_EQ;
 constexpr uint64_t kRowsMax = 1000;  // of one answer
 
 // The end of one operation on an object, awaited by the thread that began it.
@@ -29,7 +29,7 @@ class ObjectWait {
   // begin(completion) starts it.
   template <typename Begin>
   [[nodiscard]] int run(Begin begin) {
-    ceph::RadosCompletion completion = nullptr;
+    rados_completion_t completion = nullptr;
     int result = api_.aio_create_completion2(this, &ObjectWait::ended, &completion);
     if (result < 0) return result;
     result = begin(completion);
@@ -43,7 +43,7 @@ class ObjectWait {
   }
 
  private:
-  static void ended(ceph::RadosCompletion completion, void* wait) {
+  static void ended(rados_completion_t completion, void* wait) {
     auto& self = *static_cast<ObjectWait*>(wait);
     const std::lock_guard lock(self.mutex_);
     self.result_ = self.api_.aio_get_return_value(completion);
@@ -101,7 +101,7 @@ Error changed_meanwhile(const ClusterVolume& volume) {
 
 int Records::write(const Rows& expected, const Rows& set, const std::vector<std::string>& removed) {
   const ceph::RadosFunctions& api = link_->pool().api();
-  ceph::RadosWriteOp op = api.create_write_op();
+  rados_write_op_t op = api.create_write_op();
   for (const auto& [key, value] : expected) {
     api.write_op_omap_cmp2(op, key.data(), kEqual, value.data(), key.size(), value.size(), nullptr);
   }
@@ -119,8 +119,8 @@ int Records::write(const Rows& expected, const Rows& set, const std::vector<std:
   if (!gone.empty()) {
     api.write_op_omap_rm_keys2(op, gone.data(), gone_bytes.data(), gone.size());
   }
-  const int result = ObjectWait(api).run([&](ceph::RadosCompletion completion) {
-    return api.aio_write_op_operate2(op, link_->handle(), completion, kRecordsObject, nullptr, 0);
+  const int result = ObjectWait(api).run([&](rados_completion_t completion) {
+    return api.aio_write_op_operate(op, link_->handle(), completion, kRecordsObject, nullptr, 0);
   });
   api.release_write_op(op);
   link_->note(result);
@@ -133,13 +133,13 @@ Result<Records::Rows> Records::read(const std::string& prefix) {
   unsigned char more = 1;
   while (more != 0) {
     const std::string after = out.empty() ? "" : out.rbegin()->first;
-    ceph::RadosReadOp op = api.create_read_op();
-    ceph::RadosRows rows = nullptr;
+    rados_read_op_t op = api.create_read_op();
+    rados_omap_iter_t rows = nullptr;
     int row_result = 0;
     more = 0;
     api.read_op_omap_get_vals2(op, after.c_str(), prefix.c_str(), kRowsMax, &rows, &more,
                                &row_result);
-    int result = ObjectWait(api).run([&](ceph::RadosCompletion completion) {
+    int result = ObjectWait(api).run([&](rados_completion_t completion) {
       return api.aio_read_op_operate(op, link_->handle(), completion, kRecordsObject, 0);
     });
     if (result >= 0) result = row_result;
@@ -163,10 +163,10 @@ Result<Records::Rows> Records::read(const std::string& prefix) {
 
 Status Records::open() {
   const ceph::RadosFunctions& api = link_->pool().api();
-  ceph::RadosWriteOp op = api.create_write_op();
+  rados_write_op_t op = api.create_write_op();
   api.write_op_create(op, 0, nullptr);
-  const int result = ObjectWait(api).run([&](ceph::RadosCompletion completion) {
-    return api.aio_write_op_operate2(op, link_->handle(), completion, kRecordsObject, nullptr, 0);
+  const int result = ObjectWait(api).run([&](rados_completion_t completion) {
+    return api.aio_write_op_operate(op, link_->handle(), completion, kRecordsObject, nullptr, 0);
   });
   api.release_write_op(op);
   if (result < 0) return link_->error(result, "making the list of volumes in the cluster");

@@ -12,6 +12,9 @@
 namespace strata::rbd {
 namespace {
 
+constexpr uint64_t kVolumeFeatures = RBD_FEATURE_LAYERING | RBD_FEATURE_EXCLUSIVE_LOCK |
+                                     RBD_FEATURE_OBJECT_MAP | RBD_FEATURE_FAST_DIFF |
+                                     RBD_FEATURE_DEEP_FLATTEN;
 using volume::ClusterVolume;
 using volume::Metadata;
 
@@ -144,9 +147,9 @@ Status RbdVolumes::make_room_for(const Session& at, const std::string& name) {
 
 Status RbdVolumes::make_image(const Session& at, const Metadata& metadata) {
   const RbdFunctions& api = at.link->api();
-  RbdImageOptions options = nullptr;
+  rbd_image_options_t options = nullptr;
   api.image_options_create(&options);
-  int result = api.image_options_set_uint64(options, kFeaturesOption, kVolumeFeatures);
+  int result = api.image_options_set_uint64(options, RBD_IMAGE_OPTION_FEATURES, kVolumeFeatures);
   const auto make = [&] {
     return api.create4(at.link->handle(), metadata.name.c_str(), metadata.size_bytes, options);
   };

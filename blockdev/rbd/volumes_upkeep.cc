@@ -123,7 +123,7 @@ void RbdVolumes::remove_images(const Session& at) {
   }
   const RbdFunctions& api = at.link->api();
   size_t count = 256;
-  std::vector<RbdImageName> images(count);
+  std::vector<rbd_image_spec_t> images(count);
   int result = api.list2(at.link->handle(), images.data(), &count);
   if (result == -ERANGE) {
     images.resize(count);

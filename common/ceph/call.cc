@@ -12,7 +12,7 @@ constexpr int kFenced = -108;  // ESHUTDOWN
 bool Call::await_suspend(std::coroutine_handle<> waiter) {
   waiter_ = waiter;
   loop_ = &async::EventLoop::current();
-  RadosCompletion completion = nullptr;
+  rados_completion_t completion = nullptr;
   result_ = api_.aio_create_completion2(this, &Call::done, &completion);
   if (result_ < 0) return false;
   const int begun = begin(completion);
@@ -25,7 +25,7 @@ bool Call::await_suspend(std::coroutine_handle<> waiter) {
   return false;
 }
 
-void Call::done(RadosCompletion completion, void* call) {
+void Call::done(rados_completion_t completion, void* call) {
   auto& self = *static_cast<Call*>(call);
   self.result_ = self.api_.aio_get_return_value(completion);
   self.api_.aio_release(completion);

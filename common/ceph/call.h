@@ -27,13 +27,13 @@ class Call {
   [[nodiscard]] int await_resume() const noexcept { return result_; }
 
  protected:
-  [[nodiscard]] virtual int begin(RadosCompletion completion) = 0;
+  [[nodiscard]] virtual int begin(rados_completion_t completion) = 0;
   const std::shared_ptr<PoolConnection> connection_;
   const RadosFunctions& api_;
   const std::string& object_;
 
  private:
-  static void done(RadosCompletion completion, void* call);
+  static void done(rados_completion_t completion, void* call);
   async::EventLoop* loop_ = nullptr;
   std::coroutine_handle<> waiter_;
   int result_ = 0;
@@ -42,30 +42,29 @@ class Call {
 class WriteCall final : public Call {
  public:
   WriteCall(std::shared_ptr<PoolConnection> connection, const std::string& object,
-            RadosWriteOp op) noexcept
+            rados_write_op_t op) noexcept
       : Call(std::move(connection), object), op_(op) {}
 
  private:
-  [[nodiscard]] int begin(RadosCompletion completion) override {
+  [[nodiscard]] int begin(rados_completion_t completion) override {
     // A full pool refuses it; without the flag it would wait for room.
-    constexpr int kFullTry = 64;  // LIBRADOS_OPERATION_FULL_TRY
-    return api_.aio_write_op_operate2(op_, connection_->handle, completion, object_.c_str(),
-                                      nullptr, kFullTry);
+    return api_.aio_write_op_operate(op_, connection_->handle, completion, object_.c_str(), nullptr,
+                                     LIBRADOS_OPERATION_FULL_TRY);
   }
-  RadosWriteOp op_;
+  rados_write_op_t op_;
 };
 
 class ReadCall final : public Call {
  public:
   ReadCall(std::shared_ptr<PoolConnection> connection, const std::string& object,
-           RadosReadOp op) noexcept
+           rados_read_op_t op) noexcept
       : Call(std::move(connection), object), op_(op) {}
 
  private:
-  [[nodiscard]] int begin(RadosCompletion completion) override {
+  [[nodiscard]] int begin(rados_completion_t completion) override {
     return api_.aio_read_op_operate(op_, connection_->handle, completion, object_.c_str(), 0);
   }
-  RadosReadOp op_;
+  rados_read_op_t op_;
 };
 
 }  // namespace strata::ceph

@@ -33,7 +33,7 @@ Error not_connected(int error, const std::string& user) {
 }
 
 // Ceph's 0 means to wait for ever.
-void set_if_none(const RadosFunctions& api, RadosCluster handle, const char* option,
+void set_if_none(const RadosFunctions& api, rados_t handle, const char* option,
                  std::chrono::seconds value) {
   char now[32] = {};
   const bool given =
@@ -61,7 +61,7 @@ std::string user_of_arguments(const std::string& arguments) {
   return "admin";
 }
 
-PoolConnection::PoolConnection(std::shared_ptr<Cluster> its_cluster, RadosPool its_handle)
+PoolConnection::PoolConnection(std::shared_ptr<Cluster> its_cluster, rados_ioctx_t its_handle)
     : cluster(std::move(its_cluster)), api(cluster->api()), handle(its_handle) {}
 
 PoolConnection::~PoolConnection() {
@@ -96,7 +96,7 @@ void Pool::end_unused() {
 Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds patience) {
   TRY_ASSIGN(const RadosFunctions* const api, rados_functions());
   const std::string user = user_of_arguments(environment("CEPH_ARGS"));
-  RadosCluster handle = nullptr;
+  rados_t handle = nullptr;
   int error = api->create(&handle, user.c_str());
   if (error < 0) return not_connected(error, user);
   const std::shared_ptr<Cluster> cluster(new Cluster(*api, handle));
@@ -124,7 +124,7 @@ Cluster::~Cluster() {
 }
 
 Result<std::unique_ptr<Pool>> Cluster::open_pool(const std::string& name, const std::string& room) {
-  RadosPool handle = nullptr;
+  rados_ioctx_t handle = nullptr;
   const int error = api_.ioctx_create(handle_, name.c_str(), &handle);
   if (error == -ENOENT) {
     return Error(Code::kNotFound,

@@ -23,14 +23,14 @@ class Cluster;
 
 // A pool, or a namespace in it, over one connection.
 struct PoolConnection {
-  PoolConnection(std::shared_ptr<Cluster> its_cluster, RadosPool its_handle);
+  PoolConnection(std::shared_ptr<Cluster> its_cluster, rados_ioctx_t its_handle);
   ~PoolConnection();
   PoolConnection(const PoolConnection&) = delete;
   PoolConnection& operator=(const PoolConnection&) = delete;
 
   const std::shared_ptr<Cluster> cluster;
   const RadosFunctions& api;
-  const RadosPool handle;
+  const rados_ioctx_t handle;
   // The cluster has refused this client, because another one has fenced it.
   std::atomic<bool> fenced{false};
   // Whether the last operation got an answer in time.
@@ -47,7 +47,7 @@ class Pool {
   // The connection of now. It stays usable as long as somebody has it.
   [[nodiscard]] std::shared_ptr<PoolConnection> now() const;
   // For those who never call renew().
-  [[nodiscard]] RadosPool handle() const { return now()->handle; }
+  [[nodiscard]] rados_ioctx_t handle() const { return now()->handle; }
   [[nodiscard]] Cluster& cluster() const { return *now()->cluster; }
 
   // Goes on with another connection to the same pool. What is under way ends on the one before.
@@ -77,7 +77,7 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
   Cluster& operator=(const Cluster&) = delete;
 
   [[nodiscard]] const RadosFunctions& api() const noexcept { return api_; }
-  [[nodiscard]] RadosCluster handle() const noexcept { return handle_; }
+  [[nodiscard]] rados_t handle() const noexcept { return handle_; }
 
   // kNotFound, saying how to make it, if there is no such pool. room: a namespace, or empty.
   [[nodiscard]] Result<std::unique_ptr<Pool>> open_pool(const std::string& name,
@@ -94,9 +94,9 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
   [[nodiscard]] Result<std::string> ask_monitor(const std::string& command);
 
  private:
-  Cluster(const RadosFunctions& api, RadosCluster handle) : api_(api), handle_(handle) {}
+  Cluster(const RadosFunctions& api, rados_t handle) : api_(api), handle_(handle) {}
   const RadosFunctions& api_;
-  RadosCluster handle_;
+  rados_t handle_;
 };
 
 // The user that Ceph's programs would take from the text of CEPH_ARGS, without "client."; "admin"

@@ -6,6 +6,15 @@
 
 #include "common/base/result.h"
 
+#ifdef STRATA_WITHOUT_CEPH
+#include "common/ceph/without_ceph.h"
+#else
+#define CEPH_FUNCTION_TYPE(function) decltype(&::function)
+#endif
+// A member of a table of functions. The table's first member is the `library` that it is found in.
+#define CEPH_FUNCTION(prefix, name) \
+  CEPH_FUNCTION_TYPE(prefix##_##name) name = library.find({#prefix "_" #name})
+
 namespace strata::ceph {
 
 class Library {
@@ -13,18 +22,22 @@ class Library {
   // file: as the linker knows it, "librados.so.2"; package: what Debian calls the package.
   [[nodiscard]] static Result<Library> load(const char* file, const char* package);
 
+  // Becomes a pointer to any function.
+  struct Symbol {
+    void* address;
+    template <typename Function>
+    operator Function*() const noexcept {
+      return reinterpret_cast<Function*>(address);
+    }
+  };
   // Finds a function under the first of the names that the library has. What is missing is
-  // remembered: ask missing() when all have been looked up.
-  template <typename Function>
-  void find(Function*& target, std::initializer_list<const char*> names) {
-    target = reinterpret_cast<Function*>(symbol(names));
-  }
+  // remembered: ask complete() when all have been looked up.
+  [[nodiscard]] Symbol find(std::initializer_list<const char*> names);
   // kUnsupported if any function was not found.
   [[nodiscard]] Status complete() const;
 
  private:
   Library(void* handle, std::string file) : handle_(handle), file_(std::move(file)) {}
-  [[nodiscard]] void* symbol(std::initializer_list<const char*> names);
 
   void* handle_;  // stays open: the process may have the library's threads
   std::string file_;

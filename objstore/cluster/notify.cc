@@ -29,7 +29,7 @@ struct Notice {
   }
 };
 
-void noticed(ceph::RadosCompletion completion, void* argument) {
+void noticed(rados_completion_t completion, void* argument) {
   const std::unique_ptr<std::shared_ptr<Notice>> held(
       static_cast<std::shared_ptr<Notice>*>(argument));
   Notice& notice = **held;
@@ -68,7 +68,7 @@ async::Task<Result<Replies>> notify(std::shared_ptr<ceph::PoolConnection> connec
   notice->message = std::move(message);
   const ceph::RadosFunctions& api = notice->connection->api;
   auto held = std::make_unique<std::shared_ptr<Notice>>(notice);
-  ceph::RadosCompletion completion = nullptr;
+  rados_completion_t completion = nullptr;
   int answer = api.aio_create_completion2(held.get(), &noticed, &completion);
   if (answer < 0) co_return cluster_error(answer, "calling the gateways");
   answer = api.aio_notify(notice->connection->handle, notice->object.c_str(), completion,

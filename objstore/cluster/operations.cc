@@ -10,7 +10,7 @@
 namespace strata::cluster {
 namespace {
 
-constexpr uint8_t kEqual = 1;  // LIBRADOS_CMPXATTR_OP_EQ
+constexpr uint8_t kEqual = LIBRADOS_CMPXATTR_OP_EQ;
 
 struct NameList {
   explicit NameList(const std::vector<std::string>& names) {
@@ -160,7 +160,7 @@ void ReadOp::read_attributes() {
   api_.read_op_getxattrs(op_, &attribute_rows_, &results_[3]);
 }
 
-void ReadOp::take(bool answered, ceph::RadosRows rows, std::vector<Entry>& to) {
+void ReadOp::take(bool answered, rados_omap_iter_t rows, std::vector<Entry>& to) {
   if (rows == nullptr) return;
   char* name = nullptr;
   char* value = nullptr;

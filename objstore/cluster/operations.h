@@ -61,7 +61,7 @@ class WriteOp {
   void add_entries();
   std::shared_ptr<ceph::PoolConnection> connection_;
   const ceph::RadosFunctions& api_;
-  ceph::RadosWriteOp op_;
+  rados_write_op_t op_;
   std::vector<Entry> set_;
   std::vector<std::string> erased_;
 };
@@ -92,15 +92,15 @@ class ReadOp {
 
  private:
   // Without an answer the library's lists are not even empty: they can only be ended.
-  void take(bool answered, ceph::RadosRows rows, std::vector<Entry>& to);
+  void take(bool answered, rados_omap_iter_t rows, std::vector<Entry>& to);
   void take_attributes(bool answered);
   std::shared_ptr<ceph::PoolConnection> connection_;
   const ceph::RadosFunctions& api_;
-  ceph::RadosReadOp op_;
+  rados_read_op_t op_;
   std::vector<std::string> names_;
-  ceph::RadosRows named_rows_ = nullptr;
-  ceph::RadosRows after_rows_ = nullptr;
-  ceph::RadosAttributes attribute_rows_ = nullptr;
+  rados_omap_iter_t named_rows_ = nullptr;
+  rados_omap_iter_t after_rows_ = nullptr;
+  rados_xattrs_iter_t attribute_rows_ = nullptr;
   unsigned char more_ = 0;
   int results_[4] = {};
 };

@@ -8,10 +8,6 @@ ensure_packages build unit_tests
 "${CXX:-c++}" --version | sed -n 1p
 build_preset test strata
 mapfile -t programs < <(ninja -C build/test -t targets all | sed -n 's|^\(tests/unit/[a-z_0-9]*/test_[a-z_0-9]*\): CXX_EXE.*|\1|p')
-if ! "${CXX:-c++}" -E -include rados/librados.h -x c++ /dev/null >/dev/null 2>&1; then
-  echo "Left out, because this toolchain has no headers of Ceph: test_ceph, test_rbd"
-  mapfile -t programs < <(printf '%s\n' "${programs[@]}" | grep -vE '/test_(ceph|rbd)$')
-fi
 build_preset test "${programs[@]}"
 failed=0
 for program in "${programs[@]}"; do
