@@ -4,7 +4,7 @@
 
 #include "common/base/check.h"
 #include "common/codec/text.h"
-#include "common/digest/sha256_turns.h"
+#include "common/digest/checksum.h"
 
 namespace strata::chunks {
 
@@ -14,9 +14,9 @@ std::string ChunkId::to_hex() const {
 
 ChunkId chunk_id(Bytes bytes) {
   CHECK(bytes.size() == kChunkBytes, "a chunk has its full size");
-  // Chunks are copied, verified and sent several at a time.
-  static digest::Sha256Turns turns;
-  return {turns.digest(bytes)};
+  ChunkId id;
+  std::memcpy(id.hash.data(), digest::sha256(bytes).data(), kHashBytes);
+  return id;
 }
 
 std::optional<ChunkId> parse_chunk_id(std::string_view text) {

@@ -105,6 +105,12 @@ TEST(Manifest, names_are_checked) {
   EXPECT_FALSE(check_snapshot_name(std::string(kSnapshotNameBytesMax + 1, 'a')).ok());
 }
 
+// Stored chunks are found by it. From `head -c 524288 /dev/zero | sha256sum`.
+TEST(Chunk, is_named_by_its_sha256) {
+  EXPECT_EQ(chunk_id(ByteVector(kChunkBytes)).to_hex(),
+            "07854d2fef297a06ba81685e660c332de36d5d18d546927d30daad6d7fda1541");
+}
+
 TEST(Chunk, ids_are_64_lower_case_digits_and_nothing_else) {
   const ByteVector bytes(kChunkBytes, std::byte{5});
   const ChunkId id = chunk_id(bytes);
