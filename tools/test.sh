@@ -11,6 +11,7 @@ fuzz_seconds=0
 kills=0
 scarce=0
 soak=()
+released=()
 all=0
 packages=0
 # Long tests run when they are asked for: those with a Ceph cluster, and those in machines of their own.
@@ -50,6 +51,10 @@ while [ $# -gt 0 ]; do
         esac
       done
       ;;
+    --released)
+      released=(tests/released/run.py "${@:2}")
+      break
+      ;;
     --all) all=1; long=() ;;
     --ceph) long=(-L ceph); fuzz_seconds=0 ;;
     --guests) long=(-L guest) ;;
@@ -63,9 +68,10 @@ usage: ./dev test [--asan | --tsan] [--all] [--label LABEL] [--only REGEX] [--fu
        ./dev test [--asan | --tsan] --scarce [SECONDS]
        ./dev test [--asan | --tsan] --ceph
        ./dev test [--asan | --tsan] --guests
+       ./dev test [--asan | --tsan] --released [COMMIT [FILE...]]
        ./dev test --packages
        ./dev test --toolchains [debian13] [conda]
-  labels: unit, model, crash, fault, house, client, fuzz, soak; --only takes ctest's regular expressions on names
+  labels: unit, model, crash, fault, house, client, fuzz, soak, released; --only takes ctest's regular expressions on names
   --all installs every client (SDKs, Terraform, gcloud and others), names those that cannot be had, and also
   runs the large tests and those of --ceph and --guests
   --soak runs the whole system with seeded work and faults (an hour without a number); further arguments go
@@ -78,6 +84,8 @@ usage: ./dev test [--asan | --tsan] [--all] [--label LABEL] [--only REGEX] [--fu
   --ceph starts Ceph clusters on loopback, several servers on each, and kills both; about ten minutes
   --guests starts virtual machines that use volumes over ublk, vhost-user and the kernel's NBD client; about
   ten minutes
+  --released runs the client tests of each released commit, unedited, against today's program; it needs the
+  history in git. A plain run has a quick part of them
   --packages builds every artefact of deploy/ and uses it (tests/packages); as root, about an hour
   --toolchains builds with Debian 13 in a chroot (as root) and with conda-forge's newest compiler and libraries
   (needs micromamba), and runs the unit tests and the first steps with each; about half an hour
@@ -127,6 +135,11 @@ ensure_venv
 if [ ${#soak[@]} -gt 0 ]; then
   build_preset "$preset" strata
   exec build/venv/bin/python3 -m tests.soak "${soak[@]}"
+fi
+if [ ${#released[@]} -gt 0 ]; then
+  build_preset "$preset" strata
+  tools/build_fio.sh
+  PATH=$PWD/build/sdk/bin:$PATH:/usr/sbin:/sbin exec build/venv/bin/python3 "${released[@]}"
 fi
 
 build_preset "$preset" all

@@ -1,0 +1,154 @@
+"""Runs the client tests of released commits, unedited, against the program that STRATA_BINARY names. Results are
+printed in GoogleTest's format, which tools/report.py reads."""
+
+import argparse
+import os
+import pathlib
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import tomllib
+
+HERE = pathlib.Path(__file__).resolve().parent
+ROOT = HERE.parents[1]
+sys.path.insert(0, str(ROOT))
+from tools.report import Result, tests_in  # noqa: E402
+
+LIST = HERE / "releases.toml"
+# What the old tests import, read or start, beside the program.
+ARCHIVED = ("tests", "bench", "tools", "docs", "deploy")
+# What they look for below build/, and today's scripts have built or fetched.
+SHARED = ("fio", "sdk", "coldsnap")
+DEBIANS_PYTHON = re.compile(r"s3_old_boto3|csi|csi_.*")  # as in tests/clients/CMakeLists.txt
+FILE_SECONDS = 1300
+SKIPPED = 77
+
+
+def git(*arguments: str) -> bytes:
+    """Its output; none if it fails, as it does outside a clone."""
+    if not shutil.which("git"):
+        return b""
+    run = subprocess.run(["git", "-C", ROOT, *arguments], capture_output=True)
+    return run.stdout if run.returncode == 0 else b""
+
+
+def unpack(commit: str, folder: pathlib.Path) -> bool:
+    """False if this checkout lacks the commit."""
+    present = git("ls-tree", "--name-only", commit, *ARCHIVED).decode().split()
+    if not present:
+        return False
+    subprocess.run(["tar", "-x", "-C", folder], input=git("archive", commit, *present), check=True)
+    (folder / "build").mkdir()
+    for name in SHARED:
+        if (ROOT / "build" / name).exists():
+            (folder / "build" / name).symlink_to(ROOT / "build" / name)
+    return True
+
+
+def run_file(folder: pathlib.Path, name: str) -> tuple[int, str]:
+    """The exit status and the output of one file of tests."""
+    python = "/usr/bin/python3" if DEBIANS_PYTHON.fullmatch(name) else sys.executable
+    command = [python, str(ROOT / "tools/run_unittest.py"), str(folder / f"tests/clients/{name}_test.py")]
+    with tempfile.TemporaryFile("w+", errors="replace") as log:
+        process = subprocess.Popen(command, cwd=folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                                   start_new_session=True)
+        try:
+            process.wait(FILE_SECONDS)
+        except subprocess.TimeoutExpired:
+            print(f"{name} did not end in {FILE_SECONDS} seconds")
+        finally:
+            if process.poll() is None:
+                os.killpg(process.pid, signal.SIGKILL)  # with the servers that it started
+        status = process.wait()
+        log.seek(0)
+        return status, log.read()
+
+
+def results_of(file: str, status: int, output: str) -> list[Result]:
+    """Of a file's tests, and of the file itself where they do not explain how it ended."""
+    results = list(tests_in(file, output))
+    if status != 0 and all(one.state != "failed" for one in results):
+        return [*results, Result(file, "failed", f"exit status {status}")]
+    if not results and "OK (skipped=" in output:
+        return [Result(file, "skipped", " ".join(output.split())[-200:])]
+    return results or [Result(file, "passed")]
+
+
+def judged(file: str, results: list[Result], corrected: set[str]) -> list[Result]:
+    """A corrected result passes by failing, so that the list holds nothing that is not needed."""
+    def one(result: Result) -> Result:
+        if result.name not in corrected or result.state == "skipped":
+            return result
+        if result.state == "failed":
+            return Result(result.name, "passed", "a corrected result")
+        return Result(result.name, "failed", f"it passes: take it out of {LIST.name}")
+
+    unknown = {name for name in corrected if name.startswith(file + "/")} - {result.name for result in results}
+    return [*map(one, results), *(Result(name, "failed", f"{LIST.name} names it, and it did not run")
+                                  for name in sorted(unknown))]
+
+
+def show(result: Result) -> None:
+    end = {"passed": "[       OK ]", "failed": "[  FAILED  ]", "skipped": "[  SKIPPED ]"}[result.state]
+    skip = f"{result.name}: Skipped" if result.state == "skipped" else ""
+    print(*filter(None, (f"[ RUN      ] {result.name}", skip, result.reason, f"{end} {result.name}")),
+          sep="\n", flush=True)
+
+
+def run_release(commit: str, names: list[str], corrected: set[str]) -> list[Result]:
+    """names: of the files to run; none: all but those that start virtual machines."""
+    (ROOT / "build").mkdir(exist_ok=True)
+    results = []
+    with tempfile.TemporaryDirectory(prefix=f"released-{commit}-", dir=ROOT / "build") as made:
+        folder = pathlib.Path(made)
+        folder.chmod(0o755)  # some tests start programs as another user
+        if not unpack(commit, folder):
+            results.append(Result(commit, "skipped", f"this checkout lacks the commit {commit}: it takes a clone "
+                                  "with the whole history (in a shallow one: git fetch --unshallow)"))
+            show(results[0])
+            return results
+        files = sorted(path.name.removesuffix("_test.py") for path in folder.glob("tests/clients/*_test.py"))
+        for name in names or [file for file in files if not file.endswith("_guest")]:
+            status, output = run_file(folder, name)
+            file = f"{commit}/{name}"
+            of_file = judged(file, results_of(file, status, output), corrected)
+            if any(one.state == "failed" for one in of_file):
+                print(output.partition("[ RUN      ]")[0])
+            for one in of_file:
+                show(one)
+            results += of_file
+    return results
+
+
+def main() -> int:
+    listed = tomllib.loads(LIST.read_text())
+    quick = {release["commit"]: release.get("quick", []) for release in listed["release"]}
+    parser = argparse.ArgumentParser(prog="./dev test --released", description=__doc__)
+    parser.add_argument("--quick", action="store_true", help="only the files that a plain ./dev test runs")
+    parser.add_argument("commit", nargs="?", choices=list(quick), help="only this release")
+    parser.add_argument("files", nargs="*", help="only these files of it: serve for serve_test.py")
+    given = parser.parse_args()
+    if not all(entry.get("why") and entry.get("tests") for entry in listed.get("corrected", [])):
+        sys.exit(f"{LIST}: a corrected result needs `tests` and `why`")
+    corrected = {test for entry in listed.get("corrected", []) for test in entry["tests"]}
+    os.environ["STRATA_BINARY"] = os.path.abspath(os.environ.get("STRATA_BINARY", ROOT / "build/test/strata"))
+
+    results = []
+    for commit in [given.commit] if given.commit else quick:
+        if quick[commit] or not given.quick:
+            results += run_release(commit, given.files or (quick[commit] if given.quick else []), corrected)
+    states = [one.state for one in results]
+    for one in sorted(results, key=lambda result: result.state == "failed"):
+        if one.state != "passed":
+            print(": ".join(filter(None, (one.state, one.name, one.reason))))
+    print(f"{states.count('passed')} passed, {states.count('failed')} failed, {states.count('skipped')} skipped")
+    if "failed" in states:
+        return 1
+    return 0 if "passed" in states else SKIPPED
+
+
+if __name__ == "__main__":
+    sys.exit(main())
