@@ -2,5 +2,4 @@ foreach(room request call blob container lake)
   add_subdirectory(${room})
 endforeach()
 strata_room(objstore_azure DEPS objstore_azure_blob objstore_azure_lake objstore_azure_container objstore_azure_call
-  objstore_azure_request objstore_object objstore_iam common_http common_codec common_async common_io common_base
-  common_front)
+  objstore_azure_request common_http common_codec common_base common_front objstore_wire)

@@ -4,6 +4,8 @@
 #include <cctype>
 #include <string>
 
+#include "common/http/site.h"
+
 namespace strata::azure {
 
 namespace {
@@ -22,9 +24,10 @@ bool asks_for_cloud_metadata(const http::RequestHead& head) noexcept {
 }
 
 front::Answer cloud_metadata(const http::RequestHead& head) {
-  const std::string host(head.fields.get("host"));
+  std::string address = http::address_of_request(head);
+  const std::string host = address.substr(address.find("://") + 3);
   if (!is_host(host)) return front::empty_answer(400);
-  const std::string address = front::address_of_request(head) + "/";
+  address += '/';
   front::Answer answer = front::empty_answer(200);
   answer.head.fields.add("content-type", "application/json");
   answer.body = R"({"name": "AzureCloud", "resourceManager": ")" + address +

@@ -1,6 +1,8 @@
 #include "objstore/azure/operation_table.h"
 
 #include "objstore/azure/call/operations.h"
+#include "objstore/azure/request/errors.h"
+#include "objstore/wire/object_steps.h"
 
 namespace strata::azure {
 
@@ -63,7 +65,7 @@ constexpr OperationInfo kOperations[] = {
     {"Set Blob Properties", kBlob, "PUT", "", "properties", "", set_blob_properties, "s3:PutObject", "w"},
     {"Set Blob Metadata", kBlob, "PUT", "", "metadata", "", set_blob_metadata, "s3:PutObject", "w"},
     {"Get Blob Tags", kBlob, "GET", "", "tags", "", get_blob_tags, "s3:GetObjectTagging", "t", kOfVersion},
-    {"Set Blob Tags", kBlob, "PUT", "", "tags", "", set_blob_tags, "s3:PutObjectTagging", "t", kOfVersion},
+    {"Set Blob Tags", kBlob, "PUT", "", "tags", "", set_blob_tags, "s3:PutObjectTagging", "t", kAsksWhenRead},
     {"Set Blob Tier", kBlob, "PUT", "", "tier", "", set_blob_tier, "s3:PutObject", "w", kOfVersion},
     {"Lease Blob", kBlob, "PUT", "", "lease", "", lease_blob, "s3:PutObject", "wd"},
     {"Snapshot Blob", kBlob, "PUT", "", "snapshot", "", snapshot_blob, "s3:PutObject", "wc"},
@@ -71,7 +73,7 @@ constexpr OperationInfo kOperations[] = {
     {"Delete Blob", kBlob, "DELETE", "", "", "", delete_blob, "s3:DeleteObject", "d", kOfVersion},
     {"Undelete Blob", kBlob, "PUT", "", "undelete", "", undelete_blob, "s3:PutObject", "w"},
     {"Set Immutability Policy", kBlob, "PUT", "", "immutabilityPolicies", "", set_immutability, "s3:PutObjectRetention", "i", kOfVersion},
-    {"Delete Immutability Policy", kBlob, "DELETE", "", "immutabilityPolicies", "", delete_immutability, "s3:BypassGovernanceRetention", "i", kOfVersion},
+    {"Delete Immutability Policy", kBlob, "DELETE", "", "immutabilityPolicies", "", delete_immutability, "s3:PutObjectRetention", "i", kOfVersion},
     {"Set Blob Legal Hold", kBlob, "PUT", "", "legalhold", "", set_legal_hold, "s3:PutObjectLegalHold", "i", kOfVersion},
     {"Query Blob Contents", kBlob, "POST", "", "query", "", nullptr, "s3:GetObject", "r"},
     {"Set Blob Expiry", kBlob, "PUT", "", "expiry", "", nullptr, "s3:PutObject", "w"},
@@ -87,12 +89,68 @@ constexpr OperationInfo kOperations[] = {
     {"Get Page Ranges", kBlob, "GET", "", "pagelist", "", get_page_ranges, "s3:GetObject", "r", kOfVersion},
     {"Incremental Copy Blob", kBlob, "PUT", "", "incrementalcopy", "", nullptr, "s3:PutObject", "w"},
 };
+
+constexpr std::string_view kNewBlobs = "|Put Blob|Put Blob From URL|Copy Blob|Put Block List|";
+constexpr std::string_view kWithSource = "|Put Blob From URL|Copy Blob|Put Block From URL|Append Block From URL|Put Page From URL|Path Create|";
+constexpr std::string_view kLeases = "|Lease Blob|Lease Container|Path Lease|";
+constexpr std::string_view kByDates = "|Delete Container|Set Container Metadata|Set Container ACL|Lease Container|Filesystem Delete|Filesystem Set Properties|";
+
+constexpr wire::Guarded kGuarded[] = {
+    {"x-ms-deny-encryption-scope-override"},
+    {"x-ms-encryption-context"},
+    {"x-ms-immutable-storage-with-versioning-enabled"},
+    {"x-ms-acl"},
+    {"x-ms-owner"},
+    {"x-ms-group"},
+    {"x-ms-expiry-time"},
+    {"x-ms-blob-if-"},
+    {"x-ms-access-tier-if-"},
+    {"x-ms-tags", kNewBlobs},
+    {"x-ms-immutability-policy-", "|Put Blob|Put Blob From URL|Copy Blob|Put Block List|Set Immutability Policy|"},
+    {"x-ms-legal-hold", "|Put Blob|Put Blob From URL|Copy Blob|Put Block List|Set Blob Legal Hold|"},
+    {"x-ms-source-if-", kWithSource},
+    {"x-ms-source-lease-id", kWithSource},
+    {"x-ms-lease-action", kLeases},
+    {"x-ms-proposed-lease-id", kLeases},
+    {"x-ms-if-sequence-number-", "|Put Page|Put Page From URL|"},
+    {"x-ms-blob-condition-", "|Append Block|Append Block From URL|Seal Append Blob|"},
+};
+// The conditions of a blob, where there is none to ask them of.
+constexpr wire::Guarded kOfBlobs[] = {{"if-match"}, {"if-unmodified-since", kByDates}, {"x-ms-if-tags"}};
+// With a read these only save a transfer, and browsers send them unasked.
+constexpr wire::Guarded kOfBlobChanges[] = {{"if-none-match", "|Create Container|Filesystem Create|"}, {"if-modified-since", kByDates}};
 // clang-format on
+
+// These write bytes that no key of a customer encrypts.
+bool drops_customer_key(const OperationInfo& row) {
+  return row.comp == "appendblock" || row.comp == "page" ||
+         (row.comp == "blocklist" && !row.reads());
+}
+
+std::string_view first_dropped(const OperationInfo& row, const http::Fields& fields) {
+  for (const std::string_view name : {"x-ms-encryption-scope", "x-ms-default-encryption-scope"}) {
+    const std::string_view scope = fields.get(name);
+    if (!scope.empty() && scope != "$account-encryption-key") return name;
+  }
+  constexpr std::string_view kKey = "x-ms-encryption-key";
+  if (drops_customer_key(row) && fields.find(kKey) != nullptr) return kKey;
+  std::string_view name = wire::dropped_field(kGuarded, fields, row.name);
+  if (row.level == kBlob && row.comp != "undelete") return name;
+  if (name.empty()) name = wire::dropped_field(kOfBlobs, fields, row.name);
+  if (name.empty() && !row.reads()) name = wire::dropped_field(kOfBlobChanges, fields, row.name);
+  return name;
+}
 
 }  // namespace
 
 std::span<const OperationInfo> operations() noexcept {
   return kOperations;
+}
+
+Status check_nothing_dropped(const OperationInfo& row, const http::Fields& fields) {
+  const std::string_view name = first_dropped(row, fields);
+  if (name.empty()) return {};
+  return not_supported(std::string(row.name) + " with the header " + std::string(name));
 }
 
 }  // namespace strata::azure

@@ -3,10 +3,14 @@
 
 #include <span>
 
+#include "common/http/message.h"
 #include "objstore/azure/call/operation.h"
 
 namespace strata::azure {
 
 [[nodiscard]] std::span<const OperationInfo> operations() noexcept;
+
+// FeatureNotSupported for a condition or protective setting that the operation would not apply.
+[[nodiscard]] Status check_nothing_dropped(const OperationInfo& row, const http::Fields& fields);
 
 }  // namespace strata::azure

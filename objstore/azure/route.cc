@@ -46,7 +46,13 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const front::P
     if (row.restype != restype || row.comp != comp) continue;
     if (row.level != level && row.trait != Trait::kAnyLevel) continue;
     known = true;
-    if (row.method == head.method && is_selected(row.selector, head.fields, query)) return &row;
+    if (row.method != head.method || !is_selected(row.selector, head.fields, query)) continue;
+    if (level != Level::kBlob || !row.of_data_lake()) return &row;
+    // What is signed for and asked about is the path that is acted on.
+    target.blob = clean_path(target.blob);
+    if (!target.blob.empty()) return &row;
+    if (row.reads()) return route(head, query, target);
+    return refuse(row.method == "PUT" ? code::kPathExists : code::kInvalidUri);
   }
   if (known) return refuse(code::kUnsupportedVerb);
   return bad_parameter(comp.empty() ? "restype" : "comp");

@@ -5,13 +5,13 @@
 #include <cstdint>
 
 #include "common/base/check.h"
-#include "common/front/batch.h"
 #include "objstore/azure/call/blob_fields.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/container_state.h"
 #include "objstore/azure/call/transfer_body.h"
 #include "objstore/azure/container/service_document.h"
 #include "objstore/azure/lake/directory.h"
+#include "objstore/azure/operation_table.h"
 #include "objstore/azure/request/shared_access.h"
 #include "objstore/azure/request/shared_key.h"
 #include "objstore/azure/request/tag_query.h"
@@ -27,6 +27,7 @@ void fuzz_line(std::string_view text) {
   head.method = "GET";
   head.path = text;
   head.query = text;
+  head.client = "127.0.0.1";
   for (const char* name : {"host", "authorization", "if-match", "if-modified-since", "x-ms-if-tags",
                            "x-ms-tags", "x-ms-meta-name", "content-md5", "x-ms-content-crc64"}) {
     head.fields.add(name, std::string(text));
@@ -43,10 +44,10 @@ void fuzz_line(std::string_view text) {
   const Result<Grant> grant = parse_grant(*query);
   if (grant.ok()) {
     (void)grant_text(*grant, *target, *query);
-    (void)check_grant(*grant, head, "127.0.0.1:1", {}).ok();
+    (void)check_grant(*grant, head, {}).ok();
   }
   const Result<const OperationInfo*> found = route(head, *query, *target);
-  if (found.ok()) CHECK(*found != nullptr);
+  if (found.ok()) (void)check_nothing_dropped(**found, head.fields).ok();
 }
 
 void fuzz_documents(std::string_view text) {
@@ -71,7 +72,5 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   fuzz_line(text);
   fuzz_documents(text);
-  const auto calls = front::parse_calls(text, "b", 100);
-  if (calls.ok()) CHECK(calls->size() <= 100);
   return 0;
 }

@@ -5,6 +5,7 @@
 #include "common/codec/xml.h"
 #include "objstore/azure/blob/new_blob.h"
 #include "objstore/azure/call/operations.h"
+#include "objstore/azure/call/permission.h"
 #include "objstore/azure/call/source.h"
 #include "objstore/azure/call/transfer_body.h"
 #include "objstore/azure/request/errors.h"
@@ -24,10 +25,8 @@ Result<std::string> block_id(std::string_view text) {
   return *std::move(raw);
 }
 
-// The lease counts; other conditions are for the commit.
-object::Conditions conditions_of_block(const Call& call) {
-  BlobConditions conditions;
-  conditions.lease_id = call.fields().get("x-ms-lease-id");
+Result<object::Conditions> conditions_of_block(const Call& call) {
+  TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   StateEdit edit = [](const object::ObjectInfo* before, BlobState&) -> Status {
     if (before == nullptr) return {};
     TRY_ASSIGN(const BlobState state, state_of(*before));
@@ -44,7 +43,7 @@ AnswerTask store_block(const Call& call, async::ByteSource& raw, StatedBody stat
   put.bucket = call.bucket.name;
   put.key = call.target.blob;
   put.size_bytes = stated.bytes;
-  put.conditions = conditions_of_block(call);
+  CO_TRY_ASSIGN(put.conditions, conditions_of_block(call));
   CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
   TransferBody body(raw, std::move(stated));
   CO_TRY(co_await call.service.composed.put_block(std::move(put), body));
@@ -105,9 +104,8 @@ AnswerTask put_block_from_url(const Call& call) {
 AnswerTask put_block_list(const Call& call) {
   CO_TRY_ASSIGN(StatedBody stated, stated_body(call.head));
   TransferBody body(call.body, std::move(stated));
-  const Call verified{call.service, call.operation, call.head,     call.peer,
-                      call.target,  call.query,     call.identity, body,
-                      call.bucket,  call.rules,     call.settings};
+  const Call verified{call.service,  call.operation, call.head,   call.target, call.query,
+                      call.identity, body,           call.bucket, call.rules,  call.settings};
   CO_TRY_ASSIGN(const std::string text, co_await read_document(verified, kBlockListBytesMax));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
   CO_TRY(
@@ -134,6 +132,11 @@ AnswerTask get_block_list(const Call& call) {
   if (!all && which != "committed" && which != "uncommitted") {
     co_return bad_parameter("blocklisttype");
   }
+  if (which != "committed") {
+    const object::VersionName upload = call.current();
+    CO_TRY(co_await require(call, "s3:ListMultipartUploadParts", upload));
+  }
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
   CO_TRY_ASSIGN(const object::BlockLists lists,
                 co_await call.service.composed.list_blocks(std::move(name)));
   codec::XmlWriter xml("BlockList", "");
@@ -141,9 +144,10 @@ AnswerTask get_block_list(const Call& call) {
   if (lists.object) {
     CO_TRY_ASSIGN(const BlobState state, state_of(*lists.object));
     if (state.type != BlobType::kBlock) co_return refuse(code::kInvalidBlobType);
-    CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
     CO_TRY(check_read(conditions, *lists.object, state, call.now()));
     add_version_fields(*lists.object, state, answer.head.fields);
+  } else if (conditions.if_match || conditions.tags) {
+    co_return refuse(code::kConditionNotMet);
   }
   answer.head.fields.add("x-ms-blob-content-length",
                          std::to_string(lists.object ? lists.object->size_bytes : 0));

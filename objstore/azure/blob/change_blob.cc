@@ -8,6 +8,7 @@
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/lease_fields.h"
 #include "objstore/azure/call/operations.h"
+#include "objstore/azure/call/permission.h"
 #include "objstore/azure/request/errors.h"
 
 namespace strata::azure {
@@ -30,6 +31,25 @@ async::Task<Result<object::ObjectInfo>> change(const Call& call, object::Version
 
 Status nothing_else(object::Attributes&, object::Extras&) {
   return {};
+}
+
+// A change of what protects a version. The conditions count; a lease does not stand in its way.
+async::Task<Result<object::ObjectInfo>> protect(const Call& call, AttributesEdit edit,
+                                                bool bypass_governance = false) {
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
+  object::UpdateRequest update;
+  CO_TRY_ASSIGN(update.name, named_version(call));
+  update.conditions.decide = [&](const object::ObjectInfo* info, object::Extras&) -> Status {
+    TRY_ASSIGN(const BlobState state, state_of(*info));
+    const Status holds = check_read(conditions, *info, state, call.now());
+    if (holds.ok() || holds.error().code != Code::kNotModified) return holds;
+    return refuse(code::kConditionNotMet);
+  };
+  update.edit = std::move(edit);
+  update.unseen = true;
+  update.bypass_governance = bypass_governance;
+  Result<object::ObjectInfo> done = co_await call.service.store.update(std::move(update));
+  co_return std::move(done);
 }
 
 // x-ms-sequence-number-action: max, update or increment.
@@ -150,8 +170,7 @@ AnswerTask set_blob_tier(const Call& call) {
   const std::string_view tier = call.fields().get("x-ms-access-tier");
   if (tier.empty()) co_return missing_header("x-ms-access-tier");
   CO_TRY_ASSIGN(object::VersionName name, named_version(call));
-  BlobConditions conditions;
-  conditions.lease_id = call.fields().get("x-ms-lease-id");
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   object::Attributes wanted;
   StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
     if (state.type == BlobType::kAppend) return refuse(code::kInvalidBlobType);
@@ -169,18 +188,16 @@ AnswerTask set_blob_tier(const Call& call) {
 }
 
 AnswerTask set_immutability(const Call& call) {
-  CO_TRY_ASSIGN(object::VersionName name, named_version(call));
-  if (call.fields().find("x-ms-immutability-policy-until-date") == nullptr) {
-    co_return missing_header("x-ms-immutability-policy-until-date");
-  }
-  AttributesEdit protect = [&call](object::Attributes&, object::Extras& extras) -> Status {
-    return apply_protection_fields(call.fields(), extras);
+  object::Extras said;
+  CO_TRY(apply_protection_fields(call.fields(), said));
+  if (!said.retention) co_return missing_header("x-ms-immutability-policy-until-date");
+  const object::Retention retention = *said.retention;
+  AttributesEdit edit = [retention](object::Attributes&, object::Extras& extras) -> Status {
+    extras.retention = retention;
+    return {};
   };
-  object::Conditions rules;
-  CO_TRY_ASSIGN(const object::ObjectInfo info,
-                co_await change(call, std::move(name), std::move(rules), std::move(protect), true));
+  CO_TRY(co_await protect(call, std::move(edit)));
   Answer answer = empty_answer(200);
-  const object::Retention& retention = *info.extras.retention;
   const bool locked = retention.mode == object::RetentionMode::kCompliance;
   answer.head.fields.add("x-ms-immutability-policy-until-date",
                          codec::format_http_date(retention.until));
@@ -189,25 +206,28 @@ AnswerTask set_immutability(const Call& call) {
 }
 
 AnswerTask delete_immutability(const Call& call) {
-  CO_TRY_ASSIGN(object::VersionName name, named_version(call));
-  object::UpdateRequest update;
-  update.name = std::move(name);
-  update.unseen = true;
-  update.bypass_governance = true;
-  update.edit = [](object::Attributes&, object::Extras& extras) -> Status {
+  CO_TRY_ASSIGN(const object::VersionName name, named_version(call));
+  CO_TRY(co_await require(call, "s3:BypassGovernanceRetention", name));
+  AttributesEdit edit = [](object::Attributes&, object::Extras& extras) -> Status {
     extras.retention.reset();
     return {};
   };
-  CO_TRY(co_await call.service.store.update(std::move(update)));
+  CO_TRY(co_await protect(call, std::move(edit), true));
   co_return empty_answer(200);
 }
 
 AnswerTask set_legal_hold(const Call& call) {
-  CO_TRY_ASSIGN(const object::VersionName name, named_version(call));
   const std::string_view hold = call.fields().get("x-ms-legal-hold");
   const bool on = ascii_iequals(hold, "true");
   if (!on && !ascii_iequals(hold, "false")) co_return bad_header("x-ms-legal-hold");
-  CO_TRY(co_await call.service.store.set_legal_hold(name, on));
+  if (call.bucket.settings->find(object::BucketSetting::kObjectLock) == nullptr) {
+    co_return Error(Code::kInvalidArgument, object::reason::kBucketNotLockable, "a legal hold");
+  }
+  AttributesEdit edit = [on](object::Attributes&, object::Extras& extras) -> Status {
+    extras.legal_hold = on;
+    return {};
+  };
+  CO_TRY(co_await protect(call, std::move(edit)));
   Answer answer = empty_answer(200);
   answer.head.fields.add("x-ms-legal-hold", on ? "true" : "false");
   co_return std::move(answer);

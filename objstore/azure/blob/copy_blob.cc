@@ -34,9 +34,7 @@ Result<NewBlob> copied_blob(const Call& call, const Source& source, const std::s
   const std::string md5 = md5_of(source.info, source.state);
   if (!md5.empty()) blob.state.md5 = md5;
   blob.state.copy = CopyNote{copy_id, source.url, call.now()};
-  if (ascii_iequals(call.fields().get("x-ms-copy-source-tag-option"), "copy")) {
-    blob.extras.tags = source.info.extras.tags;
-  }
+  if (!source.tags.empty()) blob.extras.tags = source.tags;
   TRY(apply_tier(call.fields().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
   return blob;
 }

@@ -57,7 +57,7 @@ AnswerTask delete_blob(const Call& call) {
     CO_TRY_ASSIGN(const std::vector<object::ObjectInfo> snapshots,
                   co_await call.service.composed.snapshots(name.bucket, name.key));
     for (const object::ObjectInfo& snapshot : snapshots) {
-      CO_TRY(require_of_version(call, "s3:DeleteObject", &snapshot.extras));
+      CO_TRY(require_of_version(call, "s3:DeleteObject", snapshot));
     }
   }
   remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
@@ -86,7 +86,7 @@ AnswerTask undelete_blob(const Call& call) {
   if (page.versions.empty() || page.versions.front().key != call.target.blob) {
     co_return refuse(code::kBlobNotFound);
   }
-  CO_TRY(require_of_version(call, "s3:GetObject", &page.versions.front().extras));
+  CO_TRY(require_of_version(call, "s3:GetObject", page.versions.front()));
   object::RestoreRequest restore;
   restore.conditions.if_generation = 0;  // not over a blob that was written meanwhile
   restore.name = {call.bucket.name, call.target.blob, page.versions.front().generation};

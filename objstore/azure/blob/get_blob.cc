@@ -7,9 +7,11 @@
 #include "objstore/azure/call/blob_fields.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/operations.h"
+#include "objstore/azure/call/permission.h"
 #include "objstore/azure/call/transfer_body.h"
 #include "objstore/azure/request/errors.h"
 #include "objstore/object/ranges.h"
+#include "objstore/wire/ranges.h"
 
 namespace strata::azure {
 
@@ -34,28 +36,26 @@ Status check_readable(const Call& call, const object::ObjectInfo& info, const Bl
   return check_read(conditions, info, state, call.now());
 }
 
-// A 416 tells how long the blob is: clients that read in pieces learn from it that it is empty.
+// Conditions count before the range.
 AnswerTask range_error(const Call& call, object::VersionName name, Error error) {
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.describe(std::move(name)));
   CO_TRY_ASSIGN(const BlobState state, state_of(info));
   CO_TRY(check_readable(call, info, state));
-  Answer answer = empty_answer(0);
-  answer.head.fields.add("content-range", "bytes */" + std::to_string(info.size_bytes));
-  answer.error = std::move(error);
-  co_return std::move(answer);
+  co_return wire::no_such_range(info, std::move(error));
 }
 
 // Checksums of a part, where the client asks for them.
-async::Task<Status> add_checksum(const Call& call, object::OpenObject& open, Answer& answer) {
+async::Task<Status> add_checksum(const Call& call, const object::OpenObject& open, Answer& answer) {
   const bool md5 = ascii_iequals(call.fields().get("x-ms-range-get-content-md5"), "true");
   const bool crc = ascii_iequals(call.fields().get("x-ms-range-get-content-crc64"), "true");
   if (!md5 && !crc) co_return Status();
   if (!open.partial || open.length > kCheckedRangeMax || (md5 && crc)) {
     co_return bad_header("x-ms-range-get-content-md5");
   }
-  CO_TRY_ASSIGN(answer.body, co_await http::read_all(*open.body, kCheckedRangeMax));
-  open.body.reset();
+  CO_TRY_ASSIGN(answer.body, co_await http::read_all(*answer.stream, kCheckedRangeMax));
+  answer.stream.reset();
+  answer.length.reset();
   const Bytes bytes = as_bytes(answer.body);
   if (md5) {
     answer.head.fields.set("content-md5", codec::to_base64(digest::md5(bytes)));
@@ -68,8 +68,7 @@ async::Task<Status> add_checksum(const Call& call, object::OpenObject& open, Ans
 
 AnswerTask described(const Call& call, bool with_metadata_only) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call));
-  CO_TRY_ASSIGN(const object::ObjectInfo info,
-                co_await call.service.store.describe(std::move(name)));
+  CO_TRY_ASSIGN(object::ObjectInfo info, co_await call.service.store.describe(std::move(name)));
   if (info.delete_marker) co_return refuse(code::kBlobNotFound);
   CO_TRY_ASSIGN(const BlobState state, state_of(info));
   CO_TRY(check_readable(call, info, state));
@@ -80,6 +79,7 @@ AnswerTask described(const Call& call, bool with_metadata_only) {
     answer.length = 0;
     co_return std::move(answer);
   }
+  wire::hide_from(asker_of(call), call.rules, wire::Seen::kRead, info);
   add_blob_fields(info, state, call.now(), false, answer.head.fields);
   apply_overrides(call, answer.head.fields);
   answer.length = info.size_bytes;
@@ -95,9 +95,8 @@ AnswerTask get_blob(const Call& call) {
   get.key = name.key;
   get.version_id = name.version_id;
   CO_TRY_ASSIGN(get.customer_key, customer_key_of(call));
-  if (const std::string* range = range_field(call.fields())) {
-    get.range = object::parse_range(*range);
-  }
+  wire::ask_for_range(range_field(call.fields()), call.fields(), get);
+  if (get.if_range) co_await wire::translate_if_range(call.service.store, etag_of, get);
   Result<object::OpenObject> opened = co_await call.service.store.get(std::move(get));
   if (!opened.ok()) {
     if (opened.error().reason != object::reason::kInvalidRange) co_return opened.error();
@@ -108,20 +107,11 @@ AnswerTask get_blob(const Call& call) {
   CO_TRY_ASSIGN(const BlobState state, state_of(open.info));
   CO_TRY(check_readable(call, open.info, state));
   if (state.tier == "Archive") co_return refuse(code::kBlobArchived);
-  Answer answer = empty_answer(open.partial ? 206 : 200);
-  http::Fields& fields = answer.head.fields;
-  add_blob_fields(open.info, state, call.now(), open.partial, fields);
-  if (open.partial) {
-    fields.add("content-range", "bytes " + std::to_string(open.first) + "-" +
-                                    std::to_string(open.first + open.length - 1) + "/" +
-                                    std::to_string(open.info.size_bytes));
-  }
-  apply_overrides(call, fields);
+  wire::hide_from(asker_of(call), call.rules, wire::Seen::kRead, open.info);
+  Answer answer = wire::ranged_answer(open);
+  add_blob_fields(open.info, state, call.now(), open.partial, answer.head.fields);
+  apply_overrides(call, answer.head.fields);
   CO_TRY(co_await add_checksum(call, open, answer));
-  if (open.body) {
-    answer.length = open.length;
-    answer.stream = std::move(open.body);
-  }
   co_return std::move(answer);
 }
 

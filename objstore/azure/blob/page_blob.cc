@@ -151,7 +151,8 @@ AnswerTask get_page_ranges(const Call& call) {
   if (const std::string* before = call.query.find("prevsnapshot")) {
     since = snapshot_of_time(*before);
     if (!since) co_return bad_parameter("prevsnapshot");
-    CO_TRY(co_await require_of_named(call, "s3:GetObject", *since));
+    const object::VersionName older{name.bucket, name.key, since};
+    CO_TRY(co_await require(call, "s3:GetObject", older));
   }
   std::optional<object::ByteRange> range;
   if (call.fields().find("x-ms-range") != nullptr || call.fields().find("range") != nullptr) {

@@ -115,6 +115,7 @@ AnswerTask put_blob_from_url(const Call& call) {
     CO_TRY(apply_content_fields(call.fields(), false, blob.attributes, blob.state));
   }
   blob.state.md5.reset();
+  if (!source.tags.empty()) blob.extras.tags = source.tags;
   CO_TRY(
       apply_tier(call.fields().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
   object::GetRequest get = source.read();

@@ -5,6 +5,7 @@
 #include "objstore/azure/call/blob_fields.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/operations.h"
+#include "objstore/azure/call/permission.h"
 #include "objstore/azure/call/tags_xml.h"
 #include "objstore/azure/request/errors.h"
 
@@ -48,6 +49,9 @@ AnswerTask set_blob_tags(const Call& call) {
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   object::UpdateRequest update;
   CO_TRY_ASSIGN(update.name, named_version(call));
+  wire::Terms stated;
+  stated.tags = tags;
+  CO_TRY(co_await require(call, call.operation.action, update.name, &stated));
   update.unseen = true;  // as on Azure, the entity tag stays
   update.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
   update.edit = [&tags](object::Attributes&, object::Extras& extras) -> Status {

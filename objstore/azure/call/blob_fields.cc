@@ -156,6 +156,8 @@ Status apply_protection_fields(const http::Fields& fields, object::Extras& extra
     }
     extras.retention = object::Retention{
         locked ? object::RetentionMode::kCompliance : object::RetentionMode::kGovernance, *time};
+  } else if (ascii_iequals(mode, "locked") || ascii_iequals(mode, "unlocked")) {
+    return missing_header("x-ms-immutability-policy-until-date");
   }
   const std::string* const hold = fields.find("x-ms-legal-hold");
   if (hold == nullptr) return {};
@@ -244,9 +246,7 @@ void add_blob_fields(const object::ObjectInfo& info, const BlobState& state, io:
 }
 
 std::string owner_of_new(const Call& call) {
-  if (call.rules.access->ownership == access::Ownership::kBucketOwnerEnforced) return {};
-  const std::string& account = call.identity.caller.account;
-  return account.empty() || account == call.rules.owner ? std::string() : account;
+  return wire::owner_of_new(call.rules, call.identity.caller.account);
 }
 
 Result<std::optional<encryption::CustomerKey>> customer_key_of(const Call& call) {
@@ -265,7 +265,6 @@ Result<std::optional<encryption::CustomerKey>> customer_key_of(const Call& call)
 }
 
 Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call) {
-  const Service& service = call.service;
   TRY_ASSIGN(std::optional<encryption::CustomerKey> customer, customer_key_of(call));
   if (customer) {
     encryption::Choice choice;
@@ -273,8 +272,7 @@ Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call) {
     choice.customer = std::move(customer);
     return std::optional<encryption::Choice>(std::move(choice));
   }
-  return rules::default_choice({service.keys, service.region, service.directory.owner_account()},
-                               call.settings);
+  return rules::default_choice(call.service.key_place(), call.settings);
 }
 
 Result<Answer> changed_answer(int status, const object::ObjectInfo& info) {

@@ -6,6 +6,7 @@
 
 #include "common/async/take_memory.h"
 #include "common/http/server.h"
+#include "common/http/site.h"
 
 namespace strata::azure {
 
@@ -16,8 +17,8 @@ constexpr uint64_t kDocumentCopies = 8;  // of a document's bytes, once it is pa
 }  // namespace
 
 std::string address_of_account(const Call& call) {
-  const std::string address = front::address_of_request(call.head);
-  return call.target.in_host ? address : address + "/" + call.target.account;
+  if (call.target.in_host) return http::address_of_request(call.head, http::HostNames::kResource);
+  return http::address_of_request(call.head) + "/" + call.target.account;
 }
 
 Answer xml_answer(std::string document, int status) {

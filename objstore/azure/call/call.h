@@ -7,7 +7,6 @@
 #include <string_view>
 
 #include "common/async/byte_source.h"
-#include "common/base/memory_account.h"
 #include "common/base/random.h"
 #include "common/front/answer.h"
 #include "common/front/parameters.h"
@@ -16,12 +15,8 @@
 #include "objstore/azure/call/operation.h"
 #include "objstore/azure/request/authenticator.h"
 #include "objstore/azure/request/target.h"
-#include "objstore/encryption/key_ring.h"
-#include "objstore/iam/directory.h"
 #include "objstore/object/composed_objects.h"
-#include "objstore/object/object_store.h"
-#include "objstore/rules/bucket_rules.h"
-#include "objstore/rules/parsed_settings.h"
+#include "objstore/wire/service.h"
 
 namespace strata::azure {
 
@@ -30,30 +25,16 @@ using front::AnswerTask;
 using front::empty_answer;
 
 // What operations work with.
-struct Service {
-  object::ObjectStore& store;
+struct Service : wire::Service {
   object::ComposedObjects composed;
-  const iam::Directory& directory;
-  const io::Clock& clock;
   RandomSource& random;  // from any thread
   Authenticator authenticator;
-  std::string region;                   // of new buckets, as S3 tells it
-  encryption::KeyRing* keys = nullptr;  // null: nothing is encrypted by default
-  MemoryAccount* memory = nullptr;      // for documents and listings; null: no limit
-  rules::BucketRulesCache rules;
-  rules::SettingsCache settings{};
-
-  // An account as records keep it: nothing where it is the one that owns what names nobody.
-  [[nodiscard]] std::string owner_in_record(const std::string& account) const {
-    return account == directory.owner_account() ? std::string() : account;
-  }
 };
 
 struct Call {
   Service& service;
   const OperationInfo& operation;
   const http::RequestHead& head;
-  std::string_view peer;
   const Target& target;
   const front::Parameters& query;
   const Identity& identity;

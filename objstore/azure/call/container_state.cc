@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "common/codec/text.h"
+#include "objstore/azure/call/conditions.h"
 #include "objstore/azure/request/errors.h"
 
 namespace strata::azure {
@@ -131,6 +132,17 @@ std::string etag_of(const object::BucketInfo& bucket, const ContainerState& stat
 
 io::WallTime modified_of(const object::BucketInfo& bucket, const ContainerState& state) {
   return state.changed.value_or(bucket.created);
+}
+
+Status check_dates(const http::Fields& fields, const object::BucketInfo& bucket,
+                   const ContainerState& state) {
+  TRY_ASSIGN(const BlobConditions conditions, parse_conditions(fields));
+  const auto modified = std::chrono::floor<std::chrono::seconds>(modified_of(bucket, state));
+  if ((conditions.if_modified_since && modified <= *conditions.if_modified_since) ||
+      (conditions.if_unmodified_since && modified > *conditions.if_unmodified_since)) {
+    return refuse(code::kConditionNotMet);
+  }
+  return {};
 }
 
 Status apply_stored_policy(const object::BucketInfo& bucket, Grant& grant) {

@@ -41,6 +41,10 @@ struct ContainerState {
 [[nodiscard]] io::WallTime modified_of(const object::BucketInfo& bucket,
                                        const ContainerState& state);
 
+// The dates of If-Modified-Since and If-Unmodified-Since. ConditionNotMet.
+[[nodiscard]] Status check_dates(const http::Fields& fields, const object::BucketInfo& bucket,
+                                 const ContainerState& state);
+
 // Fills in what the policy says that the signature names. AuthenticationFailed if there is none.
 [[nodiscard]] Status apply_stored_policy(const object::BucketInfo& bucket, Grant& grant);
 

@@ -23,7 +23,7 @@ enum class Level : uint8_t { kService, kContainer, kBlob };
 enum class Trait : uint8_t {
   kNone = 0,
   kMakesContainer = 1,  // its container is not there yet
-  kAsksItself = 2,      // what access is asked depends on more than the address
+  kAsksWhenRead = 2,    // as kOfVersion, but access is asked about what its document says
   kAnyLevel = 3,        // the same for an account, a container and a blob
   kOfVersion = 4,       // acts on the version or snapshot that the query names; others ignore that
 };
@@ -41,6 +41,14 @@ struct OperationInfo {
   std::string_view action;             // what access is asked for, by AWS's name
   std::string_view letters;            // of a shared access signature: one of them suffices
   Trait trait = Trait::kNone;
+
+  [[nodiscard]] bool reads() const noexcept { return method == "GET" || method == "HEAD"; }
+  [[nodiscard]] bool of_version() const noexcept {
+    return trait == Trait::kOfVersion || trait == Trait::kAsksWhenRead;
+  }
+  [[nodiscard]] bool of_data_lake() const noexcept {
+    return name.starts_with("Path") || name.starts_with("Filesystem");
+  }
 };
 
 }  // namespace strata::azure

@@ -4,20 +4,16 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/parse.h"
+#include "common/front/dialect.h"
 #include "objstore/azure/call/blob_fields.h"
 #include "objstore/azure/call/container_state.h"
+#include "objstore/azure/call/source.h"
 #include "objstore/azure/request/errors.h"
-#include "objstore/rules/decision.h"
-#include "objstore/wire/ask_access.h"
 
 namespace strata::azure {
 
 namespace {
-
-constexpr wire::ConditionName kConditions[] = {{"prefix", "s3:prefix"},
-                                               {"delimiter", "s3:delimiter"},
-                                               {"maxresults", "s3:max-keys"},
-                                               {"versionid", "s3:versionid"}};
 
 char type_of(Level level) noexcept {
   switch (level) {
@@ -56,7 +52,7 @@ Status check_resource(const Call& call, const Grant& grant) {
     return refuse(code::kAuthorizationFailure);
   }
   // The signature names the snapshot or version itself, and does not reach the current blob.
-  if (of_blob && grant.resource != "b" && call.operation.trait != Trait::kOfVersion) {
+  if (of_blob && grant.resource != "b" && !call.operation.of_version()) {
     return refuse(code::kPermissionMismatch);
   }
   if (grant.resource == "bs" && !call.query.has("snapshot")) {
@@ -68,30 +64,93 @@ Status check_resource(const Call& call, const Grant& grant) {
   return {};
 }
 
-wire::Asker asker_of(const Call& call) {
-  const Service& service = call.service;
-  return {service.store, service.clock, service.region,      call.head,
-          call.peer,     call.query,    call.identity.caller};
+// Only what the operation goes by: a parameter that it ignores must not satisfy a policy.
+void add_listing_terms(const Call& call, wire::Terms& terms) {
+  const front::Parameters& query = call.query;
+  if (call.operation.name == "List Blobs") {
+    for (const char* key : {"prefix", "delimiter"}) terms.add(key, query.find(key));
+  } else if (call.operation.name == "Path List") {
+    const std::string directory = clean_path(query.get("directory"));
+    terms.values.set("prefix", directory.empty() ? directory : directory + "/");
+    const Result<bool> recursive = query.flag("recursive");
+    if (recursive.ok() && !*recursive) terms.values.set("delimiter", "/");
+    terms.add("max-keys", query.find("maxResults"));
+  } else {
+    return;
+  }
+  terms.add("max-keys", query.find("maxresults"));
 }
 
-Status verdict(const Call& call, std::string_view action, const access::Decision& decision) {
-  if (decision.allowed) return Status();
-  if (log::enabled(log::Level::kDebug)) {
-    log::debug("azure.denied", {{"action", action}, {"why", decision.explain()}});
+void add_blob_terms(const Call& call, wire::Terms& terms) {
+  const http::Fields& fields = call.fields();
+  const OperationInfo& row = call.operation;
+  if (!fields.get("if-match").empty()) terms.add("if-match", fields.find("if-match"));
+  // S3 takes no other value with a write, and no other keeps a blob from being replaced.
+  const std::string_view none_match = fields.get("if-none-match");
+  if (row.reads() || none_match == "*") terms.add("if-none-match", fields.find("if-none-match"));
+  if (Result<object::Tags> tags = parse_tags_field(fields); tags.ok())
+    terms.tags = std::move(*tags);
+  if (object::Extras extras; apply_protection_fields(fields, extras).ok()) {
+    const std::string* const hold = fields.find("x-ms-legal-hold");
+    if (hold != nullptr) extras.legal_hold = ascii_iequals(*hold, "true");
+    terms.add_protection(extras.retention, extras.legal_hold);
   }
-  if (!call.identity.caller.is_anonymous()) return refuse(code::kAuthorizationFailure);
-  // As Azure: who may not even know that it is there is told so.
-  if (call.rules.access->is_plain()) return refuse(code::kNoAuthentication);
-  return refuse("ResourceNotFound", "The specified resource does not exist.");
+  if (fields.find("x-ms-encryption-key") != nullptr) {
+    terms.values.set("x-amz-server-side-encryption-customer-algorithm", "AES256");
+  }
+  if (row.selector.starts_with("x-ms-copy-source")) {
+    terms.values.set("x-amz-copy-source", name_of_source(call));
+  }
+  const bool writes = !row.reads() && row.method != "DELETE";
+  terms.values.set("objectcreationoperation", writes && row.comp != "block" ? "true" : "false");
+  const bool takes_tier = !row.of_data_lake() && writes &&
+                          (row.comp.empty() || row.comp == "blocklist" || row.comp == "tier") &&
+                          parse_blob_type(fields.get("x-ms-blob-type")) != BlobType::kAppend;
+  object::Attributes said;
+  BlobState state;
+  const std::string_view tier = fields.get("x-ms-access-tier");
+  if (takes_tier && !tier.empty() && apply_tier(tier, {}, said, state).ok()) {
+    terms.values.set("x-amz-storage-class",
+                     said.storage_class.empty() ? "STANDARD" : said.storage_class);
+  }
 }
+
+wire::Terms terms_of(const Call& call) {
+  wire::Terms terms;
+  add_listing_terms(call, terms);
+  if (call.operation.level == Level::kBlob) add_blob_terms(call, terms);
+  if (call.identity.grant) {
+    terms.add_url_age(call.identity.grant->start, call.now());
+  } else if (!call.identity.caller.is_anonymous()) {
+    terms.values.set("authtype", "REST-HEADER");
+  }
+  return terms;
+}
+
+Error denied(const access::Caller& caller, const rules::BucketRules& rules,
+             std::string_view action) {
+  log::debug("azure.denied", {{"action", action}});
+  if (!caller.is_anonymous()) return refuse(code::kAuthorizationFailure);
+  // As Azure: who may not even know that it is there is told so.
+  return refuse(rules.access->is_plain() ? code::kNoAuthentication : "ResourceNotFound");
+}
+
+// Headers that do what an action of its own is for, or tell what it guards.
+struct ActionOfField {
+  std::string_view field;
+  std::string_view action;
+};
+constexpr ActionOfField kActionsOfFields[] = {
+    {"x-ms-tags", "s3:PutObjectTagging"},
+    {"x-ms-immutability-policy-until-date", "s3:PutObjectRetention"},
+    {"x-ms-legal-hold", "s3:PutObjectLegalHold"},
+    {"x-ms-if-tags", "s3:GetObjectTagging"}};
 
 }  // namespace
 
-async::Task<Result<FoundContainer>> find_container(Service& service, std::string container) {
-  FoundContainer found;
-  CO_TRY_ASSIGN(found.info, co_await service.store.bucket(bucket_of_container(container)));
-  CO_TRY_ASSIGN(found.rules, service.rules.rules_of(found.info));
-  co_return std::move(found);
+wire::Asker asker_of(const Call& call) {
+  return {call.service, call.identity.caller, front::facts_of(call.head),
+          [&call] { return terms_of(call); }, denied};
 }
 
 Status check_grant_of(const Call& call) {
@@ -99,7 +158,7 @@ Status check_grant_of(const Call& call) {
   Grant grant = *call.identity.grant;
   TRY(check_resource(call, grant));
   if (!grant.identifier.empty()) TRY(apply_stored_policy(call.bucket, grant));
-  TRY(check_grant(grant, call.head, call.peer, call.now()));
+  TRY(check_grant(grant, call.head, call.now()));
   const bool allowed =
       std::any_of(call.operation.letters.begin(), call.operation.letters.end(),
                   [&grant](char c) { return grant.permissions.find(c) != std::string::npos; });
@@ -107,44 +166,54 @@ Status check_grant_of(const Call& call) {
   return {};
 }
 
-async::Task<Status> require(const Call& call, std::string_view action, const std::string& blob) {
-  const wire::Asker asker = asker_of(call);
-  CO_TRY_ASSIGN(const access::Decision decision,
-                co_await wire::ask_access(asker, call.rules, action, blob, kConditions));
-  co_return verdict(call, action, decision);
+async::Task<Status> require(const Call& call, std::string_view action,
+                            const object::VersionName& blob, const wire::Terms* stated) {
+  return wire::require(asker_of(call), {call.rules, action, blob.key, blob.version_id, stated});
 }
 
 Status require_of_version(const Call& call, std::string_view action,
-                          const object::Extras* version) {
-  action = rules::versioned(action, true);
-  TRY_ASSIGN(const access::Decision decision,
-             wire::ask_about_version(asker_of(call), call.rules, action, call.target.blob, version,
-                                     kConditions));
-  TRY(verdict(call, action, decision));
-  // Writing has no action for versions: it reaches those that the caller may read.
-  return action == "s3:PutObject" ? require_of_version(call, "s3:GetObject", version) : Status();
+                          const object::ObjectInfo& version) {
+  return wire::require_of(asker_of(call), {call.rules, action, version.key, version.version_id},
+                          &version.extras);
 }
 
-async::Task<Status> require_of_named(const Call& call, std::string_view action,
-                                     std::string version_id) {
-  object::VersionName name = call.current();
-  name.version_id = std::move(version_id);
-  CO_TRY_ASSIGN(
-      const std::optional<object::Extras> version,
-      co_await rules::object_in_question(call.service.store, call.identity.caller, call.rules,
-                                         rules::versioned(action, true), std::move(name)));
-  co_return require_of_version(call, action, version ? &*version : nullptr);
+Status require_of_container(const Call& call, std::string_view action) {
+  const std::string name = bucket_of_container(call.target.container);
+  return wire::require_of(asker_of(call), {call.rules, action, {}, {}, nullptr, name}, nullptr);
+}
+
+Status require_of_bucket(const Call& call, std::string_view action,
+                         const object::BucketInfo& bucket) {
+  TRY_ASSIGN(const rules::BucketRules rules, call.service.rules->rules_of(bucket));
+  return wire::require_of(asker_of(call), {rules, action}, nullptr);
 }
 
 async::Task<Status> admit(const Call& call) {
   CO_TRY(check_grant_of(call));
   const OperationInfo& row = call.operation;
-  if (row.trait == Trait::kAsksItself || row.trait == Trait::kAnyLevel) co_return Status();
-  if (row.trait == Trait::kOfVersion) {
-    CO_TRY_ASSIGN(const object::VersionName name, named_version(call));
-    if (name.version_id) co_return co_await require_of_named(call, row.action, *name.version_id);
+  if (row.trait == Trait::kAnyLevel) co_return Status();
+  if (row.level != Level::kBlob) co_return require_of_container(call, row.action);
+  const wire::Asker asker = asker_of(call);
+  if (wire::owns(asker, call.rules)) co_return Status();
+  CO_TRY_ASSIGN(const object::VersionName blob,
+                row.of_version() ? named_version(call) : call.current());
+  if (row.trait != Trait::kAsksWhenRead) CO_TRY(co_await require(call, row.action, blob));
+  for (const ActionOfField& more : kActionsOfFields) {
+    if (!call.fields().get(more.field).empty()) CO_TRY(co_await require(call, more.action, blob));
   }
-  co_return co_await require(call, row.action, call.target.blob);
+  if (row.reads()) co_return Status();
+  Status allowed =
+      co_await wire::require_match(asker, call.rules, blob.key, call.fields().find("if-match"));
+  co_return allowed;
+}
+
+Error hide_missing(const Call& call, Error error) {
+  if (error.code != Code::kNotFound || call.operation.level != Level::kBlob ||
+      call.identity.caller.is_anonymous()) {
+    return error;
+  }
+  const Status listed = require_of_container(call, "s3:ListBucket");
+  return listed.ok() ? std::move(error) : listed.error();
 }
 
 }  // namespace strata::azure

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
+#include "common/http/site.h"
 #include "objstore/azure/call/blob_fields.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/permission.h"
@@ -16,32 +17,43 @@ namespace {
 constexpr OperationInfo kReadSource = {.name = "Get Blob",
                                        .level = Level::kBlob,
                                        .method = "GET",
+                                       .selector = "x-ms-copy-source",
                                        .action = "s3:GetObject",
                                        .letters = "r",
                                        .trait = Trait::kOfVersion};
 constexpr size_t kUrlBytesMax = 2048;
 
 struct SourceUrl {
-  std::string host;
-  http::RequestHead head;  // as if the source itself were asked for
+  std::string plain;  // without its query
   Target target;
   front::Parameters query;
 };
 
-std::string_view port_of(std::string_view host) {
-  const size_t colon = host.rfind(':');
-  return colon == std::string_view::npos ? std::string_view() : host.substr(colon + 1);
+// Without "ACCOUNT.blob." in front.
+std::string_view server_of(std::string_view host) {
+  const std::string_view rest = host.substr(std::min(host.find('.'), host.size()));
+  const bool of_account = rest.starts_with(".blob.") || rest.starts_with(".dfs.");
+  return of_account ? rest.substr(rest.find('.', 1) + 1) : host;
 }
 
 // The same server may be called by several names.
-bool is_this_server(std::string_view host, std::string_view own) {
+bool is_this_server(std::string_view host, const http::RequestHead& head) {
+  const std::string_view own = head.fields.get("host");
   if (ascii_iequals(host, own)) return true;
+  for (const auto names : {http::HostNames::kServer, http::HostNames::kResource}) {
+    if (head.public_url.empty()) break;
+    const std::string address = http::address_of_request(head, names);
+    const std::string_view named = std::string_view(address).substr(address.find("://") + 3);
+    if (ascii_iequals(server_of(host), server_of(named))) return true;
+  }
   const auto is_local = [](std::string_view name) {
-    name = name.substr(0, name.rfind(':'));
     return name == "localhost" || name.starts_with("127.") || name == "[::1]" ||
            name.ends_with(".localhost");
   };
-  return port_of(host) == port_of(own) && is_local(host) && is_local(own);
+  const std::string_view name = http::without_port(host);
+  const std::string_view own_name = http::without_port(own);
+  return host.substr(name.size()) == own.substr(own_name.size()) && is_local(name) &&
+         is_local(own_name);
 }
 
 Result<SourceUrl> parse_source(const Call& call) {
@@ -53,21 +65,17 @@ Result<SourceUrl> parse_source(const Call& call) {
   const std::string_view rest = url.substr(scheme + 3);
   const size_t slash = rest.find('/');
   if (slash == std::string_view::npos) return refuse(code::kInvalidSourceUrl);
-  SourceUrl source;
-  source.host = rest.substr(0, slash);
-  if (!is_this_server(source.host, call.fields().get("host"))) {
+  const std::string host(rest.substr(0, slash));
+  if (!is_this_server(host, call.head)) {
     return refuse(code::kCannotVerifySource,
-                  "This server copies only from itself, and the source is on " + source.host + ".");
+                  "This server copies only from itself, and the source is on " + host + ".");
   }
-  source.head.method = "GET";
-  source.head.target = rest.substr(slash);
-  const size_t question = source.head.target.find('?');
-  source.head.path = source.head.target.substr(0, question);
-  if (question != std::string::npos) source.head.query = source.head.target.substr(question + 1);
-  source.head.fields.add("host", source.host);
-  source.head.secure = call.head.secure;
-  TRY_ASSIGN(source.target, parse_target(source.host, source.head.path));
-  TRY_ASSIGN(source.query, front::Parameters::parse(source.head.query));
+  http::RequestHead asked;
+  asked.set_target(rest.substr(slash));
+  SourceUrl source;
+  source.plain = url.substr(0, url.find('?'));
+  TRY_ASSIGN(source.target, parse_target(host, asked.path));
+  TRY_ASSIGN(source.query, front::Parameters::parse(asked.query));
   if (source.target.container.empty()) return refuse(code::kInvalidSourceUrl);
   if (source.target.blob.empty()) {
     source.target.blob = std::exchange(source.target.container, std::string(kRootContainer));
@@ -79,10 +87,9 @@ Result<SourceUrl> parse_source(const Call& call) {
 // same account.
 Result<Identity> reader_of(const Call& call, const SourceUrl& source) {
   if (has_grant(source.query)) {
-    return call.service.authenticator.identify(source.head, call.peer, source.target, source.query);
+    return call.service.authenticator.identify_url(call.head, source.target, source.query);
   }
   Identity reader;
-  reader.caller = access::Caller::anonymous();
   if (!call.identity.grant && source.target.account == call.target.account) {
     reader.caller = call.identity.caller;
   }
@@ -103,20 +110,35 @@ Error as_source_error(Error error) {
 
 async::Task<Result<Source>> open_source(const Call& call, const SourceUrl& url) {
   CO_TRY_ASSIGN(const Identity reader, reader_of(call, url));
-  CO_TRY_ASSIGN(const FoundContainer found,
-                co_await find_container(call.service, url.target.container));
-  const Call read{call.service, kReadSource, url.head,   call.peer,   url.target,   url.query,
-                  reader,       call.body,   found.info, found.rules, call.settings};
-  CO_TRY(co_await admit(read));
-  CO_TRY_ASSIGN(object::VersionName name, named_version(read));
+  CO_TRY_ASSIGN(const wire::Bucket found,
+                co_await call.service.find_bucket(bucket_of_container(url.target.container)));
+  const Call read{call.service, kReadSource, call.head,  url.target,  url.query,
+                  reader,       call.body,   found.info, found.rules, found.settings()};
+  CO_TRY(check_grant_of(read));
+  CO_TRY_ASSIGN(const object::VersionName name, named_version(read));
+  CO_TRY(co_await require(read, "s3:GetObject", name));
+  if (!call.fields().get("x-ms-source-if-tags").empty()) {
+    CO_TRY(co_await require(read, "s3:GetObjectTagging", name));
+  }
   Source source;
   source.bucket = name.bucket;
-  source.url = "http" + std::string(call.head.secure ? "s" : "") + "://" + url.host + url.head.path;
-  CO_TRY_ASSIGN(source.info, co_await call.service.store.describe(std::move(name)));
+  source.url = url.plain;
+  Result<object::ObjectInfo> info = co_await call.service.store.describe(name);
+  if (!info.ok()) co_return hide_missing(read, std::move(info).error());
+  source.info = std::move(*info);
   if (source.info.delete_marker) co_return refuse(code::kBlobNotFound);
   CO_TRY_ASSIGN(source.state, state_of(source.info));
   CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields(), "x-ms-source-"));
   CO_TRY(check_read(conditions, source.info, source.state, call.now()));
+  if (ascii_iequals(call.fields().get("x-ms-copy-source-tag-option"), "copy") &&
+      !source.info.extras.tags.empty()) {
+    CO_TRY(co_await require(read, "s3:GetObjectTagging", name));
+    const object::VersionName copy = call.current();
+    wire::Terms stated;
+    stated.tags = source.info.extras.tags;
+    CO_TRY(co_await require(call, "s3:PutObjectTagging", copy, &stated));
+    source.tags = std::move(stated.tags);
+  }
   co_return std::move(source);
 }
 
@@ -141,6 +163,11 @@ object::GetRequest Source::read(std::optional<object::ByteRange> range) const {
   get.conditions.if_metageneration = info.metageneration;
   get.range = range;
   return get;
+}
+
+std::string name_of_source(const Call& call) {
+  const Result<SourceUrl> url = parse_source(call);
+  return url.ok() ? bucket_of_container(url->target.container) + "/" + url->target.blob : "";
 }
 
 async::Task<Result<Source>> find_source(const Call& call) {

@@ -17,11 +17,15 @@ struct Source {
   std::string bucket;
   object::ObjectInfo info;
   BlobState state;
-  std::string url;  // without its signature
+  std::string url;    // without its signature
+  object::Tags tags;  // that the copy is to take along
 
   // Its bytes, all or a range of them. The versions stays readable meanwhile.
   [[nodiscard]] object::GetRequest read(std::optional<object::ByteRange> range = {}) const;
 };
+
+// "BUCKET/KEY" of x-ms-copy-source, as policies have it; empty if it names none.
+[[nodiscard]] std::string name_of_source(const Call& call);
 
 // The blob of x-ms-copy-source, if the caller may read it and the conditions on it hold.
 // CannotVerifyCopySource for one of another server, and for what may not be read.

@@ -57,14 +57,14 @@ AnswerTask get_user_delegation_key(const Call& call) {
   CO_TRY_ASSIGN(const std::string text, co_await read_document(call, kKeyInfoBytesMax));
   const Result<codec::XmlElement> info = codec::parse_xml(text);
   if (!info.ok() || info->name != "KeyInfo") co_return refuse(code::kInvalidXml);
+  if (!info->child_text("DelegatedUserTid").empty()) co_return not_supported("DelegatedUserTid");
   const std::string_view start_text = info->child_text("Start");
   const auto start = start_text.empty() ? call.now() : parse_grant_time(start_text);
   const auto expiry = parse_grant_time(info->child_text("Expiry"));
   if (!start || !expiry || *expiry <= call.now() || *expiry - call.now() > kKeyLifeMax) {
     co_return refuse(code::kInvalidXml);
   }
-  const auto account =
-      call.service.authenticator.find_account(call.target.account, call.head, call.peer);
+  const auto account = call.service.authenticator.find_account(call.target.account, call.head);
   if (!account) co_return refuse(code::kAuthenticationFailed);
   const std::string oid = uuid_of(call.target.account);
   const std::string tid = uuid_of("tenant");

@@ -41,6 +41,12 @@ Result<std::vector<StoredPolicy>> parse_policies(const std::string& text) {
   return policies;
 }
 
+// As with a bucket's policy on S3: no policy hands this to another account.
+Status check_own_account(const Call& call) {
+  if (call.identity.caller.account == call.rules.owner) return {};
+  return refuse(code::kAuthorizationFailure);
+}
+
 Answer acl_answer(const object::BucketInfo& bucket, const ContainerState& state) {
   Answer answer = empty_answer(200);
   http::Fields& fields = answer.head.fields;
@@ -52,6 +58,7 @@ Answer acl_answer(const object::BucketInfo& bucket, const ContainerState& state)
 }  // namespace
 
 AnswerTask get_container_acl(const Call& call) {
+  CO_TRY(check_own_account(call));
   CO_TRY_ASSIGN(const ContainerState state, decode_container(*call.bucket.settings));
   CO_TRY(check_lease_of_read(state.lease, call.fields().get("x-ms-lease-id"), call.now(),
                              LeaseOf::kContainer));
@@ -73,13 +80,15 @@ AnswerTask get_container_acl(const Call& call) {
 }
 
 AnswerTask set_container_acl(const Call& call) {
+  CO_TRY(check_own_account(call));
   CO_TRY_ASSIGN(const std::string text, co_await read_document(call, kAclBytesMax));
   CO_TRY_ASSIGN(const std::vector<StoredPolicy> policies, parse_policies(text));
-  CO_TRY_ASSIGN(const std::string access, public_access_field(call.fields()));
+  CO_TRY_ASSIGN(const std::string access, public_access_field(call));
   ContainerState changed;
   object::BucketEdit edit = [&](const object::BucketInfo& bucket,
                                 object::BucketSettings& settings) -> Status {
     TRY_ASSIGN(ContainerState state, decode_container(settings));
+    TRY(check_dates(call.fields(), bucket, state));
     TRY(check_lease(state.lease, call.fields().get("x-ms-lease-id"), call.now(),
                     LeaseOf::kContainer));
     state.policies = policies;

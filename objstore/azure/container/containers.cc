@@ -4,7 +4,6 @@
 
 #include "common/async/when_all.h"
 #include "common/codec/http_date.h"
-#include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/container_state.h"
 #include "objstore/azure/call/lease_fields.h"
 #include "objstore/azure/call/operations.h"
@@ -13,6 +12,7 @@
 #include "objstore/azure/container/service_document.h"
 #include "objstore/azure/request/errors.h"
 #include "objstore/object/records/soft_delete.h"
+#include "objstore/object/records/versioning.h"
 
 namespace strata::azure {
 
@@ -32,18 +32,36 @@ Answer container_answer(int status, const object::BucketInfo& bucket, const Cont
   return answer;
 }
 
-// Only dates and the lease count.
-Status check_container(const BlobConditions& conditions, const object::BucketInfo& bucket,
-                       const ContainerState& state, io::WallTime now) {
-  const auto seconds = [](io::WallTime time) {
-    return std::chrono::floor<std::chrono::seconds>(time);
-  };
-  const auto modified = seconds(modified_of(bucket, state));
-  if ((conditions.if_modified_since && modified <= seconds(*conditions.if_modified_since)) ||
-      (conditions.if_unmodified_since && modified > seconds(*conditions.if_unmodified_since))) {
-    return refuse(code::kConditionNotMet);
+Status check_lease_of(const Call& call, const ContainerState& state) {
+  return check_lease(state.lease, call.fields().get("x-ms-lease-id"), call.now(),
+                     LeaseOf::kContainer);
+}
+
+// Where there never were versions, deleting a blob deletes it for good.
+Status require_removal(const Call& call, const object::ListVersionsPage& page) {
+  const wire::Asker asker = asker_of(call);
+  for (const object::ListedVersion& version : page.versions) {
+    wire::Question question{call.rules, "s3:DeleteObject", version.info.key};
+    if (object::versioning_of(call.bucket) != object::Versioning::kNever)
+      question.version = version.info.version_id;
+    TRY(wire::require_of(asker, question, &version.info.extras));
   }
-  return check_lease(state.lease, conditions.lease_id, now, LeaseOf::kContainer);
+  return {};
+}
+
+// Before the first is deleted, so that a refusal leaves the container whole.
+async::Task<Status> require_removal_of_all(const Call& call) {
+  if (wire::owns(asker_of(call), call.rules)) co_return Status();
+  object::ListVersionsRequest list;
+  list.bucket = call.bucket.name;
+  for (;;) {
+    CO_TRY_ASSIGN(const object::ListVersionsPage page,
+                  co_await call.service.store.list_versions(list));
+    CO_TRY(require_removal(call, page));
+    if (!page.truncated) co_return Status();
+    list.key_marker = page.next_key_marker;
+    list.version_id_marker = page.next_version_id_marker;
+  }
 }
 
 // One version after the other: a container is deleted with all that is in it.
@@ -54,6 +72,7 @@ async::Task<Status> delete_versions(const Call& call) {
     CO_TRY_ASSIGN(const object::ListVersionsPage page,
                   co_await call.service.store.list_versions(std::move(list)));
     if (page.versions.empty()) co_return Status();
+    CO_TRY(require_removal(call, page));
     for (size_t at = 0; at < page.versions.size(); at += kDeletedAtOnce) {
       const size_t end = std::min(at + kDeletedAtOnce, page.versions.size());
       std::vector<async::Task<Result<object::Removal>>> removals;
@@ -80,6 +99,7 @@ async::Task<Result<ContainerState>> change_container(const Call& call, Container
   object::BucketEdit edit = [&](const object::BucketInfo&,
                                 object::BucketSettings& settings) -> Status {
     TRY_ASSIGN(ContainerState state, decode_container(settings));
+    TRY(check_dates(call.fields(), call.bucket, state));
     TRY(change(state));
     settings.set(object::BucketSetting::kAzure, encode(state));
     changed = std::move(state);
@@ -95,7 +115,7 @@ AnswerTask create_container(const Call& call) {
   CO_TRY(check_container_name(call.target.container));
   ContainerState state;
   CO_TRY_ASSIGN(state.metadata, parse_metadata(call.head));
-  CO_TRY_ASSIGN(state.public_access, public_access_field(call.fields()));
+  CO_TRY_ASSIGN(state.public_access, public_access_field(call));
   object::CreateBucketRequest create;
   create.name = bucket_of_container(call.target.container);
   create.region = call.service.region;
@@ -111,9 +131,10 @@ AnswerTask create_container(const Call& call) {
 }
 
 AnswerTask delete_container(const Call& call) {
-  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
   CO_TRY_ASSIGN(const ContainerState state, decode_container(*call.bucket.settings));
-  CO_TRY(check_container(conditions, call.bucket, state, call.now()));
+  CO_TRY(check_dates(call.fields(), call.bucket, state));
+  CO_TRY(check_lease_of(call, state));
+  CO_TRY(co_await require_removal_of_all(call));
   for (;;) {
     CO_TRY(co_await delete_versions(call));
     const Status deleted = co_await call.service.store.delete_bucket(call.bucket.name);
@@ -143,10 +164,9 @@ AnswerTask get_container_properties(const Call& call) {
 }
 
 AnswerTask set_container_metadata(const Call& call) {
-  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
   CO_TRY_ASSIGN(const Metadata metadata, parse_metadata(call.head));
   ContainerEdit edit = [&](ContainerState& state) -> Status {
-    TRY(check_container(conditions, call.bucket, state, call.now()));
+    TRY(check_lease_of(call, state));
     state.metadata = metadata;
     state.changed = call.now();
     return {};

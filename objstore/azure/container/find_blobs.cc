@@ -29,29 +29,31 @@ struct Search {
 
   [[nodiscard]] bool full() const noexcept { return found >= most || looked_at >= kLookedAtMax; }
 
-  Status look_at(const std::string& container, const object::ListedObject& listed) {
+  Status look_at(const rules::BucketRules& rules, const object::ListedObject& listed) {
     TRY_ASSIGN(const object::ObjectRecord record,
                object::decode_object(listed.record, object::ObjectDepth::kSummary));
     ++looked_at;
     if (record.extras.tags.empty() || !query.holds(record.extras.tags)) return {};
+    const wire::Question read{rules, "s3:GetObjectTagging", listed.key};
+    if (!wire::require_of(asker_of(call), read, &record.extras).ok()) return {};
     ++found;
     xml.open("Blob");
     write_name(xml, listed.key);
-    xml.element("ContainerName", container).open("Tags");
+    xml.element("ContainerName", container_of_bucket(rules.name)).open("Tags");
     write_tag_set(xml, record.extras.tags);
     xml.close().close();
     return {};
   }
 
-  async::Task<Status> in_bucket(const std::string& bucket, std::string after) {
+  async::Task<Status> in_bucket(const rules::BucketRules& rules, std::string after) {
+    const std::string& bucket = rules.name;
     while (!full()) {
       object::ListRequest list;
       list.bucket = bucket;
       list.after = std::move(after);
       list.keys_max = std::min(object::kListKeysMax, most - found);
       CO_TRY_ASSIGN(const object::ListPage page, co_await call.service.store.list(std::move(list)));
-      const std::string container = container_of_bucket(bucket);
-      for (const object::ListedObject& listed : page.objects) CO_TRY(look_at(container, listed));
+      for (const object::ListedObject& listed : page.objects) CO_TRY(look_at(rules, listed));
       if (!page.truncated) co_return Status();
       after = page.next;
       if (full()) next.assign(bucket).append(1, '\0').append(after);
@@ -84,12 +86,14 @@ AnswerTask find_blobs_by_tags(const Call& call) {
     if (call.bucket.name.empty() ? bucket.owner != owner : bucket.name != call.bucket.name)
       continue;
     if (!query.container.empty() && bucket_of_container(query.container) != bucket.name) continue;
+    CO_TRY_ASSIGN(const rules::BucketRules rules, call.service.rules->rules_of(bucket));
+    if (!wire::require_of(asker_of(call), {rules, "s3:ListBucket"}, nullptr).ok()) continue;
     if (search.full()) {
       if (search.next.empty()) search.next = bucket.name + '\0';
       break;
     }
     std::string from = bucket.name == first ? after : std::string();
-    CO_TRY(co_await search.in_bucket(bucket.name, std::move(from)));
+    CO_TRY(co_await search.in_bucket(rules, std::move(from)));
   }
   xml.close().element("NextMarker", codec::to_base64(search.next));
   co_return xml_answer(xml.finish());

@@ -172,6 +172,17 @@ void cut(Listing& listing, size_t most) {
   }
 }
 
+// What the caller could not ask S3 for.
+void hide_in(const wire::Asker& asker, const rules::BucketRules& rules, Entry& entry) {
+  const auto hide_old = [&](object::ObjectInfo& info) {
+    wire::hide_from(asker, rules, wire::Seen::kListedVersion, info);
+  };
+  if (entry.blob) wire::hide_from(asker, rules, wire::Seen::kListed, *entry.blob);
+  for (object::ObjectInfo& info : entry.snapshots) hide_old(info);
+  for (object::ObjectInfo& info : entry.deleted) hide_old(info);
+  for (object::ListedVersion& version : entry.versions) hide_old(version.info);
+}
+
 Status write_entry(const Call& call, const Entry& entry, codec::XmlWriter& xml) {
   if (entry.prefix) {
     xml.open("BlobPrefix");
@@ -204,8 +215,10 @@ Status write_entry(const Call& call, const Entry& entry, codec::XmlWriter& xml) 
 AnswerTask list_blobs(const Call& call) {
   if (includes(call.query, "versions") || includes(call.query, "snapshots") ||
       includes(call.query, "deleted")) {
-    const std::string whole_container;
-    CO_TRY(co_await require(call, "s3:ListBucketVersions", whole_container));
+    CO_TRY(require_of_container(call, "s3:ListBucketVersions"));
+  }
+  if (includes(call.query, "uncommittedblobs")) {
+    CO_TRY(require_of_container(call, "s3:ListBucketMultipartUploads"));
   }
   CO_TRY_ASSIGN(const size_t most, entries_wanted(call.query));
   const std::string marker(call.query.get("marker"));
@@ -222,6 +235,8 @@ AnswerTask list_blobs(const Call& call) {
     CO_TRY(co_await listing.add_uncommitted(*after, most));
   }
   cut(listing, most);
+  const wire::Asker asker = asker_of(call);
+  for (Entry& entry : listing.entries) hide_in(asker, call.rules, entry);
   codec::XmlWriter xml("EnumerationResults", "");
   xml.attribute("ServiceEndpoint", address_of_account(call) + "/");
   xml.attribute("ContainerName", call.target.container);

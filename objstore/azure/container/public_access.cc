@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "common/access/bucket_access.h"
+#include "objstore/azure/call/permission.h"
 #include "objstore/azure/container/public_statements.h"
 #include "objstore/azure/request/errors.h"
 
@@ -17,10 +18,14 @@ constexpr PublicStatement kStatements[] = {{kBlobs, "s3:GetObject"},
 
 }  // namespace
 
-Result<std::string> public_access_field(const http::Fields& fields) {
-  const std::string_view access = fields.get("x-ms-blob-public-access");
+Result<std::string> public_access_field(const Call& call) {
+  const std::string_view access = call.fields().get("x-ms-blob-public-access");
   if (!access.empty() && access != "blob" && access != "container") {
     return bad_header("x-ms-blob-public-access");
+  }
+  if (!access.empty()) {
+    TRY(require_of_container(call, "s3:PutBucketPolicy"));
+    TRY(require_of_container(call, "s3:PutBucketPublicAccessBlock"));
   }
   return std::string(access);
 }

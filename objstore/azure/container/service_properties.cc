@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "objstore/azure/call/operations.h"
+#include "objstore/azure/call/permission.h"
 #include "objstore/azure/container/service_document.h"
 #include "objstore/azure/request/errors.h"
 #include "objstore/object/again.h"
@@ -14,12 +15,15 @@ namespace {
 
 constexpr size_t kPropertiesBytesMax = 64 * kKiB;
 
-async::Task<Status> keep_deleted(const Call& call, std::chrono::seconds keep) {
-  CO_TRY_ASSIGN(const std::vector<object::BucketInfo> buckets,
-                co_await call.service.store.list_buckets());
-  const std::string owner = call.service.owner_in_record(call.identity.caller.account);
-  for (const object::BucketInfo& bucket : buckets) {
-    if (bucket.owner != owner || object::soft_delete_of(*bucket.settings) == keep) continue;
+using Buckets = std::vector<object::BucketInfo>;
+
+bool is_own(const Call& call, const object::BucketInfo& bucket) {
+  return bucket.owner == call.service.owner_in_record(call.identity.caller.account);
+}
+
+async::Task<Status> keep_deleted(const Call& call, const Buckets& all, std::chrono::seconds keep) {
+  for (const object::BucketInfo& bucket : all) {
+    if (!is_own(call, bucket) || object::soft_delete_of(*bucket.settings) == keep) continue;
     object::BucketEdit edit = [keep](const object::BucketInfo&, object::BucketSettings& settings) {
       return object::set_soft_delete(settings, keep);
     };
@@ -29,29 +33,60 @@ async::Task<Status> keep_deleted(const Call& call, std::chrono::seconds keep) {
   co_return Status();
 }
 
+std::optional<std::string> website_document(const StaticWebsite& website) {
+  if (!website.enabled) return std::nullopt;
+  settings::WebsiteConfiguration configuration;
+  configuration.index_suffix = website.index.empty() ? "index.html" : website.index;
+  if (!website.error.empty()) configuration.error_key = website.error;
+  return settings::render_website(configuration);
+}
+
 // The container $web is a bucket with a website: the port for websites serves it.
 async::Task<Status> serve_website(const Call& call, const StaticWebsite& website) {
   const std::string name = bucket_of_container(kWebContainer);
+  std::optional<std::string> document = website_document(website);
   const Result<object::BucketInfo> there = co_await call.service.store.bucket(name);
-  if (!there.ok()) {
+  if (there.ok()) {
+    const std::string* const before = there->settings->find(object::BucketSetting::kWebsite);
+    if (before == nullptr ? !document : document == *before) co_return Status();
+    CO_TRY(require_of_bucket(call, document ? "s3:PutBucketWebsite" : "s3:DeleteBucketWebsite",
+                             *there));
+  } else {
     if (there.error().code != Code::kNotFound) co_return there.error();
-    if (!website.enabled) co_return Status();
+    if (!document) co_return Status();
+    for (const char* action : {"s3:CreateBucket", "s3:PutBucketWebsite"}) {
+      CO_TRY(
+          wire::require_of(asker_of(call), {call.rules, action, {}, {}, nullptr, name}, nullptr));
+    }
     object::CreateBucketRequest create;
     create.name = name;
     create.region = call.service.region;
     create.owner = call.service.owner_in_record(call.identity.caller.account);
     CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
   }
-  std::optional<std::string> document;
-  if (website.enabled) {
-    settings::WebsiteConfiguration configuration;
-    configuration.index_suffix = website.index.empty() ? "index.html" : website.index;
-    if (!website.error.empty()) configuration.error_key = website.error;
-    document = settings::render_website(configuration);
-  }
   Status done = co_await call.service.store.set_bucket_setting(
       name, object::BucketSetting::kWebsite, std::move(document));
   co_return done;
+}
+
+// Each container that a change holds for has to allow it, and the account for those to come.
+Status require_changes(const Call& call, const Buckets& all, const ServiceDocument& before,
+                       const ServiceDocument& after, bool says_keep) {
+  constexpr std::string_view kKeep = "s3:PutLifecycleConfiguration";
+  constexpr std::string_view kCors = "s3:PutBucketCORS";
+  const bool other_cors = settings::render_cors(before.cors) != settings::render_cors(after.cors);
+  if (other_cors) TRY(require_of_container(call, kCors));
+  if (before.keep_deleted != after.keep_deleted) TRY(require_of_container(call, kKeep));
+  // All accounts share the CORS rules: only the server's owner sets them for the others.
+  const bool for_others = call.identity.caller.account == call.service.directory.owner_account();
+  for (const object::BucketInfo& bucket : all) {
+    const bool own = is_own(call, bucket);
+    if (other_cors && (own || !for_others)) TRY(require_of_bucket(call, kCors, bucket));
+    if (!own || !says_keep || object::soft_delete_of(*bucket.settings) == after.keep_deleted)
+      continue;
+    TRY(require_of_bucket(call, kKeep, bucket));
+  }
+  return {};
 }
 
 // What the request leaves out stays as it is, also where another API has set it for one bucket.
@@ -61,12 +96,13 @@ async::Task<Status> try_set_properties(const Call& call, const std::string& text
   CO_TRY_ASSIGN(const ServiceDocument before, stored_service_document(note));
   CO_TRY_ASSIGN(const ServiceDocument document, parse_service_document(text, &before));
   CO_TRY_ASSIGN(const codec::XmlElement said, codec::parse_xml(text));
-  if (said.child("DeleteRetentionPolicy") != nullptr) {
-    CO_TRY(co_await keep_deleted(call, document.keep_deleted));
-  }
+  CO_TRY_ASSIGN(const Buckets all, co_await call.service.store.list_buckets());
+  const bool says_keep = said.child("DeleteRetentionPolicy") != nullptr;
+  CO_TRY(require_changes(call, all, before, document, says_keep));
   if (said.child("StaticWebsite") != nullptr) {
     CO_TRY(co_await serve_website(call, document.website));
   }
+  if (says_keep) CO_TRY(co_await keep_deleted(call, all, document.keep_deleted));
   std::string rendered = render(document);
   Status done =
       co_await call.service.store.replace_note(name, std::move(note), std::move(rendered));

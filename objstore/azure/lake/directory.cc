@@ -4,15 +4,11 @@
 #include <utility>
 
 #include "common/codec/text.h"
+#include "objstore/azure/call/permission.h"
 #include "objstore/azure/request/errors.h"
+#include "objstore/object/conditions.h"
 
 namespace strata::azure {
-
-std::string clean_path(std::string_view path) {
-  while (path.starts_with('/')) path.remove_prefix(1);
-  while (path.ends_with('/')) path.remove_suffix(1);
-  return std::string(path);
-}
 
 async::Task<Result<bool>> has_children(const Call& call, std::string path) {
   object::ListRequest list;
@@ -41,6 +37,21 @@ async::Task<Result<Path>> find_path(const Call& call, std::string path) {
   CO_TRY_ASSIGN(found.directory, co_await has_children(call, std::move(path)));
   if (!found.directory) co_return refuse(code::kPathNotFound);
   co_return std::move(found);
+}
+
+Status check_path(BlobConditions conditions, const Path& path, io::WallTime now) {
+  if (path.directory && !path.info && conditions.if_match &&
+      object::etag_list_matches(*conditions.if_match, kEtagOfPrefix, false)) {
+    conditions.if_match.reset();
+  }
+  return check_write(conditions, path.info ? &*path.info : nullptr, path.state, now);
+}
+
+Status require_below(const Call& call, const Identity& who, const std::string& path) {
+  if (who.grant && who.grant->resource == "b") return refuse(code::kAuthorizationFailure);
+  wire::Terms stated;
+  stated.values.set("prefix", path + "/");
+  return wire::require_of(asker_of(call), {call.rules, "s3:ListBucket", {}, {}, &stated}, nullptr);
 }
 
 Result<std::vector<std::pair<std::string, std::string>>> parse_properties(std::string_view text) {

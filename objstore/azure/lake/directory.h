@@ -8,8 +8,11 @@
 #include "common/base/result.h"
 #include "objstore/azure/call/blob_state.h"
 #include "objstore/azure/call/call.h"
+#include "objstore/azure/call/conditions.h"
 
 namespace strata::azure {
+
+inline constexpr std::string_view kEtagOfPrefix = "0x8";
 
 // A file or a directory. Of a directory that is only a prefix there is no more to tell.
 struct Path {
@@ -18,14 +21,17 @@ struct Path {
   BlobState state;
 };
 
-// Without slashes at its ends; empty: the root.
-[[nodiscard]] std::string clean_path(std::string_view path);
-
 // PathNotFound.
 [[nodiscard]] async::Task<Result<Path>> find_path(const Call& call, std::string path);
 
 // Whether there is something below the directory.
 [[nodiscard]] async::Task<Result<bool>> has_children(const Call& call, std::string path);
+
+// The conditions of a change, before anything below a directory is touched.
+[[nodiscard]] Status check_path(BlobConditions conditions, const Path& path, io::WallTime now);
+// Whether all that is below the directory may be gone through: it has to be listed, and the
+// signature of one file does not reach it.
+[[nodiscard]] Status require_below(const Call& call, const Identity& who, const std::string& path);
 
 // x-ms-properties: "name=base64,name=base64". InvalidMetadata.
 [[nodiscard]] Result<std::vector<std::pair<std::string, std::string>>> parse_properties(

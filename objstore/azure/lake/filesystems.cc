@@ -60,6 +60,9 @@ AnswerTask set_filesystem_properties(const Call& call) {
   object::BucketEdit edit = [&](const object::BucketInfo&,
                                 object::BucketSettings& settings) -> Status {
     TRY_ASSIGN(ContainerState state, decode_container(settings));
+    TRY(check_dates(call.fields(), call.bucket, state));
+    TRY(check_lease_of_read(state.lease, call.fields().get("x-ms-lease-id"), call.now(),
+                            LeaseOf::kContainer));
     state.metadata = properties;
     state.changed = call.now();
     settings.set(object::BucketSetting::kAzure, encode(state));

@@ -27,7 +27,8 @@ async::Task<Status> remove_below(const Call& call, const std::string& directory)
       object::RemoveRequest remove;
       remove.bucket = call.bucket.name;
       remove.key = listed.key;
-      CO_TRY(co_await require(call, "s3:DeleteObject", remove.key));
+      const object::VersionName name{remove.bucket, remove.key, {}};
+      CO_TRY(co_await require(call, "s3:DeleteObject", name));
       CO_TRY(co_await call.service.store.remove(std::move(remove)));
     }
   }
@@ -37,12 +38,10 @@ async::Task<Status> remove_below(const Call& call, const std::string& directory)
 
 AnswerTask create_path(const Call& call) {
   const bool directory = call.query.get("resource") == "directory";
-  const std::string path = clean_path(call.target.blob);
-  if (path.empty()) co_return refuse(code::kPathExists);
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   object::CreateSparseRequest create;
   create.bucket = call.bucket.name;
-  create.key = path;
+  create.key = call.target.blob;
   create.extras.owner = owner_of_new(call);
   BlobState said;
   http::Fields content;
@@ -72,16 +71,18 @@ AnswerTask create_path(const Call& call) {
 }
 
 AnswerTask get_path_properties(const Call& call) {
-  CO_TRY_ASSIGN(const Path path, co_await find_path(call, clean_path(call.target.blob)));
+  CO_TRY_ASSIGN(Path path, co_await find_path(call, call.target.blob));
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
   Answer answer = empty_answer(200);
   http::Fields& fields = answer.head.fields;
   if (path.info) {
-    CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
     CO_TRY(check_read(conditions, *path.info, path.state, call.now()));
+    wire::hide_from(asker_of(call), call.rules, wire::Seen::kRead, *path.info);
     add_blob_fields(*path.info, path.state, call.now(), false, fields);
     fields.add("x-ms-properties", properties_text(path.info->attributes.user_metadata));
   } else {
-    fields.add("etag", "\"0x8\"");
+    CO_TRY(check_path(conditions, path, call.now()));
+    fields.add("etag", "\"" + std::string(kEtagOfPrefix) + "\"");
     fields.add("last-modified", codec::format_http_date(call.bucket.created));
   }
   fields.add("x-ms-resource-type", path.directory ? "directory" : "file");
@@ -92,13 +93,17 @@ AnswerTask get_path_properties(const Call& call) {
 
 AnswerTask delete_path(const Call& call) {
   CO_TRY_ASSIGN(const bool recursive, call.query.flag("recursive"));
-  const std::string name = clean_path(call.target.blob);
+  const std::string& name = call.target.blob;
   CO_TRY_ASSIGN(const Path path, co_await find_path(call, name));
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   if (path.directory) {
     CO_TRY_ASSIGN(const bool full, co_await has_children(call, name));
     if (full && !recursive) co_return refuse(code::kDirectoryNotEmpty);
-    CO_TRY(co_await remove_below(call, name));
+    CO_TRY(check_path(conditions, path, call.now()));
+    if (full) {
+      CO_TRY(require_below(call, call.identity, name));
+      CO_TRY(co_await remove_below(call, name));
+    }
   }
   if (path.info) {
     object::RemoveRequest remove;

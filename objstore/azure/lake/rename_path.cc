@@ -31,10 +31,10 @@ Result<std::string> source_path(const Call& call) {
 
 // A signature for the new name says nothing of the old one. The source's own signature, or else the
 // request's, must allow to move or delete it.
-Status check_source_grant(const Call& call, const std::string& from) {
+Result<Identity> mover_of(const Call& call, const std::string& from) {
   static constexpr OperationInfo kMoveAway = {
       .name = "Path Create", .method = "PUT", .action = "s3:DeleteObject", .letters = "md"};
-  if (!call.identity.grant) return {};
+  if (!call.identity.grant) return call.identity;
   const std::string_view field = call.fields().get("x-ms-rename-source");
   const size_t question = field.find('?');
   TRY_ASSIGN(const front::Parameters own,
@@ -43,20 +43,27 @@ Status check_source_grant(const Call& call, const std::string& from) {
   const front::Parameters& query = has_grant(own) ? own : call.query;
   Target source = call.target;
   source.blob = from;
-  TRY_ASSIGN(const Identity mover,
-             call.service.authenticator.identify(call.head, call.peer, source, query));
-  return check_grant_of({call.service, kMoveAway, call.head, call.peer, source, query, mover,
-                         call.body, call.bucket, call.rules, call.settings});
+  TRY_ASSIGN(Identity mover, call.service.authenticator.identify_url(call.head, source, query));
+  TRY(check_grant_of({call.service, kMoveAway, call.head, source, query, mover, call.body,
+                      call.bucket, call.rules, call.settings}));
+  return mover;
 }
 
+// seen: the version that the conditions on the source were asked of; null: whichever is there.
 async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string from,
-                                                  std::string to, object::Conditions conditions) {
-  CO_TRY(co_await require(call, "s3:GetObject", from));
-  CO_TRY(co_await require(call, "s3:DeleteObject", from));
-  CO_TRY(co_await require(call, "s3:PutObject", to));
-  object::VersionName name{call.bucket.name, from, {}};
-  CO_TRY_ASSIGN(const object::ObjectInfo info,
-                co_await call.service.store.describe(std::move(name)));
+                                                  std::string to, object::Conditions conditions,
+                                                  const object::ObjectInfo* seen = nullptr) {
+  const object::VersionName name{call.bucket.name, from, {}};
+  const object::VersionName new_name{call.bucket.name, to, {}};
+  wire::Terms stated;
+  stated.values.set("x-amz-copy-source", call.bucket.name + "/" + from);
+  CO_TRY(co_await require(call, "s3:GetObject", name));
+  CO_TRY(co_await require(call, "s3:DeleteObject", name));
+  CO_TRY(co_await require(call, "s3:PutObject", new_name, &stated));
+  CO_TRY_ASSIGN(const object::ObjectInfo info, co_await call.service.store.describe(name));
+  if (seen != nullptr && etag_of(*seen) != etag_of(info)) {
+    co_return refuse(code::kSourceConditionNotMet);
+  }
   object::CopyRequest copy;
   copy.source_bucket = call.bucket.name;
   copy.source_key = from;
@@ -66,7 +73,9 @@ async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string 
   copy.key = std::move(to);
   copy.conditions = std::move(conditions);
   copy.attributes = info.attributes;
-  copy.extras.owner = info.extras.owner;
+  const wire::Asker asker = asker_of(call);
+  copy.may_copy_tags = co_await wire::may_copy_tags(asker, call.rules, copy, call.rules);
+  copy.extras.owner = owner_of_new(call);
   copy.extras.azure = info.extras.azure;
   CO_TRY_ASSIGN(copy.encryption, encryption_of_new(call));
   CO_TRY_ASSIGN(object::CopyResult copied, co_await call.service.store.copy(std::move(copy)));
@@ -95,19 +104,37 @@ async::Task<Status> move_below(const Call& call, const std::string& from, const 
   }
 }
 
+// The x-ms-source- conditions, and the source's lease.
+async::Task<Result<Path>> find_moved(const Call& call, const std::string& from) {
+  const object::VersionName name{call.bucket.name, from, {}};
+  CO_TRY(co_await require(call, "s3:DeleteObject", name));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields(), "x-ms-source-"));
+  if (conditions.tags) CO_TRY(co_await require(call, "s3:GetObjectTagging", name));
+  CO_TRY_ASSIGN(Path source, co_await find_path(call, from));
+  const Status holds = check_path(std::move(conditions), source, call.now());
+  if (holds.ok()) co_return std::move(source);
+  const std::string_view why = holds.error().reason;
+  const bool unmet = why == code::kConditionNotMet || why == code::kBlobExists;
+  co_return unmet ? refuse(code::kSourceConditionNotMet) : holds.error();
+}
+
 }  // namespace
 
 AnswerTask rename_path(const Call& call) {
   CO_TRY_ASSIGN(const std::string from, source_path(call));
-  const std::string to = clean_path(call.target.blob);
-  CO_TRY(check_source_grant(call, from));
-  CO_TRY(co_await require(call, "s3:DeleteObject", from));
-  CO_TRY_ASSIGN(const Path source, co_await find_path(call, from));
-  if (to.empty() || to == from || to.starts_with(from + "/")) co_return refuse(code::kPathExists);
+  const std::string& to = call.target.blob;
+  CO_TRY_ASSIGN(const Identity mover, mover_of(call, from));
+  CO_TRY_ASSIGN(const Path source, co_await find_moved(call, from));
+  if (to == from || to.starts_with(from + "/")) co_return refuse(code::kPathExists);
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   if (source.directory) {
     CO_TRY_ASSIGN(const bool taken, co_await has_children(call, to));
     if (taken) co_return refuse(code::kPathExists);
+    const Result<Path> there = co_await find_path(call, to);
+    if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
+    CO_TRY(check_path(conditions, there.ok() ? *there : Path(), call.now()));
+    CO_TRY(require_below(call, mover, from));
+    CO_TRY(require_below(call, call.identity, from));
     CO_TRY(co_await move_below(call, from, to));
   }
   Answer answer = empty_answer(201);
@@ -125,7 +152,7 @@ AnswerTask rename_path(const Call& call) {
   object::Conditions rules =
       conditions_of_change(std::move(conditions), call.now(), Change::kNewVersion, std::move(edit));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
-                co_await move_blob(call, from, to, std::move(rules)));
+                co_await move_blob(call, from, to, std::move(rules), &*source.info));
   co_return changed_answer(201, info);
 }
 

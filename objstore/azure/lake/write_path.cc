@@ -31,11 +31,10 @@ AnswerTask append_piece(const Call& call) {
   CO_TRY_ASSIGN(StatedBody stated, stated_body(call.head));
   object::PutBlockRequest put;
   put.bucket = call.bucket.name;
-  put.key = clean_path(call.target.blob);
+  put.key = call.target.blob;
   put.name = piece_name(position);
   put.size_bytes = stated.bytes;
-  BlobConditions conditions;
-  conditions.lease_id = call.fields().get("x-ms-lease-id");
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   put.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
   CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
   TransferBody body(call.body, std::move(stated));
@@ -67,13 +66,17 @@ AnswerTask flush(const Call& call) {
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   object::CommitBlocksRequest commit;
   commit.bucket = call.bucket.name;
-  commit.key = clean_path(call.target.blob);
+  commit.key = call.target.blob;
   object::VersionName name{commit.bucket, commit.key, {}};
   CO_TRY_ASSIGN(const object::BlockLists lists,
                 co_await call.service.composed.list_blocks(std::move(name)));
   if (!lists.object) co_return refuse(code::kPathNotFound);
   CO_TRY_ASSIGN(commit.blocks, pieces_until(lists, position));
-  if (commit.blocks.empty()) co_return changed_answer(200, *lists.object);
+  if (commit.blocks.empty()) {
+    CO_TRY_ASSIGN(const BlobState state, state_of(*lists.object));
+    CO_TRY(check_write(conditions, &*lists.object, state, call.now()));
+    co_return changed_answer(200, *lists.object);
+  }
   commit.behind_current = true;
   commit.attributes = lists.object->attributes;
   commit.extras = lists.object->extras;
@@ -98,7 +101,7 @@ AnswerTask set_properties(const Call& call) {
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   CO_TRY_ASSIGN(const Metadata properties, parse_properties(call.fields().get("x-ms-properties")));
   object::UpdateRequest update;
-  update.name = {call.bucket.name, clean_path(call.target.blob), {}};
+  update.name = call.current();
   update.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
   update.edit = [&properties](object::Attributes& attributes, object::Extras&) -> Status {
     attributes.user_metadata = properties;

@@ -10,7 +10,6 @@
 #include "common/digest/checksum.h"
 #include "objstore/azure/request/errors.h"
 #include "objstore/azure/request/shared_key.h"
-#include "objstore/wire/local_program.h"
 
 namespace strata::azure {
 
@@ -57,9 +56,8 @@ Status check_date(const http::Fields& fields, io::WallTime now) {
 
 }  // namespace
 
-std::optional<Authenticator::Account> Authenticator::find_account(const std::string& name,
-                                                                  const http::RequestHead& head,
-                                                                  std::string_view peer) const {
+std::optional<Authenticator::Account> Authenticator::find_account(
+    const std::string& name, const http::RequestHead& head) const {
   Account account;
   if (const auto owner = credentials_.find(name);
       owner != nullptr && owner->session_token.empty()) {
@@ -69,48 +67,49 @@ std::optional<Authenticator::Account> Authenticator::find_account(const std::str
     if (auto raw = codec::from_base64(owner->secret)) account.keys.push_back(std::move(*raw));
     return account;
   }
-  if (name != kDevelopmentAccount || options_.open_key.empty() ||
-      !wire::is_local_program(head, peer, options_.open_anywhere)) {
-    return std::nullopt;
-  }
-  const auto owner = credentials_.find(options_.open_key);
+  if (name != kDevelopmentAccount || !why_unknown(name, head).empty()) return std::nullopt;
+  const auto owner = credentials_.find(options_.local.key);
   if (owner == nullptr) return std::nullopt;
   account.caller = owner->caller;
   account.keys.push_back(*codec::from_base64(kDevelopmentKey));
   return account;
 }
 
-Result<Identity> Authenticator::identify(const http::RequestHead& head, std::string_view peer,
-                                         const Target& target,
+std::string Authenticator::why_unknown(const std::string& name,
+                                       const http::RequestHead& head) const {
+  if (name != kDevelopmentAccount || credentials_.find(name) != nullptr) return {};
+  if (!options_.local.key.empty()) return wire::why_not_local(options_.local, head);
+  return "The development account counts only on a server with --azure-clients local.";
+}
+
+Result<Identity> Authenticator::identify(const http::RequestHead& head, const Target& target,
                                          const front::Parameters& query) const {
   const std::string_view authorization = trim(head.fields.get("authorization"));
   if (head.fields.count("authorization") > 1) return refuse(code::kInvalidAuthentication);
-  Identity identity;
-  if (authorization.empty() && !has_grant(query)) {
-    identity.caller = access::Caller::anonymous();
-    return identity;
-  }
-  const std::optional<Account> account = find_account(target.account, head, peer);
-  if (!authorization.empty()) {
-    if (ascii_iequals(authorization.substr(0, 7), "bearer ")) {
-      if (options_.tokens == nullptr || !account) {
-        return refuse(code::kInvalidAuthentication,
-                      "This server cannot check a token: use an account's key or a SAS.");
-      }
-      TRY(options_.tokens->check(trim(authorization.substr(7)), clock_.wall_now()));
-      identity.caller = account->caller;
-      return identity;
+  if (authorization.empty())
+    return has_grant(query) ? identify_url(head, target, query) : Identity();
+  const std::optional<Account> account = find_account(target.account, head);
+  if (ascii_iequals(authorization.substr(0, 7), "bearer ")) {
+    if (options_.tokens == nullptr || !account) {
+      return refuse(code::kInvalidAuthentication,
+                    "This server cannot check a token: use an account's key or a SAS.");
     }
-    const std::optional<SharedKeyClaim> claim = parse_shared_key(authorization);
-    if (!claim) return refuse(code::kInvalidAuthentication);
-    if (!account || claim->account != target.account ||
-        !signed_request(*claim, account->keys, head, target, query)) {
-      return refuse(code::kAuthenticationFailed);
-    }
-    TRY(check_date(head.fields, clock_.wall_now()));
-    identity.caller = account->caller;
-    return identity;
+    TRY(options_.tokens->check(trim(authorization.substr(7)), clock_.wall_now()));
+    return Identity{account->caller, {}};
   }
+  const std::optional<SharedKeyClaim> claim = parse_shared_key(authorization);
+  if (!claim) return refuse(code::kInvalidAuthentication);
+  if (!account || claim->account != target.account ||
+      !signed_request(*claim, account->keys, head, target, query)) {
+    return refuse(code::kAuthenticationFailed);
+  }
+  TRY(check_date(head.fields, clock_.wall_now()));
+  return Identity{account->caller, {}};
+}
+
+Result<Identity> Authenticator::identify_url(const http::RequestHead& head, const Target& target,
+                                             const front::Parameters& query) const {
+  const std::optional<Account> account = find_account(target.account, head);
   if (!account) return refuse(code::kAuthenticationFailed);
   TRY_ASSIGN(Grant grant, parse_grant(query));
   std::vector<std::string> keys = account->keys;
@@ -123,9 +122,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head, std::str
   if (!raw || !signed_by(keys, grant_text(grant, target, query), *raw)) {
     return refuse(code::kAuthenticationFailed, "Signature did not match.");
   }
-  identity.caller = account->caller;
-  identity.grant = std::move(grant);
-  return identity;
+  return Identity{account->caller, std::move(grant)};
 }
 
 }  // namespace strata::azure

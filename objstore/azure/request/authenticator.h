@@ -21,18 +21,16 @@
 #include "objstore/azure/request/bearer_token.h"
 #include "objstore/azure/request/shared_access.h"
 #include "objstore/azure/request/target.h"
+#include "objstore/wire/local_program.h"
 
 namespace strata::azure {
 
 inline constexpr std::string_view kDevelopmentAccount = "devstoreaccount1";
 
 struct AuthenticatorOptions {
-  // The access key of whom the development account stands for. Empty: for nobody.
-  std::string open_key;
-  // Its clients may come from other machines: for containers, whose clients come from outside.
-  bool open_anywhere = false;
+  wire::LocalPrograms local{};  // whom the development account stands for, and from where
   // What checks tokens; null: none is believed.
-  std::shared_ptr<const TokenCheck> tokens;
+  std::shared_ptr<const TokenCheck> tokens{};
 };
 
 struct Identity {
@@ -47,9 +45,14 @@ class Authenticator {
                 AuthenticatorOptions options)
       : credentials_(credentials), clock_(clock), options_(std::move(options)) {}
 
-  [[nodiscard]] Result<Identity> identify(const http::RequestHead& head, std::string_view peer,
-                                          const Target& target,
+  [[nodiscard]] Result<Identity> identify(const http::RequestHead& head, const Target& target,
                                           const front::Parameters& query) const;
+  // By the signature in the query alone, which may be that of a source that the request names.
+  [[nodiscard]] Result<Identity> identify_url(const http::RequestHead& head, const Target& target,
+                                              const front::Parameters& query) const;
+  // Why the development account does not count for this client; empty for other accounts.
+  [[nodiscard]] std::string why_unknown(const std::string& name,
+                                        const http::RequestHead& head) const;
 
   // An account as its clients sign for it.
   struct Account {
@@ -58,8 +61,7 @@ class Authenticator {
   };
   // nullopt: there is none of that name for that client.
   [[nodiscard]] std::optional<Account> find_account(const std::string& name,
-                                                    const http::RequestHead& head,
-                                                    std::string_view peer) const;
+                                                    const http::RequestHead& head) const;
 
  private:
   const access::CredentialSource& credentials_;

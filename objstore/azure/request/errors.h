@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/front/answer.h"
 
 namespace strata::azure {
 
@@ -81,11 +82,8 @@ inline constexpr std::string_view kDirectoryNotEmpty = "DirectoryNotEmpty";
 inline constexpr std::string_view kInvalidFlush = "InvalidFlushPosition";
 }  // namespace code
 
-struct WireError {
-  int status = 500;
-  std::string_view code;
-  std::string message;
-};
+using front::WireError;
+
 // Never tells of internals: what is wrong inside is for the log.
 [[nodiscard]] WireError to_wire(const Error& error);
 

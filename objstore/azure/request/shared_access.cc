@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "common/access/global_context.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
@@ -74,19 +73,27 @@ std::string canonical_name(const Grant& grant, const Target& target,
   return depth == 0 ? name : name + "/" + target.blob.substr(0, end);
 }
 
-bool in_range(std::string_view range, std::string_view peer) {
+bool in_range(std::string_view range, std::string_view client) {
   const size_t dash = range.find('-');
   const auto number = [](std::string_view text) -> std::optional<uint32_t> {
     in_addr address{};
     if (inet_pton(AF_INET, std::string(text).c_str(), &address) != 1) return std::nullopt;
     return ntohl(address.s_addr);
   };
-  std::string_view own = access::address_of_peer(peer);
-  if (own.starts_with("::ffff:")) own.remove_prefix(7);
   const auto first = number(range.substr(0, dash));
   const auto last = dash == std::string_view::npos ? first : number(range.substr(dash + 1));
-  const auto asked = number(own);
+  const auto asked = number(client);
   return first && last && asked && *first <= *asked && *asked <= *last;
+}
+
+// What a user delegates holds only while the key does that signed it.
+Status limit_to_key(const front::Parameters& query, Grant& grant) {
+  const std::optional<io::WallTime> from = parse_grant_time(query.get("skt"));
+  const std::optional<io::WallTime> until = parse_grant_time(query.get("ske"));
+  if (!from || !until || !grant.expiry) return malformed("ske");
+  grant.start = std::max(grant.start.value_or(*from), *from);
+  grant.expiry = std::min(*grant.expiry, *until);
+  return {};
 }
 
 }  // namespace
@@ -129,6 +136,12 @@ Result<Grant> parse_grant(const front::Parameters& query) {
     if (!grant.expiry) return malformed("se");
   }
   if (grant.identifier.empty() && !grant.expiry) return malformed("se");
+  // Only a service's signature covers the name of a stored policy.
+  if (!grant.identifier.empty() && grant.kind != Grant::Kind::kService) return malformed("si");
+  if (grant.kind == Grant::Kind::kDelegation) TRY(limit_to_key(query, grant));
+  for (const std::string name : {"ses", "suoid", "sduoid", "skdutid", "srh", "srq"}) {
+    if (!query.get(name).empty()) return not_supported("A shared access signature with " + name);
+  }
   for (const Override& row : kOverrides) {
     if (const std::string* value = query.find(row.parameter)) {
       grant.fields.emplace_back(row.field, *value);
@@ -172,8 +185,7 @@ std::string delegation_key(std::string_view account_key, const front::Parameters
   return digest::hmac_sha256(as_bytes(account_key), as_bytes(text));
 }
 
-Status check_grant(const Grant& grant, const http::RequestHead& head, std::string_view peer,
-                   io::WallTime now) {
+Status check_grant(const Grant& grant, const http::RequestHead& head, io::WallTime now) {
   if (grant.start && now < *grant.start) {
     return refuse(code::kAuthenticationFailed, "Signature not valid in the specified time frame.");
   }
@@ -181,7 +193,7 @@ Status check_grant(const Grant& grant, const http::RequestHead& head, std::strin
     return refuse(code::kAuthenticationFailed, "Signature not valid in the specified time frame.");
   }
   if (grant.protocols == "https" && !head.secure) return refuse(code::kProtocolMismatch);
-  if (!grant.addresses.empty() && !in_range(grant.addresses, peer)) {
+  if (!grant.addresses.empty() && !in_range(grant.addresses, head.client)) {
     return refuse(code::kAddressMismatch);
   }
   return {};

@@ -34,7 +34,8 @@ struct Grant {
 
 // Whether the URL has one.
 [[nodiscard]] bool has_grant(const front::Parameters& query) noexcept;
-// Not yet verified. AuthenticationFailed for what is malformed.
+// Not yet verified. AuthenticationFailed for what is malformed, FeatureNotSupported for a
+// restriction that this server cannot keep.
 [[nodiscard]] Result<Grant> parse_grant(const front::Parameters& query);
 // What was signed.
 [[nodiscard]] std::string grant_text(const Grant& grant, const Target& target,
@@ -45,7 +46,7 @@ struct Grant {
 
 // Whether the grant holds here and now, for a request like this. Azure's error of what does not.
 [[nodiscard]] Status check_grant(const Grant& grant, const http::RequestHead& head,
-                                 std::string_view peer, io::WallTime now);
+                                 io::WallTime now);
 
 // "2026-12-24", "2026-12-24T10:00Z" and all that codec::parse_iso8601 takes.
 [[nodiscard]] std::optional<io::WallTime> parse_grant_time(std::string_view text);

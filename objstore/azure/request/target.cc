@@ -65,6 +65,12 @@ Result<Target> parse_target(std::string_view host, std::string_view raw_path) {
   return target;
 }
 
+std::string clean_path(std::string_view path) {
+  while (path.starts_with('/')) path.remove_prefix(1);
+  while (path.ends_with('/')) path.remove_suffix(1);
+  return std::string(path);
+}
+
 std::string bucket_of_container(std::string_view container) {
   for (const SystemContainer& system : kSystem) {
     if (system.container == container) return std::string(system.bucket);

@@ -23,6 +23,9 @@ struct Target {
 // InvalidUri for a bad escape or a name that is no UTF-8.
 [[nodiscard]] Result<Target> parse_target(std::string_view host, std::string_view raw_path);
 
+// A path of the Data Lake API: without slashes at its ends; empty: the root.
+[[nodiscard]] std::string clean_path(std::string_view path);
+
 // The bucket of a container, and back: some of Azure's own containers have names that S3 cannot
 // have.
 [[nodiscard]] std::string bucket_of_container(std::string_view container);

@@ -1,0 +1,188 @@
+#include "objstore/azure/azure_dialect.h"
+
+#include <utility>
+
+#include <fmt/ranges.h>
+
+#include "common/codec/http_date.h"
+#include "common/front/batch.h"
+#include "objstore/azure/call/permission.h"
+#include "objstore/azure/cloud_metadata.h"
+#include "objstore/azure/container/service_document.h"
+#include "objstore/azure/operation_table.h"
+#include "objstore/azure/request/errors.h"
+#include "objstore/azure/route.h"
+#include "objstore/wire/object_steps.h"
+
+namespace strata::azure {
+
+namespace {
+
+bool fits_in_batch(const http::RequestHead& head) {
+  return head.method == "DELETE" ||
+         (head.method == "PUT" && head.query.find("comp=tier") != std::string::npos);
+}
+
+constexpr front::BatchForm kBatch = {.calls_max = 256,
+                                     .bytes_max = 4 * kMiB,
+                                     .status = 202,
+                                     .fits = fits_in_batch,
+                                     .what_fits = "A batch holds Delete Blob or Set Blob Tier."};
+
+class AzureSteps final : public wire::ObjectSteps {
+ public:
+  AzureSteps(front::Request& request, Service& service)
+      : ObjectSteps(request, "azure", service), head_(request.head), service_(service) {}
+
+  async::Task<Status> identify() override {
+    request_.summary.operation = "unknown";
+    if (asks_for_cloud_metadata(head_)) co_return is_public("Get Cloud Metadata");
+    CO_TRY_ASSIGN(target_, parse_target(head_.fields.get("host"), head_.path));
+    CO_TRY_ASSIGN(query_, front::Parameters::parse(head_.query));
+    if (head_.method == "OPTIONS") co_return is_public("Preflight Blob Request");
+    // Each of its calls has its own signature.
+    if (query_.get("comp") == "batch") co_return is_public("Blob Batch");
+    CO_TRY_ASSIGN(row_, route(head_, query_, target_));
+    request_.summary.operation = row_->name;
+    name_resource(bucket_of_container(target_.container), target_.blob);
+    // Of another region's copy nothing can be changed.
+    if (!target_.secondary || row_->reads()) co_return Status();
+    co_return refuse("WriteOperationNotAllowed",
+                     "Writes go to the primary location of the account.");
+  }
+
+  Status authenticate() override {
+    Result<Identity> identity = service_.authenticator.identify(head_, target_, query_);
+    if (!identity.ok()) {
+      request_.hint = service_.authenticator.why_unknown(target_.account, head_);
+      return std::move(identity).error();
+    }
+    identity_ = std::move(*identity);
+    request_.caller = identity_.caller;
+    return {};
+  }
+
+  async::Task<Status> authorize() override {
+    if (!target_.container.empty() && row_->trait != Trait::kMakesContainer &&
+        row_->trait != Trait::kAnyLevel) {
+      CO_TRY(co_await find_bucket(bucket_of_container(target_.container)));
+    }
+    const Call call = this_call();
+    Status admitted = co_await admit(call);
+    co_return admitted;
+  }
+
+  AnswerTask run() override { return row_ != nullptr ? run_operation() : run_public(); }
+
+  [[nodiscard]] WireError word(const Error& error) const override {
+    return is_data_lake() ? to_data_lake(to_wire(error)) : to_wire(error);
+  }
+
+  [[nodiscard]] Answer render(const WireError& error, const http::Fields&) const override {
+    Answer answer = empty_answer(error.status);
+    http::Fields& fields = answer.head.fields;
+    fields.add("x-ms-error-code", std::string(error.code));
+    if (error.status == 304) return answer;
+    if (error.status == 401) {
+      fields.add("www-authenticate",
+                 "Bearer authorization_uri=https://login.microsoftonline.com/common/oauth2/"
+                 "authorize resource_id=https://storage.azure.com");
+    }
+    const std::string time = codec::format_iso8601(service_.clock.wall_now());
+    fields.add("content-type", is_data_lake() ? "application/json" : "application/xml");
+    answer.body = (is_data_lake() ? json_error : xml_error)(error, request_.id, time);
+    return answer;
+  }
+
+  void stamp(http::Fields& fields) const override {
+    fields.add("x-ms-request-id", request_.id);
+    const std::string* const version = head_.fields.find("x-ms-version");
+    fields.add("x-ms-version", version == nullptr ? "2021-12-02" : *version);
+    if (const std::string* client = head_.fields.find("x-ms-client-request-id")) {
+      fields.add("x-ms-client-request-id", *client);
+    }
+  }
+
+ private:
+  Status is_public(std::string_view operation) {
+    request_.summary.operation = operation;
+    request_.is_public = true;
+    return {};
+  }
+
+  [[nodiscard]] bool is_data_lake() const { return row_ != nullptr && row_->of_data_lake(); }
+
+  [[nodiscard]] Call this_call() const {
+    return {service_,  *row_,         head_,        target_,       query_,
+            identity_, request_.body, bucket_.info, bucket_.rules, bucket_.settings()};
+  }
+
+  AnswerTask run_operation() {
+    if (row_->handler == nullptr) co_return not_supported(row_->name);
+    CO_TRY(check_nothing_dropped(*row_, head_.fields));
+    const Call call = this_call();
+    Result<Answer> done = co_await row_->handler(call);
+    if (!done.ok() && row_->reads()) co_return hide_missing(call, std::move(done).error());
+    co_return std::move(done);
+  }
+
+  AnswerTask run_public() {
+    if (asks_for_cloud_metadata(head_)) co_return cloud_metadata(head_);
+    if (head_.method == "POST") {
+      Result<Answer> answers = co_await front::answer_batch(request_, kBatch, service_.memory);
+      co_return std::move(answers);
+    }
+    if (head_.method != "OPTIONS") co_return refuse(code::kUnsupportedVerb);
+    if (head_.fields.get("origin").empty() ||
+        head_.fields.get("access-control-request-method").empty()) {
+      co_return missing_header("Origin");
+    }
+    Answer answer = empty_answer(200);
+    CO_TRY_ASSIGN(const Cors cors, co_await allow_origin(answer.head.fields));
+    if (cors != Cors::kAllowed) co_return refuse("CorsPreflightFailure");
+    co_return std::move(answer);
+  }
+
+  // Azure has them for the service, not for a container.
+  async::Task<Result<CorsRules>> cors_rules() override {
+    CO_TRY_ASSIGN(ServiceDocument document, co_await read_service_document(service_.store));
+    co_return std::make_shared<const settings::CorsConfiguration>(std::move(document.cors));
+  }
+
+  [[nodiscard]] CorsFields cors_fields(const settings::CorsRule* rule,
+                                       const settings::CorsRequest& request) const override {
+    if (rule == nullptr) return {{"vary", "Origin"}};
+    CorsFields fields = {{"access-control-allow-credentials", "true"}};
+    const auto add = [&fields](std::string_view name, const auto& value) {
+      fields.emplace_back("access-control-" + std::string(name), fmt::format("{}", value));
+    };
+    add("allow-origin", settings::allowed_origin(*rule, request.origin));
+    if (head_.method != "OPTIONS") {
+      add("expose-headers", fmt::to_string(fmt::join(rule->expose_headers, ",")));
+      return fields;
+    }
+    add("allow-methods", request.method);
+    add("allow-headers", fmt::to_string(fmt::join(request.headers, ",")));
+    add("max-age", rule->max_age_seconds.value_or(0));
+    return fields;
+  }
+
+  const http::RequestHead& head_;
+  Service& service_;
+  Target target_;
+  front::Parameters query_;
+  const OperationInfo* row_ = nullptr;  // null: the request is public
+  Identity identity_;
+};
+
+}  // namespace
+
+AzureDialect::AzureDialect(wire::Service service, Config config, RandomSource& random)
+    : service_{service, object::ComposedObjects(service.store), random,
+               Authenticator(service.directory, service.clock, std::move(config.clients))} {}
+
+std::unique_ptr<front::Steps> AzureDialect::begin(front::Request& request) {
+  return std::make_unique<AzureSteps>(request, service_);
+}
+
+}  // namespace strata::azure

@@ -1,0 +1,31 @@
+// AzureDialect: Azure Blob Storage and its Data Lake API as the pipeline sees them.
+//
+// Thread rule: as front::Dialect.
+#pragma once
+
+#include <memory>
+
+#include "common/base/random.h"
+#include "common/front/dialect.h"
+#include "objstore/azure/call/call.h"
+#include "objstore/azure/request/authenticator.h"
+#include "objstore/wire/service.h"
+
+namespace strata::azure {
+
+struct Config {
+  AuthenticatorOptions clients{};  // whom the development account stands for
+};
+
+class AzureDialect final : public front::Dialect {
+ public:
+  // random outlives this, and is used from any thread.
+  AzureDialect(wire::Service service, Config config, RandomSource& random);
+
+  [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
+
+ private:
+  Service service_;
+};
+
+}  // namespace strata::azure
