@@ -1,3 +1,3 @@
-foreach(room disks images ec2 ebs gce)
+foreach(room disks images wire ec2 ebs gce)
   add_subdirectory(${room})
 endforeach()

@@ -22,10 +22,10 @@ struct Lease final : device::ExportLease {
 }  // namespace
 
 Result<std::unique_ptr<MemoryExports>> MemoryExports::create(
-    device::ExportTable& others, const std::vector<VolumeWish>& wishes) {
+    device::ExportTable& others, const std::vector<MemoryVolume>& wishes) {
   std::unique_ptr<MemoryExports> self(new MemoryExports(others));
   const std::vector<device::ExportInfo> taken = others.exports();
-  for (const VolumeWish& wish : wishes) {
+  for (const MemoryVolume& wish : wishes) {
     TRY(volume::check_volume_name(wish.name));
     TRY(volume::check_volume_size(wish.size_bytes));
     const bool is_taken =

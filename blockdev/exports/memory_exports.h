@@ -10,16 +10,20 @@
 
 #include "blockdev/device/export_table.h"
 #include "blockdev/device/memory_device.h"
-#include "strata/options/options.h"
 
 namespace strata::exports {
+
+struct MemoryVolume {
+  std::string name;
+  uint64_t size_bytes = 0;
+};
 
 class MemoryExports final : public device::ExportTable {
  public:
   // `others` outlives this; what it has comes first. kInvalidArgument for a name or size that no
   // volume can have, kAlreadyExists for a name that is taken, kNoSpace if there is no such memory.
   [[nodiscard]] static Result<std::unique_ptr<MemoryExports>> create(
-      device::ExportTable& others, const std::vector<VolumeWish>& wishes);
+      device::ExportTable& others, const std::vector<MemoryVolume>& wishes);
 
   [[nodiscard]] std::vector<device::ExportInfo> exports() const override;
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(std::string_view name) override;

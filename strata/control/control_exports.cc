@@ -1,13 +1,10 @@
 #include "strata/control/control_exports.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstring>
 #include <nlohmann/json.hpp>
 
 #include "common/codec/json.h"
-#include "strata/control/control_volumes.h"
 
 namespace strata::roof {
 namespace {
@@ -68,23 +65,6 @@ ControlRoute exports_route(exports::VhostExports& exports) {
   return [&exports](const std::string& method, const std::string& path, const std::string& body) {
     return answer_exports(exports, method, std::string_view(path).substr(std::strlen(kExportsPath)),
                           body);
-  };
-}
-
-ControlRoute with_exports(ControlRoute volumes, exports::VhostExports& exports) {
-  return [volumes = std::move(volumes), &exports](
-             const std::string& method, const std::string& path, const std::string& body) {
-    const VolumeRequest asked = volume_request(method, path);
-    if (asked.goes && exports.has(asked.name)) {
-      return control_error(Error(
-          Code::kConflict, fmt::format("the volume '{0}' is a virtual machine's disk; end that "
-                                       "first: strata volume unexport {0}",
-                                       asked.name)));
-    }
-    ControlAnswer out = volumes(method, path, body);
-    constexpr int kOk = 200;
-    if (asked.resizes && out.status == kOk) exports.refresh(asked.name);
-    return out;
   };
 }
 

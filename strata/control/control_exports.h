@@ -18,8 +18,4 @@ namespace strata::roof {
 // The exports outlive the route.
 [[nodiscard]] ControlRoute exports_route(exports::VhostExports& exports);
 
-// The volumes' route, with what the exports have to do with it: an exported volume is not deleted
-// or renamed, and one that grew is announced to its machine.
-[[nodiscard]] ControlRoute with_exports(ControlRoute volumes, exports::VhostExports& exports);
-
 }  // namespace strata::roof

@@ -1,13 +1,10 @@
 #include "strata/control/control_instances.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstring>
 #include <nlohmann/json.hpp>
 
 #include "common/codec/json.h"
-#include "strata/control/control_volumes.h"
 
 namespace strata::roof {
 namespace {
@@ -77,23 +74,6 @@ ControlRoute instances_route(exports::Instances& instances, const volume::Catalo
     }
     return control_error(
         Error(Code::kUnsupported, "instances take GET and POST, and one of them DELETE"));
-  };
-}
-
-ControlRoute with_instances(ControlRoute route, const exports::Instances& instances,
-                            const volume::Catalog& volumes) {
-  return [route = std::move(route), &instances, &volumes](
-             const std::string& method, const std::string& path, const std::string& body) {
-    const VolumeRequest asked = volume_request(method, path);
-    if (!asked.goes) return route(method, path, body);
-    const std::vector<volume::VolumeKey> all = volumes.keys();
-    const auto found = std::ranges::find(all, asked.name, &volume::VolumeKey::name);
-    const auto kept = found == all.end() ? std::nullopt : instances.reservation(found->id);
-    if (!kept) return route(method, path, body);
-    return control_error(Error(
-        Code::kConflict, fmt::format("the volume '{}' is attached to the instance {}; detach it "
-                                     "first, by EC2's call DetachVolume",
-                                     asked.name, kept->instance)));
   };
 }
 

@@ -21,9 +21,4 @@ namespace strata::roof {
 [[nodiscard]] ControlRoute instances_route(exports::Instances& instances,
                                            const volume::Catalog& volumes, std::string owner);
 
-// The volumes' route, with what instances have to do with it: a volume that is attached to one is
-// not deleted or renamed.
-[[nodiscard]] ControlRoute with_instances(ControlRoute route, const exports::Instances& instances,
-                                          const volume::Catalog& volumes);
-
 }  // namespace strata::roof

@@ -1,13 +1,10 @@
 #include "strata/control/control_ublk.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cstring>
 #include <nlohmann/json.hpp>
 
 #include "common/codec/json.h"
-#include "strata/control/control_volumes.h"
 
 namespace strata::roof {
 namespace {
@@ -79,22 +76,6 @@ ControlRoute ublk_route(exports::UblkDevices& devices) {
   return [&devices](const std::string& method, const std::string& path, const std::string& body) {
     return answer_ublk(devices, method, std::string_view(path).substr(std::strlen(kUblkPath)),
                        body);
-  };
-}
-
-ControlRoute with_ublk(ControlRoute volumes, exports::UblkDevices& devices) {
-  return [volumes = std::move(volumes), &devices](
-             const std::string& method, const std::string& path, const std::string& body) {
-    const VolumeRequest asked = volume_request(method, path);
-    if (const std::string device = asked.goes ? devices.path_of(asked.name) : ""; !device.empty()) {
-      return control_error(Error(Code::kConflict, fmt::format("the volume '{0}' is {1}; detach it "
-                                                              "first: strata volume detach {0}",
-                                                              asked.name, device)));
-    }
-    ControlAnswer out = volumes(method, path, body);
-    constexpr int kOk = 200;
-    if (asked.resizes && out.status == kOk) devices.refresh(asked.name);
-    return out;
   };
 }
 

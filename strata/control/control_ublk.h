@@ -18,8 +18,4 @@ namespace strata::roof {
 // The devices outlive the route.
 [[nodiscard]] ControlRoute ublk_route(exports::UblkDevices& devices);
 
-// The volumes' route, with what the devices have to do with it: a volume that is a device is not
-// deleted or renamed, and when one has grown the kernel is told.
-[[nodiscard]] ControlRoute with_ublk(ControlRoute volumes, exports::UblkDevices& devices);
-
 }  // namespace strata::roof

@@ -1,7 +1,6 @@
 #include "strata/control/control_volumes.h"
 
 #include <fmt/format.h>
-#include <poll.h>
 
 #include <chrono>
 #include <cstring>
@@ -16,27 +15,6 @@ namespace {
 
 Error wrong_method(std::string_view what, std::string_view methods) {
   return Error(Code::kUnsupported, fmt::format("{} takes {}", what, methods));
-}
-
-// A client that has left is known a little longer, on a busy machine the longest: whoever deletes a
-// volume right after its last use waits for that. An attached volume is in use for good.
-constexpr std::chrono::seconds kLeavingTime{1};
-
-template <typename Change>
-auto when_left(const volume::Catalog& catalog, const std::string& name, Change change) {
-  auto done = change();
-  const auto in_use = [&] {
-    if (done.ok() || done.error().reason != volume::kInUseReason) return false;
-    const auto now = catalog.show(name);
-    return now.ok() && now->clients > 0 && now->attachments.empty();
-  };
-  const Deadline deadline = Deadline::after(kLeavingTime);
-  while (in_use() && !deadline.passed(std::chrono::steady_clock::now())) {
-    constexpr int kPauseMs = 10;
-    poll(nullptr, 0, kPauseMs);
-    done = change();
-  }
-  return done;
 }
 
 Result<nlohmann::json> rbd_snapshots(volume::Catalog& catalog, const std::string& name,
@@ -134,10 +112,11 @@ Result<nlohmann::json> fsck(volume::Catalog& catalog, const std::string& name,
   return out;
 }
 
-Result<nlohmann::json> act(volume::Catalog& catalog, const std::string& name,
+Result<nlohmann::json> act(const exports::VolumeService& volumes, const std::string& name,
                            const std::string& action, const std::string& text) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   if (!request.is_object()) return Error(Code::kInvalidArgument, "the request must be an object");
+  volume::Catalog& catalog = volumes.catalog();
   if (action == "fsck") return fsck(catalog, name, request);
   if (action == "rbd-snapshot") return rbd_snapshots(catalog, name, request);
   volume::VolumeInfo info;
@@ -146,10 +125,10 @@ Result<nlohmann::json> act(volume::Catalog& catalog, const std::string& name,
     TRY_ASSIGN(info, catalog.set(name, change));
   } else if (action == "resize") {
     TRY_ASSIGN(const uint64_t size, codec::json_u64(request, "size_bytes"));
-    TRY_ASSIGN(info, catalog.resize(name, size));
+    TRY_ASSIGN(info, volumes.resize(name, size));
   } else if (action == "rename") {
     TRY_ASSIGN(const std::string to, codec::json_string(request, "to"));
-    TRY_ASSIGN(info, when_left(catalog, name, [&] { return catalog.rename(name, to); }));
+    TRY_ASSIGN(info, volumes.rename(name, to));
   } else if (action == "import") {
     TRY_ASSIGN(info, make_of_image(catalog, name, request));
   } else {
@@ -180,7 +159,7 @@ ControlAnswer answer_volumes(volume::Catalog& catalog, const std::string& method
   return {201, codec::dump_json(volume_json(*made))};
 }
 
-ControlAnswer answer_volume(volume::Catalog& catalog, const std::string& method,
+ControlAnswer answer_volume(const exports::VolumeService& volumes, const std::string& method,
                             const std::string& rest, const std::string& text) {
   // Names hold no character that a path would have to encode, so this is the name itself.
   const size_t slash = rest.find('/');
@@ -190,15 +169,15 @@ ControlAnswer answer_volume(volume::Catalog& catalog, const std::string& method,
   }
   if (slash != std::string::npos) {
     if (method != "POST") return control_error(wrong_method("an action of a volume", "POST"));
-    return answer_of(act(catalog, name, rest.substr(slash + 1), text));
+    return answer_of(act(volumes, name, rest.substr(slash + 1), text));
   }
   if (method == "GET") {
-    const Result<volume::VolumeInfo> info = catalog.show(name);
+    const Result<volume::VolumeInfo> info = volumes.catalog().show(name);
     if (!info.ok()) return control_error(info.error());
     return {200, codec::dump_json(volume_json(*info))};
   }
   if (method == "DELETE") {
-    const Status removed = when_left(catalog, name, [&] { return catalog.remove(name); });
+    const Status removed = volumes.remove(name);
     return removed.ok() ? ControlAnswer{200, "{}"} : control_error(removed.error());
   }
   return control_error(wrong_method("a volume", "GET and DELETE"));
@@ -323,16 +302,6 @@ nlohmann::json volume_json(const volume::VolumeInfo& info) {
   return out;
 }
 
-VolumeRequest volume_request(const std::string& method, const std::string& path) {
-  const size_t prefix = std::strlen(kVolumesPath) + 1;
-  const std::string rest = path.size() > prefix ? path.substr(prefix) : "";
-  const size_t slash = rest.find('/');
-  const std::string action = slash == std::string::npos ? "" : rest.substr(slash + 1);
-  return {.name = rest.substr(0, slash),
-          .goes = (method == "DELETE" && action.empty()) || action == "rename",
-          .resizes = action == "resize"};
-}
-
 ControlRoute image_files_route(volume::Catalog& catalog) {
   return [&catalog](const std::string& method, const std::string& path, const std::string& body) {
     if (method != "POST") return control_error(wrong_method(path, "POST"));
@@ -342,11 +311,11 @@ ControlRoute image_files_route(volume::Catalog& catalog) {
   };
 }
 
-ControlRoute volumes_route(volume::Catalog& catalog) {
-  return [&catalog](const std::string& method, const std::string& path, const std::string& body) {
+ControlRoute volumes_route(const exports::VolumeService& volumes) {
+  return [volumes](const std::string& method, const std::string& path, const std::string& body) {
     const std::string_view prefix = kVolumesPath;
-    if (path.size() == prefix.size()) return answer_volumes(catalog, method, body);
-    return answer_volume(catalog, method, path.substr(prefix.size() + 1), body);
+    if (path.size() == prefix.size()) return answer_volumes(volumes.catalog(), method, body);
+    return answer_volume(volumes, method, path.substr(prefix.size() + 1), body);
   };
 }
 

@@ -25,6 +25,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
+#include "blockdev/exports/volume_service.h"
 #include "blockdev/volume/catalog.h"
 #include "common/crypto/sealed_key.h"
 #include "strata/base/control_paths.h"
@@ -32,19 +33,10 @@
 
 namespace strata::roof {
 
-// The catalogue outlives the route.
-[[nodiscard]] ControlRoute volumes_route(volume::Catalog& catalog);
+[[nodiscard]] ControlRoute volumes_route(const exports::VolumeService& volumes);
 // POST /v1/image-files {"name", "path", "read_only", and limits}: a volume that is a raw image file
 // of the host.
 [[nodiscard]] ControlRoute image_files_route(volume::Catalog& catalog);
-
-// What a request to this route asks of a volume, for those who serve it elsewhere too.
-struct VolumeRequest {
-  std::string name = {};
-  bool goes = false;  // it is deleted or gets another name
-  bool resizes = false;
-};
-[[nodiscard]] VolumeRequest volume_request(const std::string& method, const std::string& path);
 
 // Whether a request asks for a new volume on Ceph, by {"on": "ceph"}.
 [[nodiscard]] Result<bool> wants_ceph(const nlohmann::json& request);

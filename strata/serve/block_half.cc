@@ -150,8 +150,10 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
   TRY_ASSIGN(self->instances_, exports::Instances::open(files, options.data, ground.clock, random));
   self->guarded_exports_ =
       std::make_unique<exports::InstanceExports>(*self->exports_, *volumes, *self->instances_);
+  std::vector<exports::MemoryVolume> in_memory;
+  for (const auto& [name, bytes] : options.memory_volumes) in_memory.push_back({name, bytes});
   TRY_ASSIGN(self->all_exports_,
-             exports::MemoryExports::create(*self->guarded_exports_, options.memory_volumes));
+             exports::MemoryExports::create(*self->guarded_exports_, in_memory));
   TRY_ASSIGN(
       self->ublk_,
       exports::UblkDevices::open(

@@ -12,6 +12,7 @@
 #include "blockdev/exports/snapshot_exports.h"
 #include "blockdev/exports/ublk_devices.h"
 #include "blockdev/exports/vhost_exports.h"
+#include "blockdev/exports/volume_service.h"
 #include "blockdev/nbd/server.h"
 #include "blockdev/snapshot/service.h"
 #include "blockdev/snapshot/uploads.h"
@@ -64,6 +65,9 @@ class BlockHalf {
   void stop(Deadline deadline);
 
   [[nodiscard]] volume::Catalog& catalog() noexcept { return *catalog_; }
+  [[nodiscard]] exports::VolumeService volumes() noexcept {
+    return exports::VolumeService(*catalog_, {instances_.get(), ublk_.get(), vhost_.get()});
+  }
   [[nodiscard]] snapshot::SnapshotService& snapshots() noexcept { return *snapshots_; }
   // Snapshots that clients write by blocks.
   [[nodiscard]] snapshot::SnapshotUploads& uploads() noexcept { return *uploads_; }

@@ -3,37 +3,14 @@
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
-#include "common/base/parse.h"
-#include "objstore/rules/decision.h"
 #include "objstore/rules/encryption_choice.h"
-#include "objstore/rules/parsed_settings.h"
+#include "objstore/wire/permission.h"
 
 namespace strata::roof {
 namespace {
 
 // Images are mostly read from the beginning to the end, in small parts.
 constexpr size_t kWindowBytes = 4 * kMiB;
-
-// What policies may ask of a request about an object.
-class ObjectContext final : public access::GlobalContext {
- public:
-  ObjectContext(const access::Principal& who, const access::RequestFacts& facts,
-                const std::optional<object::Extras>& object)
-      : GlobalContext(who, facts), object_(object) {}
-  [[nodiscard]] Values find(std::string_view key) const override {
-    constexpr std::string_view kTag = "s3:existingobjecttag/";
-    if (key == "s3:resourceaccount") return if_any(facts().resource_account);
-    if (!key.starts_with(kTag)) return GlobalContext::find(key);
-    if (!object_) return std::nullopt;
-    for (const auto& [name, value] : object_->tags) {
-      if (ascii_iequals(name, key.substr(kTag.size()))) return one(value);
-    }
-    return std::nullopt;
-  }
-
- private:
-  const std::optional<object::Extras>& object_;
-};
 
 async::Task<Result<object::OpenObject>> open_object(object::ObjectStore& objects,
                                                     object::GetRequest request) {
@@ -66,7 +43,7 @@ async::Task<Status> put_object_from(object::ObjectStore& objects, object::PutReq
 
 class ObjectFile final : public image::ImageFile {
  public:
-  ObjectFile(object::ObjectStore& objects, async::LoopThreads& loops, BucketFile file,
+  ObjectFile(object::ObjectStore& objects, async::LoopThreads& loops, cloud::BucketFile file,
              std::string etag, uint64_t size_bytes)
       : objects_(objects),
         loops_(loops),
@@ -103,7 +80,7 @@ class ObjectFile final : public image::ImageFile {
 
   object::ObjectStore& objects_;
   async::LoopThreads& loops_;
-  const BucketFile file_;
+  const cloud::BucketFile file_;
   const std::string etag_;
   const uint64_t size_bytes_;
   uint64_t window_at_ = 0;
@@ -131,61 +108,61 @@ class WriterSource final : public async::ByteSource {
   std::atomic<uint64_t>& written_;
 };
 
+class ObjectFiles final : public cloud::BucketFiles {
+ public:
+  ObjectFiles(const wire::Service& objects, async::LoopThreads& loops, async::BlockingPool& pool)
+      : objects_(objects), loops_(loops), pool_(pool) {}
+
+  Status check(const access::Caller& caller, const access::RequestFacts& connection,
+               std::string_view action, const cloud::BucketFile& file) const override {
+    const Result<wire::Bucket> bucket = loops_.run(objects_.find_bucket(file.bucket));
+    if (!bucket.ok()) {
+      if (bucket.error().code != Code::kNotFound) return bucket.error();
+      return cloud::error(cloud::kValue,
+                          "The bucket " + file.bucket.substr(0, 64) + " does not exist.");
+    }
+    Status allowed = loops_.run(
+        wire::require({objects_, caller, connection}, {bucket->rules, action, file.key}));
+    if (allowed.ok() || allowed.error().code != Code::kPermissionDenied) return allowed;
+    return Error(Code::kPermissionDenied, cloud::kDenied,
+                 "You are not authorized to perform: " + std::string(action) + " on s3://" +
+                     file.bucket + "/" + file.key);
+  }
+
+  Result<std::unique_ptr<image::ImageFile>> open(const cloud::BucketFile& file) const override {
+    object::GetRequest request;
+    request.bucket = file.bucket;
+    request.key = file.key;
+    TRY_ASSIGN(const auto opened, loops_.run(open_object(objects_.store, std::move(request))));
+    return std::unique_ptr<image::ImageFile>(std::make_unique<ObjectFile>(
+        objects_.store, loops_, file, opened.info.etag, opened.info.size_bytes));
+  }
+
+  Status write(const std::string& account, const cloud::BucketFile& file, image::ImageWriter& image,
+               const std::atomic<bool>& cancelled, std::atomic<uint64_t>& written) const override {
+    TRY_ASSIGN(const wire::Bucket bucket, loops_.run(objects_.find_bucket(file.bucket)));
+    object::PutRequest request;
+    request.bucket = file.bucket;
+    request.key = file.key;
+    request.size_bytes = image.size_bytes();
+    request.extras.owner = wire::owner_of_new(bucket.rules, account);
+    TRY_ASSIGN(request.encryption, rules::default_choice(objects_.key_place(), bucket.settings()));
+    WriterSource source(image, pool_, cancelled, written);
+    return loops_.run(put_object_from(objects_.store, std::move(request), source));
+  }
+
+ private:
+  const wire::Service& objects_;
+  async::LoopThreads& loops_;
+  async::BlockingPool& pool_;
+};
+
 }  // namespace
 
-Status BucketFiles::check(const access::Caller& caller, const access::RequestFacts& connection,
-                          std::string_view action, const BucketFile& file) const {
-  const auto bucket = ground_.loops.run(ground_.objects.bucket(file.bucket));
-  if (!bucket.ok()) {
-    if (bucket.error().code != Code::kNotFound) return bucket.error();
-    return cloud::error(cloud::kValue,
-                        "The bucket " + file.bucket.substr(0, 64) + " does not exist.");
-  }
-  TRY_ASSIGN(const rules::BucketRules rules,
-             rules::BucketRulesCache(ground_.owner).rules_of(*bucket));
-  object::VersionName name{file.bucket, file.key, {}};
-  TRY_ASSIGN(const std::optional<object::Extras> object,
-             ground_.loops.run(rules::object_in_question(ground_.objects, caller, rules, action,
-                                                         std::move(name))));
-  access::RequestFacts facts = connection;
-  facts.resource_account = rules.owner;
-  const ObjectContext context(*caller.principal, facts, object);
-  const rules::Question question{
-      caller, rules, {rules.name, file.key}, object ? &*object : nullptr};
-  TRY_ASSIGN(const access::Decision decision, rules::decide(question, action, context));
-  if (decision.allowed) return {};
-  return Error(Code::kPermissionDenied, cloud::kDenied,
-               "You are not authorized to perform: " + std::string(action) + " on s3://" +
-                   file.bucket + "/" + file.key);
-}
-
-Result<std::unique_ptr<image::ImageFile>> BucketFiles::open(const BucketFile& file) const {
-  object::GetRequest request;
-  request.bucket = file.bucket;
-  request.key = file.key;
-  const auto opened = ground_.loops.run(open_object(ground_.objects, std::move(request)));
-  if (!opened.ok()) return opened.error();
-  return std::unique_ptr<image::ImageFile>(std::make_unique<ObjectFile>(
-      ground_.objects, ground_.loops, file, opened->info.etag, opened->info.size_bytes));
-}
-
-Status BucketFiles::write(const std::string& account, const BucketFile& file,
-                          image::ImageWriter& image, const std::atomic<bool>& cancelled,
-                          std::atomic<uint64_t>& written) const {
-  TRY_ASSIGN(const object::BucketInfo bucket,
-             ground_.loops.run(ground_.objects.bucket(file.bucket)));
-  object::PutRequest request;
-  request.bucket = file.bucket;
-  request.key = file.key;
-  request.size_bytes = image.size_bytes();
-  TRY_ASSIGN(const rules::BucketRules rules,
-             rules::BucketRulesCache(ground_.owner).rules_of(bucket));
-  const bool by_bucket = rules.access->ownership == access::Ownership::kBucketOwnerEnforced;
-  if (!by_bucket && account != rules.owner) request.extras.owner = account;
-  const rules::KeyPlace keys{&ground_.keys, ground_.region, ground_.owner};
-  TRY_ASSIGN(request.encryption, rules::default_choice(keys, *rules::SettingsCache().of(bucket)));
-  WriterSource source(image, ground_.pool, cancelled, written);
-  return ground_.loops.run(put_object_from(ground_.objects, std::move(request), source));
+std::unique_ptr<cloud::BucketFiles> bucket_files(const wire::Service& objects,
+                                                 async::LoopThreads& loops,
+                                                 async::BlockingPool& pool) {
+  return std::make_unique<ObjectFiles>(objects, loops, pool);
 }
 
 }  // namespace strata::roof

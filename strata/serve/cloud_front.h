@@ -1,17 +1,17 @@
-// CloudFront: the clouds' APIs for volumes and snapshots, on the S3 port: EC2 and EBS direct.
+// CloudFront: the clouds' APIs for volumes and snapshots: EC2 and EBS direct on the S3 port, and
+// Compute Engine.
 #pragma once
 
 #include <memory>
 
-#include "blockdev/cloud/disks/cloud_images.h"
-#include "blockdev/cloud/disks/cloud_snapshots.h"
-#include "blockdev/cloud/disks/cloud_volumes.h"
-#include "blockdev/cloud/ebs/ebs_service.h"
-#include "blockdev/cloud/ec2/ec2_service.h"
-#include "blockdev/cloud/images/image_tasks.h"
+#include "blockdev/cloud/ebs/ebs_dialect.h"
+#include "blockdev/cloud/ec2/ec2_dialect.h"
 #include "strata/serve/object_half.h"
 
 namespace strata::roof {
+
+// The keys outlive the result. data: the server's folder.
+[[nodiscard]] cloud::CloudHelp cloud_help(encryption::KeyRing& keys, const std::string& data);
 
 // Thread rule: made before the S3 port serves, started and stopped with it, destroyed after.
 class CloudFront {
@@ -21,36 +21,39 @@ class CloudFront {
                                                                 ObjectHalf& objects,
                                                                 async::LoopThreads& loops,
                                                                 async::BlockingPool& pool,
-                                                                const std::string& region) {
-    std::unique_ptr<CloudFront> self(new CloudFront(ground));
-    TRY_ASSIGN(self->tasks_,
-               cloud::ImageTasks::open(self->snapshots_,
-                                       BucketFiles({objects.objects(), loops, pool, objects.keys(),
-                                                    region, ground.owner})));
-    self->ec2_ = std::make_unique<cloud::Ec2Service>(self->volumes_, self->snapshots_,
-                                                     self->images_, *self->tasks_, pool);
-    self->ebs_ = std::make_unique<cloud::EbsService>(self->snapshots_, pool);
-    objects.add_service(*self->ec2_);
-    objects.add_service(*self->ebs_);
-    return self;
-  }
+                                                                const std::string& region);
+
   void start() { tasks_->start(); }
   void stop() { tasks_->stop(); }
 
-  [[nodiscard]] cloud::CloudVolumes& volumes() noexcept { return volumes_; }
-  [[nodiscard]] cloud::CloudSnapshots& snapshots() noexcept { return snapshots_; }
-  [[nodiscard]] cloud::CloudImages& images() noexcept { return images_; }
+  // Whose a request on the S3 port is; null: none of these. Only the service that its signature
+  // names can say so: any path could be a bucket's. On any loop.
+  [[nodiscard]] front::Dialect* dialect_for(const http::RequestHead& /*head*/,
+                                            std::string_view signed_service) const noexcept {
+    if (signed_service == cloud::Ec2Dialect::kService) return ec2_.get();
+    return signed_service == cloud::EbsDialect::kService ? ebs_.get() : nullptr;
+  }
+  // This outlives the result. memory: null for no limit.
+  [[nodiscard]] std::unique_ptr<front::Dialect> compute_engine(front::Authenticate authenticate,
+                                                               MemoryAccount* memory);
 
  private:
-  explicit CloudFront(const cloud::CloudGround& ground)
-      : snapshots_(ground), volumes_(ground, snapshots_), images_(ground, snapshots_) {}
+  CloudFront(const cloud::CloudGround& ground, async::BlockingPool& pool, std::string region)
+      : pool_(pool),
+        region_(std::move(region)),
+        snapshots_(ground),
+        volumes_(ground, snapshots_),
+        images_(ground, snapshots_) {}
 
+  async::BlockingPool& pool_;
+  const std::string region_;
   cloud::CloudSnapshots snapshots_;
   cloud::CloudVolumes volumes_;
   cloud::CloudImages images_;
+  std::unique_ptr<cloud::BucketFiles> files_;
   std::unique_ptr<cloud::ImageTasks> tasks_;
-  std::unique_ptr<cloud::Ec2Service> ec2_;
-  std::unique_ptr<cloud::EbsService> ebs_;
+  std::unique_ptr<cloud::Ec2Dialect> ec2_;
+  std::unique_ptr<cloud::EbsDialect> ebs_;
 };
 
 }  // namespace strata::roof

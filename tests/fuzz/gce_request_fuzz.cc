@@ -1,4 +1,4 @@
-// fuzz-deps: strata_gce objstore_wire common_base
+// fuzz-deps: blockdev_cloud_gce common_front common_base
 // What a request to Compute Engine's wire says in its line and its document: refused or understood,
 // within bounds.
 #include <cstddef>
@@ -32,8 +32,8 @@ void fuzz_filter(std::string_view text) {
   const auto filter = GceFilter::parse(text);
   if (filter.ok()) (void)filter->holds(disk);
   const size_t half = text.size() / 2;
-  const auto pattern = TextPattern::parse(text.substr(0, half));
-  if (pattern.ok()) (void)pattern->matches(text.substr(half, 200));
+  const auto pattern = GceFilter::parse("name eq \"" + std::string(text.substr(0, half)) + "\"");
+  if (pattern.ok()) (void)pattern->holds({{"name", text.substr(half, 200)}});
 }
 
 }  // namespace

@@ -8,7 +8,6 @@
 #include "blockdev/volume/export_name.h"
 #include "common/base/log.h"
 #include "common/base/wait_until.h"
-#include "strata/attach/host_attach.h"
 
 namespace strata::cloud {
 namespace {
@@ -24,6 +23,12 @@ Status check_device_name(const std::string& name) {
   return cloud::error(cloud::kValue, "Value (" + name.substr(0, kDeviceNameMax) +
                                          ") for parameter device is invalid. It is not a valid "
                                          "EBS device name.");
+}
+
+// As EC2 calls the device of the volume with this id.
+std::string ec2_device_link(std::string id) {
+  std::erase(id, '-');
+  return "nvme-Amazon_Elastic_Block_Store_" + id;
 }
 
 Status forget_device(CloudNote& note) {
@@ -104,7 +109,7 @@ Status CloudVolumes::attach_here(const CloudVolume& volume, const AttachWish& wi
   };
   TRY(notes_.change(volume.id, volume.note, note_it));
   const std::string link = wish.link.empty() ? ec2_device_link(volume.id) : wish.link;
-  const auto real = attach_to_host({ground_.data, volume.info.name, link, wish.read_only});
+  const auto real = ground_.help.attach(volume.info.name, link, wish.read_only);
   if (!real.ok()) {
     (void)notes_.change(volume.id, volume.note, forget_device);
     return real.error();
@@ -172,8 +177,7 @@ Result<CloudVolume> CloudVolumes::detach(const std::string& account, const std::
   }
   // What this host has mounted is not taken from it, by force neither.
   const std::string& link = found.note.link;
-  TRY(detach_from_host(
-      {ground_.data, found.info.name, link.empty() ? ec2_device_link(found.id) : link}));
+  TRY(ground_.help.detach(found.info.name, link.empty() ? ec2_device_link(found.id) : link));
   TRY(notes_.change(found.id, found.note, forget_device));
   show_ended(found);
   return found;

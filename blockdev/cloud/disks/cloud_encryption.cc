@@ -1,11 +1,11 @@
 #include "blockdev/cloud/disks/cloud_encryption.h"
 
+#include <fmt/format.h>
+
 #include <nlohmann/json.hpp>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "common/codec/json.h"
-#include "objstore/encryption/volume_keys.h"
-#include "objstore/rules/encryption_choice.h"
 
 namespace strata::cloud {
 namespace {
@@ -28,21 +28,10 @@ Result<EncryptionDefaults> parse_defaults(Bytes text) {
 
 std::string CloudEncryption::key_arn(const std::string& account, std::string_view region,
                                      std::string_view master) {
-  return rules::key_arn({.region = region, .account = account}, master);
-}
-
-Result<std::string> CloudEncryption::master_of(const std::string& account, std::string_view region,
-                                               const std::string& key) {
-  const rules::KeyPlace place{.keys = &ground_.keys, .region = region, .account = account};
-  TRY_ASSIGN(const encryption::Choice choice, rules::kms_choice(place, key));
-  // The usual one is always there, by all of its names.
-  const bool make = choice.make_key || choice.key_name == encryption::kVolumeKeyName;
-  TRY(ground_.keys.key_to_wrap(choice.key_name, make));
-  return choice.key_name;
+  return fmt::format("arn:aws:kms:{}:{}:key/{}", region, account, master);
 }
 
 Result<CloudEncryption::DataKey> CloudEncryption::decide(const std::string& account,
-                                                         std::string_view region,
                                                          const EncryptionWish& wish,
                                                          const std::string& source) {
   const bool asked = wish.encrypted.value_or(false);
@@ -52,7 +41,7 @@ Result<CloudEncryption::DataKey> CloudEncryption::decide(const std::string& acco
   }
   std::string master;
   if (!wish.key.empty()) {
-    TRY_ASSIGN(master, master_of(account, region, wish.key));
+    TRY_ASSIGN(master, ground_.help.master_key(wish.key));
   }
   if (!source.empty()) {
     // What is encrypted stays so, with its own data key where no other master key is asked for.
@@ -96,11 +85,10 @@ Status CloudEncryption::set_encrypted(const std::string& account, bool encrypted
   return change(account, [&](EncryptionDefaults& now) { now.encrypted = encrypted; });
 }
 
-Status CloudEncryption::set_key(const std::string& account, std::string_view region,
-                                const std::string& key) {
+Status CloudEncryption::set_key(const std::string& account, const std::string& key) {
   std::string master;
   if (!key.empty()) {
-    TRY_ASSIGN(master, master_of(account, region, key));
+    TRY_ASSIGN(master, ground_.help.master_key(key));
   }
   return change(account, [&](EncryptionDefaults& now) { now.master = master; });
 }

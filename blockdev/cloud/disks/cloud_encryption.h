@@ -14,6 +14,9 @@
 
 namespace strata::cloud {
 
+// The master key of volumes for which none is named.
+inline constexpr std::string_view kUsualMasterKey = "aws/ebs";
+
 // What a call asks for.
 struct EncryptionWish {
   std::optional<bool> encrypted = {};
@@ -35,24 +38,20 @@ class CloudEncryption {
   // The new data key that a volume, copy or snapshot gets; nothing: it is as its source is, or in
   // the clear. source: the master key of what it begins as; empty: that, or nothing, is in the
   // clear.
-  [[nodiscard]] Result<DataKey> decide(const std::string& account, std::string_view region,
-                                       const EncryptionWish& wish, const std::string& source);
+  [[nodiscard]] Result<DataKey> decide(const std::string& account, const EncryptionWish& wish,
+                                       const std::string& source);
 
   [[nodiscard]] Result<EncryptionDefaults> defaults(const std::string& account);
   // Durable when it returns.
   [[nodiscard]] Status set_encrypted(const std::string& account, bool encrypted);
   // key: empty for the usual one.
-  [[nodiscard]] Status set_key(const std::string& account, std::string_view region,
-                               const std::string& key);
+  [[nodiscard]] Status set_key(const std::string& account, const std::string& key);
 
   // "arn:aws:kms:REGION:ACCOUNT:key/NAME"
   [[nodiscard]] static std::string key_arn(const std::string& account, std::string_view region,
                                            std::string_view master);
 
  private:
-  // The name of a master key that is there; KMS.NotFoundException.
-  [[nodiscard]] Result<std::string> master_of(const std::string& account, std::string_view region,
-                                              const std::string& key);
   [[nodiscard]] Status change(const std::string& account,
                               const std::function<void(EncryptionDefaults& defaults)>& edit);
 

@@ -7,6 +7,7 @@
 
 #include "blockdev/cloud/disks/cloud_note.h"
 #include "blockdev/exports/instances.h"
+#include "blockdev/exports/volume_service.h"
 #include "blockdev/snapshot/service.h"
 #include "blockdev/snapshot/uploads.h"
 #include "blockdev/volume/catalog.h"
@@ -14,8 +15,6 @@
 #include "common/io/clock.h"
 #include "common/io/file_system.h"
 #include "common/worker/crew.h"
-#include "objstore/encryption/key_ring.h"
-#include "strata/control/control_api.h"
 
 namespace strata::cloud {
 
@@ -23,6 +22,18 @@ namespace strata::cloud {
 [[nodiscard]] inline std::string own_place_name() {
   return std::string(snapshot::kOwnPlace);
 }
+
+// What the server does for them outside the block half. From any thread that may block.
+struct CloudHelp {
+  // The name of the master key that an id, alias or ARN means, which is there afterwards.
+  std::function<Result<std::string>(const std::string& key)> master_key{};
+  // Makes a volume a block device of this host, and tells its path; link: its name in
+  // /dev/disk/by-id. And takes that back.
+  std::function<Result<std::string>(const std::string& volume, const std::string& link,
+                                    bool read_only)>
+      attach{};
+  std::function<Status(const std::string& volume, const std::string& link)> detach{};
+};
 
 // All that is referred to outlives who has this.
 struct CloudGround {
@@ -36,11 +47,8 @@ struct CloudGround {
   std::string data;      // the server's folder
   std::string host;      // the server's id
   std::string owner;     // account of the server's own keys
-  // What `strata volume` asks on the control socket: it knows who else uses a volume.
-  ControlRoute volumes;
-  // The master keys, those of encrypted volumes too.
-  encryption::KeyRing& keys;
-
+  exports::VolumeService volumes;
+  CloudHelp help;
   // Other machines, and the volumes that are kept for them.
   exports::Instances& instances;
   // Closes the NBD connections to the volume of that name, without waiting for that.

@@ -67,7 +67,7 @@ Result<std::vector<CloudImage>> CloudImages::list(const std::string& account) {
   TRY_ASSIGN(const auto snapshots, snapshots_.list(account));
   for (const auto& [id, note] : notes) {
     if (!note->image || !sees(account, ground_.owner_of(*note), *note)) continue;
-    out.push_back(host::joined(*note, snapshots));
+    out.push_back(joined(*note, snapshots));
   }
   return out;
 }
@@ -77,7 +77,7 @@ Result<CloudImage> CloudImages::find(const std::string& account, const std::stri
   TRY_ASSIGN(const auto note, notes_.find(id));
   if (!note || !note->image || !sees(account, ground_.owner_of(*note), *note)) return no_image(id);
   TRY_ASSIGN(const auto snapshots, snapshots_.list(account));
-  return host::joined(*note, snapshots);
+  return joined(*note, snapshots);
 }
 
 Result<CloudImage> CloudImages::find_own(const std::string& account, const std::string& id) {

@@ -58,8 +58,8 @@ class CloudImages {
   [[nodiscard]] Result<std::string> user_of(const std::string& snapshot);
 
  private:
-  [[nodiscard]] CloudImage host::joined(const CloudNote& note,
-                                        const std::vector<CloudSnapshot>& snapshots) const;
+  [[nodiscard]] CloudImage joined(const CloudNote& note,
+                                  const std::vector<CloudSnapshot>& snapshots) const;
   const CloudGround ground_;
   CloudSnapshots& snapshots_;
   CloudNotes notes_;

@@ -3,12 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "common/base/log.h"
-#include "common/codec/json.h"
-#include "strata/base/control_paths.h"
 
 namespace strata::cloud {
 namespace {
@@ -29,6 +26,11 @@ Error create_error(const Error& error) {
     default:
       return error;
   }
+}
+
+Error change_error(const Error& error) {
+  if (error.code == Code::kConflict) return cloud::error(cloud::kVolumeInUse, error.message);
+  return cloud::error(error.code == Code::kNoSpace ? cloud::kNoRoom : cloud::kValue, error.message);
 }
 
 }  // namespace
@@ -105,7 +107,7 @@ Result<std::vector<CloudVolume>> CloudVolumes::list(const std::string& account) 
       host::AttachmentStore(ground_.files, ground_.data).all();
   std::vector<CloudVolume> out;
   for (volume::VolumeInfo& info : ground_.catalog.list()) {
-    CloudVolume one = host::joined(std::move(info), notes, attachments);
+    CloudVolume one = joined(std::move(info), notes, attachments);
     if (ground_.owner_of(one.note) == account) out.push_back(std::move(one));
   }
   std::ranges::sort(out, {}, &CloudVolume::id);
@@ -192,9 +194,8 @@ Result<CloudVolume> CloudVolumes::create(const std::string& account, const Cloud
   }
   TRY_ASSIGN(const volume::Provision provision, wish.rules(type));
   if (wish.may_be_made) TRY(wish.may_be_made());
-  TRY_ASSIGN(const auto data_key,
-             snapshots_.encryption().decide(account, wish.region, wish.encryption,
-                                            from ? from->key : std::string()));
+  TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(account, wish.encryption,
+                                                                 from ? from->key : std::string()));
   CloudNote note = same.value_or(CloudNote());
   if (!same) {
     note.whole_id = ground_.random_id();
@@ -226,28 +227,13 @@ Result<CloudVolume> CloudVolumes::create(const std::string& account, const Cloud
   return find(account, note.id);
 }
 
-Status CloudVolumes::ask(const std::string& method, const std::string& path,
-                         const std::string& body) const {
-  const ControlAnswer answer = ground_.volumes(method, std::string(kVolumesPath) + path, body);
-  if (answer.status < 300) return {};
-  constexpr int kConflictStatus = 409;
-  constexpr int kNoRoomStatus = 507;
-  std::string message = answer.body;
-  if (const auto parsed = codec::parse_json(answer.body, codec::kJsonBytesMax); parsed.ok()) {
-    const nlohmann::json error = parsed->value("error", nlohmann::json::object());
-    message = error.value("message", message);
-  }
-  if (answer.status == kConflictStatus) return cloud::error(cloud::kVolumeInUse, message);
-  if (answer.status == kNoRoomStatus) return cloud::error(cloud::kNoRoom, message);
-  return cloud::error(cloud::kValue, message);
-}
-
 Status CloudVolumes::remove(const std::string& account, const std::string& id) {
   TRY_ASSIGN(const CloudVolume found, find(account, id));
   if (found.attachment) {
     return cloud::error(cloud::kVolumeInUse, "Volume " + found.id + " is currently attached.");
   }
-  TRY(ask("DELETE", "/" + found.info.name, ""));
+  const Status removed = ground_.volumes.remove(found.info.name);
+  if (!removed.ok()) return change_error(removed.error());
   const Status forgotten = notes_.remove(found.id);
   if (!forgotten.ok()) {
     log::warning("disks.note_left", {{"volume", found.id}, {"error", forgotten.error().message}});
@@ -258,8 +244,8 @@ Status CloudVolumes::remove(const std::string& account, const std::string& id) {
 Result<CloudVolume> CloudVolumes::grow(const std::string& account, const std::string& id,
                                        uint64_t gib) {
   TRY_ASSIGN(const CloudVolume before, find(account, id));
-  TRY(ask("POST", "/" + before.info.name + "/resize",
-          codec::dump_json({{"size_bytes", gib * kGiB}})));
+  const auto grown = ground_.volumes.resize(before.info.name, gib * kGiB);
+  if (!grown.ok()) return change_error(grown.error());
   return find(account, id);
 }
 
@@ -278,7 +264,7 @@ Result<CloudVolume> CloudVolumes::modify(const std::string& account, const std::
                                          const VolumeChange& change) {
   TRY_ASSIGN(const CloudVolume before, find(account, id));
   if (before.modification != ModificationState::kCompleted) {
-    return cloud::error(cloud::kModifying,
+    return cloud::error(cloud::kBeingModified,
                         "The volume " + before.id + " is being modified; wait until that is done.");
   }
   const VolumeModification::Values old = type_values(before.info);

@@ -51,7 +51,6 @@ struct CloudVolumeWish {
   TypeRules rules = provision_of;
   std::string snapshot;  // an id; empty: zeroes
   EncryptionWish encryption = {};
-  std::string region = {};  // of the ARNs of keys
   CloudTags tags;
   std::string token;    // the same token gives the same volume; empty: none
   std::string request;  // digest of what was asked with it
@@ -97,7 +96,7 @@ class CloudVolumes {
                                          uint64_t gib);
   [[nodiscard]] Result<CloudVolume> provide(const std::string& account, const std::string& id,
                                             const volume::Provision& wanted);
-  // To this host, by what strata/attach can do here; or keeps it for another machine, which then
+  // To this host, by whatever means it has; or keeps it for another machine, which then
   // connects by itself.
   [[nodiscard]] Result<CloudVolume> attach(const std::string& account, const std::string& id,
                                            const AttachWish& wish);
@@ -113,8 +112,8 @@ class CloudVolumes {
                             const std::function<Status(CloudNote& note)>& change);
 
  private:
-  [[nodiscard]] CloudVolume host::joined(volume::VolumeInfo info, const CloudNotes::All& notes,
-                                         const std::vector<host::Attachment>& attachments) const;
+  [[nodiscard]] CloudVolume joined(volume::VolumeInfo info, const CloudNotes::All& notes,
+                                   const std::vector<host::Attachment>& attachments) const;
   // Made with the token before: its note, and perhaps no volume.
   [[nodiscard]] Result<std::optional<CloudNote>> find_token(const std::string& account,
                                                             const CloudVolumeWish& wish,
@@ -137,9 +136,6 @@ class CloudVolumes {
   void add_hydration(CloudVolume& volume) const;
   // What passes by itself; see CloudGround::state_delay.
   void add_states(CloudVolume& volume) const;
-  // A request to the control socket's route.
-  [[nodiscard]] Status ask(const std::string& method, const std::string& path,
-                           const std::string& body) const;
 
   const CloudGround ground_;
   CloudSnapshots& snapshots_;

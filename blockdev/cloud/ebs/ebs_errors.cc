@@ -44,31 +44,31 @@ Error ebs_error(std::string_view reason, std::string text) {
   return {Code::kInvalidArgument, reason, std::move(text)};
 }
 
-EbsFailure ebs_failure(const Error& error) {
+front::WireError ebs_failure(const Error& error) {
   const auto* const word = std::ranges::find(kEbsWords, error.reason, &EbsWord::given);
-  if (word != std::end(kEbsWords)) return {word->status, word->type, word->reason, error.message};
-  if (is_ebs_reason(error.reason)) return {400, kValidation, error.reason, error.message};
+  if (word != std::end(kEbsWords)) return {word->status, word->type, error.message, word->reason};
+  if (is_ebs_reason(error.reason)) return {400, kValidation, error.message, error.reason};
   switch (error.code) {
     case Code::kInvalidArgument:
     case Code::kTooLarge:
     case Code::kUnsupported:
-      return {400, kValidation, ebs::kValue, error.message};
+      return {400, kValidation, error.message, ebs::kValue};
     case Code::kOutOfRange:
-      return {400, kValidation, ebs::kBlock, error.message};
+      return {400, kValidation, error.message, ebs::kBlock};
     case Code::kNotFound:
-      return {404, "ResourceNotFoundException", "SNAPSHOT_NOT_FOUND", error.message};
+      return {404, "ResourceNotFoundException", error.message, "SNAPSHOT_NOT_FOUND"};
     case Code::kPermissionDenied:
     case Code::kUnauthenticated:
-      return {403, "InvalidSignatureException", "", error.message};
+      return {403, "InvalidSignatureException", error.message};
     case Code::kNoSpace:
-      return {402, "ServiceQuotaExceededException", "DEPENDENCY_SERVICE_QUOTA_EXCEEDED",
-              error.message};
+      return {402, "ServiceQuotaExceededException", error.message,
+              "DEPENDENCY_SERVICE_QUOTA_EXCEEDED"};
     case Code::kBusy:
     case Code::kClosed:
     case Code::kTimeout:
-      return {400, "RequestThrottledException", "ACCOUNT_THROTTLED", "Try again later."};
+      return {400, "RequestThrottledException", "Try again later.", "ACCOUNT_THROTTLED"};
     default:
-      return {500, "InternalServerException", "", "The request could not be carried out."};
+      return {500, "InternalServerException", "The request could not be carried out."};
   }
 }
 

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/front/answer.h"
 
 namespace strata::cloud {
 
@@ -23,13 +24,8 @@ inline constexpr std::string_view kVolumeSize = "INVALID_VOLUME_SIZE";
 inline constexpr std::string_view kNoOperation = "UnknownOperationException";
 }  // namespace ebs
 
-struct EbsFailure {
-  int status = 400;
-  std::string_view type;
-  std::string_view reason;  // empty: none
-  std::string message;
-};
-[[nodiscard]] EbsFailure ebs_failure(const Error& error);
+// The code is the type, the detail the reason.
+[[nodiscard]] front::WireError ebs_failure(const Error& error);
 
 [[nodiscard]] Error ebs_error(std::string_view reason, std::string text);
 

@@ -5,7 +5,6 @@
 #include "blockdev/cloud/disks/cloud_access.h"
 #include "blockdev/cloud/ebs/ebs_errors.h"
 #include "common/base/parse.h"
-#include "common/codec/text.h"
 
 namespace strata::cloud {
 namespace {
@@ -49,29 +48,16 @@ std::span<const EbsOperation> ebs_operations() noexcept {
   return kEbsOperations;
 }
 
-const EbsOperation* find_ebs_operation(std::string_view method, std::string_view path,
-                                       EbsCall& call) {
+const EbsOperation* find_ebs_operation(EbsCall& call) {
   for (const EbsOperation& one : kEbsOperations) {
-    if (one.method == method && path_fits(one.path, path, call)) return &one;
+    if (one.method == call.head.method && path_fits(one.path, call.head.path, call)) return &one;
   }
   return nullptr;
 }
 
-std::optional<std::string> EbsCall::query(std::string_view name) const {
-  std::string_view rest = request.head.query;
-  while (!rest.empty()) {
-    const std::string_view pair = rest.substr(0, rest.find('&'));
-    rest.remove_prefix(std::min(rest.size(), pair.size() + 1));
-    const size_t equals = std::min(pair.size(), pair.find('='));
-    if (pair.substr(0, equals) != name) continue;
-    return codec::uri_decode(pair.substr(std::min(pair.size(), equals + 1)), true);
-  }
-  return std::nullopt;
-}
-
 Result<std::optional<uint64_t>> EbsCall::number(std::string_view name) const {
-  const auto text = query(name);
-  if (!text) return std::optional<uint64_t>();
+  const std::string* const text = query.find(name);
+  if (text == nullptr) return std::optional<uint64_t>();
   const auto parsed = parse_u64(*text);
   if (parsed) return parsed;
   return ebs_error(ebs::kValue, std::string(name) + " is not a number.");
@@ -92,9 +78,9 @@ Status EbsCall::allow(std::string_view action, const CloudSnapshot* about,
     facts.values.emplace("ebs:volumesize", std::to_string(gib_of(about->size_bytes)));
     facts.values.emplace("ebs:description", about->note.description);
   }
-  const std::string arn = cloud_arn(request.connection.region, account(), "snapshot",
+  const std::string arn = cloud_arn(connection.region, account(), "snapshot",
                                     about == nullptr ? std::string() : about->id);
-  return check_cloud_access(request.caller, request.connection, action, arn, facts);
+  return check_cloud_access(caller, connection, action, arn, facts);
 }
 
 }  // namespace strata::cloud

@@ -11,23 +11,29 @@
 
 #include "blockdev/cloud/disks/cloud_snapshots.h"
 #include "blockdev/cloud/disks/volume_types.h"
-#include "objstore/s3/request/other_service.h"
+#include "common/access/caller.h"
+#include "common/access/global_context.h"
+#include "common/base/buffer_pool.h"
+#include "common/front/answer.h"
+#include "common/front/parameters.h"
 
 namespace strata::cloud {
 
 // One request, understood, and what its operation works with.
 struct EbsCall {
-  const s3::ServiceCall& request;
+  const http::RequestHead& head;
+  const std::string& body;
+  const access::Caller& caller;
+  const access::RequestFacts& connection;
   CloudSnapshots& snapshots;
-  BufferPool& blocks;    // for answers that are one
-  std::string snapshot;  // what the path names; empty: nothing
-  std::string block;
+  BufferPool& blocks;      // for answers that are one
+  std::string snapshot{};  // what the path names; empty: nothing
+  std::string block{};
+  front::Parameters query{};
 
-  [[nodiscard]] const std::string& account() const noexcept { return request.caller.account; }
+  [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
   [[nodiscard]] int64_t now_seconds() const { return snapshots.ground().now_ms() / 1000; }
-  // A parameter of the query; nothing if it is absent or cannot be decoded.
-  [[nodiscard]] std::optional<std::string> query(std::string_view name) const;
-  // The same as a number; INVALID_PARAMETER_VALUE for what is none.
+  // Of the query; INVALID_PARAMETER_VALUE for what is no number.
   [[nodiscard]] Result<std::optional<uint64_t>> number(std::string_view name) const;
   // Of the path.
   [[nodiscard]] Result<uint32_t> block_index() const;
@@ -40,21 +46,24 @@ struct EbsOperation {
   std::string_view name;
   std::string_view method;
   std::string_view path;  // "{}": the snapshot, "{#}": the block
-  Result<s3::ServiceAnswer> (*run)(const EbsCall& call) = nullptr;
+  Result<front::Answer> (*run)(const EbsCall& call) = nullptr;
 };
 
 [[nodiscard]] std::span<const EbsOperation> ebs_operations() noexcept;
 // The operation that the request means, with what its path names put into the call; null: none.
-[[nodiscard]] const EbsOperation* find_ebs_operation(std::string_view method, std::string_view path,
-                                                     EbsCall& call);
+[[nodiscard]] const EbsOperation* find_ebs_operation(EbsCall& call);
+
+[[nodiscard]] inline front::Answer ebs_answer(int status, std::string json) {
+  return front::text_answer(status, "application/json", std::move(json));
+}
 
 // read_calls.cc
-[[nodiscard]] Result<s3::ServiceAnswer> list_snapshot_blocks(const EbsCall& call);
-[[nodiscard]] Result<s3::ServiceAnswer> list_changed_blocks(const EbsCall& call);
-[[nodiscard]] Result<s3::ServiceAnswer> get_snapshot_block(const EbsCall& call);
+[[nodiscard]] Result<front::Answer> list_snapshot_blocks(const EbsCall& call);
+[[nodiscard]] Result<front::Answer> list_changed_blocks(const EbsCall& call);
+[[nodiscard]] Result<front::Answer> get_snapshot_block(const EbsCall& call);
 // write_calls.cc
-[[nodiscard]] Result<s3::ServiceAnswer> start_snapshot(const EbsCall& call);
-[[nodiscard]] Result<s3::ServiceAnswer> put_snapshot_block(const EbsCall& call);
-[[nodiscard]] Result<s3::ServiceAnswer> complete_snapshot(const EbsCall& call);
+[[nodiscard]] Result<front::Answer> start_snapshot(const EbsCall& call);
+[[nodiscard]] Result<front::Answer> put_snapshot_block(const EbsCall& call);
+[[nodiscard]] Result<front::Answer> complete_snapshot(const EbsCall& call);
 
 }  // namespace strata::cloud

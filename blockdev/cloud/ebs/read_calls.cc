@@ -34,18 +34,26 @@ Result<BlockPage> block_page(const EbsCall& call, std::string_view listing) {
     return ebs_error(ebs::kValue, "startingBlockIndex is past the end of any volume.");
   }
   out.begin = static_cast<uint32_t>(first.value_or(0));
-  if (const auto token = call.query("pageToken"); token && !token->empty()) {
-    TRY_ASSIGN(out.begin, read_page_token(*token, listing));
+  if (const std::string_view token = call.query.get("pageToken"); !token.empty()) {
+    TRY_ASSIGN(out.begin, read_page_token(token, listing));
   }
   return out;
 }
 
-s3::ServiceAnswer json_reply(std::string body) {
-  s3::ServiceAnswer out;
-  out.head.fields.add("content-type", "application/json");
-  out.body = std::move(body);
-  return out;
-}
+// A block goes out of the buffer that it was read into, in one piece.
+class BlockSource final : public async::ByteSource {
+ public:
+  explicit BlockSource(BufferPool::Buffer block)
+      : block_(std::move(block)), left_(block_.bytes()) {}
+  [[nodiscard]] async::Task<Result<Bytes>> next() override {
+    co_return std::exchange(left_, Bytes());
+  }
+  [[nodiscard]] bool ended() const noexcept override { return left_.empty(); }
+
+ private:
+  const BufferPool::Buffer block_;
+  Bytes left_;
+};
 
 // What both listings end with. next: where the next page begins, if there is one.
 std::string listing_end(const OpenSnapshot& open, int64_t expires, std::string_view listing,
@@ -71,7 +79,7 @@ std::vector<uint32_t> changed_blocks(const chunks::Manifest& first, const chunks
 
 }  // namespace
 
-Result<s3::ServiceAnswer> list_snapshot_blocks(const EbsCall& call) {
+Result<front::Answer> list_snapshot_blocks(const EbsCall& call) {
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot));
   TRY(call.allow("ebs:ListSnapshotBlocks", &open->snapshot));
   const std::string listing = "blocks " + open->snapshot.id;
@@ -85,13 +93,13 @@ Result<s3::ServiceAnswer> list_snapshot_blocks(const EbsCall& call) {
                         at->index, block_token(at->id, expires));
   }
   const auto next = at == chunks.end() ? std::nullopt : std::optional(at->index);
-  return json_reply(body + listing_end(*open, expires, listing, next));
+  return ebs_answer(200, body + listing_end(*open, expires, listing, next));
 }
 
-Result<s3::ServiceAnswer> list_changed_blocks(const EbsCall& call) {
+Result<front::Answer> list_changed_blocks(const EbsCall& call) {
   TRY_ASSIGN(const auto second, call.snapshots.open(call.account(), call.snapshot));
   TRY(call.allow("ebs:ListChangedBlocks", &second->snapshot));
-  const std::string first_id = call.query("firstSnapshotId").value_or("");
+  const std::string first_id(call.query.get("firstSnapshotId"));
   chunks::Manifest nothing;
   nothing.size_bytes = second->manifest->size_bytes;
   const chunks::Manifest* before = &nothing;
@@ -127,24 +135,26 @@ Result<s3::ServiceAnswer> list_changed_blocks(const EbsCall& call) {
     }
     body += "}";
   }
-  return json_reply(body + listing_end(*second, expires, listing, next));
+  return ebs_answer(200, body + listing_end(*second, expires, listing, next));
 }
 
-Result<s3::ServiceAnswer> get_snapshot_block(const EbsCall& call) {
+Result<front::Answer> get_snapshot_block(const EbsCall& call) {
   TRY_ASSIGN(const uint32_t index, call.block_index());
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot));
   TRY(call.allow("ebs:GetSnapshotBlock", &open->snapshot));
   const chunks::ChunkId* const chunk = open->manifest->find(index);
-  TRY(check_block_token(call.query("blockToken").value_or(""), chunk, call.now_seconds()));
-  s3::ServiceAnswer out;
-  out.block = call.blocks.take();
-  const auto sha256 = call.snapshots.read_block(*open, index, out.block.bytes());
+  TRY(check_block_token(call.query.get("blockToken"), chunk, call.now_seconds()));
+  BufferPool::Buffer block = call.blocks.take();
+  const auto sha256 = call.snapshots.read_block(*open, index, block.bytes());
   if (!sha256.ok()) {
     if (sha256.error().code != Code::kNotFound) return sha256.error();
     // Either the snapshot was deleted meanwhile, or it has lost a block.
     TRY(call.snapshots.find(call.account(), open->snapshot.id));
     return Error(Code::kCorrupt, sha256.error().message);
   }
+  front::Answer out;
+  out.length = block.bytes().size();
+  out.stream = std::make_unique<BlockSource>(std::move(block));
   out.head.fields.add("content-type", "application/octet-stream");
   out.head.fields.add("x-amz-data-length", std::to_string(chunks::kChunkBytes));
   out.head.fields.add("x-amz-checksum", codec::to_base64(as_text(sha256->hash)));

@@ -76,13 +76,12 @@ Result<EncryptionWish> encryption_members(const json& object) {
 // A snapshot with a parent is as that; another one as asked, or as the account has set.
 Result<CloudEncryption::DataKey> new_data_key(const EbsCall& call, const StartWish& wish) {
   CloudEncryption& encryption = call.snapshots.encryption();
-  const std::string region(call.request.connection.region);
   const EncryptionWish& asked = wish.encryption;
   if (!asked.key.empty() && !asked.encrypted.value_or(false)) {
     return ebs_error(ebs::kValue, "KmsKeyArn is for a snapshot with Encrypted.");
   }
   if (wish.parent.empty() && asked.encrypted != false) {
-    auto decided = encryption.decide(call.account(), region, asked, "");
+    auto decided = encryption.decide(call.account(), asked, "");
     if (decided.ok() || decided.error().code != Code::kInvalidArgument) return decided;
     return ebs_error(ebs::kValue, decided.error().message);
   }
@@ -132,14 +131,6 @@ std::string_view state_word(const CloudSnapshot& snapshot) {
   return snapshot.state == SnapshotState::kPending ? "pending" : "error";
 }
 
-s3::ServiceAnswer json_answer(int status, const json& body) {
-  s3::ServiceAnswer out;
-  out.head.status = status;
-  out.head.fields.add("content-type", "application/json");
-  out.body = codec::dump_json(body);
-  return out;
-}
-
 // The raw SHA-256 of the header x-amz-checksum; INVALID_PARAMETER_VALUE for anything else.
 Result<std::string> claimed_sha256(const http::Fields& fields) {
   const auto raw = codec::from_base64(fields.get("x-amz-checksum"));
@@ -152,8 +143,8 @@ Result<std::string> claimed_sha256(const http::Fields& fields) {
 
 }  // namespace
 
-Result<s3::ServiceAnswer> start_snapshot(const EbsCall& call) {
-  TRY_ASSIGN(StartWish wish, read_start(call.request.body));
+Result<front::Answer> start_snapshot(const EbsCall& call) {
+  TRY_ASSIGN(StartWish wish, read_start(call.body));
   TRY(call.allow("ebs:StartSnapshot", nullptr, &wish.snapshot.tags));
   TRY_ASSIGN(wish.snapshot.data_key, new_data_key(call, wish));
   TRY_ASSIGN(const CloudSnapshot made,
@@ -167,21 +158,20 @@ Result<s3::ServiceAnswer> start_snapshot(const EbsCall& call) {
                {"BlockSize", chunks::kChunkBytes},
                {"SseType", made.key.empty() ? "none" : "sse-kms"}};
   if (!made.key.empty()) {
-    body["KmsKeyArn"] =
-        CloudEncryption::key_arn(call.account(), call.request.connection.region, made.key);
+    body["KmsKeyArn"] = CloudEncryption::key_arn(call.account(), call.connection.region, made.key);
   }
   if (!made.note.description.empty()) body["Description"] = made.note.description;
   if (!wish.parent.empty()) body["ParentSnapshotId"] = wish.parent;
   for (const auto& [key, value] : made.note.tags) {
     body["Tags"].push_back({{"Key", key}, {"Value", value}});
   }
-  return json_answer(201, body);
+  return ebs_answer(201, codec::dump_json(body));
 }
 
-Result<s3::ServiceAnswer> put_snapshot_block(const EbsCall& call) {
+Result<front::Answer> put_snapshot_block(const EbsCall& call) {
   TRY_ASSIGN(const uint32_t index, call.block_index());
-  const http::Fields& fields = call.request.head.fields;
-  const std::string& body = call.request.body;
+  const http::Fields& fields = call.head.fields;
+  const std::string& body = call.body;
   if (body.size() != chunks::kChunkBytes ||
       fields.get("x-amz-data-length") != std::to_string(chunks::kChunkBytes)) {
     return ebs_error(ebs::kBlock, "A block has 524288 bytes, and x-amz-Data-Length says so.");
@@ -201,15 +191,14 @@ Result<s3::ServiceAnswer> put_snapshot_block(const EbsCall& call) {
     call.snapshots.note_progress(open->snapshot.name, static_cast<unsigned>(*percent));
   }
   TRY(call.snapshots.ground().uploads.put(open->snapshot.name, index, id, as_bytes(body)));
-  s3::ServiceAnswer out;
-  out.head.status = 201;
+  front::Answer out = front::empty_answer(201);
   out.head.fields.add("x-amz-checksum", codec::to_base64(claimed));
   out.head.fields.add("x-amz-checksum-algorithm", "SHA256");
   return out;
 }
 
-Result<s3::ServiceAnswer> complete_snapshot(const EbsCall& call) {
-  const http::Fields& fields = call.request.head.fields;
+Result<front::Answer> complete_snapshot(const EbsCall& call) {
+  const http::Fields& fields = call.head.fields;
   const auto blocks = parse_u64(fields.get("x-amz-changedblockscount"));
   if (!blocks) return ebs_error(ebs::kValue, "x-amz-ChangedBlocksCount is a number.");
   snapshot::UploadClaim claim{.blocks = *blocks, .checksum = {}};
@@ -227,7 +216,7 @@ Result<s3::ServiceAnswer> complete_snapshot(const EbsCall& call) {
     TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot, true));
     TRY(call.snapshots.complete_upload(open->snapshot, claim));
   }
-  return json_answer(202, {{"Status", "completed"}});
+  return ebs_answer(202, R"({"Status":"completed"})");
 }
 
 }  // namespace strata::cloud

@@ -1,3 +1,2 @@
-strata_room(blockdev_cloud_ec2 COLD DEPS blockdev_cloud_images blockdev_cloud_disks objstore_s3_request objstore_iam
-  objstore_encryption common_access common_async common_digest common_codec common_base nlohmann_json::nlohmann_json
-  fmt::fmt)
+strata_room(blockdev_cloud_ec2 COLD DEPS blockdev_cloud_images blockdev_cloud_disks common_access common_digest
+  common_codec common_base common_front blockdev_cloud_wire nlohmann_json::nlohmann_json fmt::fmt)

@@ -15,14 +15,14 @@
 #include "common/access/caller.h"
 #include "common/access/global_context.h"
 #include "common/codec/xml.h"
-#include "objstore/iam/api_call.h"
+#include "common/front/parameters.h"
 
 namespace strata::cloud {
 
 inline constexpr size_t kEc2ListMax = 1000;
 
 struct Ec2Call {
-  const iam::Parameters& parameters;
+  const front::Form& parameters;
   const access::Caller& caller;
   const access::RequestFacts& connection;
   CloudVolumes& volumes;

@@ -1,6 +1,5 @@
 // Encryption by default: whether an account's new volumes are encrypted, and with which key.
 #include "blockdev/cloud/ec2/ec2_operations.h"
-#include "objstore/encryption/volume_keys.h"
 
 namespace strata::cloud {
 namespace {
@@ -13,9 +12,8 @@ Status tell_default(const Ec2Call& call) {
 
 Status tell_key(const Ec2Call& call) {
   TRY_ASSIGN(const EncryptionDefaults set, call.snapshots.encryption().defaults(call.account()));
-  call.xml.element("kmsKeyId", set.master.empty()
-                                   ? "alias/" + std::string(encryption::kVolumeKeyName)
-                                   : call.key_arn(set.master));
+  call.xml.element("kmsKeyId", set.master.empty() ? "alias/" + std::string(kUsualMasterKey)
+                                                  : call.key_arn(set.master));
   return {};
 }
 
@@ -44,12 +42,12 @@ Status get_default_key(Ec2Call& call) {
 
 Status modify_default_key(Ec2Call& call) {
   TRY_ASSIGN(const std::string key, call.need("KmsKeyId"));
-  TRY(call.snapshots.encryption().set_key(call.account(), call.region(), key));
+  TRY(call.snapshots.encryption().set_key(call.account(), key));
   return tell_key(call);
 }
 
 Status reset_default_key(Ec2Call& call) {
-  TRY(call.snapshots.encryption().set_key(call.account(), call.region(), ""));
+  TRY(call.snapshots.encryption().set_key(call.account(), ""));
   return tell_key(call);
 }
 

@@ -131,7 +131,7 @@ Status import_snapshot(Ec2Call& call) {
   TRY_ASSIGN(wish.tags, call.new_tags("import-snapshot-task"));
   TRY_ASSIGN(const EncryptionWish encryption, call.encryption_wish());
   TRY_ASSIGN(const auto data_key,
-             call.snapshots.encryption().decide(call.account(), call.region(), encryption, ""));
+             call.snapshots.encryption().decide(call.account(), encryption, ""));
   if (data_key) wish.master = data_key->master;
   TRY(call.tasks.files().check(call.caller, call.connection, "s3:GetObject", wish.file));
   const auto unreadable = [&](const Error& why) {

@@ -6,7 +6,6 @@
 #include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
-#include "objstore/encryption/volume_keys.h"
 
 namespace strata::cloud {
 namespace {
@@ -83,7 +82,7 @@ Status check_shareable(const CloudSnapshot& snapshot, const std::vector<std::str
   if (std::ranges::find(added, "all") != added.end()) {
     return cloud::error(cloud::kNotPermitted, "Encrypted snapshots cannot be shared publicly.");
   }
-  if (snapshot.key != encryption::kVolumeKeyName) return {};
+  if (snapshot.key != kUsualMasterKey) return {};
   return cloud::error(cloud::kNotPermitted,
                       "Encrypted snapshots with EBS default key cannot be shared");
 }
@@ -141,8 +140,8 @@ Status copy_snapshot(Ec2Call& call) {
   if (!from.key.empty() && encryption.encrypted == false) {
     return cloud::error(cloud::kValue, "The copy of an encrypted snapshot is encrypted.");
   }
-  TRY_ASSIGN(wish.data_key, call.snapshots.encryption().decide(call.account(), call.region(),
-                                                               encryption, from.key));
+  TRY_ASSIGN(wish.data_key,
+             call.snapshots.encryption().decide(call.account(), encryption, from.key));
   TRY_ASSIGN(const CloudSnapshot made, call.snapshots.copy(call.account(), id, wish));
   call.xml.element("snapshotId", made.id);
   write_tags(call.xml, made.note.tags);

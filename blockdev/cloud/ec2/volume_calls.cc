@@ -77,7 +77,6 @@ Status create_volume(Ec2Call& call) {
   }
   CloudVolumeWish wish;
   TRY_ASSIGN(wish.encryption, call.encryption_wish());
-  wish.region = call.region();
   TRY_ASSIGN(const auto size, call.number("Size"));
   wish.snapshot = call.text("SnapshotId");
   if (!size && wish.snapshot.empty()) {

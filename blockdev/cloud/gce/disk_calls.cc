@@ -89,7 +89,6 @@ GceAnswer insert_disk(const GceCall& call) {
   TRY(add_source(call, wish));
   TRY_ASSIGN(wish.description, call.text("description"));
   wish.rules = google_provision;
-  wish.region = call.ground.region;
   wish.place = disk_place(call.project, zone);
   wish.token = std::string(call.query.get("requestId"));
   wish.request = call.digest();

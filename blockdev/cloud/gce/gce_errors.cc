@@ -33,7 +33,7 @@ constexpr GceReason kGceReasons[] = {
     {cloud::kDenied, 403, gce::kForbidden},
     {cloud::kIncorrectState, 400, gce::kNotReady},
     {cloud::kImageNameTaken, 409, gce::kAlreadyExists},
-    {cloud::kModifying, 400, gce::kNotReady},
+    {cloud::kBeingModified, 400, gce::kNotReady},
     {cloud::kNoImage, 404, gce::kNotFound},
     {cloud::kNoInstance, 404, gce::kNotFound},
     {cloud::kNoRoom, 403, gce::kQuota},
@@ -68,7 +68,7 @@ Error gce_exists(std::string_view path) {
                    fmt::format("The resource '{}' already exists", path.substr(0, kShownMax)));
 }
 
-GceFailure gce_failure(const Error& error) {
+front::WireError gce_failure(const Error& error) {
   for (const GceReason& row : kGceReasons) {
     if (row.reason == error.reason) return {row.status, row.google, error.message};
   }
@@ -100,10 +100,10 @@ GceFailure gce_failure(const Error& error) {
   }
 }
 
-std::string gce_error_json(const GceFailure& failure) {
+std::string gce_error_json(const front::WireError& failure) {
   using nlohmann::json;
   const json one = {
-      {"message", failure.message}, {"domain", "global"}, {"reason", std::string(failure.reason)}};
+      {"message", failure.message}, {"domain", "global"}, {"reason", std::string(failure.code)}};
   return codec::dump_json(
       {{"error",
         {{"code", failure.status}, {"message", failure.message}, {"errors", json::array({one})}}}});

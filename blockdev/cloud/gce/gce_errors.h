@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/front/answer.h"
 
 namespace strata::cloud {
 
@@ -32,13 +33,8 @@ inline constexpr std::string_view kRequired = "required";
 [[nodiscard]] Error gce_not_found(std::string_view path);
 [[nodiscard]] Error gce_exists(std::string_view path);
 
-struct GceFailure {
-  int status = 500;
-  std::string_view reason;
-  std::string message;
-};
 // Never tells of internals: what is wrong inside is for the log.
-[[nodiscard]] GceFailure gce_failure(const Error& error);
-[[nodiscard]] std::string gce_error_json(const GceFailure& failure);
+[[nodiscard]] front::WireError gce_failure(const Error& error);
+[[nodiscard]] std::string gce_error_json(const front::WireError& failure);
 
 }  // namespace strata::cloud

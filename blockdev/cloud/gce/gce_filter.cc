@@ -1,7 +1,10 @@
 #include "blockdev/cloud/gce/gce_filter.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <optional>
 
 #include "blockdev/cloud/gce/gce_errors.h"
 #include "common/base/parse.h"
@@ -18,10 +21,21 @@ using Term = GceFilter::Term;
 constexpr size_t kFilterBytesMax = 4096;
 constexpr size_t kFilterDepthMax = 16;
 constexpr size_t kFilterTermsMax = 100;
+constexpr int64_t kPatternMemoryMax = 65536;
 constexpr std::string_view kComparisons[] = {"!=", ">=", "<=", "=", ">", "<", ":"};
 
 Error bad_filter(std::string_view text) {
   return gce_invalid("filter", text, "Invalid list filter expression.");
+}
+
+// Expressions come from strangers: each gets little memory, and none gets into the log.
+RE2::Options pattern_options() {
+  RE2::Options options;
+  options.set_max_mem(kPatternMemoryMax);
+  options.set_log_errors(false);
+  options.set_never_capture(true);
+  options.set_dot_nl(true);
+  return options;
 }
 
 class FilterParser {
@@ -113,9 +127,13 @@ class FilterParser {
     TRY_ASSIGN(term.value, value(by_pattern));
     if (term.field.empty()) return bad_filter(whole_);
     if (by_pattern) {
-      auto pattern = TextPattern::parse(term.value);
-      if (!pattern.ok()) return gce_invalid("filter", whole_, pattern.error().message);
-      term.pattern = std::move(*pattern);
+      term.pattern = std::make_shared<const RE2>(term.value, pattern_options());
+      if (!term.pattern->ok()) {
+        return gce_invalid("filter", whole_,
+                           term.pattern->error_code() == RE2::ErrorPatternTooLarge
+                               ? "The regular expression is too long."
+                               : "The regular expression is not valid.");
+      }
     }
     terms.push_back(std::move(term));
     return add({Join::kTerm, terms.size() - 1, {}});
@@ -175,10 +193,10 @@ int compare_values(const std::string& a, const std::string& b) {
 
 bool term_holds(const Term& term, const json& resource) {
   const std::optional<std::string> value = value_at(resource, term.field);
-  if (term.how == "ne") return !value || !term.pattern->matches(*value);
+  if (term.how == "ne") return !value || !RE2::FullMatch(*value, *term.pattern);
   if (term.how == "!=") return !value || compare_values(*value, term.value) != 0;
   if (!value) return false;
-  if (term.how == "eq") return term.pattern->matches(*value);
+  if (term.how == "eq") return RE2::FullMatch(*value, *term.pattern);
   if (term.how == ":") return term.value == "*" || value->find(term.value) != std::string::npos;
   const int order = compare_values(*value, term.value);
   if (term.how == "=") return order == 0;

@@ -3,18 +3,21 @@
 //   name = data          (sizeGb > 10) AND (labels.team = blue OR labels.team:*)
 //   name eq "da.*"       (name eq da.*) (zone ne .*-b)
 //
-// eq and ne take a regular expression that the whole value has to match. Source: API reference,
-// the parameter "filter". Thread rule: immutable once made.
+// eq and ne take one of RE2's expressions, which the whole value has to match. Source: API
+// reference, the parameter "filter". Thread rule: immutable once made.
 #pragma once
 
+#include <memory>
 #include <nlohmann/json_fwd.hpp>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "blockdev/cloud/gce/text_pattern.h"
 #include "common/base/result.h"
+
+namespace re2 {
+class RE2;
+}  // namespace re2
 
 namespace strata::cloud {
 
@@ -28,7 +31,7 @@ class GceFilter {
     std::string field;     // "labels.team"
     std::string_view how;  // "=", "!=", ">", ">=", "<", "<=", ":", "eq", "ne"
     std::string value;
-    std::optional<TextPattern> pattern = {};  // of eq and ne
+    std::shared_ptr<const re2::RE2> pattern = {};  // of eq and ne
   };
   enum class Join : uint8_t { kTerm, kAll, kAny, kNot };
   struct Node {

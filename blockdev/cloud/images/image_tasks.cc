@@ -24,10 +24,10 @@ Error unknown_task(const std::string& id) {
 
 }  // namespace
 
-Result<std::unique_ptr<ImageTasks>> ImageTasks::open(CloudSnapshots& snapshots, BucketFiles files) {
-  std::unique_ptr<ImageTasks> self(
-      new ImageTasks(snapshots, std::move(files),
-                     io::join_path(snapshots.ground().data, std::string(kTasksFile))));
+Result<std::unique_ptr<ImageTasks>> ImageTasks::open(CloudSnapshots& snapshots,
+                                                     const BucketFiles& files) {
+  std::unique_ptr<ImageTasks> self(new ImageTasks(
+      snapshots, files, io::join_path(snapshots.ground().data, std::string(kTasksFile))));
   if (const Status loaded = self->load(); !loaded.ok()) {
     TRY(io::set_aside(snapshots.ground().files, self->path_, loaded.error()));
   }

@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "blockdev/cloud/disks/cloud_snapshots.h"
+#include "blockdev/cloud/images/bucket_files.h"
 #include "blockdev/image/disk_image.h"
 #include "blockdev/snapshot/jobs.h"
-#include "strata/serve/bucket_files.h"
 
 namespace strata::cloud {
 
@@ -53,7 +53,7 @@ class ImageTasks {
  public:
   // What is handed in outlives this. A list that cannot be read is set aside.
   [[nodiscard]] static Result<std::unique_ptr<ImageTasks>> open(CloudSnapshots& snapshots,
-                                                                BucketFiles files);
+                                                                const BucketFiles& files);
   ~ImageTasks() { stop(); }
   ImageTasks(const ImageTasks&) = delete;
   ImageTasks& operator=(const ImageTasks&) = delete;
@@ -74,8 +74,8 @@ class ImageTasks {
   [[nodiscard]] const BucketFiles& files() const noexcept { return files_; }
 
  private:
-  ImageTasks(CloudSnapshots& snapshots, BucketFiles files, std::string path)
-      : snapshots_(snapshots), files_(std::move(files)), path_(std::move(path)) {}
+  ImageTasks(CloudSnapshots& snapshots, const BucketFiles& files, std::string path)
+      : snapshots_(snapshots), files_(files), path_(std::move(path)) {}
   using Tasks = std::map<std::string, ImageTask>;  // by id
 
   [[nodiscard]] Status load();
@@ -92,7 +92,7 @@ class ImageTasks {
   [[nodiscard]] Status export_disk(const ImageTask& task, snapshot::JobProgress& progress);
 
   CloudSnapshots& snapshots_;
-  const BucketFiles files_;
+  const BucketFiles& files_;
   const std::string path_;
   mutable std::mutex mutex_;
   Tasks tasks_;                           // under mutex_

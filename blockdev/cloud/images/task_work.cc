@@ -81,7 +81,7 @@ Status ImageTasks::import_disk(const ImageTask& task, snapshot::JobProgress& pro
   const uint64_t size = gib_of(disk->disk_bytes()) * kGiB;
   // Where none was chosen, the account may have set one since.
   const EncryptionWish encryption{.encrypted = !task.master.empty(), .key = task.master};
-  TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(task.account, "", encryption, ""));
+  TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(task.account, encryption, ""));
   TRY_ASSIGN(
       const CloudSnapshot into,
       snapshots_.begin_upload(task.account, size, "", kPiecePatience,

@@ -121,7 +121,7 @@ TEST_F(CloudDisks, what_was_answered_of_instances_survives_a_power_cut) {
   EXPECT_TRUE((*again)->lets_in("v1", device::kThisMachine));
 }
 
-TEST(exports::Instances, addresses_are_those_of_nbd_clients) {
+TEST(Instances, addresses_are_those_of_nbd_clients) {
   EXPECT_EQ(exports::client_at("::ffff:192.0.2.7"), "192.0.2.7");
   EXPECT_EQ(exports::client_at("127.0.0.9"), device::kThisMachine);
   EXPECT_EQ(exports::client_at("::1"), device::kThisMachine);

@@ -6,7 +6,6 @@
 
 #include "blockdev/cloud/disks/cloud_volumes.h"
 #include "common/worker/crew.h"
-#include "strata/control/control_volumes.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/snapshot_fixture.h"
@@ -23,8 +22,8 @@ class CloudDisks : public ::testing::Test, protected testing::SnapshotFixture {
         uploads_(
             {files_, clock_, folder_ / "uploads", [this] { return service().repository("own"); }}),
         snapshots_({catalog(), service(), uploads_, crew_, files_, clock_, random_,
-                    folder_ / "data", "0123456789abcdef", kOwner, volumes_route(catalog()), keys(),
-                    *instances_, [](const std::string&) {}, state_delay}),
+                    folder_ / "data", "0123456789abcdef", kOwner, exports::VolumeService(catalog()),
+                    CloudHelp(), *instances_, [](const std::string&) {}, state_delay}),
         volumes_(snapshots_.ground(), snapshots_) {
     EXPECT_TRUE(uploads_.start().ok());
   }

@@ -44,7 +44,7 @@ TEST_F(CloudStates, a_change_is_modifying_then_optimizing_then_completed) {
   ASSERT_TRUE(changed.ok()) << changed.error().message;
   EXPECT_EQ(changed->modification, ModificationState::kModifying);
   EXPECT_EQ(changed->modified_percent, 0U);
-  EXPECT_EQ(reason(grow(3)), cloud::kModifying);
+  EXPECT_EQ(reason(grow(3)), cloud::kBeingModified);
   clock_.advance(kStateLength * 3 / 2);
   EXPECT_EQ(now(id).modification, ModificationState::kOptimizing);
   EXPECT_EQ(now(id).modified_percent, 75U);

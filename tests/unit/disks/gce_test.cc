@@ -211,16 +211,17 @@ TEST(GoogleFilters, hold_for_what_they_say) {
                          "name=data-1 AND sizeGb=3", "name ne data-1", "labels.colour=red"}) {
     EXPECT_STREQ(holds(no), "no") << no;
   }
-  for (const char* bad : {"name", "=x", "(name=x", "name=x)", "name eq (", "name eq a{2}",
+  for (const char* bad : {"name", "=x", "(name=x", "name=x)", "name eq (", "name eq a{2000}",
                           "name=\"x", "name eq [a", "name eq \\"}) {
     EXPECT_STREQ(holds(bad), "bad") << bad;
   }
 }
 
-TEST(TextPatterns, match_whole_texts_in_bounded_time) {
+TEST(FilterPatterns, match_whole_texts_in_bounded_time_and_memory) {
   const auto matches = [](std::string_view pattern, std::string_view text) {
-    const auto parsed = TextPattern::parse(pattern);
-    return parsed.ok() && parsed->matches(text);
+    const auto parsed = GceFilter::parse("name eq \"" + std::string(pattern) + "\"");
+    EXPECT_TRUE(parsed.ok()) << pattern;
+    return parsed.ok() && parsed->holds({{"name", text}});
   };
   EXPECT_TRUE(matches("a|bc", "bc"));
   EXPECT_FALSE(matches("a|bc", "abc"));
@@ -232,6 +233,9 @@ TEST(TextPatterns, match_whole_texts_in_bounded_time) {
   EXPECT_TRUE(matches("^\\w+\\W\\w+$", "one two"));
   EXPECT_TRUE(matches(".*\\bus\\b.*", "http://x/us-central1"));
   EXPECT_FALSE(matches(".*\\bus\\b.*", "http://x/usual"));
+  EXPECT_TRUE(matches("a{2}", "aa"));
+  EXPECT_TRUE(matches(std::string(500, '.'), std::string(500, 'a')));
+  EXPECT_FALSE(GceFilter::parse(R"(name eq "\pL{1000}")").ok());
   // What takes others years.
   EXPECT_FALSE(matches("(a*)*(a|a)*(a?)*b", std::string(1000, 'a')));
 }

@@ -7,15 +7,15 @@
 #include "common/io/posix_file_system.h"
 #include "tests/support/temp_folder.h"
 
-namespace strata::roof {
+namespace strata::host {
 namespace {
 
 // With and without a name until then.
 class UnnamedFiles : public ::testing::TestWithParam<bool> {
  protected:
-  [[nodiscard]] Result<host::UnnamedFile> make() const {
-    return GetParam() ? host::UnnamedFile::of_name(folder_.path(), "part", 0600)
-                      : host::UnnamedFile::create(folder_.path(), "part", 0600);
+  [[nodiscard]] Result<UnnamedFile> make() const {
+    return GetParam() ? UnnamedFile::of_name(folder_.path(), "part", 0600)
+                      : UnnamedFile::create(folder_.path(), "part", 0600);
   }
   [[nodiscard]] std::vector<std::string> names() { return *files_.list(folder_.path()); }
   void write(const std::string& path) {
@@ -64,4 +64,4 @@ INSTANTIATE_TEST_SUITE_P(ByFilesystem, UnnamedFiles, ::testing::Bool(),
                          [](const auto& by) { return by.param ? "named" : "nameless"; });
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::host

@@ -4,14 +4,14 @@
 
 #include "tests/support/block_exports.h"
 
-namespace strata::roof {
+namespace strata::exports {
 namespace {
 
-TEST(exports::MemoryExports, volumes_in_memory_stand_beside_the_others) {
+TEST(MemoryExports, volumes_in_memory_stand_beside_the_others) {
   const auto disk = device::MemoryDevice::create(kMiB).value();
   testing::BlockExports others;
   others.add("disk", *disk);
-  const auto exports = exports::MemoryExports::create(others, {{"ram", 2 * kMiB}}).value();
+  const auto exports = MemoryExports::create(others, {{"ram", 2 * kMiB}}).value();
   EXPECT_EQ(exports->exports().size(), 2U);
   const auto ram = exports->lease("ram");
   ASSERT_TRUE(ram.ok());
@@ -21,16 +21,15 @@ TEST(exports::MemoryExports, volumes_in_memory_stand_beside_the_others) {
   EXPECT_EQ(exports->lease("none").error().code, Code::kNotFound);
 }
 
-TEST(exports::MemoryExports, names_and_sizes_are_those_of_volumes) {
+TEST(MemoryExports, names_and_sizes_are_those_of_volumes) {
   const auto disk = device::MemoryDevice::create(kMiB).value();
   testing::BlockExports others;
   others.add("disk", *disk);
-  EXPECT_EQ(exports::MemoryExports::create(others, {{"disk", kMiB}}).error().code,
-            Code::kAlreadyExists);
-  EXPECT_FALSE(exports::MemoryExports::create(others, {{"../x", kMiB}}).ok());
-  EXPECT_FALSE(exports::MemoryExports::create(others, {{"odd", 12}}).ok());
-  EXPECT_FALSE(exports::MemoryExports::create(others, {{"a", kMiB}, {"a", kMiB}}).ok());
+  EXPECT_EQ(MemoryExports::create(others, {{"disk", kMiB}}).error().code, Code::kAlreadyExists);
+  EXPECT_FALSE(MemoryExports::create(others, {{"../x", kMiB}}).ok());
+  EXPECT_FALSE(MemoryExports::create(others, {{"odd", 12}}).ok());
+  EXPECT_FALSE(MemoryExports::create(others, {{"a", kMiB}, {"a", kMiB}}).ok());
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::exports

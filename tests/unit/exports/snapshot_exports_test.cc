@@ -4,14 +4,14 @@
 
 #include "tests/support/snapshot_fixture.h"
 
-namespace strata::roof {
+namespace strata::exports {
 namespace {
 
 class Exports : public ::testing::Test, protected testing::SnapshotFixture {};
 
 TEST_F(Exports, another_host_is_a_client_of_its_own_behind_snapshots_too) {
   ASSERT_TRUE(catalog().create("db", kMiB).ok());
-  exports::SnapshotExports exports(catalog(), service());
+  SnapshotExports exports(catalog(), service());
   const auto here = exports.lease_for("db", device::kThisMachine);
   ASSERT_TRUE(here.ok());
   EXPECT_FALSE((*here)->device().capabilities().read_only);
@@ -23,7 +23,7 @@ TEST_F(Exports, another_host_is_a_client_of_its_own_behind_snapshots_too) {
 TEST_F(Exports, a_snapshot_is_read_only_for_everybody) {
   ASSERT_TRUE(catalog().create("db", kMiB).ok());
   ASSERT_TRUE(snapshot("db", "s1").ok());
-  exports::SnapshotExports exports(catalog(), service());
+  SnapshotExports exports(catalog(), service());
   for (const std::string_view client : {device::kThisMachine, std::string_view("192.0.2.7")}) {
     const auto lease = exports.lease_for("snap:s1", client);
     ASSERT_TRUE(lease.ok()) << lease.error().message;
@@ -37,7 +37,7 @@ TEST_F(Exports, a_volume_called_snap_is_had_by_every_form_of_its_name) {
   ASSERT_TRUE(catalog().create("db", 2 * kMiB).ok());
   ASSERT_TRUE(snapshot("db", "ro").ok());
   ASSERT_TRUE(snapshot("db", "s1").ok());
-  exports::SnapshotExports exports(catalog(), service());
+  SnapshotExports exports(catalog(), service());
   const auto size_of = [&](const std::string& name) -> uint64_t {
     const auto lease = exports.lease(name);
     return lease.ok() ? (*lease)->device().geometry().size_bytes : 0;
@@ -59,4 +59,4 @@ TEST_F(Exports, a_volume_called_snap_is_had_by_every_form_of_its_name) {
 }
 
 }  // namespace
-}  // namespace strata::roof
+}  // namespace strata::exports

@@ -1,0 +1,32 @@
+// EbsDialect: the EBS direct API, for clients that send all their calls to the S3 port.
+//
+// Paths and JSON; a block is the body of a request or an answer. Source: EBS direct APIs reference
+// (2019-11-02). Thread rule: as front::Dialect.
+#pragma once
+
+#include "blockdev/cloud/disks/cloud_snapshots.h"
+#include "blockdev/cloud/wire/cloud_steps.h"
+#include "common/base/buffer_pool.h"
+
+namespace strata::cloud {
+
+class EbsDialect final : public front::Dialect {
+ public:
+  static constexpr std::string_view kService = "ebs";  // in the scope of signatures
+
+  // The snapshots outlive this. The wiring lets bodies pass that are not signed: blocks come so.
+  EbsDialect(CloudSnapshots& snapshots, Wiring wiring)
+      : snapshots_(snapshots), wiring_(std::move(wiring)) {}
+
+  [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
+
+ private:
+  class Steps;
+  static constexpr size_t kBlocksKept = 16;  // 8 MiB
+
+  CloudSnapshots& snapshots_;
+  const Wiring wiring_;
+  BufferPool blocks_{chunks::kChunkBytes, kBlocksKept};
+};
+
+}  // namespace strata::cloud

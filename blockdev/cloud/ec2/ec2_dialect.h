@@ -1,0 +1,41 @@
+// Ec2Dialect: EC2's API for volumes and snapshots, for clients that send all their calls to the S3
+// port.
+//
+// A form with Action=..., an XML document back. Source: EC2 API reference (2016-11-15). Thread
+// rule: as front::Dialect.
+#pragma once
+
+#include "blockdev/cloud/disks/cloud_images.h"
+#include "blockdev/cloud/disks/cloud_snapshots.h"
+#include "blockdev/cloud/disks/cloud_volumes.h"
+#include "blockdev/cloud/images/image_tasks.h"
+#include "blockdev/cloud/wire/cloud_steps.h"
+
+namespace strata::cloud {
+
+class Ec2Dialect final : public front::Dialect {
+ public:
+  static constexpr std::string_view kService = "ec2";  // in the scope of signatures
+
+  // All outlive this.
+  Ec2Dialect(CloudVolumes& volumes, CloudSnapshots& snapshots, CloudImages& images,
+             ImageTasks& tasks, Wiring wiring)
+      : volumes_(volumes),
+        snapshots_(snapshots),
+        images_(images),
+        tasks_(tasks),
+        wiring_(std::move(wiring)) {}
+
+  [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
+
+ private:
+  class Steps;
+
+  CloudVolumes& volumes_;
+  CloudSnapshots& snapshots_;
+  CloudImages& images_;
+  ImageTasks& tasks_;
+  const Wiring wiring_;
+};
+
+}  // namespace strata::cloud

@@ -1,0 +1,29 @@
+// GceDialect: Compute Engine's API for disks, snapshots and images.
+//
+// JSON in and out. Thread rule: as front::Dialect.
+#pragma once
+
+#include <string>
+
+#include "blockdev/cloud/gce/gce_call.h"
+#include "blockdev/cloud/wire/cloud_steps.h"
+
+namespace strata::cloud {
+
+class GceDialect final : public front::Dialect {
+ public:
+  // All that is referred to outlives this. region: as S3 tells it.
+  GceDialect(CloudVolumes& volumes, CloudSnapshots& snapshots, CloudImages& images,
+             const std::string& region, Wiring wiring);
+
+  [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
+
+ private:
+  class Steps;
+
+  GceOperations operations_;
+  const GceGround ground_;
+  const Wiring wiring_;
+};
+
+}  // namespace strata::cloud

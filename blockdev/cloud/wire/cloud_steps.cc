@@ -1,0 +1,77 @@
+#include "blockdev/cloud/wire/cloud_steps.h"
+
+#include <utility>
+
+#include "common/async/take_memory.h"
+
+namespace strata::cloud {
+namespace {
+
+// Nothing here has an entity tag or a time that these could be compared with. A GET that would be
+// spared an answer may get one all the same.
+Status refuse_conditions(const http::RequestHead& head) {
+  for (const std::string_view name : {"if-match", "if-none-match", "if-unmodified-since"}) {
+    if (head.fields.get(name).empty() || (name == "if-none-match" && head.method == "GET"))
+      continue;
+    return Error(Code::kUnsupported,
+                 "This API does not apply the header " + std::string(name) + ".");
+  }
+  return {};
+}
+
+}  // namespace
+
+async::Task<Status> CloudSteps::read_body(size_t bytes_max, uint64_t memory_bytes) {
+  CO_TRY_ASSIGN(memory_, co_await async::take_memory(wiring_.memory, memory_bytes));
+  CO_TRY_ASSIGN(body_, co_await http::read_all(request_.body, bytes_max));
+  co_return Status();
+}
+
+Status CloudSteps::authenticate() {
+  TRY_ASSIGN(front::Sender sender, wiring_.authenticate(request_.head, body_));
+  request_.caller = std::move(sender.caller);
+  request_.hint = std::move(sender.hint);
+  region_ = std::move(sender.region);
+  connection_ = front::facts_of(request_.head);
+  connection_.region = region_;
+  connection_.now_ms = wiring_.clock.wall_now().time_since_epoch().count();
+  return {};
+}
+
+async::Task<Status> CloudSteps::authorize() {
+  co_return Status();
+}
+
+front::AnswerTask CloudSteps::run() {
+  CO_TRY(refuse_conditions(request_.head));
+  auto blocking = [this] { return work(); };
+  Result<front::Answer> done = co_await wiring_.pool.run(std::move(blocking));
+  // Whatever the client is not told is for the log.
+  if (!done.ok() && word(done.error()).status == 500) {
+    co_return Error(Code::kInternal, done.error().to_string());
+  }
+  co_return std::move(done);
+}
+
+std::string CloudSteps::failure_event() const {
+  return std::string(request_.summary.api) + ".call_failed";
+}
+
+AwsSteps::AwsSteps(front::Request& request, std::string_view api, std::string_view name,
+                   const Wiring& wiring)
+    : CloudSteps(request, api, wiring), name_(name) {
+  request.summary.operation = "ServiceCall";
+}
+
+Status AwsSteps::authenticate() {
+  TRY(CloudSteps::authenticate());
+  request_.summary.operation = name_;
+  return {};
+}
+
+void AwsSteps::stamp(http::Fields& fields) const {
+  fields.add("x-amzn-requestid", request_.id);
+  fields.add("x-amz-request-id", request_.id);
+}
+
+}  // namespace strata::cloud

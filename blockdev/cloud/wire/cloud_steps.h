@@ -1,0 +1,66 @@
+// CloudSteps: what the steps of EC2, EBS and Compute Engine share. A body is read whole and then
+// verified; the call itself runs on a thread that may block.
+//
+// Thread rule: as front::Steps.
+#pragma once
+
+#include <string>
+
+#include "common/async/blocking_pool.h"
+#include "common/front/dialect.h"
+#include "common/io/clock.h"
+
+namespace strata::cloud {
+
+// What the server gives to each of these APIs. All that is referred to outlives the API.
+struct Wiring {
+  front::Authenticate authenticate;
+  async::BlockingPool& pool;
+  const io::Clock& clock;
+  MemoryAccount* memory = nullptr;  // null: no limit
+};
+
+class CloudSteps : public front::Steps {
+ public:
+  [[nodiscard]] Status authenticate() override;
+  // Policies ask for the tags of volumes and snapshots, which take a thread that may block: so
+  // every call asks for its permission in `work`, before it does anything.
+  [[nodiscard]] async::Task<Status> authorize() final;
+  [[nodiscard]] front::AnswerTask run() override;
+  [[nodiscard]] std::string failure_event() const final;
+
+ protected:
+  CloudSteps(front::Request& request, std::string_view api, const Wiring& wiring)
+      : Steps(request, api), wiring_(wiring) {}
+
+  // Into body_. memory_bytes: what the call takes, with its answer; held until that is sent.
+  [[nodiscard]] async::Task<Status> read_body(size_t bytes_max, uint64_t memory_bytes);
+  // On a thread that may block.
+  [[nodiscard]] virtual Result<front::Answer> work() = 0;
+
+  const Wiring& wiring_;
+  std::string body_;
+  access::RequestFacts
+      connection_;  // once the caller is known, with the region that was signed for
+
+ private:
+  MemoryLease memory_;
+  std::string region_;
+};
+
+// Of a service of AWS on the S3 port. A call is counted as "ServiceCall" until its signature holds,
+// and nothing else is said about it before.
+class AwsSteps : public CloudSteps {
+ public:
+  [[nodiscard]] Status authenticate() final;
+  void stamp(http::Fields& fields) const final;
+
+ protected:
+  // name: static; what a call is counted as that names no operation.
+  AwsSteps(front::Request& request, std::string_view api, std::string_view name,
+           const Wiring& wiring);
+
+  std::string_view name_;  // identify sets the operation's
+};
+
+}  // namespace strata::cloud

@@ -1,0 +1,49 @@
+// VolumeService: changes to volumes, with regard to all who serve them. The control socket and the
+// clouds' APIs both come here.
+//
+// Copies are the same service. Thread rule: from any thread that may block.
+#pragma once
+
+#include <string>
+
+#include "blockdev/volume/catalog.h"
+
+namespace strata::exports {
+
+class Instances;
+class UblkDevices;
+class VhostExports;
+
+// Who has a claim on volumes that the catalogue does not know of; null: there is no such thing.
+struct VolumeUsers {
+  const Instances* instances = nullptr;
+  UblkDevices* devices = nullptr;
+  VhostExports* machines = nullptr;
+};
+
+class VolumeService {
+ public:
+  // All outlive every copy.
+  explicit VolumeService(volume::Catalog& catalog, VolumeUsers users = {})
+      : catalog_(catalog), users_(users) {}
+
+  // For what concerns none of the users: making, showing, checking, and limits.
+  [[nodiscard]] volume::Catalog& catalog() const noexcept { return catalog_; }
+
+  // Both: kConflict for a volume that is attached to an instance, a ublk device, or a virtual
+  // machine's disk. They wait a moment for a client that is leaving.
+  [[nodiscard]] Status remove(const std::string& name) const;
+  [[nodiscard]] Result<volume::VolumeInfo> rename(const std::string& name,
+                                                  const std::string& to) const;
+  // The kernel and virtual machines are told of the new size.
+  [[nodiscard]] Result<volume::VolumeInfo> resize(const std::string& name,
+                                                  uint64_t size_bytes) const;
+
+ private:
+  [[nodiscard]] Status check_unclaimed(const std::string& name) const;
+
+  volume::Catalog& catalog_;
+  VolumeUsers users_;
+};
+
+}  // namespace strata::exports

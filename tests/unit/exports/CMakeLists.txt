@@ -1,0 +1,3 @@
+strata_tests(test_exports LABELS unit DEPS blockdev_exports objstore_encryption blockdev_ublk blockdev_snapshot
+  blockdev_chunks blockdev_volume blockdev_device common_metrics common_ring common_codec common_io common_base
+  nlohmann_json::nlohmann_json)

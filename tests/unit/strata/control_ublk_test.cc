@@ -1,0 +1,29 @@
+#include "strata/control/control_ublk.h"
+
+#include "tests/unit/exports/ublk_fixture.h"
+
+namespace strata::roof {
+namespace {
+
+using exports::ServedByUblk;
+
+TEST_F(ServedByUblk, the_control_socket_makes_lists_and_ends_devices) {
+  const ControlRoute route = ublk_route(*devices_);
+  const auto made =
+      route("POST", "/v1/ublk",
+            R"({"volume": "db", "token": ")" + std::string(kToken) + R"(", "queues": 1})");
+  EXPECT_EQ(made.status, 201) << made.body;
+  EXPECT_NE(made.body.find("/dev/ublkb0"), std::string::npos);
+  EXPECT_EQ(route("POST", "/v1/ublk", R"({"volume": "db"})").status,
+            control_status(Code::kConflict));
+  EXPECT_EQ(route("POST", "/v1/ublk", "{").status, control_status(Code::kInvalidArgument));
+  EXPECT_NE(route("GET", "/v1/ublk", "").body.find("\"db\""), std::string::npos);
+  kernel_.in_use = true;
+  EXPECT_EQ(route("POST", "/v1/ublk/db/end", "{}").status, control_status(Code::kConflict));
+  EXPECT_EQ(route("POST", "/v1/ublk/db/end", R"({"force": true})").status, 200);
+  EXPECT_EQ(route("POST", "/v1/ublk/db/end", "{}").status, control_status(Code::kNotFound));
+  EXPECT_EQ(route("DELETE", "/v1/ublk", "").status, control_status(Code::kUnsupported));
+}
+
+}  // namespace
+}  // namespace strata::roof
