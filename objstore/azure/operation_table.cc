@@ -123,8 +123,8 @@ constexpr wire::Guarded kOfBlobChanges[] = {{"if-none-match", "|Create Container
 
 // These write bytes that no key of a customer encrypts.
 bool drops_customer_key(const OperationInfo& row) {
-  return row.comp == "appendblock" || row.comp == "page" ||
-         (row.comp == "blocklist" && !row.reads());
+  return row.comp == "block" || row.name == "Path Update" || row.comp == "appendblock" ||
+         row.comp == "page" || (row.comp == "blocklist" && !row.reads());
 }
 
 std::string_view first_dropped(const OperationInfo& row, const http::Fields& fields) {

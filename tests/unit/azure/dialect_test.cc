@@ -14,6 +14,7 @@ TEST_F(AzureApi, refuses_settings_that_it_would_not_keep) {
       {"PUT /new?restype=container", "x-ms-immutable-storage-with-versioning-enabled", "true"},
       {"PUT /bucket/k?comp=blocklist", "x-ms-encryption-scope", "mine"},
       {"PUT /bucket/k?comp=blocklist", "x-ms-encryption-key", "a2V5"},
+      {"PUT /bucket/k?comp=block&blockid=YQ", "x-ms-encryption-key", "a2V5"},
       {"PUT /bucket/k?resource=file", "x-ms-acl", "user::rwx"},
       {"PUT /bucket/k?resource=file", "x-ms-expiry-time", "1000"},
       {"PUT /bucket/k?resource=file", "x-ms-proposed-lease-id", "1"},
