@@ -1,5 +1,6 @@
 #include "strata/serve/google_clients.h"
 
+#include "common/base/parse.h"
 #include "common/io/text_file.h"
 
 namespace strata::roof {
@@ -10,9 +11,11 @@ namespace {
 gcs::AuthenticatorOptions gcs_clients(const ServeOptions& options, const Credentials& credentials) {
   gcs::AuthenticatorOptions clients;
   if (!credentials.trusts(options.gcs_clients)) return clients;
-  clients.open_key = credentials.user;
+  clients.local.key = credentials.user;
   // In a container whose ports only this machine reaches, its programs come from outside.
-  clients.open_anywhere = options.weak_credentials_anywhere;
+  clients.local.anywhere = options.weak_credentials_anywhere;
+  for (const std::string& name : options.domains)
+    clients.local.domains.push_back(ascii_lower(name));
   return clients;
 }
 

@@ -36,7 +36,7 @@ async::Task<Result<Read>> read(std::string_view text, size_t piece_bytes) {
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   static const std::unique_ptr<async::EventLoop> loop = async::EventLoop::create().value();
   const std::string_view rest(reinterpret_cast<const char*>(data), size);
-  (void)gcs::boundary_of(rest, "multipart/related").ok();
+  (void)http::boundary_of(rest, "multipart/related").ok();
   const std::string text = "--b\n\n{}\n--b\n\n" + std::string(rest);
   std::optional<Result<Read>> first;
   for (const size_t piece : {size_t{1}, size_t{5}, text.size() + 1}) {

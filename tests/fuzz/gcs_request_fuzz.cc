@@ -10,6 +10,7 @@
 #include "objstore/gcs/call/bucket_resource.h"
 #include "objstore/gcs/call/object_resource.h"
 #include "objstore/gcs/call/upload_sessions.h"
+#include "objstore/gcs/guarded_fields.h"
 #include "objstore/gcs/object/content_range.h"
 #include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/request/authenticator.h"
@@ -43,7 +44,10 @@ void fuzz_line(std::string_view text) {
   const auto claim = find_signature(head, {});
   if (claim.ok() && *claim) (void)check_signature(head, **claim, "secret").ok();
   (void)parse_signed_url(head, {}).ok();
-  (void)wire::is_local_program(head, "127.0.0.1:1", false);
+  head.client = "127.0.0.1";
+  (void)wire::why_not_local({}, head);
+  if (query.ok()) (void)with_query_fields(head, *query).ok();
+  (void)SizeRange().narrow(text).ok();
 }
 
 void fuzz_documents(std::string_view text) {
@@ -69,9 +73,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   fuzz_documents(text);
   (void)front::select_fields(R"({"a": {"b": [1, {"c": 2}]}})", text).ok();
   const size_t half = size / 2;
-  if (check_glob(text.substr(0, half)).ok()) {
-    (void)glob_matches(text.substr(0, half), text.substr(half, 100));
-  }
+  const Result<Glob> glob = Glob::parse(text.substr(0, half));
+  if (glob.ok()) (void)glob->matches(text.substr(half, 100));
   CHECK(!UploadSessions("secret").open(text, "bucket", "key").ok(), "nobody makes up a session");
   return 0;
 }

@@ -19,8 +19,7 @@ Result<access::Acl> list_in(const object::BucketSettings& settings, bool of_obje
 }
 
 AnswerTask list_of_bucket(const Call& call, bool of_objects) {
-  const std::string whole_bucket;
-  CO_TRY(co_await require(call, call.operation.action, whole_bucket));
+  CO_TRY(require_of_bucket(call, call.operation.action));
   CO_TRY(check_lists_count(call));
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
   // The path names an entity where others name an object.

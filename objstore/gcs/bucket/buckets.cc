@@ -6,6 +6,7 @@
 #include "common/access/bucket_access.h"
 #include "common/codec/text.h"
 #include "common/front/parameters.h"
+#include "objstore/gcs/call/access_lists.h"
 #include "objstore/gcs/call/bucket_resource.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
@@ -23,10 +24,12 @@ namespace {
 
 constexpr size_t kBucketsOfPage = 1000;
 
-// Conditions on a bucket are on its metageneration only.
-Status check_bucket_conditions(const object::Conditions& conditions,
-                               const object::BucketInfo& bucket, bool read) {
+// Conditions on a bucket are on its metageneration only, which is its entity tag too.
+Status check_bucket_conditions(const Call& call, const object::BucketInfo& bucket) {
+  const bool read = call.operation.method == "GET";
   const uint64_t metageneration = metageneration_of(bucket);
+  TRY_ASSIGN(const object::Conditions conditions, generation_conditions(call));
+  TRY(check_etags(call.head.fields, codec::to_base64(std::to_string(metageneration))));
   if (conditions.if_metageneration && *conditions.if_metageneration != metageneration) {
     return Error(Code::kPreconditionFailed, "on the metageneration");
   }
@@ -38,6 +41,31 @@ Status check_bucket_conditions(const object::Conditions& conditions,
 
 bool names_lists(const front::Parameters& query) {
   return query.has("predefinedAcl") || query.has("predefinedDefaultObjectAcl");
+}
+
+// new_bucket: the name of one that is to be made.
+Status require_members(const Call& call, const Json& document, BucketSaying saying,
+                       std::string_view new_bucket = {}) {
+  const std::string_view predefined = call.query.get("predefinedAcl");
+  std::vector<std::string_view> actions = actions_of(document, saying);
+  // A new bucket is private anyway.
+  for (const std::string_view list : {predefined, call.query.get("predefinedDefaultObjectAcl")}) {
+    if (list.empty() || (!new_bucket.empty() && canned_name(list) == "private")) continue;
+    actions.emplace_back("s3:PutBucketAcl");
+  }
+  for (const std::string_view action : actions)
+    TRY(require_of_bucket(call, action, predefined, new_bucket));
+  return {};
+}
+
+// Without what the caller could not ask S3 for.
+std::string shown_bucket(const Call& call, const object::BucketInfo& bucket,
+                         const std::string& owner_id = {}) {
+  const Result<rules::BucketRules> rules = call.service.rules->rules_of(bucket);
+  const wire::Asker asker = asker_of(call);
+  return bucket_json(bucket, address_of_request(call.head), owner_id, [&](std::string_view action) {
+    return rules.ok() && wire::require_of(asker, {*rules, action}, nullptr).ok();
+  });
 }
 
 // `full`: with its access control lists where nothing else is asked for.
@@ -53,7 +81,7 @@ Answer bucket_answer(const Call& call, const object::BucketInfo& bucket, bool fu
     owner_id =
         directory.canonical_id(bucket.owner.empty() ? directory.owner_account() : bucket.owner);
   }
-  return json_answer(bucket_json(bucket, address_of_request(call.head), owner_id));
+  return json_answer(shown_bucket(call, bucket, owner_id));
 }
 
 AnswerTask bucket_now(const Call& call, std::string name) {
@@ -64,16 +92,10 @@ AnswerTask bucket_now(const Call& call, std::string name) {
 
 AnswerTask change_bucket(const Call& call, BucketSaying saying) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
-  const std::string whole_bucket;
-  std::vector<std::string_view> actions = actions_of(document, saying);
-  if (names_lists(call.query)) actions.emplace_back("s3:PutBucketAcl");
-  for (const std::string_view action : actions) {
-    CO_TRY(co_await require(call, action, whole_bucket));
-  }
-  CO_TRY_ASSIGN(const object::Conditions conditions, conditions_of_query(call.query));
+  CO_TRY(require_members(call, document, saying));
   object::BucketEdit edit = [&](const object::BucketInfo& bucket,
                                 object::BucketSettings& settings) -> Status {
-    TRY(check_bucket_conditions(conditions, bucket, false));
+    TRY(check_bucket_conditions(call, bucket));
     TRY(apply_bucket_json(document, saying, call.service.clock.wall_now(), settings));
     return apply_bucket_lists(call, call.rules.owner, document, settings);
   };
@@ -85,10 +107,6 @@ AnswerTask change_bucket(const Call& call, BucketSaying saying) {
 }  // namespace
 
 AnswerTask list_buckets(const Call& call) {
-  if (call.caller.is_anonymous()) {
-    co_return Error(Code::kUnauthenticated, code::kRequired,
-                    "Anonymous caller does not have storage.buckets.list access.");
-  }
   CO_TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("maxResults"));
   const size_t most = std::clamp<size_t>(wanted.value_or(kBucketsOfPage), 1, kBucketsOfPage);
   const std::string_view prefix = call.query.get("prefix");
@@ -96,7 +114,7 @@ AnswerTask list_buckets(const Call& call) {
   CO_TRY_ASSIGN(const std::vector<object::BucketInfo> all,
                 co_await call.service.store.list_buckets());
   const std::string owner = call.service.owner_in_record(call.caller.account);
-  const std::string address = address_of_request(call.head);
+
   std::vector<std::string> items;
   std::string_view last;
   bool more = false;
@@ -104,7 +122,7 @@ AnswerTask list_buckets(const Call& call) {
     if (bucket.owner != owner || !bucket.name.starts_with(prefix) || bucket.name <= after) continue;
     more = items.size() == most;
     if (more) break;
-    items.push_back(bucket_json(bucket, address));
+    items.push_back(shown_bucket(call, bucket));
     last = bucket.name;
   }
   JsonText out;
@@ -120,7 +138,7 @@ AnswerTask list_buckets(const Call& call) {
 }
 
 AnswerTask insert_bucket(const Call& call) {
-  CO_TRY_ASSIGN(const Json document, co_await read_document(call));
+  CO_TRY_ASSIGN(Json document, co_await read_document(call));
   object::CreateBucketRequest create;
   create.name = text_in(document, "name");
   if (create.name.empty()) {
@@ -129,15 +147,17 @@ AnswerTask insert_bucket(const Call& call) {
   // As on Google nothing is public, and nothing keeps the owner from making it so.
   create.settings.set(object::BucketSetting::kPublicAccessBlock, std::string(access::kDeleted));
   create.settings.set(object::BucketSetting::kOwnership, std::string(access::kDeleted));
+  CO_TRY(require_members(call, document, BucketSaying::kNew, create.name));
+  CO_TRY_ASSIGN(const bool lockable, call.query.flag("enableObjectRetention"));
+  if (lockable) {
+    CO_TRY(require_of_bucket(call, "s3:PutBucketObjectLockConfiguration", {}, create.name));
+    CO_TRY(require_of_bucket(call, "s3:PutBucketVersioning", {}, create.name));
+    document["versioning"] = {{"enabled", true}};
+    create.settings.set(object::BucketSetting::kObjectLock, object::lock_document({}));
+  }
   CO_TRY(apply_bucket_json(document, BucketSaying::kNew, call.service.clock.wall_now(),
                            create.settings));
   CO_TRY(apply_bucket_lists(call, call.caller.account, document, create.settings));
-  CO_TRY_ASSIGN(const bool lockable, call.query.flag("enableObjectRetention"));
-  if (lockable) {
-    create.settings.set(object::BucketSetting::kVersioning,
-                        std::string(object::versioning_document(object::Versioning::kEnabled)));
-    create.settings.set(object::BucketSetting::kObjectLock, object::lock_document({}));
-  }
   create.region = call.service.region;
   create.owner = call.service.owner_in_record(call.caller.account);
   std::string name = create.name;
@@ -147,8 +167,7 @@ AnswerTask insert_bucket(const Call& call) {
 }
 
 AnswerTask get_bucket(const Call& call) {
-  CO_TRY_ASSIGN(const object::Conditions conditions, conditions_of_query(call.query));
-  CO_TRY(check_bucket_conditions(conditions, call.bucket, true));
+  CO_TRY(check_bucket_conditions(call, call.bucket));
   co_return bucket_answer(call, call.bucket, false);
 }
 
@@ -161,22 +180,21 @@ AnswerTask update_bucket(const Call& call) {
 }
 
 AnswerTask delete_bucket(const Call& call) {
-  CO_TRY_ASSIGN(const object::Conditions conditions, conditions_of_query(call.query));
-  CO_TRY(check_bucket_conditions(conditions, call.bucket, false));
+  CO_TRY(check_bucket_conditions(call, call.bucket));
   CO_TRY(co_await call.service.store.delete_bucket(call.bucket_name,
                                                    object::ObjectStore::Markers::kGoToo));
   co_return empty_answer(204);
 }
 
 AnswerTask lock_retention(const Call& call) {
-  CO_TRY_ASSIGN(const object::Conditions conditions, conditions_of_query(call.query));
+  CO_TRY_ASSIGN(const object::Conditions conditions, generation_conditions(call));
   if (!conditions.if_metageneration) {
     co_return Error(Code::kInvalidArgument, code::kRequired,
                     "Required parameter: ifMetagenerationMatch");
   }
   object::BucketEdit edit = [&](const object::BucketInfo& bucket,
                                 object::BucketSettings& settings) -> Status {
-    TRY(check_bucket_conditions(conditions, bucket, false));
+    TRY(check_bucket_conditions(call, bucket));
     TRY(object::lock_retention_policy(settings));
     count_change(settings);
     return {};

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/parse.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
+#include "common/front/dialect.h"
 #include "objstore/gcs/call/member_names.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
@@ -43,6 +45,41 @@ void write_key(JsonText& out, const iam::AccessKey& key, const std::string& user
   out.text("etag", codec::to_base64(std::string(state))).close();
 }
 
+// The keys of conditions about a user, as IAM has them.
+class UserContext final : public access::GlobalContext {
+ public:
+  // user: null if there is none yet.
+  UserContext(const Call& call, const access::RequestFacts& facts, const iam::User* user)
+      : GlobalContext(*call.caller.principal, facts), user_(user) {}
+
+  [[nodiscard]] Values find(std::string_view key) const override {
+    if (user_ != nullptr &&
+        (key.starts_with("aws:resourcetag/") || key.starts_with("iam:resourcetag/"))) {
+      for (const auto& [name, value] : user_->tags) {
+        if (ascii_iequals(name, key.substr(key.find('/') + 1))) return one(value);
+      }
+    }
+    return GlobalContext::find(key);
+  }
+
+ private:
+  const iam::User* const user_;
+};
+
+// As IAM judges it: by the user's ARN. "*" stands for a user who is not known.
+Status require_of_user(const Call& call, std::string_view action, const std::string& name) {
+  const std::shared_ptr<const iam::State> state = call.service.directory.state();
+  const iam::User* const user = state->user(call.caller.account, name);
+  access::RequestFacts facts = front::facts_of(call.head);
+  facts.now_ms = call.service.clock.wall_now().time_since_epoch().count();
+  facts.region = call.service.region;
+  const std::string arn = user != nullptr ? iam::user_arn(*user)
+                                          : "arn:aws:iam::" + call.caller.account + ":user/" + name;
+  const UserContext context(call, facts, user);
+  if (access::authorize_own(call.caller, action, arn, context).allowed) return {};
+  return refused(call.caller, action);
+}
+
 struct FoundKey {
   std::string user;
   iam::AccessKey key;
@@ -65,8 +102,11 @@ std::vector<FoundKey> keys_of(const Call& call, std::string_view email) {
 
 Result<FoundKey> find_hmac_key(const Call& call) {
   for (FoundKey& one : keys_of(call, "")) {
-    if (one.key.id == call.object_name) return std::move(one);
+    if (one.key.id != call.object_name) continue;
+    TRY(require_of_user(call, call.operation.action, one.user));
+    return std::move(one);
   }
+  TRY(require_of_user(call, call.operation.action, "*"));
   return no_such_key_id(call.object_name);
 }
 
@@ -84,6 +124,7 @@ async::Task<Result<FoundKey>> make_hmac_key(const Call& call, std::string email)
   const std::shared_ptr<const iam::State> state = directory.state();
   if (const iam::User* const user = find_member(*state, account, email)) {
     std::string name = user->name;
+    CO_TRY(require_of_user(call, call.operation.action, name));
     FoundKey made{name, {}};
     CO_TRY_ASSIGN(made.key,
                   co_await iam::add_key(directory, account, std::move(name), now, random));
@@ -92,6 +133,8 @@ async::Task<Result<FoundKey>> make_hmac_key(const Call& call, std::string email)
   iam::NewUser wanted;
   wanted.account = account;
   wanted.name = email.size() <= kUserNameMax ? email : email.substr(0, email.find('@'));
+  CO_TRY(require_of_user(call, "iam:CreateUser", wanted.name));
+  CO_TRY(require_of_user(call, call.operation.action, wanted.name));
   CO_TRY_ASSIGN(iam::User made, co_await iam::make_user(directory, std::move(wanted), now, random));
   co_return FoundKey{std::move(made.name), std::move(made.keys.front())};
 }
@@ -118,12 +161,17 @@ AnswerTask list_hmac_keys(const Call& call) {
   CO_TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("maxResults"));
   const size_t most = std::clamp<size_t>(wanted.value_or(kKeysOfPage), 1, kKeysOfPage);
   const std::string after = codec::from_base64(call.query.get("pageToken")).value_or("");
+  std::vector<FoundKey> keys = keys_of(call, call.query.get("serviceAccountEmail"));
+  std::erase_if(keys, [&call](const FoundKey& one) {
+    return !require_of_user(call, call.operation.action, one.user).ok();
+  });
+  if (keys.empty()) CO_TRY(require_of_user(call, call.operation.action, "*"));
   JsonText out;
   out.open().text("kind", "storage#hmacKeysMetadata").open_list("items");
   size_t count = 0;
   std::string last;
   bool more = false;
-  for (const FoundKey& one : keys_of(call, call.query.get("serviceAccountEmail"))) {
+  for (const FoundKey& one : keys) {
     if (one.key.id <= after) continue;
     more = count == most;
     if (more) break;

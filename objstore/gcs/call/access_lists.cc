@@ -116,6 +116,13 @@ Result<access::Acl> acl_of_json(const Json& list, AclOf of, const std::string& o
   return acl;
 }
 
+std::string_view canned_name(std::string_view predefined) noexcept {
+  for (const PredefinedName& row : kPredefined) {
+    if (row.json == predefined || row.xml == predefined) return row.stored;
+  }
+  return predefined;
+}
+
 Result<access::Acl> predefined_acl(std::string_view name, AclOf of, const std::string& owner_id,
                                    const std::string& bucket_owner_id) {
   for (const PredefinedName& row : kPredefined) {

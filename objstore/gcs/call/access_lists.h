@@ -39,6 +39,9 @@ struct AclEntry {
                                                  const std::string& owner_id,
                                                  const std::string& bucket_owner_id);
 
+// What S3 calls that list; a name that is none stays as it is.
+[[nodiscard]] std::string_view canned_name(std::string_view predefined) noexcept;
+
 // Where a list belongs to.
 struct AclPlace {
   std::string_view address;

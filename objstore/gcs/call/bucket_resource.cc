@@ -33,6 +33,31 @@ using object::BucketSettings;
 
 constexpr size_t kLocationBytesMax = 64;
 
+// What S3 demands to read and to set the same.
+struct MemberActions {
+  std::string_view name;
+  std::string_view get;
+  std::string_view put;
+};
+constexpr MemberActions kMemberActions[] = {
+    {"versioning", "s3:GetBucketVersioning", "s3:PutBucketVersioning"},
+    {"labels", "s3:GetBucketTagging", "s3:PutBucketTagging"},
+    {"cors", "s3:GetBucketCORS", "s3:PutBucketCORS"},
+    {"lifecycle", "s3:GetLifecycleConfiguration", "s3:PutLifecycleConfiguration"},
+    {"website", "s3:GetBucketWebsite", "s3:PutBucketWebsite"},
+    {"encryption", "s3:GetEncryptionConfiguration", "s3:PutEncryptionConfiguration"},
+    {"iamConfiguration", "s3:GetBucketPublicAccessBlock", "s3:PutBucketPublicAccessBlock"},
+    {"iamConfiguration", "s3:GetBucketOwnershipControls", "s3:PutBucketOwnershipControls"},
+    {"softDeletePolicy", "s3:GetLifecycleConfiguration", "s3:PutLifecycleConfiguration"},
+    {"retentionPolicy", "s3:GetBucketObjectLockConfiguration",
+     "s3:PutBucketObjectLockConfiguration"},
+    {"defaultEventBasedHold", "s3:GetBucketObjectLockConfiguration",
+     "s3:PutBucketObjectLockConfiguration"},
+    {"objectRetention", "s3:GetBucketObjectLockConfiguration", ""},
+    {"acl", "s3:GetBucketAcl", "s3:PutBucketAcl"},
+    {"defaultObjectAcl", "s3:GetBucketAcl", "s3:PutBucketAcl"},
+};
+
 uint64_t metageneration_in(const Json& own) {
   const auto found = own.find("metageneration");
   return found != own.end() && found->is_number_unsigned() ? found->get<uint64_t>() : 1;
@@ -64,7 +89,26 @@ std::optional<bool> enabled_in(const Json* object) {
 }
 
 // What this server does not do, as long as it is asked to be on.
-Status check_bucket_extras(const Json& document) {
+Status check_bucket_extras(const Json& document, const BucketSettings& settings) {
+  const auto says_other = [](const Json* object, std::string_view name, std::string_view off) {
+    const Json* const value = object == nullptr ? nullptr : member(*object, name);
+    return value != nullptr && !value->is_null() && *value != "" && *value != off;
+  };
+  if (says_other(member(document, "ipFilter"), "mode", "Disabled"))
+    return not_implemented("ipFilter");
+  if (says_other(&document, "rpo", "DEFAULT")) return not_implemented("An rpo other than DEFAULT");
+  if (says_other(member(document, "objectRetention"), "mode", "Disabled") &&
+      settings.find(BucketSetting::kObjectLock) == nullptr) {
+    return not_implemented(
+        "objectRetention of a bucket that was not made with enableObjectRetention");
+  }
+  const Json encryption = document.value("encryption", Json::object());
+  for (const auto& [name, value] : encryption.items()) {
+    if (name.ends_with("EnforcementConfig") &&
+        says_other(&value, "restrictionMode", "NotRestricted")) {
+      return not_implemented(name);
+    }
+  }
   for (const char* name : {"autoclass", "hierarchicalNamespace", "ipFilter"}) {
     if (enabled_in(member(document, name)).value_or(false)) return not_implemented(name);
   }
@@ -177,7 +221,8 @@ Status apply_cors_and_lifecycle(const Json& document, bool whole, BucketSettings
 Status apply_access(const Json& document, BucketSettings& settings) {
   const Json* const iam = member(document, "iamConfiguration");
   if (iam == nullptr || !iam->is_object()) return {};
-  const std::optional<bool> uniform = enabled_in(member(*iam, "uniformBucketLevelAccess"));
+  std::optional<bool> uniform = enabled_in(member(*iam, "uniformBucketLevelAccess"));
+  if (!uniform) uniform = enabled_in(member(*iam, "bucketPolicyOnly"));  // its older name
   if (uniform) {
     std::optional<std::string> ownership;
     if (!*uniform) ownership = std::string(access::kDeleted);
@@ -297,7 +342,8 @@ uint64_t metageneration_of(const object::BucketInfo& bucket) {
 }
 
 std::string bucket_json(const object::BucketInfo& bucket, std::string_view address,
-                        const std::string& owner_id) {
+                        const std::string& owner_id,
+                        const std::function<bool(std::string_view)>& may) {
   const BucketSettings& settings = *bucket.settings;
   const Json own = own_settings(settings);
   const std::string created = codec::format_iso8601(bucket.created);
@@ -328,13 +374,16 @@ std::string bucket_json(const object::BucketInfo& bucket, std::string_view addre
   add_documents(settings, out);
   add_protection(settings, out);
   if (!owner_id.empty()) add_lists(bucket, address, owner_id, out);
+  for (const MemberActions& row : kMemberActions) {
+    if (may && out.contains(row.name) && !may(row.get)) out.erase(std::string(row.name));
+  }
   return out.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
 Status apply_bucket_json(const Json& document, BucketSaying saying, object::WallTime now,
                          BucketSettings& settings) {
   const bool whole = saying == BucketSaying::kWhole;
-  TRY(check_bucket_extras(document));
+  TRY(check_bucket_extras(document, settings));
   TRY(apply_versioning(document, whole, settings));
   TRY(apply_labels(document, whole, settings));
   TRY(apply_cors_and_lifecycle(document, whole, settings));
@@ -346,29 +395,19 @@ Status apply_bucket_json(const Json& document, BucketSaying saying, object::Wall
 }
 
 std::vector<std::string_view> actions_of(const Json& document, BucketSaying saying) {
-  struct MemberAction {
-    std::string_view name;
-    std::string_view action;
-  };
-  constexpr MemberAction kActions[] = {
-      {"versioning", "s3:PutBucketVersioning"},
-      {"labels", "s3:PutBucketTagging"},
-      {"cors", "s3:PutBucketCORS"},
-      {"lifecycle", "s3:PutLifecycleConfiguration"},
-      {"website", "s3:PutBucketWebsite"},
-      {"encryption", "s3:PutEncryptionConfiguration"},
-      {"iamConfiguration", "s3:PutBucketPublicAccessBlock"},
-      {"softDeletePolicy", "s3:PutLifecycleConfiguration"},
-      {"retentionPolicy", "s3:PutBucketObjectLockConfiguration"},
-      {"defaultEventBasedHold", "s3:PutBucketObjectLockConfiguration"},
-      {"acl", "s3:PutBucketAcl"},
-      {"defaultObjectAcl", "s3:PutBucketAcl"},
-      {"iamConfiguration", "s3:PutBucketOwnershipControls"},
-  };
-  std::vector<std::string_view> actions = {"s3:PutBucketTagging"};
-  for (const MemberAction& row : kActions) {
-    if (saying == BucketSaying::kWhole || document.contains(row.name))
-      actions.push_back(row.action);
+  const bool is_new = saying == BucketSaying::kNew;
+  const bool whole = saying == BucketSaying::kWhole;
+  std::vector<std::string_view> actions = {is_new ? "s3:CreateBucket" : "s3:PutBucketTagging"};
+  for (const MemberActions& row : kMemberActions) {
+    const Json* const value = member(document, row.name);
+    // A new bucket has nothing that an empty member would remove.
+    const bool stated = value != nullptr && !(is_new && (value->empty() || *value == false));
+    if (row.put.empty() || (!whole && !stated)) continue;
+    actions.push_back(is_new && row.name == "labels" ? "s3:TagResource" : row.put);
+    if (!is_new && row.name == "website" &&
+        (!stated || text_in(*value, "mainPageSuffix").empty())) {
+      actions.emplace_back("s3:DeleteBucketWebsite");
+    }
   }
   return actions;
 }

@@ -5,6 +5,7 @@
 // thread.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,9 +17,11 @@
 namespace strata::gcs {
 
 // address: of this server, see address_of_request. owner_id: canonical, where the access control
-// lists are wanted and count; empty otherwise.
+// lists are wanted and count; empty otherwise. may: whether the caller is allowed an action;
+// members that take another are left out. Null: all are shown.
 [[nodiscard]] std::string bucket_json(const object::BucketInfo& bucket, std::string_view address,
-                                      const std::string& owner_id = {});
+                                      const std::string& owner_id = {},
+                                      const std::function<bool(std::string_view)>& may = nullptr);
 
 [[nodiscard]] uint64_t metageneration_of(const object::BucketInfo& bucket);
 

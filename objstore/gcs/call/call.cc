@@ -4,11 +4,14 @@
 
 namespace strata::gcs {
 
+Call Call::at(const wire::Bucket& other, const std::string& key) const {
+  return {service,     operation,       head, query,      identity,    caller,
+          body,        other.info.name, key,  third_name, fourth_name, other.info,
+          other.rules, other.settings()};
+}
+
 Answer json_answer(std::string document, int status) {
-  Answer answer = empty_answer(status);
-  answer.head.fields.add("content-type", "application/json; charset=UTF-8");
-  answer.body = std::move(document);
-  return answer;
+  return front::text_answer(status, kJsonType, std::move(document));
 }
 
 }  // namespace strata::gcs

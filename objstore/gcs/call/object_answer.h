@@ -5,6 +5,7 @@
 
 #include "objstore/gcs/call/call.h"
 #include "objstore/gcs/call/object_resource.h"
+#include "objstore/wire/permission.h"
 
 namespace strata::gcs {
 
@@ -12,7 +13,12 @@ namespace strata::gcs {
 // where the parameter "projection" asks for them or `full_by_default`.
 [[nodiscard]] ObjectPlace place_of(const Call& call, bool full_by_default = false);
 
+// Without what the caller could not ask S3 for.
+[[nodiscard]] std::string shown_json(const Call& call, const object::ObjectInfo& info,
+                                     const ObjectPlace& place, wire::Seen seen);
+
 [[nodiscard]] Answer object_answer(const Call& call, const object::ObjectInfo& info,
-                                   bool full_by_default = false);
+                                   bool full_by_default = false,
+                                   wire::Seen seen = wire::Seen::kRead);
 
 }  // namespace strata::gcs

@@ -154,9 +154,7 @@ void write_encryption(JsonText& out, const object::Extras& extras) {
     out.text_if_any("keySha256", *hash).close();
     return;
   }
-  const Result<encryption::Envelope> envelope = encryption::decode_envelope(extras.encryption);
-  if (!envelope.ok() || envelope->method != encryption::Method::kKms) return;
-  out.text("kmsKeyName", envelope->key_text);
+  out.text_if_any("kmsKeyName", kms_key_in(extras));
 }
 
 void write_protection(JsonText& out, const object::ObjectInfo& info, const ObjectPlace& place) {
@@ -267,6 +265,19 @@ Status apply_object_json(const Json& document, Saying saying, object::Attributes
   TRY(apply_event_hold(document, extras));
   TRY(apply_custom_time(document, extras));
   return apply_retention(document, saying, extras);
+}
+
+bool describes_object(const Json& document) {
+  const auto members = document.items();
+  return std::any_of(members.begin(), members.end(), [](const auto& member) {
+    return !member.value().is_null() && member.key() != "kind" && member.key() != "name" &&
+           member.key() != "bucket";
+  });
+}
+
+std::string kms_key_in(const object::Extras& extras) {
+  const Result<encryption::Envelope> envelope = encryption::decode_envelope(extras.encryption);
+  return envelope.ok() && envelope->method == encryption::Method::kKms ? envelope->key_text : "";
 }
 
 Result<std::string> checksum_from_text(std::string_view text, size_t bytes, std::string_view what) {

@@ -36,6 +36,11 @@ enum class Saying { kPatch, kWhole };
 [[nodiscard]] Status apply_object_json(const Json& document, Saying saying,
                                        object::Attributes& attributes, object::Extras& extras);
 
+// Whether the document of a copy says more than which object it is to be.
+[[nodiscard]] bool describes_object(const Json& document);
+// Empty where the object is not encrypted by a KMS key.
+[[nodiscard]] std::string kms_key_in(const object::Extras& extras);
+
 // A checksum that the document states, raw; empty: none. invalid for what is none.
 [[nodiscard]] Result<std::string> stated_crc32c(const Json& document);
 [[nodiscard]] Result<std::string> stated_md5(const Json& document);

@@ -22,7 +22,8 @@ enum class Trait : uint8_t {
   kNone = 0,
   kBySession = 1,    // a session of an upload, named in the URL, stands in for permission
   kAsksItself = 2,   // what access is asked depends on more than the URL
-  kMakesBucket = 3,  // its bucket is not there yet
+  kMakesBucket = 3,  // its bucket is not there yet; it asks itself
+  kForm = 4,         // its name, headers and signature are fields of a form; it asks itself
 };
 
 struct OperationInfo {

@@ -1,5 +1,5 @@
 // The operations that are served, one function each, in one file a family. All have the same shape;
-// the handler calls them after it has asked access about the request's own resource.
+// the dialect calls them after it has asked access about the request's own resource.
 #pragma once
 
 #include "objstore/gcs/call/call.h"

@@ -2,20 +2,62 @@
 
 #include <utility>
 
-#include "common/base/log.h"
-#include "common/front/parameters.h"
+#include "common/codec/text.h"
+#include "common/front/dialect.h"
+#include "objstore/gcs/call/access_lists.h"
+#include "objstore/gcs/call/preconditions.h"
+#include "objstore/gcs/call/writing.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/rules/decision.h"
-#include "objstore/wire/ask_access.h"
 
 namespace strata::gcs {
 
 namespace {
 
-constexpr wire::ConditionName kConditions[] = {{"prefix", "s3:prefix"},
-                                               {"delimiter", "s3:delimiter"},
-                                               {"maxResults", "s3:max-keys"},
-                                               {"generation", "s3:versionid"}};
+void add_proof_terms(const Call& call, wire::Terms& terms) {
+  const Identity& identity = call.identity;
+  if (identity.caller.is_anonymous()) return;
+  terms.values.set("signatureversion", identity.version_2 ? "AWS" : "AWS4-HMAC-SHA256");
+  terms.values.set("authtype", identity.proof == Identity::Proof::kForm ? "POST" : "REST-HEADER");
+  if (identity.proof == Identity::Proof::kUrl) {
+    terms.add_url_age(identity.signed_at, call.service.clock.wall_now());
+  }
+  terms.values.set("x-amz-content-sha256",
+                   identity.body_sha256 ? codec::to_hex(std::string_view(*identity.body_sha256))
+                                        : "UNSIGNED-PAYLOAD");
+}
+
+// Only what the operation applies: a parameter that it ignores must not satisfy a policy.
+wire::Terms terms_of(const Call& call) {
+  const http::Fields& fields = call.head.fields;
+  const std::string_view name = call.operation.name;
+  wire::Terms terms;
+  if (name.ends_with(".list") || name.starts_with("GET Bucket")) {
+    const bool xml = call.operation.surface == Surface::kXml;
+    terms.add("prefix", call.query.find("prefix"));
+    terms.add("delimiter", call.query.find("delimiter"));
+    // To the JSON API 0 is as many as there may be.
+    const Result<std::optional<uint64_t>> most = call.query.number(xml ? "max-keys" : "maxResults");
+    if (most.ok() && *most && (xml || **most > 0))
+      terms.values.set("max-keys", std::to_string(**most));
+  }
+  const Result<object::Conditions> numbers = generation_conditions(call);
+  if (numbers.ok() && numbers->if_generation) {
+    const uint64_t generation = *numbers->if_generation;
+    terms.values.set(generation == 0 ? "if-none-match" : "if-match",
+                     generation == 0 ? "*" : std::to_string(generation));
+  }
+  for (const char* key : {"if-match", "if-none-match"}) terms.add(key, fields.find(key));
+  terms.add("x-amz-server-side-encryption-customer-algorithm",
+            fields.find("x-goog-encryption-algorithm"));
+  add_kms_terms(kms_key_of(call, {}), terms);
+  const bool piece = name == "Initiate a multipart upload" || name == "Upload a part";
+  terms.values.set("objectcreationoperation",
+                   piece || call.operation.method == "GET" ? "false" : "true");
+  add_proof_terms(call, terms);
+  return terms;
+}
+
+}  // namespace
 
 Error refused(const access::Caller& caller, std::string_view action) {
   const std::string what = std::string(action) + " on the resource (or it may not exist).";
@@ -27,92 +69,53 @@ Error refused(const access::Caller& caller, std::string_view action) {
           caller.principal->arn + " does not have permission for " + what};
 }
 
-Status verdict(const access::Caller& caller, std::string_view action,
-               const access::Decision& decision) {
-  if (decision.allowed) return {};
-  if (log::enabled(log::Level::kDebug)) {
-    log::debug("gcs.denied", {{"action", action}, {"why", decision.explain()}});
-  }
-  return refused(caller, action);
-}
-
-wire::Asker on_wire(const Asker& asker) {
-  const Service& service = asker.service;
-  return {service.store, service.clock, service.region, asker.head,
-          asker.peer,    asker.query,   asker.caller};
-}
-
-struct GenerationInQuestion {
-  std::optional<object::Extras> extras;  // absent: it is not there
-  bool current = false;
-};
-
-async::Task<Result<GenerationInQuestion>> look_up_generation(const Call& call,
-                                                             const std::string& key,
-                                                             uint64_t generation) {
-  object::ObjectStore& store = call.service.store;
-  object::VersionName name{call.bucket_name, key, {}};
-  Result<object::ObjectInfo> info = co_await store.describe(std::move(name));
-  GenerationInQuestion found;
-  found.current = info.ok() && !info->delete_marker && info->generation == generation;
-  if (!found.current) info = co_await store.find_generation(call.bucket_name, key, generation);
-  if (!info.ok() && info.error().code == Code::kNotFound) {
-    object::SoftDeletedName removed{call.bucket_name, key, generation};
-    info = co_await store.find_soft_deleted(std::move(removed));
-  }
-  if (!info.ok() && info.error().code != Code::kNotFound) co_return std::move(info).error();
-  if (info.ok()) found.extras = std::move(info->extras);
-  co_return std::move(found);
-}
-
-}  // namespace
-
-async::Task<Result<FoundBucket>> find_bucket(Service& service, std::string name) {
-  FoundBucket found;
-  CO_TRY_ASSIGN(found.info, co_await service.store.bucket(std::move(name)));
-  CO_TRY_ASSIGN(found.rules, service.rules.rules_of(found.info));
-  co_return std::move(found);
-}
-
-async::Task<Status> require(Asker asker, const rules::BucketRules& rules, std::string_view action,
-                            const std::string& key) {
-  const wire::Asker wire_asker = on_wire(asker);
-  CO_TRY_ASSIGN(const access::Decision decision,
-                co_await wire::ask_access(wire_asker, rules, action, key, kConditions));
-  co_return verdict(asker.caller, action, decision);
-}
-
-async::Task<Status> require(const Call& call, std::string_view action, const std::string& key) {
-  return require(asker_of(call), call.rules, action, key);
+wire::Asker asker_of(const Call& call) {
+  wire::Asker asker{call.service, call.caller, front::facts_of(call.head),
+                    [&call] { return terms_of(call); }};
+  asker.denied = [](const access::Caller& caller, const rules::BucketRules& /*rules*/,
+                    std::string_view action) { return refused(caller, action); };
+  asker.denied_event = "gcs.denied";
+  return asker;
 }
 
 async::Task<Status> require(const Call& call, std::string_view action, const std::string& key,
-                            std::optional<uint64_t> generation) {
-  if (!generation) co_return co_await require(call, action, key);
-  if (access::owner_decides(call.caller, call.rules.owner, *call.rules.access)) co_return Status();
-  CO_TRY_ASSIGN(const GenerationInQuestion found,
-                co_await look_up_generation(call, key, *generation));
-  const auto demand = [&](std::string_view wanted) -> Status {
-    TRY_ASSIGN(const access::Decision decision,
-               wire::ask_about_version(on_wire(asker_of(call)), call.rules, wanted, key,
-                                       found.extras ? &*found.extras : nullptr, kConditions));
-    return verdict(call.caller, wanted, decision);
-  };
-  if (found.current && action != "s3:DeleteObject" && demand(action).ok()) co_return Status();
-  CO_TRY(demand(rules::versioned(action, true)));
-  // Writing has no action for versions: it reaches those that the caller may read.
-  co_return action == "s3:PutObject" ? demand("s3:GetObjectVersion") : Status();
+                            std::optional<uint64_t> generation, const wire::Terms* stated) {
+  const wire::Asker asker = asker_of(call);
+  if (wire::owns(asker, call.rules)) co_return Status();
+  wire::Question question{call.rules, action, key, {}, stated};
+  if (!generation) co_return co_await wire::require(asker, question);
+  object::ObjectStore& store = call.service.store;
+  object::VersionName name{call.bucket_name, key, {}};
+  Result<object::ObjectInfo> info = co_await store.describe(std::move(name));
+  if (!info.ok() || info->delete_marker || info->generation != *generation) {
+    info = co_await store.find_generation(call.bucket_name, key, *generation);
+  } else if (action != "s3:DeleteObject" && wire::require_of(asker, question, &info->extras).ok()) {
+    co_return Status();
+  }
+  if (!info.ok() && info.error().code == Code::kNotFound) {
+    object::SoftDeletedName removed{call.bucket_name, key, *generation};
+    info = co_await store.find_soft_deleted(std::move(removed));
+  }
+  if (!info.ok() && info.error().code != Code::kNotFound) co_return std::move(info).error();
+  question.version = info.ok() ? info->version_id : std::to_string(*generation);
+  co_return wire::require_of(asker, question, info.ok() ? &info->extras : nullptr);
 }
 
-async::Task<Error> missing_error(const Call& call, Error error) {
-  if (error.code != Code::kNotFound || error.reason == object::reason::kNoSuchBucket) {
-    co_return std::move(error);
-  }
-  const std::string whole_bucket;
-  Status listing = co_await require(call, "s3:ListBucket", whole_bucket);
-  if (!listing.ok()) co_return std::move(listing).error();
-  co_return Error(Code::kNotFound, object::reason::kNoSuchKey,
-                  "No such object: " + call.bucket_name + "/" + call.object_name);
+Status require_of_bucket(const Call& call, std::string_view action, std::string_view predefined,
+                         std::string_view new_bucket) {
+  wire::Terms stated;
+  if (!predefined.empty()) stated.values.set("x-amz-acl", std::string(canned_name(predefined)));
+  if (!new_bucket.empty()) stated.add("locationconstraint", &call.service.region);
+  return wire::require_of(asker_of(call), {call.rules, action, {}, {}, &stated, new_bucket},
+                          nullptr);
+}
+
+Error missing_error(const Call& call, const std::string& key, Error error) {
+  if (error.code != Code::kNotFound || error.reason == object::reason::kNoSuchBucket) return error;
+  Status listing = require_of_bucket(call, "s3:ListBucket");
+  if (!listing.ok()) return std::move(listing).error();
+  return {Code::kNotFound, object::reason::kNoSuchKey,
+          "No such object: " + call.bucket_name + "/" + key};
 }
 
 }  // namespace strata::gcs

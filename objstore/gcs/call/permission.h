@@ -1,55 +1,37 @@
-// This wire's questions to access. Actions have AWS's names: one policy holds on both wires.
+// This API's questions to wire/permission.h, in S3's words: one policy holds on every API.
 //
-// Thread rule: any loop.
+// Thread rule: any loop. All that is passed outlives the task.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
-#include "common/async/task.h"
-#include "common/base/result.h"
-#include "common/front/parameters.h"
 #include "objstore/gcs/call/call.h"
+#include "objstore/wire/permission.h"
 
 namespace strata::gcs {
 
-// A bucket as it is now.
-struct FoundBucket {
-  object::BucketInfo info;
-  rules::BucketRules rules;
-};
-// kNotFound/no_such_bucket.
-[[nodiscard]] async::Task<Result<FoundBucket>> find_bucket(Service& service, std::string name);
+// Anonymous callers are told to sign (401), others that they may not (403).
+[[nodiscard]] Error refused(const access::Caller& caller, std::string_view action);
 
-// Whom a question is about, and by whom. All of it outlives the task.
-struct Asker {
-  Service& service;
-  const http::RequestHead& head;
-  std::string_view peer;
-  const front::Parameters& query;
-  const access::Caller& caller;
-};
-[[nodiscard]] inline Asker asker_of(const Call& call) {
-  return {call.service, call.head, call.peer, call.query, call.caller};
-}
+[[nodiscard]] wire::Asker asker_of(const Call& call);
 
-// Whether the caller may do the action to the key, or to the bucket where it is empty. Anonymous
-// callers are told to sign (401), others that they may not (403). What is there is looked at where
-// the decision depends on it. `rules` without a name: no bucket is concerned.
-[[nodiscard]] async::Task<Status> require(Asker asker, const rules::BucketRules& rules,
-                                          std::string_view action, const std::string& key);
-// The same of the call's own bucket.
-[[nodiscard]] async::Task<Status> require(const Call& call, std::string_view action,
-                                          const std::string& key);
-
-// The same of one generation; absent: of the current object. It takes the action for versions, and
-// is judged by its own access control list and tags. Links and libraries name the current
-// generation unasked, so for that one the plain action does too, except to delete it for good.
+// Whether the caller may do the action to the key in the call's bucket, or to the bucket where the
+// key is empty. A generation is judged as the version that it is. Links and libraries name the
+// current one unasked, so for that one the plain action does too, except to delete it for good.
 [[nodiscard]] async::Task<Status> require(const Call& call, std::string_view action,
                                           const std::string& key,
-                                          std::optional<uint64_t> generation);
+                                          std::optional<uint64_t> generation = {},
+                                          const wire::Terms* stated = nullptr);
+
+// Of the call's bucket as a whole, or of a new one of that name. predefined: the access control
+// list that is given to it.
+[[nodiscard]] Status require_of_bucket(const Call& call, std::string_view action,
+                                       std::string_view predefined = {},
+                                       std::string_view new_bucket = {});
 
 // What is told of an object that is not there: whoever may not list the bucket does not learn it.
-[[nodiscard]] async::Task<Error> missing_error(const Call& call, Error error);
+[[nodiscard]] Error missing_error(const Call& call, const std::string& key, Error error);
 
 }  // namespace strata::gcs

@@ -1,8 +1,11 @@
 #include "objstore/gcs/call/preconditions.h"
 
+#include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "common/base/parse.h"
+#include "common/codec/http_date.h"
 #include "common/codec/text.h"
 #include "common/front/parameters.h"
 #include "objstore/gcs/request/errors.h"
@@ -12,45 +15,90 @@ namespace strata::gcs {
 
 namespace {
 
-struct NumberNames {
-  std::string_view generation;
-  std::string_view not_generation;
-  std::string_view metageneration;
-  std::string_view not_metageneration;
+struct NumberCondition {
+  std::string_view parameter;  // after "if" or "ifSource"
+  std::string_view field;      // after "x-goog-if-" or "x-goog-copy-source-if-"
+  std::optional<uint64_t> object::Conditions::* member;
 };
-constexpr NumberNames kOfObject = {"ifGenerationMatch", "ifGenerationNotMatch",
-                                   "ifMetagenerationMatch", "ifMetagenerationNotMatch"};
-constexpr NumberNames kOfSource = {"ifSourceGenerationMatch", "ifSourceGenerationNotMatch",
-                                   "ifSourceMetagenerationMatch", "ifSourceMetagenerationNotMatch"};
+constexpr NumberCondition kNumberConditions[] = {
+    {"GenerationMatch", "generation-match", &object::Conditions::if_generation},
+    {"GenerationNotMatch", "generation-not-match", &object::Conditions::if_not_generation},
+    {"MetagenerationMatch", "metageneration-match", &object::Conditions::if_metageneration},
+    {"MetagenerationNotMatch", "metageneration-not-match",
+     &object::Conditions::if_not_metageneration},
+};
 
-Result<std::optional<uint64_t>> number_field(const http::Fields& fields, std::string_view name) {
-  const std::string* const value = fields.find(name);
-  if (value == nullptr) return std::optional<uint64_t>();
-  const std::optional<uint64_t> number = front::parse_long(trim(*value));
-  if (!number) return invalid("The header " + std::string(name) + " is no number.");
-  return number;
+// What follows `head` in a name; empty if it begins otherwise.
+std::string_view after_head(std::string_view name, std::string_view head) {
+  return name.starts_with(head) ? name.substr(head.size()) : std::string_view();
+}
+
+Result<object::Conditions> number_conditions(const Call& call, std::string_view parameter_head,
+                                             std::string_view field_head) {
+  object::Conditions conditions;
+  const auto read = [&](const auto& pairs, std::string_view head, auto name_in_row) -> Status {
+    for (const auto& [name, value] : pairs) {
+      const std::string_view rest = after_head(name, head);
+      if (rest.empty()) continue;
+      const auto* const row = std::ranges::find(kNumberConditions, rest, name_in_row);
+      if (row == std::end(kNumberConditions)) continue;
+      const std::optional<uint64_t> number = front::parse_long(trim(value));
+      std::optional<uint64_t>& kept = conditions.*row->member;
+      if (!number) return invalid("Invalid value for " + name + ": it is no number.");
+      if (kept && kept != number) return invalid("The condition " + name + " has two values.");
+      kept = number;
+    }
+    return {};
+  };
+  TRY(read(call.query.all(), parameter_head, &NumberCondition::parameter));
+  TRY(read(call.head.fields.all(), field_head, &NumberCondition::field));
+  return conditions;
+}
+
+// head: what the names have before "if-".
+Status add_http_conditions(const http::Fields& fields, std::string_view head,
+                           object::Conditions& conditions) {
+  constexpr size_t kTagsBytesMax = 4096;
+  for (const auto& [name, value] : fields.all()) {
+    const std::string_view rest = after_head(name, head);
+    if (!rest.starts_with("if-")) continue;
+    if (value.size() > kTagsBytesMax)
+      return invalid("The entity tags of a condition are too long.");
+    if (rest == "if-match") conditions.if_match = value;
+    if (rest == "if-none-match") conditions.if_none_match = value;
+    if (rest == "if-modified-since") conditions.if_modified_since = codec::parse_http_date(value);
+    if (rest == "if-unmodified-since")
+      conditions.if_unmodified_since = codec::parse_http_date(value);
+  }
+  return {};
 }
 
 }  // namespace
 
-Result<object::Conditions> conditions_of_query(const front::Parameters& query, bool source) {
-  const NumberNames& names = source ? kOfSource : kOfObject;
-  object::Conditions conditions;
-  TRY_ASSIGN(conditions.if_generation, query.number(names.generation));
-  TRY_ASSIGN(conditions.if_not_generation, query.number(names.not_generation));
-  TRY_ASSIGN(conditions.if_metageneration, query.number(names.metageneration));
-  TRY_ASSIGN(conditions.if_not_metageneration, query.number(names.not_metageneration));
+Result<object::Conditions> generation_conditions(const Call& call) {
+  return number_conditions(call, "if", "x-goog-if-");
+}
+
+Result<object::Conditions> xml_conditions(const Call& call) {
+  TRY_ASSIGN(object::Conditions conditions, generation_conditions(call));
+  TRY(add_http_conditions(call.head.fields, "", conditions));
   return conditions;
 }
 
-Result<object::Conditions> conditions_of_fields(const http::Fields& fields) {
-  object::Conditions conditions;
-  TRY_ASSIGN(conditions.if_generation, number_field(fields, "x-goog-if-generation-match"));
-  TRY_ASSIGN(conditions.if_not_generation, number_field(fields, "x-goog-if-generation-not-match"));
-  TRY_ASSIGN(conditions.if_metageneration, number_field(fields, "x-goog-if-metageneration-match"));
-  TRY_ASSIGN(conditions.if_not_metageneration,
-             number_field(fields, "x-goog-if-metageneration-not-match"));
+Result<object::Conditions> source_conditions(const Call& call) {
+  TRY_ASSIGN(object::Conditions conditions,
+             number_conditions(call, "ifSource", "x-goog-copy-source-if-"));
+  TRY(add_http_conditions(call.head.fields, "x-goog-copy-source-", conditions));
   return conditions;
+}
+
+void add_date_conditions(const http::Fields& fields, object::Conditions& conditions) {
+  if (fields.find("if-none-match") == nullptr) {
+    conditions.if_modified_since = codec::parse_http_date(fields.get("if-modified-since"));
+  }
+  if (fields.find("if-match") == nullptr) {
+    conditions.if_unmodified_since = codec::parse_http_date(fields.get("if-unmodified-since"));
+  }
 }
 
 Result<std::optional<uint64_t>> generation_of(const front::Parameters& query,
@@ -70,11 +118,10 @@ std::string etag_of(const object::ObjectInfo& info) {
                           std::to_string(info.metageneration));
 }
 
-Status check_etags(const http::Fields& fields, const object::ObjectInfo& info) {
+Status check_etags(const http::Fields& fields, const std::string& etag) {
   const std::string* const match = fields.find("if-match");
   const std::string* const none = fields.find("if-none-match");
-  if (match == nullptr && none == nullptr) return {};
-  const std::string etag = etag_of(info);
+
   if (match != nullptr && !object::etag_list_matches(*match, etag, false)) {
     return Error(Code::kPreconditionFailed, "If-Match does not hold");
   }
@@ -84,32 +131,25 @@ Status check_etags(const http::Fields& fields, const object::ObjectInfo& info) {
   return {};
 }
 
-Status add_etag_conditions(const http::Fields& fields, object::Conditions& conditions) {
-  const std::string* const none = fields.find("if-none-match");
-  if (none != nullptr) {
-    if (trim(*none) != "*") return not_implemented("If-None-Match with an entity tag on a write");
-    conditions.if_none_match = "*";
+Result<object::Conditions> write_conditions(const Call& call) {
+  TRY_ASSIGN(object::Conditions conditions, xml_conditions(call));
+  if (conditions.if_none_match.value_or("*") != "*") {
+    return not_implemented("If-None-Match with an entity tag on a write");
   }
-  const std::string* const match = fields.find("if-match");
-  if (match == nullptr) return {};
-  std::string_view tag = trim(*match);
-  if (tag == "*") {
-    conditions.if_match = "*";
-    return {};
-  }
-  if (tag.size() >= 2 && tag.front() == '"' && tag.back() == '"') {
-    tag = tag.substr(1, tag.size() - 2);
-  }
+  if (conditions.if_match.value_or("*") == "*") return conditions;
+  std::string tag = *std::exchange(conditions.if_match, std::nullopt);
+  std::erase(tag, '"');
   const std::string numbers = codec::from_base64(tag).value_or("");
-  const size_t slash = numbers.find('/');
-  // What was never a tag of an object matches none.
-  constexpr uint64_t kNever = std::numeric_limits<uint64_t>::max();
-  conditions.if_generation = kNever;
-  if (slash == std::string::npos) return {};
-  const std::string_view text = numbers;
-  conditions.if_generation = front::parse_long(text.substr(0, slash)).value_or(kNever);
-  conditions.if_metageneration = front::parse_long(text.substr(slash + 1)).value_or(kNever);
-  return {};
+  const size_t slash = std::min(numbers.find('/'), numbers.size());
+  // What was never a tag of an object matches none, nor one that contradicts a parameter.
+  const auto demand = [](std::optional<uint64_t>& kept, const std::string& text) {
+    const std::optional<uint64_t> number = front::parse_long(text);
+    kept = number && kept.value_or(*number) == *number ? *number
+                                                       : std::numeric_limits<uint64_t>::max();
+  };
+  demand(conditions.if_generation, numbers.substr(0, slash));
+  demand(conditions.if_metageneration, numbers.substr(std::min(slash + 1, numbers.size())));
+  return conditions;
 }
 
 }  // namespace strata::gcs

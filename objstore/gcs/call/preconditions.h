@@ -6,17 +6,22 @@
 #include <string_view>
 
 #include "common/base/result.h"
-#include "common/front/parameters.h"
-#include "common/http/message.h"
+#include "objstore/gcs/call/call.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::gcs {
 
-// ifGenerationMatch and its three siblings; with `source`, ifSourceGenerationMatch and so on.
-[[nodiscard]] Result<object::Conditions> conditions_of_query(const front::Parameters& query,
-                                                             bool source = false);
-// x-goog-if-generation-match and its siblings.
-[[nodiscard]] Result<object::Conditions> conditions_of_fields(const http::Fields& fields);
+// ifGenerationMatch and its three siblings, and x-goog-if-generation-match and its own: either API
+// applies both. invalid where they differ.
+[[nodiscard]] Result<object::Conditions> generation_conditions(const Call& call);
+// Those, and the If-* of a write of the JSON API, whose entity tag stands for the two numbers.
+[[nodiscard]] Result<object::Conditions> write_conditions(const Call& call);
+// Those, and If-* with the entity tags that the XML API tells.
+[[nodiscard]] Result<object::Conditions> xml_conditions(const Call& call);
+// Of what is copied: ifSourceGenerationMatch and x-goog-copy-source-if-*, with their siblings.
+[[nodiscard]] Result<object::Conditions> source_conditions(const Call& call);
+// If-Modified-Since and If-Unmodified-Since, unless an entity tag comes in their place.
+void add_date_conditions(const http::Fields& fields, object::Conditions& conditions);
 
 // Whether "generation" names a version: some clients send 0 for the current one.
 [[nodiscard]] bool names_generation(const front::Parameters& query) noexcept;
@@ -28,9 +33,6 @@ namespace strata::gcs {
 [[nodiscard]] std::string etag_of(const object::ObjectInfo& info);
 
 // If-Match and If-None-Match against what was read: kPreconditionFailed, kNotModified.
-[[nodiscard]] Status check_etags(const http::Fields& fields, const object::ObjectInfo& info);
-// If-Match of a write, as conditions: the two numbers that the tag stands for.
-[[nodiscard]] Status add_etag_conditions(const http::Fields& fields,
-                                         object::Conditions& conditions);
+[[nodiscard]] Status check_etags(const http::Fields& fields, const std::string& etag);
 
 }  // namespace strata::gcs

@@ -8,6 +8,7 @@
 #include "objstore/gcs/call/bucket_resource.h"
 #include "objstore/gcs/call/object_resource.h"
 #include "objstore/gcs/call/permission.h"
+#include "objstore/gcs/call/writing.h"
 #include "objstore/gcs/request/errors.h"
 
 namespace strata::gcs {
@@ -53,21 +54,54 @@ Result<std::optional<access::Acl>> stated(std::string_view predefined, const Jso
   return std::optional<access::Acl>(std::move(acl));
 }
 
+// A document that cannot be applied is refused when that is tried.
+wire::Terms terms_of_write(const Call& call, std::string_view predefined, const Json& document,
+                           std::string_view source) {
+  wire::Terms terms;
+  if (!predefined.empty()) terms.values.set("x-amz-acl", std::string(canned_name(predefined)));
+  if (!source.empty()) {
+    const bool replaces = call.operation.surface == Surface::kXml
+                              ? call.head.fields.get("x-goog-metadata-directive") == "REPLACE"
+                              : describes_object(document);
+    terms.values.set("x-amz-copy-source", std::string(source));
+    terms.values.set("x-amz-metadata-directive", replaces ? "REPLACE" : "COPY");
+  }
+  const std::string key = text_in(document, "kmsKeyName");
+  add_kms_terms(kms_key_of(call, key), terms);
+  object::Attributes attributes;
+  object::Extras extras;
+  if (!apply_object_json(document, Saying::kPatch, attributes, extras).ok()) return terms;
+  if (!text_in(document, "storageClass").empty()) {
+    terms.values.set("x-amz-storage-class",
+                     attributes.storage_class.empty() ? "STANDARD" : attributes.storage_class);
+  }
+  std::optional<bool> held;
+  if (says_something(document, "temporaryHold") || says_something(document, "eventBasedHold")) {
+    held = extras.legal_hold || extras.event_hold;
+  }
+  terms.add_protection(extras.retention, held);
+  return terms;
+}
+
 }  // namespace
 
-async::Task<Status> require_stated(const Call& call, std::string_view predefined,
-                                   const Json& document, const std::string& key,
-                                   std::optional<uint64_t> generation) {
+async::Task<Status> require_write(const Call& call, const std::string& key,
+                                  std::string_view predefined, const Json& document,
+                                  std::string_view source, std::optional<uint64_t> generation) {
+  const wire::Asker asker = asker_of(call);
+  if (wire::owns(asker, call.rules)) co_return Status();
+  const wire::Terms terms = terms_of_write(call, predefined, document, source);
+  CO_TRY(co_await require(call, "s3:PutObject", key, generation, &terms));
   if (!predefined.empty() || document.contains("acl")) {
-    CO_TRY(co_await require(call, "s3:PutObjectAcl", key, generation));
+    CO_TRY(co_await require(call, "s3:PutObjectAcl", key, generation, &terms));
   }
   if (document.contains("retention")) {
-    CO_TRY(co_await require(call, "s3:PutObjectRetention", key, generation));
+    CO_TRY(co_await require(call, "s3:PutObjectRetention", key, generation, &terms));
   }
   if (document.contains("temporaryHold") || document.contains("eventBasedHold")) {
-    CO_TRY(co_await require(call, "s3:PutObjectLegalHold", key, generation));
+    CO_TRY(co_await require(call, "s3:PutObjectLegalHold", key, generation, &terms));
   }
-  co_return Status();
+  co_return co_await wire::require_match(asker, call.rules, key, call.head.fields.find("if-match"));
 }
 
 Status check_public(const BucketSettings& settings, const access::Acl& acl) {

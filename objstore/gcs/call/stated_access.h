@@ -14,11 +14,13 @@
 
 namespace strata::gcs {
 
-// Who may write an object may say what it is. To say who may use it, and to protect it or end that,
-// takes more: what the document and the predefined list say is asked for. All outlives the task.
-[[nodiscard]] async::Task<Status> require_stated(const Call& call, std::string_view predefined,
-                                                 const Json& document, const std::string& key,
-                                                 std::optional<uint64_t> generation = {});
+// Whether the caller may write the key as the document and the predefined list say. Who may write
+// an object may say what it is. To say who may use it, to protect it or end that, and to send
+// If-Match takes more. source: "BUCKET/KEY" of what is copied. All outlives the task.
+[[nodiscard]] async::Task<Status> require_write(const Call& call, const std::string& key,
+                                                std::string_view predefined, const Json& document,
+                                                std::string_view source = {},
+                                                std::optional<uint64_t> generation = {});
 
 // Of an object that is there: only what is said changes.
 [[nodiscard]] Status apply_stated_acl(const Call& call, std::string_view predefined,

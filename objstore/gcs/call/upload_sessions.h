@@ -21,6 +21,7 @@
 #include "common/base/result.h"
 #include "common/digest/checksum.h"
 #include "objstore/encryption/vault.h"
+#include "objstore/gcs/request/size_range.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::gcs {
@@ -33,6 +34,7 @@ struct UploadSession {
   std::string crc32c;             // raw, as the client stated them; empty: not stated
   std::string md5;
   std::optional<uint64_t> size_bytes;
+  SizeRange size_range;
   std::optional<uint64_t> source_generation;  // of a rewrite: of what is copied
   bool xml = false;                           // begun by the XML API: its answers have no document
   // Of an upload that its first request gave a key: later ones need not send it again. The URL has

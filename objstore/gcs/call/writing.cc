@@ -32,29 +32,41 @@ Status add_stated(std::string value, std::string_view name, std::string& into) {
 }  // namespace
 
 std::string owner_of_new(const Call& call) {
-  if (call.rules.access->ownership == access::Ownership::kBucketOwnerEnforced) return {};
-  if (call.caller.account.empty() || call.caller.account == call.rules.owner) return {};
-  return call.caller.account;
+  return wire::owner_of_new(call.rules, call.caller.account);
 }
 
-Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call) {
-  const Service& service = call.service;
-  const rules::KeyPlace place{service.keys, service.region, service.directory.owner_account()};
+std::string_view kms_key_of(const Call& call, std::string_view stated) {
+  for (const std::string_view key :
+       {call.query.get("kmsKeyName"), call.query.get("destinationKmsKeyName"),
+        call.head.fields.get("x-goog-encryption-kms-key-name")}) {
+    if (!key.empty()) return key;
+  }
+  return stated;
+}
+
+void add_kms_terms(std::string_view key, wire::Terms& terms) {
+  if (key.empty()) return;
+  terms.values.set("x-amz-server-side-encryption", "aws:kms");
+  terms.values.set("x-amz-server-side-encryption-aws-kms-key-id", std::string(key));
+}
+
+Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call,
+                                                            std::string_view stated_key) {
+  const std::string_view key = kms_key_of(call, stated_key);
   TRY_ASSIGN(std::optional<encryption::CustomerKey> customer, customer_key(call.head.fields));
+  if (!customer && key.empty())
+    return rules::default_choice(call.service.key_place(), call.settings);
+  if (customer && !key.empty())
+    return invalid("An object has a KMS key or a customer-supplied key, not both.");
+  encryption::Choice choice;
   if (customer) {
-    encryption::Choice choice;
     choice.method = encryption::Method::kCustomer;
     choice.key_text = sha256_of(*customer);
     choice.customer = std::move(customer);
-    return std::optional<encryption::Choice>(std::move(choice));
+  } else {
+    TRY_ASSIGN(choice, rules::kms_choice(call.service.key_place(), key));
   }
-  for (const char* name : {"kmsKeyName", "destinationKmsKeyName"}) {
-    const std::string_view key = call.query.get(name);
-    if (key.empty()) continue;
-    TRY_ASSIGN(encryption::Choice choice, rules::kms_choice(place, key));
-    return std::optional<encryption::Choice>(std::move(choice));
-  }
-  return rules::default_choice(place, call.settings);
+  return std::optional<encryption::Choice>(std::move(choice));
 }
 
 async::Task<Result<Json>> read_document(const Call& call) {
@@ -71,6 +83,7 @@ Status add_stated_fields(const http::Fields& fields, StatedHashes& stated) {
     TRY(add_stated(std::move(value), "MD5", stated.md5));
   }
   for (const auto& [name, value] : fields.all()) {
+    if (name == "x-goog-content-length-range") TRY(stated.size.narrow(value));
     if (name != "x-goog-hash") continue;
     std::string_view list = value;
     while (!list.empty()) {
@@ -98,6 +111,8 @@ HashedUpload::HashedUpload(async::ByteSource& raw, StatedHashes stated)
 
 async::Task<Result<Bytes>> HashedUpload::next() {
   CO_TRY_ASSIGN(const Bytes piece, co_await raw_.next());
+  bytes_ += piece.size();
+  CO_TRY(stated_.size.check(bytes_, piece.empty()));
   if (!piece.empty()) {
     crc32c_->update(piece);
     if (md5_) md5_->update(piece);

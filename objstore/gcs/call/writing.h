@@ -11,14 +11,21 @@
 #include "objstore/encryption/vault.h"
 #include "objstore/gcs/call/call.h"
 #include "objstore/gcs/request/json.h"
+#include "objstore/gcs/request/size_range.h"
+#include "objstore/wire/permission.h"
 
 namespace strata::gcs {
 
 // As records keep it: the caller's account, or nothing where it belongs to the bucket's owner.
 [[nodiscard]] std::string owner_of_new(const Call& call);
+// The KMS key that the request's head names, else `stated`, which is its document's; or empty.
+[[nodiscard]] std::string_view kms_key_of(const Call& call, std::string_view stated);
+void add_kms_terms(std::string_view key, wire::Terms& terms);
+
 // By the key that came with the request or is named in it, else by the bucket's default; nullopt:
 // in the clear.
-[[nodiscard]] Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call);
+[[nodiscard]] Result<std::optional<encryption::Choice>> encryption_of_new(
+    const Call& call, std::string_view stated_key);
 
 // The request's document, within the memory that the server may use.
 [[nodiscard]] async::Task<Result<Json>> read_document(const Call& call);
@@ -27,13 +34,14 @@ namespace strata::gcs {
 struct StatedHashes {
   std::string crc32c;
   std::string md5;
+  SizeRange size{};
 };
-// x-goog-hash and Content-MD5, added to what the document said. invalid for what is none, and where
-// two places differ.
+// x-goog-hash, Content-MD5 and x-goog-content-length-range, added to what the document said.
+// invalid for what is none, and where two places differ.
 [[nodiscard]] Status add_stated_fields(const http::Fields& fields, StatedHashes& stated);
 
 // Passes an upload's bytes on and computes their CRC32C. Its end is reached only if the checksums
-// that were stated are theirs.
+// and the size that were stated are theirs.
 class HashedUpload final : public async::ByteSource {
  public:
   // raw outlives this.
@@ -47,6 +55,7 @@ class HashedUpload final : public async::ByteSource {
   std::unique_ptr<digest::Hasher> crc32c_;
   std::unique_ptr<digest::Hasher> md5_;  // null: none was stated
   std::string crc32c_value_;
+  uint64_t bytes_ = 0;
 };
 
 }  // namespace strata::gcs

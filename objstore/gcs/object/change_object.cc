@@ -19,15 +19,21 @@ AnswerTask change_object(const Call& call, Saying saying) {
   object::UpdateRequest update;
   CO_TRY_ASSIGN(update.bypass_governance, call.query.flag("overrideUnlockedRetention"));
   CO_TRY_ASSIGN(const std::optional<uint64_t> generation, generation_of(call.query));
-  CO_TRY(co_await require(call, "s3:PutObject", call.object_name, generation));
+
   const std::string_view predefined = call.query.get("predefinedAcl");
-  CO_TRY(co_await require_stated(call, predefined, document, call.object_name, generation));
+  CO_TRY(co_await require_write(call, call.object_name, predefined, document, "", generation));
   if (update.bypass_governance) {
     CO_TRY(co_await require(call, "s3:BypassGovernanceRetention", call.object_name, generation));
   }
-  CO_TRY_ASSIGN(update.conditions, conditions_of_query(call.query));
-  CO_TRY(add_etag_conditions(call.head.fields, update.conditions));
+  CO_TRY_ASSIGN(update.conditions, write_conditions(call));
   CO_TRY_ASSIGN(const object::ObjectInfo named, co_await named_object(call));
+  if (saying == Saying::kWhole && named.extras.retention && !document.contains("retention")) {
+    CO_TRY(co_await require(call, "s3:PutObjectRetention", call.object_name, generation));
+  }
+  const std::string key = text_in(document, "kmsKeyName");
+  if (!key.empty() && key != kms_key_in(named.extras)) {
+    co_return invalid("The key of an object changes only when it is rewritten.");
+  }
   update.name = {call.bucket_name, call.object_name, {}};
   if (names_generation(call.query)) {
     update.name.version_id = named.version_id;
@@ -39,7 +45,9 @@ AnswerTask change_object(const Call& call, Saying saying) {
   };
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.update(std::move(update)));
-  co_return object_answer(call, info, document.contains("acl") || !predefined.empty());
+  // Who may change an object need not be allowed to read it.
+  co_return object_answer(call, info, document.contains("acl") || !predefined.empty(),
+                          generation ? wire::Seen::kListedVersion : wire::Seen::kListed);
 }
 
 }  // namespace
@@ -53,14 +61,18 @@ AnswerTask update_object(const Call& call) {
 }
 
 AnswerTask delete_object(const Call& call) {
+  CO_TRY_ASSIGN(object::Conditions conditions, write_conditions(call));
+  co_return co_await remove_named(call, std::move(conditions));
+}
+
+AnswerTask remove_named(const Call& call, object::Conditions conditions) {
   // What is not there cannot be deleted: unlike S3, Google says so.
   CO_TRY_ASSIGN(const object::ObjectInfo named, co_await named_object(call));
   object::RemoveRequest remove;
   remove.bucket = call.bucket_name;
   remove.key = call.object_name;
   remove.owner = call.service.owner_in_record(call.caller.account);
-  CO_TRY_ASSIGN(remove.conditions, conditions_of_query(call.query));
-  CO_TRY(add_etag_conditions(call.head.fields, remove.conditions));
+  remove.conditions = std::move(conditions);
   if (names_generation(call.query)) {
     remove.version_id = named.version_id;
     if (!remove.conditions.if_generation) remove.conditions.if_generation = named.generation;

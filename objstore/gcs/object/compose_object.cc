@@ -10,6 +10,7 @@
 #include "objstore/gcs/call/preconditions.h"
 #include "objstore/gcs/call/stated_access.h"
 #include "objstore/gcs/call/writing.h"
+#include "objstore/gcs/object/named_version.h"
 #include "objstore/gcs/object/uploading.h"
 #include "objstore/gcs/request/errors.h"
 
@@ -63,25 +64,9 @@ Result<std::vector<ComposeSource>> parse_sources(const Json& document) {
 async::Task<Status> append_source(const Call& call, const std::string& upload_id,
                                   ComposeSource source, std::vector<object::CompletePart>& parts) {
   CO_TRY(co_await require(call, "s3:GetObject", source.name, source.generation));
-  Result<object::ObjectInfo> info = Error(Code::kInternal, "not looked for");
-  if (source.generation) {
-    info = co_await call.service.store.find_generation(call.bucket_name, source.name,
-                                                       *source.generation);
-  } else {
-    object::GetRequest head;
-    head.bucket = call.bucket_name;
-    head.key = source.name;
-    Result<object::OpenObject> open = co_await call.service.store.head(std::move(head));
-    if (open.ok()) {
-      info = std::move(open->info);
-    } else {
-      info = std::move(open).error();
-    }
-  }
-  if (!info.ok()) {
-    Error why = co_await missing_error(call, std::move(info).error());
-    co_return std::move(why);
-  }
+  const Result<object::ObjectInfo> info =
+      co_await find_object(call, source.name, source.generation);
+  if (!info.ok()) co_return info.error();
   if (source.if_generation && *source.if_generation != info->generation) {
     co_return Error(Code::kPreconditionFailed, "on a source component");
   }
@@ -143,9 +128,13 @@ AnswerTask compose_object(const Call& call) {
   if (!destination.is_object()) co_return invalid("Invalid value for destination.");
   CO_TRY(apply_object_json(destination, Saying::kPatch, create.attributes, create.extras));
   const std::string_view predefined = call.query.get("destinationPredefinedAcl");
-  CO_TRY(co_await require_stated(call, predefined, destination, call.object_name));
+  for (const ComposeSource& source : sources) {
+    const std::string from = call.bucket_name + "/" + source.name;
+    CO_TRY(co_await require_write(call, call.object_name, predefined, destination, from));
+  }
+  create.kms_key = text_in(destination, "kmsKeyName");
   CO_TRY(apply_new_acl(call, predefined, destination, create.extras));
-  CO_TRY_ASSIGN(object::Conditions conditions, conditions_of_query(call.query));
+  CO_TRY_ASSIGN(object::Conditions conditions, write_conditions(call));
   CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(create)));
   const Result<object::ObjectInfo> done =
       co_await compose(call, upload.upload_id, std::move(sources), std::move(conditions));

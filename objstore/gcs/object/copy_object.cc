@@ -23,32 +23,25 @@ namespace {
 constexpr uint64_t kBytesOfOneCall = 2 * kGiB;
 constexpr uint64_t kCallBytesMin = kMiB;
 
-// Where a copy goes to, as a call of its own: the request's bucket is the source's.
-struct Destination {
-  FoundBucket found;
-  std::shared_ptr<const rules::ParsedSettings> settings;
-};
-
-Call call_at(const Call& call, const Destination& to) {
-  return {call.service,     call.operation, call.head,       call.peer,        call.query,
-          call.caller,      call.body,      call.third_name, call.fourth_name, call.third_name,
-          call.fourth_name, to.found.info,  to.found.rules,  *to.settings};
-}
-
 struct Copying {
   object::ObjectInfo source;
   NewObject target;
-  object::Conditions source_conditions;
+  bool by_generation = false;
 };
+
+// The bytes are those of the version that was found, whatever happens to the name.
+Result<object::Conditions> conditions_on(const Call& call, const object::ObjectInfo& source) {
+  TRY_ASSIGN(object::Conditions conditions, source_conditions(call));
+  if (conditions.if_generation.value_or(source.generation) != source.generation) {
+    return Error(Code::kPreconditionFailed, "on the source's generation");
+  }
+  conditions.if_generation = source.generation;
+  return conditions;
+}
 
 // The source's description, unless the client gives another.
 Status describe_target(const Json& document, const object::ObjectInfo& source, NewObject& target) {
-  const bool says_something =
-      std::any_of(document.items().begin(), document.items().end(), [](const auto& member) {
-        return !member.value().is_null() && member.key() != "kind" && member.key() != "name" &&
-               member.key() != "bucket";
-      });
-  if (!says_something) {
+  if (!describes_object(document)) {
     target.attributes = source.attributes;
     target.attributes.storage_class.clear();
     target.attributes.website_redirect_location.clear();
@@ -66,42 +59,26 @@ async::Task<Result<Copying>> plan_copy(const Call& call, const Call& to) {
   CO_TRY_ASSIGN(const std::optional<uint64_t> generation,
                 generation_of(call.query, "sourceGeneration"));
   CO_TRY(co_await require(call, "s3:GetObject", call.object_name, generation));
-  CO_TRY(co_await require(to, "s3:PutObject", to.object_name));
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
+  const std::string_view predefined = call.query.get("destinationPredefinedAcl");
+  const std::string from = call.bucket_name + "/" + call.object_name;
+  CO_TRY(co_await require_write(to, to.object_name, predefined, document, from));
   Copying copying;
-  CO_TRY_ASSIGN(copying.source_conditions, conditions_of_query(call.query, true));
-  CO_TRY_ASSIGN(copying.source, co_await named_object(call, "sourceGeneration"));
+  copying.by_generation = generation.has_value();
+  CO_TRY_ASSIGN(copying.source, co_await find_object(call, call.object_name, generation));
   copying.target.name = to.object_name;
   copying.target.extras.owner = owner_of_new(to);
+  copying.target.kms_key = text_in(document, "kmsKeyName");
   CO_TRY(describe_target(document, copying.source, copying.target));
-  const std::string_view predefined = call.query.get("destinationPredefinedAcl");
-  CO_TRY(co_await require_stated(to, predefined, document, to.object_name));
   CO_TRY(apply_new_acl(to, predefined, document, copying.target.extras));
-  CO_TRY_ASSIGN(copying.target.conditions, conditions_of_query(call.query));
+  CO_TRY_ASSIGN(copying.target.conditions, write_conditions(call));
   co_return std::move(copying);
 }
 
 async::Task<Result<object::ObjectInfo>> copy_at_once(const Call& call, const Call& to,
                                                      Copying copying) {
-  object::CopyRequest copy;
-  copy.source_bucket = call.bucket_name;
-  copy.source_key = call.object_name;
-  copy.source_version_id = copying.source.version_id;
-  copy.source_conditions = copying.source_conditions;
-  // The bytes are those of the version that was found, whatever happens to the name.
-  if (!copy.source_conditions.if_generation) {
-    copy.source_conditions.if_generation = copying.source.generation;
-  }
-  copy.bucket = to.bucket_name;
-  copy.key = to.object_name;
-  copy.conditions = copying.target.conditions;
-  copy.extras = std::move(copying.target.extras);
-  copy.attributes = std::move(copying.target.attributes);
-  copy.checksum_algorithm = digest::ChecksumAlgorithm::kCrc32c;
-  CO_TRY_ASSIGN(copy.source_customer_key, customer_key(call.head.fields, KeyOf::kCopySource));
-  CO_TRY_ASSIGN(copy.encryption, encryption_of_new(to));
-  CO_TRY_ASSIGN(object::CopyResult done, co_await call.service.store.copy(std::move(copy)));
-  co_return std::move(done.info);
+  co_return co_await copy_found(call, to, copying.source, copying.by_generation,
+                                std::move(copying.target));
 }
 
 struct Rewriting {
@@ -122,7 +99,7 @@ async::Task<Result<UploadSession>> rewrite_session(const Call& to, Copying& copy
   UploadSession session;
   session.bucket = to.bucket_name;
   session.object = to.object_name;
-  session.conditions = copying.target.conditions;
+  CO_TRY_ASSIGN(session.conditions, co_await lasting_conditions(to, copying.target));
   session.source_generation = copying.source.generation;
   CO_TRY_ASSIGN(session.customer_key, customer_key(to.head.fields));
   CO_TRY_ASSIGN(const object::UploadInfo upload,
@@ -137,7 +114,7 @@ async::Task<Status> copy_piece(const Call& call, const UploadSession& session,
   part.source_bucket = call.bucket_name;
   part.source_key = call.object_name;
   part.source_version_id = copying.source.version_id;
-  part.source_conditions.if_generation = copying.source.generation;
+  CO_TRY_ASSIGN(part.source_conditions, conditions_on(call, copying.source));
   part.range.emplace();
   part.range->first = stored.bytes;
   part.range->last = stored.bytes + bytes - 1;
@@ -178,25 +155,18 @@ async::Task<Result<Rewriting>> rewrite_some(const Call& call, const Call& to, Co
   co_return std::move(out);
 }
 
-std::string rewrite_json(const Rewriting& rewriting, uint64_t size, const ObjectPlace& place) {
+std::string rewrite_json(const Rewriting& rewriting, uint64_t size, const Call& to) {
   JsonText out;
   out.open().text("kind", "storage#rewriteResponse");
   out.long_number("totalBytesRewritten", rewriting.rewritten).long_number("objectSize", size);
   out.boolean("done", rewriting.done.has_value());
   if (rewriting.done) {
-    out.raw("resource", object_json(*rewriting.done, place));
+    out.raw("resource", shown_json(to, *rewriting.done, place_of(to), wire::Seen::kRead));
   } else {
     out.text("rewriteToken", rewriting.token);
   }
   out.close();
   return std::move(out).take();
-}
-
-async::Task<Result<Destination>> find_destination(const Call& call) {
-  Destination to;
-  CO_TRY_ASSIGN(to.found, co_await find_bucket(call.service, call.third_name));
-  to.settings = call.service.settings.of(to.found.info);
-  co_return std::move(to);
 }
 
 // In as few steps as the store can do it, without the client.
@@ -215,9 +185,32 @@ async::Task<Result<Rewriting>> rewrite(const Call& call, const Call& to, Copying
 
 }  // namespace
 
+async::Task<Result<object::ObjectInfo>> copy_found(const Call& from, const Call& to,
+                                                   const object::ObjectInfo& source,
+                                                   bool by_generation, NewObject target) {
+  object::CopyRequest copy;
+  copy.source_bucket = from.bucket_name;
+  copy.source_key = from.object_name;
+  copy.bucket = to.bucket_name;
+  copy.key = to.object_name;
+  if (by_generation) copy.source_version_id = source.version_id;
+  const wire::Asker asker = asker_of(to);
+  copy.may_copy_tags = co_await wire::may_copy_tags(asker, to.rules, copy, from.rules);
+  copy.source_version_id = source.version_id;
+  CO_TRY_ASSIGN(copy.source_conditions, conditions_on(to, source));
+  copy.conditions = std::move(target.conditions);
+  copy.extras = std::move(target.extras);
+  copy.attributes = std::move(target.attributes);
+  copy.checksum_algorithm = digest::ChecksumAlgorithm::kCrc32c;
+  CO_TRY_ASSIGN(copy.source_customer_key, customer_key(to.head.fields, KeyOf::kCopySource));
+  CO_TRY_ASSIGN(copy.encryption, encryption_of_new(to, target.kms_key));
+  CO_TRY_ASSIGN(object::CopyResult done, co_await to.service.store.copy(std::move(copy)));
+  co_return std::move(done.info);
+}
+
 AnswerTask copy_object(const Call& call) {
-  CO_TRY_ASSIGN(const Destination destination, co_await find_destination(call));
-  const Call to = call_at(call, destination);
+  CO_TRY_ASSIGN(const wire::Bucket destination, co_await call.service.find_bucket(call.third_name));
+  const Call to = call.at(destination, call.fourth_name);
   CO_TRY_ASSIGN(Copying copying, co_await plan_copy(call, to));
   if (copying.source.size_bytes > object::kSinglePutBytesMax) {
     co_return invalid("Copy spanning more than 5 GiB: use rewrite.");
@@ -227,11 +220,8 @@ AnswerTask copy_object(const Call& call) {
 }
 
 AnswerTask move_object(const Call& call) {
-  // The same bucket under another name.
-  const Call to{call.service,    call.operation,   call.head,        call.peer,
-                call.query,      call.caller,      call.body,        call.bucket_name,
-                call.third_name, call.fourth_name, call.fourth_name, call.bucket,
-                call.rules,      call.settings};
+  CO_TRY_ASSIGN(const wire::Bucket same, co_await call.service.find_bucket(call.bucket_name));
+  const Call to = call.at(same, call.third_name);
   if (call.third_name == call.object_name) co_return invalid("An object moves to another name.");
   CO_TRY_ASSIGN(Copying copying, co_await plan_copy(call, to));
   const uint64_t generation = copying.source.generation;
@@ -263,12 +253,12 @@ AnswerTask rewrite_object(const Call& call) {
     co_return invalid("maxBytesRewrittenPerCall is a multiple of 1 MiB.");
   }
   const uint64_t most = std::min(wanted.value_or(kBytesOfOneCall), kBytesOfOneCall);
-  CO_TRY_ASSIGN(const Destination destination, co_await find_destination(call));
-  const Call to = call_at(call, destination);
+  CO_TRY_ASSIGN(const wire::Bucket destination, co_await call.service.find_bucket(call.third_name));
+  const Call to = call.at(destination, call.fourth_name);
   CO_TRY_ASSIGN(Copying copying, co_await plan_copy(call, to));
   const uint64_t size = copying.source.size_bytes;
   CO_TRY_ASSIGN(const Rewriting done, co_await rewrite(call, to, std::move(copying), most));
-  co_return json_answer(rewrite_json(done, size, place_of(to)));
+  co_return json_answer(rewrite_json(done, size, to));
 }
 
 }  // namespace strata::gcs

@@ -1,6 +1,7 @@
 // storage.objects.get: what there is of an object, and its bytes.
 #include <utility>
 
+#include "common/codec/encoded_word.h"
 #include "common/codec/http_date.h"
 #include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/call/object_answer.h"
@@ -12,6 +13,7 @@
 #include "objstore/gcs/object/unpacked.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/object/ranges.h"
+#include "objstore/wire/ranges.h"
 
 namespace strata::gcs {
 
@@ -28,38 +30,6 @@ std::string hashes_of(const object::ObjectInfo& info) {
   if (!crc32c.empty()) out = "crc32c=" + crc32c;
   if (!md5.empty()) out += (out.empty() ? "md5=" : ",md5=") + md5;
   return out;
-}
-
-Answer media_answer(const Call& call, object::OpenObject open) {
-  if (must_unpack(call.head.fields, open.info)) return unpacked_answer(std::move(open));
-  const object::ObjectInfo& info = open.info;
-  const bool partial = open.partial && info.size_bytes > 0;
-  Answer answer = empty_answer(partial ? 206 : 200);
-  http::Fields& fields = answer.head.fields;
-  fields.reserve(20);
-  add_media_fields(info, fields);
-  fields.add("etag", "\"" + etag_of(info) + "\"");
-  if (partial) {
-    fields.add("content-range", "bytes " + std::to_string(open.first) + "-" +
-                                    std::to_string(open.first + open.length - 1) + "/" +
-                                    std::to_string(info.size_bytes));
-  }
-  answer.length = open.length;
-  answer.stream = std::move(open.body);
-  return answer;
-}
-
-// A 416 tells how long the object is: clients that read in pieces learn from it that it is empty.
-AnswerTask media_error(const Call& call, Error error) {
-  if (error.reason != object::reason::kInvalidRange) {
-    Error why = co_await missing_error(call, std::move(error));
-    co_return std::move(why);
-  }
-  CO_TRY_ASSIGN(const object::ObjectInfo info, co_await named_object(call));
-  Answer answer = empty_answer(0);
-  answer.head.fields.add("content-range", "bytes */" + std::to_string(info.size_bytes));
-  answer.error = std::move(error);
-  co_return std::move(answer);
 }
 
 }  // namespace
@@ -87,24 +57,33 @@ void add_media_fields(const object::ObjectInfo& info, http::Fields& fields) {
   add_if_any(fields, "x-goog-encryption-key-sha256", *key_hash);
 }
 
-async::Task<Result<object::ObjectInfo>> named_object(const Call& call, std::string_view parameter) {
-  CO_TRY_ASSIGN(const std::optional<uint64_t> generation, generation_of(call.query, parameter));
+void add_xml_fields(const object::ObjectInfo& info, http::Fields& fields) {
+  add_media_fields(info, fields);
+  fields.add("etag", "\"" + info.etag + "\"");
+  for (const auto& [name, value] : info.attributes.user_metadata) {
+    fields.add(std::string(kMetaHead) + name, codec::to_header_text(value));
+  }
+}
+
+async::Task<Result<object::ObjectInfo>> find_object(const Call& call, const std::string& key,
+                                                    std::optional<uint64_t> generation) {
   Result<object::ObjectInfo> found = Error(Code::kInternal, "not looked for");
   if (generation) {
-    found = co_await call.service.store.find_generation(call.bucket_name, call.object_name,
-                                                        *generation);
+    found = co_await call.service.store.find_generation(call.bucket_name, key, *generation);
   } else {
-    object::VersionName name{call.bucket_name, call.object_name, {}};
+    object::VersionName name{call.bucket_name, key, {}};
     found = co_await call.service.store.describe(std::move(name));
     if (found.ok() && found->delete_marker) {
       found = Error(Code::kNotFound, object::reason::kDeleted, "the object is deleted");
     }
   }
-  if (!found.ok()) {
-    Error why = co_await missing_error(call, std::move(found).error());
-    co_return std::move(why);
-  }
+  if (!found.ok()) co_return missing_error(call, key, std::move(found).error());
   co_return std::move(found);
+}
+
+async::Task<Result<object::ObjectInfo>> named_object(const Call& call) {
+  CO_TRY_ASSIGN(const std::optional<uint64_t> generation, generation_of(call.query));
+  co_return co_await find_object(call, call.object_name, generation);
 }
 
 AnswerTask get_object(const Call& call) {
@@ -112,7 +91,8 @@ AnswerTask get_object(const Call& call) {
     Result<Answer> media = co_await download_object(call);
     co_return std::move(media);
   }
-  CO_TRY_ASSIGN(const object::Conditions conditions, conditions_of_query(call.query));
+  CO_TRY_ASSIGN(object::Conditions conditions, generation_conditions(call));
+  add_date_conditions(call.head.fields, conditions);
   CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));
   Result<object::ObjectInfo> found = Error(Code::kInternal, "not looked for");
   if (soft_deleted) {
@@ -124,35 +104,50 @@ AnswerTask get_object(const Call& call) {
   const object::ObjectInfo& info = *found;
   CO_TRY(object::check_read_conditions(conditions, {info.etag, info.modified, info.size_bytes,
                                                     info.generation, info.metageneration}));
-  CO_TRY(check_etags(call.head.fields, info));
+  CO_TRY(check_etags(call.head.fields, etag_of(info)));
   co_return object_answer(call, info);
 }
 
-AnswerTask download_object(const Call& call) {
+AnswerTask download(const Call& call, object::Conditions conditions) {
+  const http::Fields& fields = call.head.fields;
+  const bool xml = call.operation.surface == Surface::kXml;
   object::GetRequest get;
   get.bucket = call.bucket_name;
   get.key = call.object_name;
-  CO_TRY_ASSIGN(get.customer_key, customer_key(call.head.fields));
-  CO_TRY_ASSIGN(get.conditions, conditions_of_query(call.query));
+  get.conditions = std::move(conditions);
+  CO_TRY_ASSIGN(get.customer_key, customer_key(fields));
   CO_TRY_ASSIGN(const std::optional<uint64_t> generation, generation_of(call.query));
   if (generation) {
     CO_TRY_ASSIGN(const object::ObjectInfo info, co_await named_object(call));
     get.version_id = info.version_id;
   }
-  if (const std::string* range = call.head.fields.find("range")) {
-    get.range = object::parse_range(*range);
-  }
+  wire::ask_for_range(fields.find("range"), fields, get);
+  if (!xml && get.if_range) co_await wire::translate_if_range(call.service.store, etag_of, get);
   Result<object::OpenObject> open = co_await open_object(call, std::move(get));
-  if (!open.ok()) {
-    Result<Answer> refused = co_await media_error(call, std::move(open).error());
-    co_return std::move(refused);
+  if (!open.ok() && open.error().reason == object::reason::kInvalidRange) {
+    CO_TRY_ASSIGN(const object::ObjectInfo info, co_await named_object(call));
+    co_return wire::no_such_range(info, std::move(open).error());
   }
+  if (!open.ok()) co_return missing_error(call, call.object_name, std::move(open).error());
+  const object::ObjectInfo& info = open->info;
   // A version without an id of its own may have been replaced since it was looked for.
-  if (generation && open->info.generation != *generation) {
+  if (generation && info.generation != *generation) {
     co_return Error(Code::kNotFound, object::reason::kNoSuchKey, "No such object");
   }
-  CO_TRY(check_etags(call.head.fields, open->info));
-  co_return media_answer(call, std::move(*open));
+  const std::string etag = xml ? std::string() : etag_of(info);
+  if (!xml) CO_TRY(check_etags(fields, etag));
+  if (must_unpack(fields, info)) co_return unpacked_answer(std::move(*open));
+  Answer answer = wire::ranged_answer(*open);
+  answer.head.fields.reserve(20);
+  (xml ? add_xml_fields : add_media_fields)(info, answer.head.fields);
+  if (!xml) answer.head.fields.add("etag", "\"" + etag + "\"");
+  co_return std::move(answer);
+}
+
+AnswerTask download_object(const Call& call) {
+  CO_TRY_ASSIGN(object::Conditions conditions, generation_conditions(call));
+  add_date_conditions(call.head.fields, conditions);
+  co_return co_await download(call, std::move(conditions));
 }
 
 }  // namespace strata::gcs

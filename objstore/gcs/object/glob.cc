@@ -1,10 +1,8 @@
 #include "objstore/gcs/object/glob.h"
 
-#include <algorithm>
-#include <optional>
+#include <re2/re2.h>
+
 #include <string>
-#include <utility>
-#include <vector>
 
 #include "objstore/gcs/request/errors.h"
 
@@ -13,142 +11,74 @@ namespace strata::gcs {
 namespace {
 
 constexpr size_t kGlobBytesMax = 256;
-constexpr size_t kChoicesMax = 16;  // of all braces together
 
-enum class Kind { kLiteral, kOne, kSet, kStar, kStars };
+std::string literal_of(char c) {
+  return RE2::QuoteMeta(std::string(1, c));
+}
 
-// One step of a pattern without braces.
-struct Step {
-  Kind kind = Kind::kLiteral;
-  char literal = 0;
-  std::string_view set{};  // between the brackets
-};
-
-bool in_set(std::string_view set, char c) {
+// set: what stands between the brackets.
+std::string class_of(std::string_view set) {
   const bool inverted = set.starts_with('!') || set.starts_with('^');
   if (inverted) set.remove_prefix(1);
-  bool found = false;
+  std::string out = inverted ? "[^/" : "[";
   for (size_t i = 0; i < set.size(); ++i) {
-    if (i + 2 < set.size() && set[i + 1] == '-') {
-      found = found || (set[i] <= c && c <= set[i + 2]);
+    out += set[i] == '-' && i > 0 && i + 1 < set.size() ? "-" : literal_of(set[i]);
+  }
+  return out + "]";
+}
+
+// A bracket or a brace that never ends stands for itself.
+std::string expression_of(std::string_view pattern) {
+  std::string out;
+  size_t braces = 0;
+  for (size_t i = 0; i < pattern.size(); ++i) {
+    const std::string_view rest = pattern.substr(i);
+    const char c = rest.front();
+    if (c == '\\' && rest.size() > 1) {
+      out += literal_of(pattern[++i]);
+    } else if (rest.starts_with("**/") && (i == 0 || pattern[i - 1] == '/')) {
+      out += "(?:.*/)?";
       i += 2;
-    } else {
-      found = found || set[i] == c;
-    }
-  }
-  return found != inverted && c != '/';
-}
-
-std::vector<Step> steps_of(std::string_view pattern) {
-  std::vector<Step> steps;
-  for (size_t i = 0; i < pattern.size(); ++i) {
-    const char c = pattern[i];
-    if (c == '\\' && i + 1 < pattern.size()) {
-      steps.push_back({Kind::kLiteral, pattern[++i]});
-    } else if (c == '*') {
-      const bool twice = i + 1 < pattern.size() && pattern[i + 1] == '*';
-      if (twice) ++i;
-      steps.push_back({twice ? Kind::kStars : Kind::kStar});
-    } else if (c == '?') {
-      steps.push_back({Kind::kOne});
-    } else if (c == '[') {
-      const size_t end = std::min(pattern.find(']', i + 2), pattern.size());
-      steps.push_back({Kind::kSet, 0, pattern.substr(i + 1, end - i - 1)});
-      i = end;
-    } else {
-      steps.push_back({Kind::kLiteral, c});
-    }
-  }
-  return steps;
-}
-
-// Which steps may come next, character by character.
-bool matches_steps(const std::vector<Step>& steps, std::string_view name) {
-  std::vector<bool> now(steps.size() + 1);
-  const auto pass_stars = [&steps](std::vector<bool>& at) {
-    for (size_t i = 0; i < steps.size(); ++i) {
-      const bool star = steps[i].kind == Kind::kStar || steps[i].kind == Kind::kStars;
-      if (at[i] && star) at[i + 1] = true;
-    }
-  };
-  now[0] = true;
-  pass_stars(now);
-  for (const char c : name) {
-    std::vector<bool> next(steps.size() + 1);
-    for (size_t i = 0; i < steps.size(); ++i) {
-      if (!now[i]) continue;
-      const Step& step = steps[i];
-      if (step.kind == Kind::kStars || (step.kind == Kind::kStar && c != '/')) next[i] = true;
-      const bool one = (step.kind == Kind::kLiteral && step.literal == c) ||
-                       (step.kind == Kind::kOne && c != '/') ||
-                       (step.kind == Kind::kSet && in_set(step.set, c));
-      if (one) next[i + 1] = true;
-    }
-    pass_stars(next);
-    now = std::move(next);
-  }
-  return now[steps.size()];
-}
-
-// The first brace and what follows it; nullopt: there is none.
-struct Braces {
-  std::string_view before;
-  std::string_view choices;
-  std::string_view after;
-};
-std::optional<Braces> first_braces(std::string_view pattern) {
-  for (size_t i = 0; i < pattern.size(); ++i) {
-    if (pattern[i] == '\\') {
+    } else if (rest.starts_with("**")) {
+      out += ".*";
       ++i;
-    } else if (pattern[i] == '{') {
-      const size_t end = pattern.find('}', i);
-      if (end == std::string_view::npos) return std::nullopt;
-      return Braces{pattern.substr(0, i), pattern.substr(i + 1, end - i - 1),
-                    pattern.substr(end + 1)};
+    } else if (c == '*' || c == '?') {
+      out += c == '*' ? "[^/]*" : "[^/]";
+    } else if (c == '[' && rest.find(']', 2) != std::string_view::npos) {
+      const size_t end = rest.find(']', 2);
+      out += class_of(rest.substr(1, end - 1));
+      i += end;
+    } else if (c == '{' && rest.find('}') != std::string_view::npos) {
+      out += "(?:";
+      ++braces;
+    } else if (braces > 0 && (c == ',' || c == '}')) {
+      out += c == ',' ? '|' : ')';
+      if (c == '}') --braces;
+    } else {
+      out += literal_of(c);
     }
   }
-  return std::nullopt;
-}
-
-// The patterns without braces that the pattern stands for; empty past kChoicesMax.
-std::vector<std::string> expand(std::string_view pattern) {
-  std::vector<std::string> done;
-  std::vector<std::string> left = {std::string(pattern)};
-  while (!left.empty()) {
-    if (done.size() + left.size() > kChoicesMax) return {};
-    const std::string one = std::move(left.back());
-    left.pop_back();
-    const std::optional<Braces> braces = first_braces(one);
-    if (!braces) {
-      done.push_back(one);
-      continue;
-    }
-    std::string_view choices = braces->choices;
-    for (;;) {
-      const size_t comma = choices.find(',');
-      std::string next(braces->before);
-      next.append(choices.substr(0, comma)).append(braces->after);
-      left.push_back(std::move(next));
-      if (comma == std::string_view::npos) break;
-      choices.remove_prefix(comma + 1);
-      if (left.size() > kChoicesMax) return {};
-    }
-  }
-  return done;
+  return out;
 }
 
 }  // namespace
 
-Status check_glob(std::string_view pattern) {
-  const bool good = pattern.size() <= kGlobBytesMax && !expand(pattern).empty();
-  if (good) return {};
-  return invalid("Invalid value for matchGlob: it is too long or has too many choices.");
+Result<Glob> Glob::parse(std::string_view pattern) {
+  Glob glob;
+  if (pattern.empty()) return glob;
+  if (pattern.size() > kGlobBytesMax)
+    return invalid("Invalid value for matchGlob: it is too long.");
+  RE2::Options options;
+  options.set_dot_nl(true);
+  options.set_log_errors(false);
+  options.set_max_mem(kMemoryBytesMax);
+  glob.expression_ = std::make_shared<const RE2>(expression_of(pattern), options);
+  if (!glob.expression_->ok()) return invalid("Invalid value for matchGlob: it is malformed.");
+  return glob;
 }
 
-bool glob_matches(std::string_view pattern, std::string_view name) {
-  const std::vector<std::string> patterns = expand(pattern);
-  return std::any_of(patterns.begin(), patterns.end(),
-                     [name](const std::string& one) { return matches_steps(steps_of(one), name); });
+bool Glob::matches(std::string_view name) const {
+  return !expression_ || RE2::FullMatch(name, *expression_);
 }
 
 }  // namespace strata::gcs

@@ -1,21 +1,35 @@
 // matchGlob: names by a pattern.
 //
-//   *  any characters but a slash     **  any characters     ?  one, no slash
-//   [abc] [a-z] [!a]  one of these    {a,b}  either          \x  the character itself
+//   *  any characters but a slash     **  any characters     **/  any folders, or none
+//   ?  one, no slash     [abc] [a-z] [!a]  one of these     {a,b}  either     \x  x itself
 //
-// Source: JSON API, "Objects: list", and "List objects with a glob pattern". Pure functions.
+// Source: JSON API, "Objects: list", and "List objects with a glob pattern". Thread rule: any
+// thread.
 #pragma once
 
+#include <memory>
 #include <string_view>
 
+#include "common/base/bytes.h"
 #include "common/base/result.h"
+
+namespace re2 {
+class RE2;
+}
 
 namespace strata::gcs {
 
-// invalid for a pattern that is too long, or whose brackets or braces do not end or are nested.
-[[nodiscard]] Status check_glob(std::string_view pattern);
+class Glob {
+ public:
+  static constexpr size_t kMemoryBytesMax = 256 * kKiB;  // of one pattern, while it matches too
 
-// Takes time in proportion to the lengths of pattern and name. The pattern has been checked.
-[[nodiscard]] bool glob_matches(std::string_view pattern, std::string_view name);
+  // An empty pattern matches every name. invalid for one that is too long or malformed.
+  [[nodiscard]] static Result<Glob> parse(std::string_view pattern);
+  // Takes time in proportion to the name's length.
+  [[nodiscard]] bool matches(std::string_view name) const;
+
+ private:
+  std::shared_ptr<const re2::RE2> expression_;
+};
 
 }  // namespace strata::gcs

@@ -20,38 +20,36 @@ namespace strata::gcs {
 
 namespace {
 
-constexpr std::string_view kPutObject = "s3:PutObject";
-
-// What the parameters say beside the document.
-Status apply_insert_parameters(const Call& call, NewObject& object) {
-  TRY_ASSIGN(object.conditions, conditions_of_query(call.query));
-  TRY(add_etag_conditions(call.head.fields, object.conditions));
+// From the parameters and the document, if the caller may write it so. Both outlive the task.
+async::Task<Result<NewObject>> new_object(const Call& call, const Json& document) {
+  NewObject object;
+  object.name =
+      call.query.has("name") ? std::string(call.query.get("name")) : text_in(document, "name");
+  if (object.name.empty()) {
+    co_return Error(Code::kInvalidArgument, code::kRequired, "Required parameter: name");
+  }
+  const std::string_view predefined = call.query.get("predefinedAcl");
+  CO_TRY(co_await require_write(call, object.name, predefined, document));
+  CO_TRY(apply_object_json(document, Saying::kPatch, object.attributes, object.extras));
+  CO_TRY_ASSIGN(object.stated.crc32c, stated_crc32c(document));
+  CO_TRY_ASSIGN(object.stated.md5, stated_md5(document));
+  CO_TRY(add_stated_fields(call.head.fields, object.stated));
+  CO_TRY_ASSIGN(object.conditions, write_conditions(call));
   if (const std::string* encoding = call.query.find("contentEncoding")) {
-    Json said = {{"contentEncoding", *encoding}};
-    TRY(apply_object_json(said, Saying::kPatch, object.attributes, object.extras));
+    Json said;
+    said["contentEncoding"] = *encoding;
+    CO_TRY(apply_object_json(said, Saying::kPatch, object.attributes, object.extras));
   }
-  return {};
-}
-
-// The conditions of a write on what is there now. The call outlives the task.
-async::Task<Status> check_before_upload(const Call& call, object::VersionName name,
-                                        object::Conditions conditions) {
-  const Result<object::ObjectInfo> there = co_await call.service.store.describe(std::move(name));
-  if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
-  std::optional<object::Validators> current;
-  if (there.ok() && !there->delete_marker) {
-    current = object::Validators{there->etag, there->modified, there->size_bytes, there->generation,
-                                 there->metageneration};
-  }
-  co_return object::check_write_conditions(conditions, current);
+  object.kms_key = text_in(document, "kmsKeyName");
+  object.extras.owner = owner_of_new(call);
+  CO_TRY(apply_new_acl(call, predefined, document, object.extras));
+  co_return std::move(object);
 }
 
 AnswerTask insert_bytes(const Call& call) {
-  CO_TRY_ASSIGN(NewObject object, new_object(call, Json::object()));
-  object.attributes.content_type = call.head.fields.get("content-type");
   const Json nothing_said = Json::object();
-  CO_TRY(co_await require(call, kPutObject, object.name));
-  CO_TRY(co_await require_stated(call, call.query.get("predefinedAcl"), nothing_said, object.name));
+  CO_TRY_ASSIGN(NewObject object, co_await new_object(call, nothing_said));
+  object.attributes.content_type = call.head.fields.get("content-type");
   CO_TRY_ASSIGN(
       const object::ObjectInfo info,
       co_await store_object(call, std::move(object), call.body, call.head.content_length));
@@ -60,14 +58,12 @@ AnswerTask insert_bytes(const Call& call) {
 
 AnswerTask insert_related(const Call& call) {
   CO_TRY_ASSIGN(const std::string boundary,
-                boundary_of(call.head.fields.get("content-type"), "multipart/related"));
+                http::boundary_of(call.head.fields.get("content-type"), "multipart/related"));
   RelatedBody body(call.body, boundary);
   CO_TRY(co_await body.read_head());
   CO_TRY_ASSIGN(const Json document, parse_json_object(body.json()));
-  CO_TRY_ASSIGN(NewObject object, new_object(call, document));
+  CO_TRY_ASSIGN(NewObject object, co_await new_object(call, document));
   if (object.attributes.content_type.empty()) object.attributes.content_type = body.content_type();
-  CO_TRY(co_await require(call, kPutObject, object.name));
-  CO_TRY(co_await require_stated(call, call.query.get("predefinedAcl"), document, object.name));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await store_object(call, std::move(object), body, std::nullopt));
   co_return object_answer(call, info, call.query.has("predefinedAcl"));
@@ -75,12 +71,10 @@ AnswerTask insert_related(const Call& call) {
 
 AnswerTask insert_resumable(const Call& call) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
-  CO_TRY_ASSIGN(NewObject object, new_object(call, document));
+  CO_TRY_ASSIGN(NewObject object, co_await new_object(call, document));
   if (object.attributes.content_type.empty()) {
     object.attributes.content_type = call.head.fields.get("x-upload-content-type");
   }
-  CO_TRY(co_await require(call, kPutObject, object.name));
-  CO_TRY(co_await require_stated(call, call.query.get("predefinedAcl"), document, object.name));
   const std::string path = "/upload/storage/v1/b/" + call.bucket_name +
                            "/o?uploadType=resumable&name=" + codec::uri_encode(object.name, true) +
                            "&";
@@ -90,21 +84,18 @@ AnswerTask insert_resumable(const Call& call) {
 
 }  // namespace
 
-Result<NewObject> new_object(const Call& call, const Json& document) {
-  NewObject object;
-  object.name =
-      call.query.has("name") ? std::string(call.query.get("name")) : text_in(document, "name");
-  if (object.name.empty()) {
-    return Error(Code::kInvalidArgument, code::kRequired, "Required parameter: name");
+async::Task<Result<object::Conditions>> lasting_conditions(const Call& call,
+                                                           const NewObject& object) {
+  object::Conditions conditions = object.conditions;
+  // What holds of the generation that is there now holds for as long as that is there.
+  if (!conditions.if_generation &&
+      (conditions.if_match || conditions.if_none_match || conditions.if_unmodified_since)) {
+    object::VersionName name{call.bucket_name, object.name, {}};
+    const Result<object::ObjectInfo> there = co_await call.service.store.describe(std::move(name));
+    conditions.if_generation = there.ok() && !there->delete_marker ? there->generation : 0;
   }
-  TRY(apply_object_json(document, Saying::kPatch, object.attributes, object.extras));
-  TRY_ASSIGN(object.stated.crc32c, stated_crc32c(document));
-  TRY_ASSIGN(object.stated.md5, stated_md5(document));
-  TRY(add_stated_fields(call.head.fields, object.stated));
-  TRY(apply_insert_parameters(call, object));
-  object.extras.owner = owner_of_new(call);
-  TRY(apply_new_acl(call, call.query.get("predefinedAcl"), document, object.extras));
-  return object;
+  CO_TRY(co_await call.service.check_now(call.bucket_name, object.name, conditions));
+  co_return std::move(conditions);
 }
 
 async::Task<Result<object::ObjectInfo>> store_object(const Call& call, NewObject object,
@@ -119,7 +110,7 @@ async::Task<Result<object::ObjectInfo>> store_object(const Call& call, NewObject
   put.conditions = std::move(object.conditions);
   put.size_bytes = size;
   put.checksums = upload.checksums_at_end();
-  CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
+  CO_TRY_ASSIGN(put.encryption, encryption_of_new(call, object.kms_key));
   Result<object::ObjectInfo> stored = co_await call.service.store.put(std::move(put), upload);
   co_return std::move(stored);
 }
@@ -132,7 +123,7 @@ async::Task<Result<object::UploadInfo>> begin_parts(const Call& call, NewObject 
   create.extras = std::move(object.extras);
   create.checksum_algorithm = digest::ChecksumAlgorithm::kCrc32c;
   create.checksum_full_object = true;
-  CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));
+  CO_TRY_ASSIGN(create.encryption, encryption_of_new(call, object.kms_key));
   Result<object::UploadInfo> begun = co_await call.service.store.create_upload(std::move(create));
   co_return std::move(begun);
 }
@@ -141,7 +132,7 @@ AnswerTask begin_upload(const Call& call, NewObject object, std::string_view pat
   UploadSession session;
   session.bucket = call.bucket_name;
   session.object = object.name;
-  session.conditions = object.conditions;
+  session.size_range = object.stated.size;
   session.crc32c = std::move(object.stated.crc32c);
   session.md5 = std::move(object.stated.md5);
   session.xml = xml;
@@ -149,12 +140,7 @@ AnswerTask begin_upload(const Call& call, NewObject object, std::string_view pat
     session.size_bytes = front::parse_long(trim(*length));
     if (!session.size_bytes) co_return invalid("X-Upload-Content-Length is no number.");
   }
-  // What already fails now would fail after gigabytes too.
-  object::VersionName name{call.bucket_name, object.name, {}};
-  if (object.conditions.has_generations()) {
-    object::Conditions conditions = object.conditions;
-    CO_TRY(co_await check_before_upload(call, std::move(name), std::move(conditions)));
-  }
+  CO_TRY_ASSIGN(session.conditions, co_await lasting_conditions(call, object));
   CO_TRY_ASSIGN(session.customer_key, customer_key(call.head.fields));
   CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(object)));
   session.upload_id = upload.upload_id;

@@ -6,7 +6,6 @@
 #include "objstore/gcs/call/object_answer.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
-#include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/object/listing.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/object/records/record_format.h"
@@ -64,7 +63,7 @@ class ObjectsPage {
   async::Task<Status> take(const object::ListPage& page) {
     for (const object::ListedObject& listed : page.objects) {
       if (is_past_end(listed.key)) break;
-      if (!wish_.glob.empty() && !glob_matches(wish_.glob, listed.key)) continue;
+      if (!wish_.glob.matches(listed.key)) continue;
       CO_TRY_ASSIGN(object::ObjectRecord record,
                     object::decode_object(listed.record, object::ObjectDepth::kSummary));
       add(record.take_info(std::string(listed.key)));
@@ -72,7 +71,7 @@ class ObjectsPage {
     for (const std::string& prefix : page.common_prefixes) {
       CO_TRY_ASSIGN(const bool outside, co_await begins_past_end(prefix));
       if (outside) break;
-      if (!wish_.glob.empty() && !glob_matches(wish_.glob, prefix)) continue;
+      if (!wish_.glob.matches(prefix)) continue;
       prefixes_.push_back(prefix);
       ++entries_;
       if (wish_.trailing) CO_TRY(co_await add_trailing(prefix));
@@ -81,7 +80,7 @@ class ObjectsPage {
   }
 
   void add(const object::ObjectInfo& info) {
-    items_.push_back(object_json(info, place_));
+    items_.push_back(shown_json(call_, info, place_, wire::Seen::kListed));
     ++entries_;
   }
 
@@ -131,11 +130,11 @@ AnswerTask list_objects(const Call& call) {
   CO_TRY_ASSIGN(const bool versions, call.query.flag("versions"));
   CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));
   if (versions && soft_deleted) co_return invalid("Ask for versions or for softDeleted.");
-  CO_TRY_ASSIGN(MemoryLease memory,
-                co_await async::take_memory(call.service.memory, wish.most * kEntryBytes));
+  const uint64_t needed =
+      wish.most * kEntryBytes + (call.query.has("matchGlob") ? Glob::kMemoryBytesMax : 0);
+  CO_TRY_ASSIGN(MemoryLease memory, co_await async::take_memory(call.service.memory, needed));
   if (versions || soft_deleted) {
-    const std::string whole_bucket;
-    CO_TRY(co_await require(call, "s3:ListBucketVersions", whole_bucket));
+    CO_TRY(require_of_bucket(call, "s3:ListBucketVersions"));
     Result<Answer> listed = Error(Code::kInternal, "not listed");
     if (versions) {
       listed = co_await list_all_versions(call, wish, std::move(start));

@@ -35,7 +35,8 @@ AnswerTask list_all_versions(const Call& call, const ListWish& wish, PageStart s
       place.deleted = newer != nullptr && newer->key == info.key ? newer->modified : info.modified;
     }
     newer = &info;
-    if (!info.delete_marker && wish.takes(info.key)) out.raw_item(object_json(info, place));
+    if (!info.delete_marker && wish.takes(info.key))
+      out.raw_item(shown_json(call, info, place, wire::Seen::kListedVersion));
   }
   out.close_list().close();
   co_return json_answer(std::move(out).take());
@@ -59,7 +60,8 @@ AnswerTask list_soft_deleted(const Call& call, const ListWish& wish, PageStart s
   out.open_list("items");
   const ObjectPlace place = place_of(call);
   for (const object::ObjectInfo& info : page.versions) {
-    if (wish.takes(info.key)) out.raw_item(object_json(info, place));
+    if (wish.takes(info.key))
+      out.raw_item(shown_json(call, info, place, wire::Seen::kListedVersion));
   }
   out.close_list().close();
   co_return json_answer(std::move(out).take());

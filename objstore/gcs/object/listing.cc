@@ -5,13 +5,12 @@
 
 #include "common/codec/text.h"
 #include "common/front/parameters.h"
-#include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/request/errors.h"
 
 namespace strata::gcs {
 
 bool ListWish::takes(std::string_view name) const {
-  return name >= start && (end.empty() || name < end) && (glob.empty() || glob_matches(glob, name));
+  return name >= start && (end.empty() || name < end) && glob.matches(name);
 }
 
 Result<ListWish> parse_wish(const front::Parameters& query) {
@@ -20,14 +19,13 @@ Result<ListWish> parse_wish(const front::Parameters& query) {
   wish.delimiter = query.get("delimiter");
   wish.start = query.get("startOffset");
   wish.end = query.get("endOffset");
-  wish.glob = query.get("matchGlob");
+  TRY_ASSIGN(wish.glob, Glob::parse(query.get("matchGlob")));
   if (std::max({wish.prefix.size(), wish.start.size(), wish.end.size()}) > object::kKeyBytesMax) {
     return invalid("prefix, startOffset and endOffset are no longer than a name may be.");
   }
   TRY_ASSIGN(wish.trailing, query.flag("includeTrailingDelimiter"));
   TRY_ASSIGN(const std::optional<uint64_t> most, query.number("maxResults"));
   if (most && *most > 0) wish.most = std::min<uint64_t>(*most, object::kListKeysMax);
-  if (!wish.glob.empty()) TRY(check_glob(wish.glob));
   return wish;
 }
 

@@ -8,6 +8,7 @@
 #include "common/base/result.h"
 #include "common/front/parameters.h"
 #include "objstore/gcs/call/call.h"
+#include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/request/json.h"
 #include "objstore/object/records/types.h"
 
@@ -18,7 +19,7 @@ struct ListWish {
   std::string delimiter;
   std::string start;  // included
   std::string end;    // not included; empty: none
-  std::string glob;
+  Glob glob;
   size_t most = object::kListKeysMax;
   bool trailing = false;  // objects that are a common prefix themselves are listed too
 

@@ -4,19 +4,37 @@
 
 #include "common/http/message.h"
 #include "objstore/gcs/call/call.h"
+#include "objstore/gcs/object/uploading.h"
 #include "objstore/object/conditions.h"
 
 namespace strata::gcs {
 
-// The version of the parameter, or the current one; never a delete marker. What is not there is
-// told to those who may list. The call outlives the task.
-[[nodiscard]] async::Task<Result<object::ObjectInfo>> named_object(
-    const Call& call, std::string_view parameter = "generation");
+// That generation of a key in the call's bucket, or the current one; never a delete marker. What is
+// not there is told to those who may list. All outlives the task.
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> find_object(
+    const Call& call, const std::string& key, std::optional<uint64_t> generation);
+// The same of the call's object and its parameter "generation".
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> named_object(const Call& call);
+
+// The bytes of that object, for either API.
+[[nodiscard]] AnswerTask download(const Call& call, object::Conditions conditions);
+// Removes it.
+[[nodiscard]] AnswerTask remove_named(const Call& call, object::Conditions conditions);
+
+// Copies a version that was found, as `to` says. `from` and `to` are calls at the two objects.
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> copy_found(const Call& from, const Call& to,
+                                                                 const object::ObjectInfo& source,
+                                                                 bool by_generation,
+                                                                 NewObject target);
 
 // restore_object.cc: one that was removed and is kept for a while.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> soft_deleted_object(const Call& call);
 
 // All fields of a download but the entity tag and the range.
 void add_media_fields(const object::ObjectInfo& info, http::Fields& fields);
+// Those, and entity tag and metadata as the XML API tells them.
+void add_xml_fields(const object::ObjectInfo& info, http::Fields& fields);
+
+inline constexpr std::string_view kMetaHead = "x-goog-meta-";
 
 }  // namespace strata::gcs

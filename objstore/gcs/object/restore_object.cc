@@ -26,20 +26,17 @@ async::Task<Result<object::ObjectInfo>> soft_deleted_object(const Call& call) {
   CO_TRY_ASSIGN(object::SoftDeletedName name, named_removed(call));
   Result<object::ObjectInfo> found = co_await call.service.store.find_soft_deleted(std::move(name));
   if (found.ok()) co_return std::move(found);
-  Error why = co_await missing_error(call, std::move(found).error());
-  co_return std::move(why);
+  co_return missing_error(call, call.object_name, std::move(found).error());
 }
 
 AnswerTask restore_object(const Call& call) {
   object::RestoreRequest restore;
   CO_TRY_ASSIGN(restore.name, named_removed(call));
-  CO_TRY_ASSIGN(restore.conditions, conditions_of_query(call.query));
+  CO_TRY_ASSIGN(restore.conditions, write_conditions(call));
   CO_TRY_ASSIGN(restore.keep_acl, call.query.flag("copySourceAcl"));
+  if (restore.keep_acl) CO_TRY(co_await require(call, "s3:PutObjectAcl", call.object_name));
   Result<object::ObjectInfo> restored = co_await call.service.store.restore(std::move(restore));
-  if (!restored.ok()) {
-    Error why = co_await missing_error(call, std::move(restored).error());
-    co_return std::move(why);
-  }
+  if (!restored.ok()) co_return missing_error(call, call.object_name, std::move(restored).error());
   co_return object_answer(call, *restored);
 }
 

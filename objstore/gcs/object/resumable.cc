@@ -136,7 +136,8 @@ class Writer {
     part.part_number = progress_.parts + 1;
     part.customer_key = session_.customer_key;
     // Called when the part has come in whole, just before it counts.
-    part.checksums = [this]() -> Result<std::vector<object::StoredChecksum>> {
+    part.checksums = [this, &body]() -> Result<std::vector<object::StoredChecksum>> {
+      TRY(session_.size_range.check(progress_.received + body.part_bytes(), false));
       if (!call_.service.sessions.may_store(session_.upload_id, turn_)) return taken_over();
       storing_ = true;
       return std::vector<object::StoredChecksum>();
@@ -203,8 +204,9 @@ class Writer {
       md5 = codec::from_hex(stored.parts.front().etag).value_or("");
     }
     if (!md5.empty()) complete.known.push_back({digest::ChecksumAlgorithm::kMd5, md5, false, 0});
-    StatedHashes stated{session_.crc32c, session_.md5};
+    StatedHashes stated{session_.crc32c, session_.md5, session_.size_range};
     TRY(add_stated_fields(call_.head.fields, stated));
+    TRY(stated.size.check(progress_.received, true));
     if (!stated.crc32c.empty()) {
       complete.checksums.push_back({digest::ChecksumAlgorithm::kCrc32c, stated.crc32c, false, 0});
     }

@@ -17,10 +17,13 @@ struct NewObject {
   object::Extras extras;
   object::Conditions conditions;
   StatedHashes stated;
+  std::string kms_key;  // that its document names
 };
 
-// From the parameters and, where one came, the document. invalid without a name.
-[[nodiscard]] Result<NewObject> new_object(const Call& call, const Json& document);
+// The object's conditions as a session can keep them, on generations only. They hold now: what
+// already fails would fail after gigabytes too. Both outlive the task.
+[[nodiscard]] async::Task<Result<object::Conditions>> lasting_conditions(const Call& call,
+                                                                         const NewObject& object);
 
 // The beginning of a resumable upload: its answer names the URL to go on with, which is `path` and
 // one parameter more.

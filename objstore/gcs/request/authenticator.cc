@@ -4,13 +4,13 @@
 
 #include "common/access/global_context.h"
 #include "common/base/parse.h"
+#include "common/codec/http_date.h"
 #include "common/codec/text.h"
 #include "common/sigv4/authorization.h"
 #include "common/sigv4/signing_key.h"
 #include "common/sigv4/version2.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/gcs/request/signature.h"
-#include "objstore/wire/local_program.h"
 #include "objstore/wire/web_token.h"
 
 namespace strata::gcs {
@@ -22,11 +22,20 @@ Error unknown_key() {
           "The access ID you provided does not exist in our records."};
 }
 
-Error not_believed() {
+Error not_believed(const std::string& hint = {}) {
   return {
       Code::kUnauthenticated, code::kAuthError,
       "Invalid Credentials: this server cannot check the token. Sign with an access key (HMAC), "
-      "or see the page on Google Cloud Storage for local clients."};
+      "or see the page on Google Cloud Storage for local clients." +
+          (hint.empty() ? hint : " " + hint)};
+}
+
+// stated: what the signature says of the body.
+Status expect_body(std::string_view stated, Identity& identity) {
+  TRY_ASSIGN(const sigv4::Payload payload, sigv4::parse_content_sha256(stated));
+  if (payload.is_aws_chunked()) return not_implemented("A body in signed chunks");
+  if (payload.kind == sigv4::PayloadKind::kSha256) identity.body_sha256 = payload.sha256;
+  return {};
 }
 
 }  // namespace
@@ -87,8 +96,7 @@ Result<access::Caller> Authenticator::signer_of(const forms::FormFields& fields,
   return sender;
 }
 
-Result<Identity> Authenticator::identify(const http::RequestHead& head,
-                                         std::string_view peer) const {
+Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
   if (head.fields.count("authorization") > 1) return invalid("Two Authorization headers came.");
   Identity identity;
   TRY_ASSIGN(const std::optional<SignatureClaim> claim, find_signature(head, clock_.wall_now()));
@@ -96,15 +104,21 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head,
     const auto owner = credentials_.find(claim->authorization.credential.access_key);
     if (owner == nullptr || !owner->session_token.empty()) return unknown_key();
     TRY(check_signature(head, *claim, owner->secret));
-    TRY_ASSIGN(const sigv4::Payload payload, sigv4::parse_content_sha256(claim->payload_hash));
-    if (payload.is_aws_chunked()) return not_implemented("A body in signed chunks");
-    if (payload.kind == sigv4::PayloadKind::kSha256) identity.body_sha256 = payload.sha256;
+    TRY(expect_body(claim->payload_hash, identity));
+    if (claim->in_url) identity.proof = Identity::Proof::kUrl;
+    identity.signed_at = codec::parse_iso8601_basic(claim->date);
     identity.caller = owner->caller;
     return identity;
   }
   const bool signed_url = is_signed_url(head.query);
   if (signed_url) {
     TRY_ASSIGN(const UrlClaim url, parse_signed_url(head, clock_.wall_now()));
+    identity.proof = Identity::Proof::kUrl;
+    identity.version_2 = url.version_2;
+    identity.signed_at = url.signed_at;
+    if (const std::string* hash = head.fields.find("x-goog-content-sha256")) {
+      TRY(expect_body(*hash, identity));
+    }
     TRY_ASSIGN(const std::optional<access::Caller> caller, caller_of(url));
     if (caller) {
       identity.caller = *caller;
@@ -117,8 +131,9 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head,
     identity.caller = *holder;
     return identity;
   }
-  if (!options_.open_key.empty() && wire::is_local_program(head, peer, options_.open_anywhere)) {
-    const auto owner = credentials_.find(options_.open_key);
+  if (!options_.local.key.empty()) {
+    identity.hint = wire::why_not_local(options_.local, head);
+    const auto owner = identity.hint.empty() ? credentials_.find(options_.local.key) : nullptr;
     if (owner != nullptr) {
       identity.caller = owner->caller;
       return identity;
@@ -126,7 +141,8 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head,
   }
   const std::string_view sent = trim(head.fields.get("authorization"));
   // An empty token is what libraries make of "no credentials".
-  if (signed_url || (!sent.empty() && !ascii_iequals(sent, "bearer"))) return not_believed();
+  if (signed_url || (!sent.empty() && !ascii_iequals(sent, "bearer")))
+    return not_believed(identity.hint);
   identity.caller = access::Caller::anonymous();
   return identity;
 }

@@ -20,14 +20,12 @@
 #include "objstore/forms/form_upload.h"
 #include "objstore/gcs/request/service_accounts.h"
 #include "objstore/gcs/request/signed_url.h"
+#include "objstore/wire/local_program.h"
 
 namespace strata::gcs {
 
 struct AuthenticatorOptions {
-  // The access key of whom clients without credentials stand for. Empty: for nobody.
-  std::string open_key;
-  // They may come from other machines: for containers, whose clients come from outside.
-  bool open_anywhere = false;
+  wire::LocalPrograms local{};
   // Service accounts whose keys this server has. They stand for the owner of this access key.
   ServiceAccounts service_accounts{};
   std::string owner_key{};
@@ -36,6 +34,11 @@ struct AuthenticatorOptions {
 struct Identity {
   access::Caller caller;
   std::optional<std::string> body_sha256;  // raw: what was signed of the body
+  std::string hint;  // why an anonymous caller was not taken for a local program
+  // How it was proved, for conditions of policies.
+  enum class Proof { kHeader, kUrl, kForm } proof = Proof::kHeader;
+  bool version_2 = false;
+  std::optional<io::WallTime> signed_at;  // of a URL
 };
 
 class Authenticator {
@@ -45,8 +48,7 @@ class Authenticator {
                 AuthenticatorOptions options)
       : credentials_(credentials), clock_(clock), options_(std::move(options)) {}
 
-  [[nodiscard]] Result<Identity> identify(const http::RequestHead& head,
-                                          std::string_view peer) const;
+  [[nodiscard]] Result<Identity> identify(const http::RequestHead& head) const;
 
   // Who signed the policy of a form. `sender`: of the request; whoever may do without a signature
   // may have one that cannot be checked.

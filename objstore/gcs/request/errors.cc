@@ -113,22 +113,22 @@ WireError to_wire(const Error& error) {
     if (row.reason != error.reason) continue;
     // The same word stands for "no credentials" and for "no such parameter".
     const bool anonymous = error.code == Code::kUnauthenticated;
-    return {anonymous ? 401 : row.status, row.google, row.xml,
-            row.message.empty() ? error.message : std::string(row.message)};
+    return {anonymous ? 401 : row.status, row.google,
+            row.message.empty() ? error.message : std::string(row.message), row.xml};
   }
   for (const CodeRow& row : kCodes) {
     if (row.error_code != error.code) continue;
-    return {row.status, row.google, row.xml,
-            row.message.empty() ? error.message : std::string(row.message)};
+    return {row.status, row.google, row.message.empty() ? error.message : std::string(row.message),
+            row.xml};
   }
-  return {500, "internalError", "InternalError", "We encountered an internal error. Try again."};
+  return {500, "internalError", "We encountered an internal error. Try again.", "InternalError"};
 }
 
 std::string json_error(const WireError& error) {
   JsonText out;
   out.open().open("error").number("code", static_cast<uint64_t>(error.status));
   out.text("message", error.message).open_list("errors").open();
-  out.text("message", error.message).text("domain", "global").text("reason", error.reason);
+  out.text("message", error.message).text("domain", "global").text("reason", error.code);
   // Clients that know of no credentials look here for what was missing.
   if (error.status == 401) {
     out.text("locationType", "header").text("location", "Authorization");
@@ -139,7 +139,7 @@ std::string json_error(const WireError& error) {
 
 std::string xml_error(const WireError& error) {
   codec::XmlWriter xml("Error", "");
-  xml.element("Code", error.xml_code).element("Message", error.message);
+  xml.element("Code", error.detail).element("Message", error.message);
   return xml.finish();
 }
 

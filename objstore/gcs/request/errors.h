@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/front/answer.h"
 
 namespace strata::gcs {
 
@@ -26,12 +27,9 @@ inline constexpr std::string_view kPublicAccessPrevented = "publicAccessPrevente
 inline constexpr std::string_view kGone = "gone";  // an upload that has to begin again
 }  // namespace code
 
-struct WireError {
-  int status = 500;
-  std::string_view reason;    // "notFound", of the JSON API
-  std::string_view xml_code;  // "NoSuchKey", of the XML API
-  std::string message;
-};
+// Its code is the JSON API's reason ("notFound"), its detail the XML API's code ("NoSuchKey").
+using front::WireError;
+
 // Never tells of internals: what is wrong inside is for the log.
 [[nodiscard]] WireError to_wire(const Error& error);
 

@@ -1,5 +1,6 @@
 #include "objstore/gcs/request/signature.h"
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -123,10 +124,26 @@ Result<std::optional<SignatureClaim>> find_signature(const http::RequestHead& he
   return std::optional<SignatureClaim>();
 }
 
+Status check_signed_fields(const http::Fields& fields,
+                           const std::vector<std::string>& signed_names) {
+  for (const auto& [name, value] : fields.all()) {
+    for (const char* head :
+         {"x-goog-acl", "x-goog-copy-source", "x-goog-custom-time", "x-goog-encryption-kms-",
+          "x-goog-meta", "x-goog-object-lock-", "x-goog-storage-class", "x-http-method-override"}) {
+      if (name.starts_with(head) && std::ranges::find(signed_names, name) == signed_names.end()) {
+        return Error(Code::kPermissionDenied, code::kForbidden,
+                     "The header " + name + " was not signed with the URL.");
+      }
+    }
+  }
+  return {};
+}
+
 Status check_signature(const http::RequestHead& head, const SignatureClaim& claim,
                        std::string_view secret) {
   const SignatureScheme& scheme = *claim.scheme;
   const sigv4::Scope& scope = claim.authorization.credential.scope;
+  if (claim.in_url) TRY(check_signed_fields(head.fields, claim.authorization.signed_headers));
   const std::string query = claim.in_url ? signed_query(head.query, scheme) : head.query;
   const sigv4::RequestView view{head.method, head.path, query, head.fields.all()};
   TRY_ASSIGN(

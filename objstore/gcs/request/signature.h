@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/result.h"
 #include "common/http/message.h"
@@ -44,7 +45,12 @@ struct SignatureClaim {
 [[nodiscard]] Status check_signature(const http::RequestHead& head, const SignatureClaim& claim,
                                      std::string_view secret);
 
-// The same of a form, whose fields say who signed its policy.
+// Whoever holds a signed URL must not make it do something else: kPermissionDenied for a header
+// that would, and is not among those that were signed.
+[[nodiscard]] Status check_signed_fields(const http::Fields& fields,
+                                         const std::vector<std::string>& signed_names);
+
+// Of a form, whose fields say who signed its policy.
 struct FormClaim {
   const SignatureScheme* scheme = nullptr;
   sigv4::Credential credential;

@@ -64,6 +64,7 @@ Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const front::
       !scope.ends_with("/storage/goog4_request") || names.empty()) {
     return invalid("The signature of the URL is malformed.");
   }
+  TRY(check_signed_fields(head.fields, names));
   const std::string without = query_without_signature(head.query);
   const sigv4::RequestView view{head.method, head.path, without, head.fields.all()};
   const std::string_view stated = head.fields.get("x-goog-content-sha256");
@@ -71,6 +72,7 @@ Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const front::
       const std::string canonical,
       sigv4::canonical_request(view, names, stated.empty() ? sigv4::kUnsignedPayload : stated));
   UrlClaim claim;
+  claim.signed_at = signed_at;
   claim.signer = credential.substr(0, slash);
   claim.text = std::string(kRsaAlgorithm) + "\n" + std::string(date) + "\n" + std::string(scope) +
                "\n" + codec::to_hex(digest::sha256(as_bytes(canonical)));
@@ -120,6 +122,9 @@ Result<UrlClaim> claim_of_version_2(const http::RequestHead& head, const front::
   if (now > io::WallTime(std::chrono::seconds(static_cast<int64_t>(*seconds)))) return expired();
   std::optional<std::string> signature = codec::from_base64(query.get("Signature"));
   if (!signature) return invalid("The signature of the URL is malformed.");
+  if (head.fields.find("x-http-method-override") != nullptr) {
+    return invalid("A URL of this scheme cannot sign the header x-http-method-override.");
+  }
   UrlClaim claim;
   claim.version_2 = true;
   claim.signer = query.get("GoogleAccessId");

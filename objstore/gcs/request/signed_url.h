@@ -5,6 +5,7 @@
 // functions, safe from any thread.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,6 +21,7 @@ struct UrlClaim {
   std::string text;       // what was signed
   std::string signature;  // raw
   bool version_2 = false;
+  std::optional<io::WallTime> signed_at;  // Version 2 does not tell
 };
 
 [[nodiscard]] bool is_signed_url(std::string_view raw_query) noexcept;

@@ -9,6 +9,7 @@
 #include "common/codec/xml.h"
 #include "objstore/gcs/call/access_lists.h"
 #include "objstore/gcs/call/operations.h"
+#include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/call/storage_class.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/gcs/xml/xml_fields.h"
@@ -99,6 +100,9 @@ AnswerTask xml_put_bucket(const Call& call) {
   create.settings.set(object::BucketSetting::kPublicAccessBlock, std::string(access::kDeleted));
   create.settings.set(object::BucketSetting::kOwnership, std::string(access::kDeleted));
   const std::string_view acl = call.head.fields.get("x-goog-acl");
+  CO_TRY(require_of_bucket(call, "s3:CreateBucket", acl, create.name));
+  if (!acl.empty() && canned_name(acl) != "private")
+    CO_TRY(require_of_bucket(call, "s3:PutBucketAcl", acl, create.name));
   if (!acl.empty()) {
     const std::string owner = call.service.directory.canonical_id(call.caller.account);
     CO_TRY_ASSIGN(const access::Acl list,

@@ -1,4 +1,4 @@
-// The headers of the XML API as what is kept with an object, and back.
+// The headers of the XML API as what is kept with an object.
 #pragma once
 
 #include "common/base/result.h"
@@ -8,17 +8,14 @@
 
 namespace strata::gcs {
 
-// What the request's headers say of the object that it makes. Errors: invalid.
-[[nodiscard]] Result<NewObject> object_of_fields(const Call& call);
+// What the request's headers say of the object that it makes, if the caller may write it so.
+// source: "BUCKET/KEY" of what is copied. Both outlive the task.
+[[nodiscard]] async::Task<Result<NewObject>> object_of_fields(const Call& call,
+                                                              std::string_view source = {});
 
-// What the headers say beside what the object is takes permissions of its own.
-[[nodiscard]] async::Task<Status> require_fields(const Call& call);
-
-// x-goog-if-* and If-*, whose entity tags are those that this API tells.
-[[nodiscard]] Result<object::Conditions> xml_conditions(const http::Fields& fields);
-
-// Entity tag and metadata, beside the fields of every download.
-void add_xml_fields(const object::ObjectInfo& info, http::Fields& fields);
+// The head of the PUT that a form stands for.
+[[nodiscard]] Result<http::RequestHead> head_of_form(const http::RequestHead& post,
+                                                     const forms::FormFields& fields);
 
 [[nodiscard]] Answer xml_answer(std::string document);
 // The one by which Google's Python library finds the elements.

@@ -7,6 +7,7 @@
 #include "common/http/server.h"
 #include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/call/operations.h"
+#include "objstore/gcs/call/preconditions.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/gcs/xml/xml_fields.h"
 
@@ -37,8 +38,7 @@ Result<std::vector<object::CompletePart>> parse_parts(std::string_view text) {
 }  // namespace
 
 AnswerTask xml_begin_parts(const Call& call) {
-  CO_TRY(co_await require_fields(call));
-  CO_TRY_ASSIGN(NewObject object, object_of_fields(call));
+  CO_TRY_ASSIGN(NewObject object, co_await object_of_fields(call));
   CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(object)));
   codec::XmlWriter xml("InitiateMultipartUploadResult", kXmlNamespace);
   xml.element("Bucket", call.bucket_name).element("Key", call.object_name);
@@ -75,7 +75,7 @@ AnswerTask xml_complete_parts(const Call& call) {
   CO_TRY_ASSIGN(const std::string text, co_await http::read_all(call.body, kPartsXmlBytesMax));
   object::CompleteRequest complete;
   CO_TRY_ASSIGN(complete.parts, parse_parts(text));
-  CO_TRY_ASSIGN(complete.conditions, xml_conditions(call.head.fields));
+  CO_TRY_ASSIGN(complete.conditions, xml_conditions(call));
   complete.bucket = call.bucket_name;
   complete.key = call.object_name;
   complete.upload_id = call.query.get("uploadId");

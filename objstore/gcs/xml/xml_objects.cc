@@ -6,12 +6,10 @@
 #include "common/codec/text.h"
 #include "common/codec/xml.h"
 #include "common/front/parameters.h"
-#include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/call/preconditions.h"
 #include "objstore/gcs/object/named_version.h"
-#include "objstore/gcs/object/unpacked.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/gcs/xml/xml_fields.h"
 #include "objstore/object/ranges.h"
@@ -61,77 +59,53 @@ Result<SourceName> parse_source(std::string_view field) {
   return SourceName{std::string(rest.substr(0, slash)), std::string(rest.substr(slash + 1))};
 }
 
-AnswerTask copy_here(const Call& call, NewObject target, std::string_view source_field) {
-  CO_TRY_ASSIGN(const SourceName source, parse_source(source_field));
-  CO_TRY_ASSIGN(const FoundBucket from, co_await find_bucket(call.service, source.bucket));
-  CO_TRY(co_await require(asker_of(call), from.rules, "s3:GetObject", source.object));
-  object::CopyRequest copy;
-  copy.source_bucket = source.bucket;
-  copy.source_key = source.object;
-  copy.source_conditions.if_generation =
-      front::parse_long(call.head.fields.get("x-goog-copy-source-generation"));
-  copy.bucket = call.bucket_name;
-  copy.key = call.object_name;
-  copy.conditions = std::move(target.conditions);
-  copy.extras = std::move(target.extras);
-  copy.checksum_algorithm = digest::ChecksumAlgorithm::kCrc32c;
-  CO_TRY_ASSIGN(copy.source_customer_key, customer_key(call.head.fields, KeyOf::kCopySource));
-  if (call.head.fields.get("x-goog-metadata-directive") == "REPLACE") {
-    copy.attributes = std::move(target.attributes);
+AnswerTask copy_here(const Call& call, std::string_view source_field) {
+  const http::Fields& fields = call.head.fields;
+  CO_TRY_ASSIGN(const SourceName name, parse_source(source_field));
+  const std::string whole_name = name.bucket + "/" + name.object;
+  CO_TRY_ASSIGN(NewObject target, co_await object_of_fields(call, whole_name));
+  std::optional<uint64_t> generation;
+  if (const std::string* stated = fields.find("x-goog-copy-source-generation")) {
+    generation = front::parse_long(*stated);
+    if (!generation) co_return invalid("x-goog-copy-source-generation is no number.");
   }
-  CO_TRY_ASSIGN(copy.encryption, encryption_of_new(call));
-  CO_TRY_ASSIGN(const object::CopyResult done, co_await call.service.store.copy(std::move(copy)));
+  CO_TRY_ASSIGN(const wire::Bucket bucket, co_await call.service.find_bucket(name.bucket));
+  const Call from = call.at(bucket, name.object);
+  CO_TRY(co_await require(from, "s3:GetObject", name.object, generation));
+  CO_TRY_ASSIGN(const object::ObjectInfo source,
+                co_await find_object(from, name.object, generation));
+  CO_TRY(target.stated.size.check(source.size_bytes, true));
+  if (fields.get("x-goog-metadata-directive") != "REPLACE") {
+    // The storage class is the request's even where the rest is the source's.
+    std::string storage_class = std::move(target.attributes.storage_class);
+    target.attributes = source.attributes;
+    target.attributes.storage_class = std::move(storage_class);
+    target.attributes.website_redirect_location.clear();
+  }
+  CO_TRY_ASSIGN(const object::ObjectInfo info,
+                co_await copy_found(from, call, source, generation.has_value(), std::move(target)));
   codec::XmlWriter xml("CopyObjectResult", kXmlNamespace);
-  xml.element("LastModified", codec::format_iso8601(done.info.modified));
-  xml.element("ETag", "\"" + done.info.etag + "\"");
+  xml.element("LastModified", codec::format_iso8601(info.modified));
+  xml.element("ETag", "\"" + info.etag + "\"");
   Answer answer = xml_answer(xml.finish());
-  answer.head.fields.add("x-goog-generation", std::to_string(done.info.generation));
+  answer.head.fields.add("x-goog-generation", std::to_string(info.generation));
   co_return std::move(answer);
 }
 
 }  // namespace
 
 AnswerTask xml_get_object(const Call& call) {
-  object::GetRequest get;
-  get.bucket = call.bucket_name;
-  get.key = call.object_name;
-  CO_TRY_ASSIGN(get.conditions, xml_conditions(call.head.fields));
-  CO_TRY_ASSIGN(get.customer_key, customer_key(call.head.fields));
-  if (names_generation(call.query)) {
-    CO_TRY_ASSIGN(const object::ObjectInfo named, co_await named_object(call));
-    get.version_id = named.version_id;
-    get.conditions.if_generation = named.generation;
-  }
-  if (const std::string* range = call.head.fields.find("range")) {
-    get.range = object::parse_range(*range);
-  }
-  Result<object::OpenObject> open = co_await open_object(call, std::move(get));
-  if (!open.ok()) {
-    Error why = co_await missing_error(call, std::move(open).error());
-    co_return std::move(why);
-  }
-  if (must_unpack(call.head.fields, open->info)) co_return unpacked_answer(std::move(*open));
-  const bool partial = open->partial && open->info.size_bytes > 0;
-  Answer answer = empty_answer(partial ? 206 : 200);
-  add_xml_fields(open->info, answer.head.fields);
-  CO_TRY(apply_overrides(call, answer.head.fields));
-  if (partial) {
-    answer.head.fields.add("content-range", "bytes " + std::to_string(open->first) + "-" +
-                                                std::to_string(open->first + open->length - 1) +
-                                                "/" + std::to_string(open->info.size_bytes));
-  }
-  answer.length = open->length;
-  answer.stream = std::move(open->body);
+  CO_TRY_ASSIGN(object::Conditions conditions, xml_conditions(call));
+  CO_TRY_ASSIGN(Answer answer, co_await download(call, std::move(conditions)));
+  if (!answer.error) CO_TRY(apply_overrides(call, answer.head.fields));
   co_return std::move(answer);
 }
 
 AnswerTask xml_put_object(const Call& call) {
-  CO_TRY(co_await require_fields(call));
-  CO_TRY_ASSIGN(NewObject object, object_of_fields(call));
   if (const std::string* source = call.head.fields.find("x-goog-copy-source")) {
-    Result<Answer> copied = co_await copy_here(call, std::move(object), *source);
-    co_return std::move(copied);
+    co_return co_await copy_here(call, *source);
   }
+  CO_TRY_ASSIGN(NewObject object, co_await object_of_fields(call));
   CO_TRY_ASSIGN(
       const object::ObjectInfo info,
       co_await store_object(call, std::move(object), call.body, call.head.content_length));
@@ -145,8 +119,7 @@ AnswerTask xml_post_object(const Call& call) {
   if (call.head.fields.get("x-goog-resumable") != "start") {
     co_return not_implemented("A POST without x-goog-resumable: start");
   }
-  CO_TRY(co_await require_fields(call));
-  CO_TRY_ASSIGN(NewObject object, object_of_fields(call));
+  CO_TRY_ASSIGN(NewObject object, co_await object_of_fields(call));
   const std::string path =
       "/" + call.bucket_name + "/" + codec::uri_encode(call.object_name, false) + "?";
   Result<Answer> begun = co_await begin_upload(call, std::move(object), path, true);
@@ -154,18 +127,8 @@ AnswerTask xml_post_object(const Call& call) {
 }
 
 AnswerTask xml_delete_object(const Call& call) {
-  CO_TRY_ASSIGN(const object::ObjectInfo named, co_await named_object(call));
-  object::RemoveRequest remove;
-  remove.bucket = call.bucket_name;
-  remove.key = call.object_name;
-  remove.owner = call.service.owner_in_record(call.caller.account);
-  CO_TRY_ASSIGN(remove.conditions, xml_conditions(call.head.fields));
-  if (names_generation(call.query)) {
-    remove.version_id = named.version_id;
-    remove.conditions.if_generation = named.generation;
-  }
-  CO_TRY(co_await call.service.store.remove(std::move(remove)));
-  co_return empty_answer(204);
+  CO_TRY_ASSIGN(object::Conditions conditions, xml_conditions(call));
+  co_return co_await remove_named(call, std::move(conditions));
 }
 
 }  // namespace strata::gcs

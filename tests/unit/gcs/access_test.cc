@@ -11,27 +11,6 @@ class GcsAccess : public GcsFixture {
  protected:
   GcsAccess() { EXPECT_EQ(upload("k", "secret").status, 200); }
   int status_of(Headers headers) { return media("k", std::move(headers)).status; }
-
-  // A URL as Google's libraries sign it with an HMAC key.
-  std::string signed_target(const std::string& method, const std::string& path,
-                            const std::string& secret, const std::string& seconds = "60") {
-    const std::string now = codec::format_iso8601_basic(clock_.now);
-    const std::string scope = now.substr(0, 8) + "/auto/storage/goog4_request";
-    const std::string query = "X-Goog-Algorithm=GOOG4-HMAC-SHA256&X-Goog-Credential=" +
-                              codec::uri_encode(std::string(kKey) + "/" + scope, true) +
-                              "&X-Goog-Date=" + now + "&X-Goog-Expires=" + seconds +
-                              "&X-Goog-SignedHeaders=host";
-    const std::string canonical =
-        method + "\n" + path + "\n" + query + "\nhost:localhost:4443\n\nhost\nUNSIGNED-PAYLOAD";
-    const std::string text = "GOOG4-HMAC-SHA256\n" + now + "\n" + scope + "\n" +
-                             codec::to_hex(digest::sha256(as_bytes(canonical)));
-    std::string key = "GOOG4" + secret;
-    for (const std::string& step : {now.substr(0, 8), std::string("auto"), std::string("storage"),
-                                    std::string("goog4_request"), text}) {
-      key = digest::hmac_sha256(as_bytes(key), as_bytes(step));
-    }
-    return path + "?" + query + "&X-Goog-Signature=" + codec::to_hex(std::string_view(key));
-  }
 };
 
 TEST_F(GcsAccess, programs_of_this_machine_need_no_credentials_where_all_know_them) {
@@ -49,6 +28,31 @@ TEST_F(GcsAccess, nobody_else_does_without) {
   EXPECT_EQ(reason(media("k", {{"authorization", "Bearer anything"}})), "authError");
   EXPECT_EQ(upload("k", "changed").status, 401);
   EXPECT_EQ(ask("GET", "/storage/v1/b").status, 401);
+}
+
+TEST_F(GcsAccess, a_refusal_names_its_cause_and_a_domain_of_the_server_is_local) {
+  const Headers named = {{"host", "strata.tools"}};
+  EXPECT_NE(media("k", named).body.find("--domain strata.tools"), std::string::npos);
+  Config config;
+  config.clients.local.domains = {"strata.tools"};
+  serve(config);
+  EXPECT_EQ(status_of(named), 200);
+}
+
+TEST_F(GcsAccess, other_apis_of_google_know_the_same_callers) {
+  const front::Authenticate authenticate =
+      authenticate_for({objects_, directory_, clock_}, {.local = {kKey}});
+  http::RequestHead head;
+  head.client = "127.0.0.1";
+  EXPECT_FALSE(authenticate(head, "").value().caller.is_anonymous());
+  head.client = "10.0.0.1";
+  EXPECT_TRUE(authenticate(head, "").value().caller.is_anonymous());
+  EXPECT_NE(authenticate(head, "").value().hint.find("10.0.0.1"), std::string::npos);
+  Call call{.method = "POST", .body = "signed"};
+  std::string sent;
+  head = build(call, sent);
+  EXPECT_TRUE(authenticate(head, "signed").ok());
+  EXPECT_FALSE(authenticate(head, "another").ok());
 }
 
 TEST_F(GcsAccess, where_the_keys_are_the_owners_own_everybody_has_to_sign) {

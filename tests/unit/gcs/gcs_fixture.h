@@ -1,4 +1,4 @@
-// A GcsHandler and an S3Handler over the same memory: what one writes the other reads.
+// Cloud Storage and S3 over the same memory: what one writes the other reads.
 #pragma once
 
 #include <memory>
@@ -7,7 +7,8 @@
 #include <utility>
 
 #include "common/codec/text.h"
-#include "objstore/gcs/gcs_handler.h"
+#include "objstore/gcs/gcs_dialect.h"
+#include "tests/disk/memory_file_system.h"
 #include "tests/unit/s3/s3_fixture.h"
 
 namespace strata::gcs {
@@ -34,17 +35,44 @@ class GcsFixture : public s3::S3Fixture {
   void serve(Config config, bool open = true) {
     config.session_secret = "secret";
     config.secrets = &random_;
-    if (open) config.clients.open_key = kKey;
-    gcs_ = std::make_unique<GcsHandler>(objects_, directory_, std::move(config), clock_);
+    if (open && config.clients.local.key.empty()) config.clients.local.key = kKey;
+    const wire::Service service{sealed_ ? *sealed_ : objects_, directory_, clock_, region_,
+                                ring_.get()};
+    google_ = std::make_unique<GcsDialect>(service, std::move(config));
+    gcs_ = std::make_unique<front::Pipeline>(*google_);
+  }
+
+  void serve_with_keys() {
+    ring_ = encryption::KeyRing::open(files_, "keys", clock_, random_).value();
+    sealed_ = std::make_unique<object::ObjectStore>(store_, clock_, random_, ring_.get());
+    serve({});
+  }
+
+  // A URL as Google's libraries sign it with an HMAC key.
+  std::string signed_target(const std::string& method, const std::string& path,
+                            const std::string& secret, const std::string& more = "") {
+    const std::string now = codec::format_iso8601_basic(clock_.now);
+    const std::string scope = now.substr(0, 8) + "/auto/storage/goog4_request";
+    const std::string query = "X-Goog-Algorithm=GOOG4-HMAC-SHA256&X-Goog-Credential=" +
+                              codec::uri_encode(std::string(kKey) + "/" + scope, true) +
+                              "&X-Goog-Date=" + now +
+                              "&X-Goog-Expires=60&X-Goog-SignedHeaders=host" + more;
+    const std::string canonical =
+        method + "\n" + path + "\n" + query + "\nhost:localhost:4443\n\nhost\nUNSIGNED-PAYLOAD";
+    const std::string text = "GOOG4-HMAC-SHA256\n" + now + "\n" + scope + "\n" +
+                             codec::to_hex(digest::sha256(as_bytes(canonical)));
+    std::string key = "GOOG4" + secret;
+    for (const std::string& step : {now.substr(0, 8), std::string("auto"), std::string("storage"),
+                                    std::string("goog4_request"), text}) {
+      key = digest::hmac_sha256(as_bytes(key), as_bytes(step));
+    }
+    return path + "?" + query + "&X-Goog-Signature=" + codec::to_hex(std::string_view(key));
   }
 
   Reply ask(const GcsCall& call) {
     http::RequestHead head;
     head.method = call.method;
-    head.target = call.target;
-    const size_t question = call.target.find('?');
-    head.path = call.target.substr(0, question);
-    if (question != std::string::npos) head.query = call.target.substr(question + 1);
+    head.set_target(call.target);
     bool has_host = false;
     for (const auto& [name, value] : call.headers) {
       head.fields.add(name, value);
@@ -53,8 +81,7 @@ class GcsFixture : public s3::S3Fixture {
     if (!has_host) head.fields.add("host", "localhost:4443");
     head.chunked = call.chunked;
     if (!call.chunked && !call.body.empty()) head.content_length = call.body.size();
-    FakeExchange exchange(std::move(head), call.body, piece_bytes_);
-    exchange.peer_address = peer_address_;
+    FakeExchange exchange(std::move(head), call.body, piece_bytes_, peer_address_);
     const Result<void> done = async::run_until_complete(*loop_, gcs_->handle(exchange));
     CHECK(done.ok() && exchange.responded());
     Reply reply;
@@ -95,7 +122,11 @@ class GcsFixture : public s3::S3Fixture {
   }
 
   size_t piece_bytes_ = 777;
-  std::unique_ptr<GcsHandler> gcs_;
+  io::MemoryFileSystem files_;
+  std::unique_ptr<encryption::KeyRing> ring_;  // null: the server has no keys
+  std::unique_ptr<object::ObjectStore> sealed_;
+  std::unique_ptr<GcsDialect> google_;
+  std::unique_ptr<front::Pipeline> gcs_;
 };
 
 }  // namespace strata::gcs

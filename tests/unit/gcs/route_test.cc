@@ -72,7 +72,7 @@ TEST(GcsSelection, keeps_what_is_named) {
   const std::string document = R"({"a":{"b":1,"c":2},"items":[{"n":1,"m":2}],"z":3})";
   const auto selected = [&](std::string_view fields) {
     const auto out = front::select_fields(document, fields);
-    return out.ok() ? *out : std::string(out.error().reason);
+    return out.ok() ? *out : std::string(to_wire(out.error()).code);
   };
   EXPECT_EQ(selected("a/b,items(n)"), R"({"a":{"b":1},"items":[{"n":1}]})");
   EXPECT_EQ(selected("*"), R"({"a":{"b":1,"c":2},"items":[{"m":2,"n":1}],"z":3})");
@@ -82,6 +82,10 @@ TEST(GcsSelection, keeps_what_is_named) {
   EXPECT_EQ(selected(std::string(3000, '(')), "invalid");
 }
 
+bool glob_matches(std::string_view pattern, std::string_view name) {
+  return Glob::parse(pattern).value().matches(name);
+}
+
 TEST(GcsGlob, matches_as_google_describes) {
   EXPECT_TRUE(glob_matches("a*c", "abbc"));
   EXPECT_FALSE(glob_matches("a*c", "a/c"));
@@ -89,8 +93,16 @@ TEST(GcsGlob, matches_as_google_describes) {
   EXPECT_TRUE(glob_matches("[a-c]?{x,yz}", "bqyz"));
   EXPECT_FALSE(glob_matches("[!a]", "a"));
   EXPECT_TRUE(glob_matches("\\*", "*"));
-  EXPECT_FALSE(check_glob(std::string(300, '*')).ok());
-  EXPECT_FALSE(check_glob("{a,b}{a,b}{a,b}{a,b}{a,b}{a,b}").ok());
+  EXPECT_TRUE(glob_matches("**/*.txt", "top.txt"));
+  EXPECT_TRUE(glob_matches("a/**/b", "a/x/y/b"));
+  EXPECT_FALSE(glob_matches("**/b", "ab"));
+  EXPECT_FALSE(glob_matches("a[!b]c", "a/c"));
+  EXPECT_FALSE(glob_matches("a.c", "abc"));
+  EXPECT_TRUE(glob_matches("?ä(+{", "öä(+{"));
+  EXPECT_TRUE(glob_matches("{a,b}{a,b}{a,b}{a,b}{a,b}{a,{b,c}}", "ababac"));
+  EXPECT_TRUE(glob_matches(std::string(256, '*'), std::string(1024, 'a')));
+  EXPECT_FALSE(Glob::parse(std::string(300, '*')).ok());
+  EXPECT_FALSE(Glob::parse("[z-a]").ok());
 }
 
 }  // namespace

@@ -1,0 +1,303 @@
+#include "objstore/gcs/gcs_dialect.h"
+
+#include <optional>
+#include <utility>
+
+#include "common/base/parse.h"
+#include "common/front/batch.h"
+#include "common/front/selection.h"
+#include "objstore/forms/form_policy.h"
+#include "objstore/gcs/call/gunzip_body.h"
+#include "objstore/gcs/call/operations.h"
+#include "objstore/gcs/call/permission.h"
+#include "objstore/gcs/call/preconditions.h"
+#include "objstore/gcs/guarded_fields.h"
+#include "objstore/gcs/request/errors.h"
+#include "objstore/gcs/request/signed_body.h"
+#include "objstore/gcs/route.h"
+#include "objstore/gcs/xml/xml_fields.h"
+#include "objstore/wire/object_steps.h"
+
+namespace strata::gcs {
+
+namespace {
+
+// A batch holds calls of the JSON API that move no data.
+bool fits_in_batch(const http::RequestHead& head) {
+  const Result<Target> target = parse_target(head.path);
+  const Result<front::Parameters> query = front::Parameters::parse(head.query);
+  return target.ok() && target->surface == Surface::kJson &&
+         !(query.ok() && query->get("alt") == "media");
+}
+
+constexpr front::BatchForm kGoogleBatch{.calls_max = 100,
+                                        .bytes_max = 10 * kMiB,
+                                        .of_google = true,
+                                        .fits = fits_in_batch,
+                                        .what_fits = "A batch holds calls that move no data."};
+
+// Pages of every origin may read the JSON API's answers.
+std::shared_ptr<const settings::CorsConfiguration> cors_of_json_api() {
+  settings::CorsRule rule;
+  rule.origins = {"*"};
+  rule.methods = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"};
+  rule.headers = {"*"};
+  rule.expose_headers = {"Content-Length",
+                         "Content-Range",
+                         "Content-Encoding",
+                         "Content-Disposition",
+                         "ETag",
+                         "Last-Modified",
+                         "Location",
+                         "Range",
+                         "x-goog-generation",
+                         "x-goog-hash",
+                         "x-goog-metageneration",
+                         "x-goog-storage-class",
+                         "x-goog-stored-content-encoding",
+                         "x-goog-stored-content-length",
+                         "x-guploader-uploadid"};
+  rule.max_age_seconds = 3600;
+  return std::make_shared<const settings::CorsConfiguration>(
+      settings::CorsConfiguration{{std::move(rule)}});
+}
+
+// Libraries that cannot send every method name the one they mean.
+std::string method_of(const http::RequestHead& head) {
+  const std::string* const meant = head.fields.find("x-http-method-override");
+  return head.method == "POST" && meant != nullptr ? *meant : head.method;
+}
+
+// Other operations ignore the parameter, and must not be judged by it.
+Result<std::optional<uint64_t>> generation_acted_on(const OperationInfo& row,
+                                                    const front::Parameters& query) {
+  for (const auto handler : {get_object, download_object, delete_object, restore_object,
+                             object_access_controls, xml_get_object, xml_delete_object}) {
+    if (row.handler == handler) return generation_of(query);
+  }
+  return std::optional<uint64_t>();
+}
+
+}  // namespace
+
+class GcsDialect::Steps final : public wire::ObjectSteps {
+ public:
+  Steps(front::Request& request, GcsDialect& dialect)
+      : ObjectSteps(request, "gcs", dialect.service_),
+        dialect_(dialect),
+        service_(dialect.service_) {
+    request.summary.operation = "unknown";
+  }
+
+  async::Task<Status> identify() override {
+    const http::RequestHead& head = request_.head;
+    Result<Target> target = parse_target(head.path);
+    if (target.ok()) surface_ = target->surface;
+    if (surface_ == Surface::kXml && !target->segments.empty()) names_[0] = target->segments[0];
+    if (head.method == "OPTIONS" || surface_ == Surface::kBatch) {
+      request_.summary.operation = head.method == "OPTIONS" ? "preflight" : "batch";
+      request_.is_public = true;
+      co_return Status();
+    }
+    if (!target.ok()) co_return std::move(target).error();
+    CO_TRY_ASSIGN(query_, front::Parameters::parse(head.query, "permissions"));
+    CO_TRY_ASSIGN(Route found, route(method_of(head), std::move(*target), query_));
+    row_ = found.operation;
+    names_ = std::move(found.names);
+    request_.summary.operation = row_->name;
+    request_.is_public = row_->trait == Trait::kBySession;
+    // Uploads name their object in the query.
+    if (surface_ == Surface::kUpload) names_[1] = query_.get("name");
+    if (row_->trait == Trait::kForm) CO_TRY(co_await read_form());
+    if (names_bucket()) name_resource(names_[0], names_[1]);
+    CO_TRY_ASSIGN(std::optional<http::RequestHead> lifted, with_query_fields(meant_head(), query_));
+    if (lifted) own_head_ = std::move(lifted);
+    co_return Status();
+  }
+
+  Status authenticate() override {
+    TRY_ASSIGN(identity_, dialect_.authenticator_.identify(request_.head));
+    if (form_) TRY(authenticate_form());
+    request_.caller = identity_.caller;
+    if (identity_.caller.is_anonymous()) request_.hint = identity_.hint;
+    return {};
+  }
+
+  async::Task<Status> authorize() override {
+    if (names_bucket() && row_->trait != Trait::kMakesBucket)
+      CO_TRY(co_await find_bucket(names_[0]));
+    if (row_->trait != Trait::kNone) co_return Status();
+    const Call call = this_call(request_.body);
+    const wire::Asker asker = asker_of(call);
+    if (wire::owns(asker, call.rules)) co_return Status();
+    CO_TRY_ASSIGN(const std::optional<uint64_t> generation, generation_acted_on(*row_, query_));
+    CO_TRY(co_await require(call, row_->action, names_[1], generation));
+    if (row_->method == "GET" || names_[1].empty()) co_return Status();
+    co_return co_await wire::require_match(asker, call.rules, names_[1],
+                                           call.head.fields.find("if-match"));
+  }
+
+  AnswerTask run() override {
+    if (row_ != nullptr) return run_operation();
+    if (request_.head.method == "OPTIONS") return run_preflight();
+    return front::answer_batch(request_, kGoogleBatch, service_.memory);
+  }
+
+  [[nodiscard]] WireError word(const Error& error) const override { return to_wire(error); }
+
+  [[nodiscard]] Answer render(const WireError& error, const http::Fields& /*told*/) const override {
+    if (error.status == 304) return empty_answer(304);
+    Answer answer =
+        surface_ == Surface::kXml ? xml_answer(xml_error(error)) : json_answer(json_error(error));
+    answer.head.status = error.status;
+    if (error.status == 503 || error.status == 429) answer.head.fields.add("retry-after", "1");
+    if (error.status == 401) {
+      answer.head.fields.add("www-authenticate", "Bearer realm=\"https://accounts.google.com/\"");
+    }
+    return answer;
+  }
+
+  // The beginning of an upload has told its own id.
+  void stamp(http::Fields& fields) const override {
+    if (fields.find("x-guploader-uploadid") == nullptr)
+      fields.add("x-guploader-uploadid", request_.id);
+  }
+
+ private:
+  [[nodiscard]] const http::RequestHead& meant_head() const {
+    return own_head_ ? *own_head_ : request_.head;
+  }
+  [[nodiscard]] bool names_bucket() const {
+    return !names_[0].empty() && !row_->pattern.starts_with("projects");
+  }
+
+  [[nodiscard]] Call this_call(async::ByteSource& body) const {
+    return {service_,
+            *row_,
+            meant_head(),
+            query_,
+            identity_,
+            identity_.caller,
+            body,
+            names_[0],
+            names_[1],
+            names_[2],
+            names_[3],
+            bucket_.info,
+            bucket_.rules,
+            bucket_.settings(),
+            form_ ? &form_->fields() : nullptr};
+  }
+
+  // A form has its object's name, its headers and its signature inside, before its file.
+  async::Task<Status> read_form() {
+    const Result<std::string> boundary =
+        http::boundary_of(request_.head.fields.get("content-type"), "multipart/form-data");
+    if (!boundary.ok()) co_return invalid("A POST to a bucket is a form of multipart/form-data.");
+    form_ = std::make_unique<forms::FormUpload>(request_.body, *boundary);
+    CO_TRY(co_await form_->read_fields());
+    names_[1] = forms::key_of_form(form_->fields().get("key"), form_->file_name());
+    if (names_[1].empty()) co_return invalid("The form has no field 'key' before its file.");
+    // What its policy does not cover must not come in beside it.
+    CO_TRY_ASSIGN(const auto lifted, with_query_fields(request_.head, query_));
+    if (lifted) co_return invalid("A form has its headers in fields, not in the query.");
+    CO_TRY_ASSIGN(own_head_, head_of_form(request_.head, form_->fields()));
+    query_ = front::Parameters();
+    co_return Status();
+  }
+
+  // What the policy says of the file's size binds the form from here on.
+  Status authenticate_form() {
+    const forms::FormFields& fields = form_->fields();
+    if (identity_.body_sha256) return not_implemented("A signed digest of a form's body");
+    const std::string* const document = fields.find("policy");
+    if (document == nullptr) {
+      if (fields.find("x-goog-signature") == nullptr && fields.find("signature") == nullptr)
+        return {};
+      return invalid("The form has a signature, but no policy.");
+    }
+    TRY_ASSIGN(identity_.caller, dialect_.authenticator_.signer_of(fields, identity_.caller));
+    identity_.proof = Identity::Proof::kForm;
+    identity_.version_2 = fields.find("googleaccessid") != nullptr;
+    TRY_ASSIGN(const forms::FormPolicy policy, forms::FormPolicy::parse(*document));
+    TRY(policy.check(fields, names_[0], names_[1], service_.clock.wall_now()));
+    if (policy.size_range()) {
+      form_->limit_file(policy.size_range()->bytes_min, policy.size_range()->bytes_max);
+    }
+    return {};
+  }
+
+  AnswerTask run_operation() {
+    if (request_.is_public) CO_TRY(co_await find_bucket(names_[0]));
+    if (row_->handler == nullptr) co_return not_implemented(row_->name);
+    CO_TRY(check_applied(*row_, meant_head().fields, query_));
+    async::ByteSource* body = form_ ? form_.get() : &request_.body;
+    SignedBody signed_body(*body, identity_.body_sha256);
+    if (identity_.body_sha256) body = &signed_body;
+    // Java's library packs what it sends. In the XML API the field is the object's.
+    std::optional<GunzipBody> unpacked;
+    if (surface_ != Surface::kXml &&
+        ascii_iequals(request_.head.fields.get("content-encoding"), "gzip")) {
+      body = &unpacked.emplace(*body);
+      if (!own_head_) own_head_ = request_.head;
+      own_head_->content_length.reset();  // nobody knows how long it is unpacked
+      own_head_->chunked = true;
+    }
+    const Call call = this_call(*body);
+    CO_TRY_ASSIGN(Answer done, co_await row_->handler(call));
+    const std::string_view fields = query_.get("fields");
+    if (!fields.empty() && !done.body.empty() &&
+        done.head.fields.get("content-type") == kJsonType) {
+      CO_TRY_ASSIGN(done.body, front::select_fields(done.body, fields));
+    }
+    co_return std::move(done);
+  }
+
+  // Where no rule fits, the answer only lacks the fields that would allow the request.
+  AnswerTask run_preflight() {
+    Answer answer = empty_answer(200);
+    (void)co_await allow_origin(answer.head.fields);
+    co_return std::move(answer);
+  }
+
+  async::Task<Result<CorsRules>> cors_rules() override {
+    static const CorsRules kOfJsonApi = cors_of_json_api();
+    if (surface_ != Surface::kXml) co_return kOfJsonApi;
+    CO_TRY(co_await find_bucket(names_[0]));
+    co_return cors_of_bucket();
+  }
+
+  GcsDialect& dialect_;
+  Service& service_;
+  Surface surface_ = Surface::kJson;
+  front::Parameters query_;
+  const OperationInfo* row_ = nullptr;  // null: a preflight or a batch
+  std::array<std::string, 4> names_;    // see Route
+  std::unique_ptr<forms::FormUpload> form_;
+  std::optional<http::RequestHead> own_head_;  // where the operation sees another than was sent
+  Identity identity_;
+};
+
+GcsDialect::GcsDialect(wire::Service service, Config config)
+    : authenticator_(service.directory, service.clock, std::move(config.clients)),
+      service_{std::move(service), config.secrets,
+               UploadSessions(std::move(config.session_secret))} {}
+
+std::unique_ptr<front::Steps> GcsDialect::begin(front::Request& request) {
+  return std::make_unique<Steps>(request, *this);
+}
+
+front::Authenticate authenticate_for(const wire::Service& service, AuthenticatorOptions clients) {
+  auto authenticator =
+      std::make_shared<const Authenticator>(service.directory, service.clock, std::move(clients));
+  return [authenticator](const http::RequestHead& head,
+                         std::string_view body) -> Result<front::Sender> {
+    TRY_ASSIGN(Identity identity, authenticator->identify(head));
+    if (identity.body_sha256 && *identity.body_sha256 != digest::sha256(as_bytes(body))) {
+      return invalid("The body is not the one that was signed.");
+    }
+    return front::Sender{std::move(identity.caller), {}, std::move(identity.hint)};
+  };
+}
+
+}  // namespace strata::gcs
