@@ -5,6 +5,7 @@
 
 #include "common/access/policy_syntax.h"
 #include "common/access/s3_actions.h"
+#include "common/base/network.h"
 
 namespace strata::access {
 

@@ -1,12 +1,11 @@
 #include "common/access/condition.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
 #include <cstring>
 
+#include "common/base/network.h"
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
@@ -99,15 +98,8 @@ bool compare(Comparison comparison, double given, double wanted) {
 }
 
 bool in_network(std::string_view address, std::string_view network) {
-  const auto host = parse_network(address);
   const auto net = parse_network(network);
-  if (!host || !net || host->v6 != net->v6) return false;
-  for (int bit = 0; bit < net->prefix_bits; ++bit) {
-    const auto byte = static_cast<size_t>(bit / 8);
-    const unsigned mask = 0x80U >> (bit % 8);
-    if ((host->address[byte] & mask) != (net->address[byte] & mask)) return false;
-  }
-  return true;
+  return net && net->contains(address);
 }
 
 // The six parts of an ARN are compared each for itself: no wildcard reaches across a colon, but in
@@ -172,24 +164,6 @@ bool satisfies(const Condition& condition, const std::string& given, const Conte
 }
 
 }  // namespace
-
-std::optional<Network> parse_network(std::string_view text) {
-  if (text.size() > 64) return std::nullopt;
-  Network network;
-  const size_t slash = text.find('/');
-  const std::string address(text.substr(0, slash));
-  network.v6 = address.find(':') != std::string::npos;
-  const int family = network.v6 ? AF_INET6 : AF_INET;
-  if (inet_pton(family, address.c_str(), network.address.data()) != 1) return std::nullopt;
-  const int bits_max = network.v6 ? 128 : 32;
-  network.prefix_bits = bits_max;
-  if (slash != std::string_view::npos) {
-    const auto bits = parse_u64(text.substr(slash + 1));
-    if (!bits || *bits > static_cast<uint64_t>(bits_max)) return std::nullopt;
-    network.prefix_bits = static_cast<int>(*bits);
-  }
-  return network;
-}
 
 Result<Condition> parse_condition_operator(std::string_view name) {
   Condition condition;

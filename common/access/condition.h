@@ -58,13 +58,4 @@ struct Condition {
 // "SERVICE:NAME" of another service, as in ec2:region: no request to S3, IAM or STS has it.
 [[nodiscard]] bool is_key_of_other_service(std::string_view lower_case_key);
 
-// Bits of the network that "10.0.0.0/8" leaves free, and whether it is of IPv6; nullopt for what is
-// no address.
-struct Network {
-  std::array<unsigned char, 16> address{};
-  int prefix_bits = 0;
-  bool v6 = false;
-};
-[[nodiscard]] std::optional<Network> parse_network(std::string_view text);
-
 }  // namespace strata::access

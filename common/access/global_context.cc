@@ -29,16 +29,6 @@ std::string type_of(CallerKind kind) {
 
 }  // namespace
 
-std::string_view address_of_peer(std::string_view peer) noexcept {
-  const size_t colon = peer.rfind(':');
-  if (colon == std::string_view::npos) return peer;
-  std::string_view address = peer.substr(0, colon);
-  if (address.size() >= 2 && address.front() == '[' && address.back() == ']') {
-    address = address.substr(1, address.size() - 2);
-  }
-  return address;
-}
-
 GlobalContext::Values GlobalContext::one(std::string value) {
   std::vector<std::string> values;
   values.push_back(std::move(value));
@@ -74,7 +64,7 @@ GlobalContext::Values GlobalContext::of_session(std::string_view key) const {
 }
 
 GlobalContext::Values GlobalContext::of_connection(std::string_view key) const {
-  if (key == "aws:sourceip") return if_any(address_of_peer(facts_.peer));
+  if (key == "aws:sourceip") return if_any(facts_.client);
   if (key == "aws:securetransport") {
     return facts_.secure ? one(*facts_.secure ? "true" : "false") : std::nullopt;
   }

@@ -16,10 +16,10 @@
 
 namespace strata::access {
 
-// How a request came and what it is about. Every value is from what was signed or from the
-// connection itself: X-Forwarded-For is believed from nobody. All that is pointed at outlives it.
+// How a request came and what it is about. Every value is from what was signed, from the
+// connection or from a trusted proxy. All that is pointed at outlives it.
 struct RequestFacts {
-  std::string_view peer{};       // "127.0.0.1:5000", "unix"; empty: unknown
+  std::string_view client{};     // "127.0.0.1", "unix"; empty: unknown
   std::optional<bool> secure{};  // under TLS; nullopt: there is no connection
   const std::string* user_agent = nullptr;
   const std::string* referer = nullptr;
@@ -53,8 +53,5 @@ class GlobalContext : public Context {
   const Principal& who_;
   const RequestFacts facts_;
 };
-
-// Without the port: "127.0.0.1" of "127.0.0.1:5000", "::1" of "[::1]:5000".
-[[nodiscard]] std::string_view address_of_peer(std::string_view peer) noexcept;
 
 }  // namespace strata::access

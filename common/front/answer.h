@@ -1,16 +1,16 @@
-// Answer: what goes back to a request, before it touches the connection.
+// Answer: what goes back to a request of any API, before it touches the connection.
 #pragma once
 
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "common/async/byte_source.h"
 #include "common/async/task.h"
 #include "common/base/memory_account.h"
 #include "common/base/result.h"
 #include "common/http/message.h"
-#include "common/http/server.h"
 
 namespace strata::front {
 
@@ -25,14 +25,18 @@ struct Answer {
   std::optional<Error> error;
   MemoryLease memory;  // what the body was made in; held until it has been sent
 };
+
 using AnswerTask = async::Task<Result<Answer>>;
 
 [[nodiscard]] Answer empty_answer(int status);
+[[nodiscard]] Answer text_answer(int status, std::string_view content_type, std::string body);
 
-// Sends it, and counts as Exchange::respond_stream. Both outlive the task.
-[[nodiscard]] async::Task<Status> send(http::Exchange& exchange, Answer& answer);
-
-// "http://HOST:PORT" as the client reached this server: links in answers begin with it.
-[[nodiscard]] std::string address_of_request(const http::RequestHead& head);
+// An error in the words of an API. The views are of static storage.
+struct WireError {
+  int status = 500;
+  std::string_view code{};
+  std::string message{};
+  std::string_view detail{};  // a second code, where the API has one
+};
 
 }  // namespace strata::front

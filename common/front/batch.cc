@@ -3,16 +3,34 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/async/take_memory.h"
 #include "common/base/parse.h"
+#include "common/front/pipeline.h"
+#include "common/http/multipart.h"
 
 namespace strata::front {
-
 namespace {
 
 constexpr size_t kFieldsOfCallMax = 100;
+constexpr uint64_t kBatchCopies = 3;  // of its bytes: as they come, as calls, and the answers
+constexpr std::string_view kAnswerBoundary = "batch_of_answers_7f3a9c51";
+// What the batch says of these is so of each call, whatever the call says itself.
+constexpr std::string_view kOfConnection[] = {"host",    "origin",          "forwarded",
+                                              "via",     "x-forwarded-for", "x-forwarded-proto",
+                                              "referer", "user-agent"};
+
+struct BatchCall {
+  http::RequestHead head;
+  std::string id;  // as it came, with its brackets; empty: none
+  std::string body;
+};
 
 Error bad_batch(std::string_view why) {
   return {Code::kInvalidArgument, "Failed to parse batch request: " + std::string(why)};
+}
+
+bool is_of_connection(std::string_view name) {
+  return std::ranges::find(kOfConnection, name) != std::end(kOfConnection);
 }
 
 // Takes a line off the front, without its end.
@@ -24,97 +42,69 @@ std::string_view take_line(std::string_view& text) {
   return line;
 }
 
-// Header lines up to the blank one.
-Result<http::Fields> take_fields(std::string_view& text) {
-  http::Fields fields;
-  while (!text.empty()) {
-    const std::string_view line = take_line(text);
-    if (line.empty()) return fields;
-    const size_t colon = line.find(':');
-    if (colon == std::string_view::npos || colon == 0) return bad_batch("a header is malformed");
-    if (fields.all().size() == kFieldsOfCallMax) return bad_batch("a call has too many headers");
-    fields.add(ascii_lower(line.substr(0, colon)), std::string(trim(line.substr(colon + 1))));
-  }
-  return fields;
-}
-
-Result<CallInParts> parse_call(std::string_view part) {
-  CallInParts call;
-  TRY_ASSIGN(const http::Fields outer, take_fields(part));
-  call.content_id = outer.get("content-id");
+// Less strict than the head of a connection: clients leave out the version and Host.
+Result<BatchCall> parse_call(std::string_view part) {
   // Some clients send an empty line ahead of the request.
   while (part.starts_with("\r\n") || part.starts_with('\n')) (void)take_line(part);
-  const std::string_view line = take_line(part);
-  const size_t first = line.find(' ');
-  const size_t second = line.find(' ', std::min(first, line.size() - 1) + 1);
-  if (first == std::string_view::npos || first == 0) return bad_batch("a call has no request line");
-  http::RequestHead& head = call.head;
-  head.method = line.substr(0, first);
-  head.target =
-      line.substr(first + 1, second == std::string_view::npos ? second : second - first - 1);
+  std::string_view target = take_line(part);
+  const size_t space = target.find(' ');
+  if (space == std::string_view::npos || space == 0) return bad_batch("a call has no request line");
+  BatchCall call;
+  call.head.method = target.substr(0, space);
+  target.remove_prefix(space + 1);
+  target = target.substr(0, target.find(' '));
   // Google's own libraries send the whole address.
-  const size_t scheme = head.target.find("://");
-  if (scheme != std::string::npos && scheme < head.target.find('/')) {
-    const size_t path = head.target.find('/', scheme + 3);
-    head.target = path == std::string::npos ? "/" : head.target.substr(path);
+  if (const size_t scheme = target.find("://"); scheme < target.find('/')) {
+    target = target.substr(std::min(target.find('/', scheme + 3), target.size()));
   }
-  if (!head.target.starts_with('/')) return bad_batch("a call names no path");
-  const size_t question = head.target.find('?');
-  head.path = head.target.substr(0, question);
-  if (question != std::string::npos) head.query = head.target.substr(question + 1);
-  TRY_ASSIGN(head.fields, take_fields(part));
+  if (!target.starts_with('/')) return bad_batch("a call names no path");
+  call.head.set_target(target);
+  for (std::string_view line = take_line(part); !line.empty(); line = take_line(part)) {
+    const size_t colon = line.find(':');
+    if (colon == std::string_view::npos || colon == 0) return bad_batch("a header is malformed");
+    if (call.head.fields.all().size() == kFieldsOfCallMax) {
+      return bad_batch("a call has too many headers");
+    }
+    std::string name = ascii_lower(line.substr(0, colon));
+    if (is_of_connection(name)) continue;
+    call.head.fields.add(std::move(name), std::string(trim(line.substr(colon + 1))));
+  }
   call.body = part;
-  head.content_length = call.body.size();
+  call.head.content_length = part.size();
   return call;
 }
 
-}  // namespace
-
-Result<std::vector<CallInParts>> parse_calls(std::string_view text, std::string_view boundary,
-                                             size_t calls_max) {
-  const std::string delimiter = "--" + std::string(boundary);
-  std::vector<CallInParts> calls;
-  size_t at = text.find(delimiter);
-  if (at == std::string_view::npos) return bad_batch("its boundary is missing");
-  for (;;) {
-    text.remove_prefix(at + delimiter.size());
-    if (text.starts_with("--")) return calls;
-    if (!text.starts_with("\r\n") && !text.starts_with('\n')) {
-      return bad_batch("a boundary does not end its line");
-    }
-    (void)take_line(text);
-    at = text.find("\n" + delimiter);
-    if (at == std::string_view::npos) return bad_batch("its last boundary is missing");
-    if (calls.size() == calls_max) return bad_batch("it has too many calls");
-    std::string_view part = text.substr(0, at);
-    if (part.ends_with('\r')) part.remove_suffix(1);
-    TRY_ASSIGN(CallInParts call, parse_call(part));
-    calls.push_back(std::move(call));
-    ++at;
-  }
-}
-
-void inherit(const http::RequestHead& batch, Credentials credentials, http::RequestHead& call) {
-  constexpr std::string_view kOfConnection[] = {"host", "origin",          "forwarded",
-                                                "via",  "x-forwarded-for", "x-forwarded-proto"};
-  const auto of_connection = [&](std::string_view name) {
-    return std::find(std::begin(kOfConnection), std::end(kOfConnection), name) !=
-           std::end(kOfConnection);
-  };
-  http::Fields fields;
-  for (const auto& [name, value] : call.fields.all()) {
-    if (!of_connection(name)) fields.add(name, value);
-  }
-  const bool signs_itself =
-      credentials == Credentials::kOfEach || fields.find("authorization") != nullptr;
+void inherit(const http::RequestHead& batch, const BatchForm& form, http::RequestHead& call) {
+  const bool borrows = form.of_google && call.fields.find("authorization") == nullptr;
   for (const auto& [name, value] : batch.fields.all()) {
-    if (of_connection(name) || (name == "authorization" && !signs_itself)) fields.add(name, value);
+    if (is_of_connection(name) || (borrows && name == "authorization"))
+      call.fields.add(name, value);
   }
-  call.fields = std::move(fields);
-  call.secure = batch.secure;
+  call.take_sender_of(batch);
 }
 
-void append_answer(std::string& out, std::string_view id, const Answer& answer) {
+async::Task<Result<std::vector<BatchCall>>> read_calls(Request& batch, const BatchForm& form) {
+  CO_TRY_ASSIGN(const std::string boundary,
+                http::boundary_of(batch.head.fields.get("content-type"), "multipart/mixed"));
+  http::MultipartReader parts(batch.body, boundary, http::MultipartScanner::Lines::kAsTheyBegin);
+  std::vector<BatchCall> calls;
+  for (size_t left = form.bytes_max;;) {
+    CO_TRY_ASSIGN(const auto event, co_await parts.next());
+    if (event.type == http::MultipartScanner::EventType::kEnd) break;
+    if (calls.size() == form.calls_max) co_return bad_batch("it has too many calls");
+    CO_TRY_ASSIGN(const std::string text, co_await parts.read_part(left));
+    left -= text.size();
+    CO_TRY_ASSIGN(BatchCall call, parse_call(text));
+    if (!form.fits(call.head)) co_return Error(Code::kInvalidArgument, std::string(form.what_fits));
+    call.id = parts.fields().get("content-id");
+    calls.push_back(std::move(call));
+  }
+  CO_TRY(co_await parts.read_end());
+  co_return std::move(calls);
+}
+
+void append_answer(std::string& out, std::string id, const BatchForm& form, const Answer& answer) {
+  if (form.of_google && !id.empty()) id.insert(id.starts_with('<') ? 1 : 0, "response-");
   out.append("--").append(kAnswerBoundary).append("\r\nContent-Type: application/http\r\n");
   if (!id.empty()) out.append("Content-ID: ").append(id).append("\r\n");
   out += "\r\nHTTP/1.1 " + std::to_string(answer.head.status) + " ";
@@ -123,12 +113,31 @@ void append_answer(std::string& out, std::string_view id, const Answer& answer) 
     out.append(name).append(": ").append(value).append("\r\n");
   }
   out += "Content-Length: " + std::to_string(answer.body.size()) + "\r\n\r\n";
-  out += answer.body;
-  out += "\r\n";
+  out.append(answer.body).append("\r\n");
 }
 
-void end_answers(std::string& out) {
-  out.append("--").append(kAnswerBoundary).append("--\r\n");
+}  // namespace
+
+AnswerTask answer_batch(Request& batch, const BatchForm& form, MemoryAccount* memory) {
+  Answer out =
+      text_answer(form.status, "multipart/mixed; boundary=" + std::string(kAnswerBoundary), "");
+  const uint64_t stated =
+      std::min<uint64_t>(batch.head.content_length.value_or(kMiB), form.bytes_max);
+  CO_TRY_ASSIGN(out.memory, co_await async::take_memory(memory, stated * kBatchCopies));
+  CO_TRY_ASSIGN(std::vector<BatchCall> calls, co_await read_calls(batch, form));
+  for (BatchCall& one : calls) {
+    BatchCall call = std::move(one);  // what it inherits is freed with it
+    inherit(batch.head, form, call.head);
+    async::MemorySource body(as_bytes(call.body));
+    http::Summary summary;
+    const SteadyTime began = std::chrono::steady_clock::now();
+    const Answer answer = co_await batch.pipeline.answer_within(batch, call.head, body, summary);
+    batch.summary.parts.push_back({std::move(summary), call.head.method, call.head.path,
+                                   answer.head.status, std::chrono::steady_clock::now() - began});
+    append_answer(out.body, call.id, form, answer);
+  }
+  out.body.append("--").append(kAnswerBoundary).append("--\r\n");
+  co_return std::move(out);
 }
 
 }  // namespace strata::front

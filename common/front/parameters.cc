@@ -1,5 +1,6 @@
 #include "common/front/parameters.h"
 
+#include <algorithm>
 #include <limits>
 
 #include "common/base/parse.h"
@@ -13,30 +14,66 @@ Error bad_query(std::string why) {
   return {Code::kInvalidArgument, std::move(why)};
 }
 
+struct Pair {
+  std::string name;
+  std::string value;
+  bool has_value = false;
+};
+
+// Takes "name=value" off the front, with the '&' around it; nullopt for a bad escape.
+std::optional<Pair> take_pair(std::string_view& text) {
+  const std::string_view piece = text.substr(0, text.find('&'));
+  text.remove_prefix(std::min(text.find_first_not_of('&', piece.size()), text.size()));
+  const size_t equals = piece.find('=');
+  const bool has_value = equals != std::string_view::npos;
+  std::optional<std::string> name = codec::uri_decode(piece.substr(0, equals), true);
+  std::optional<std::string> value =
+      codec::uri_decode(has_value ? piece.substr(equals + 1) : "", true);
+  if (!name || !value) return std::nullopt;
+  return Pair{std::move(*name), std::move(*value), has_value};
+}
+
 }  // namespace
 
 Result<Parameters> Parameters::parse(std::string_view raw_query, std::string_view list) {
-  if (raw_query.size() > kQueryBytesMax) return bad_query("The query of the URL is too long.");
+  constexpr size_t kUsualParameters = 8;  // what a signed URL has
+  const auto unreadable = [](const char* why) {
+    return Error(Code::kInvalidArgument, kBadQueryReason, why);
+  };
+  if (raw_query.size() > kQueryBytesMax) return unreadable("The query string is too long.");
+  while (raw_query.starts_with('&')) raw_query.remove_prefix(1);
   Parameters parsed;
+  if (!raw_query.empty()) parsed.parameters_.reserve(kUsualParameters);
   while (!raw_query.empty()) {
-    const size_t end = raw_query.find('&');
-    const std::string_view piece = raw_query.substr(0, end);
-    raw_query = end == std::string_view::npos ? std::string_view() : raw_query.substr(end + 1);
-    if (piece.empty()) continue;
-    const size_t equals = piece.find('=');
-    std::optional<std::string> name = codec::uri_decode(piece.substr(0, equals), true);
-    std::optional<std::string> value = std::string();
-    if (equals != std::string_view::npos) value = codec::uri_decode(piece.substr(equals + 1), true);
-    if (!name || !value) return bad_query("The query of the URL has a bad escape.");
-    if (parsed.has(*name) && (list.empty() || *name != list)) {
-      return bad_query("The parameter " + *name + " comes twice.");
-    }
+    std::optional<Pair> pair = take_pair(raw_query);
+    if (!pair) return unreadable("The query string holds a bad percent escape.");
     if (parsed.parameters_.size() == kQueryParametersMax) {
-      return bad_query("The URL has too many parameters.");
+      return unreadable("The query string has too many parameters.");
     }
-    parsed.parameters_.emplace_back(std::move(*name), std::move(*value));
+    if (parsed.has(pair->name) && (list.empty() || pair->name != list)) {
+      return bad_query("The query parameter " + pair->name + " is given more than once.");
+    }
+    parsed.with_value_[parsed.parameters_.size()] = pair->has_value;
+    parsed.parameters_.emplace_back(std::move(pair->name), std::move(pair->value));
   }
   return parsed;
+}
+
+Result<Form> parse_form(std::string_view text, size_t parameters_max) {
+  if (text.size() > kFormBytesMax) return Error(Code::kTooLarge, "A request has at most 256 KiB.");
+  while (text.starts_with('&')) text.remove_prefix(1);
+  Form form;
+  while (!text.empty()) {
+    const std::optional<Pair> pair = take_pair(text);
+    if (!pair || !codec::is_utf8(pair->name) || !codec::is_utf8(pair->value)) {
+      return bad_query("The request is not a percent-encoded UTF-8 form.");
+    }
+    if (form.size() == parameters_max || !form.emplace(pair->name, pair->value).second) {
+      return bad_query("The parameter " + pair->name.substr(0, 64) +
+                       " comes twice, or there are too many.");
+    }
+  }
+  return form;
 }
 
 const std::string* Parameters::find(std::string_view name) const noexcept {

@@ -32,7 +32,10 @@ void RecentRequests::add(const http::ExchangeRecord& record) noexcept {
   RecentRequest& kept = requests_[++last_ % kKept];
   kept.id = last_;
   kept.time_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-  kept.operation = record.operation;
+  kept.api = record.summary.api;
+  kept.operation = record.summary.operation;
+  kept.error = record.summary.error;
+  kept.caller.set(record.summary.caller);
   kept.status = record.status;
   kept.elapsed_us = std::chrono::duration_cast<std::chrono::microseconds>(record.elapsed).count();
   kept.bytes_in = record.request_bytes;

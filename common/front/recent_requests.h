@@ -28,13 +28,16 @@ class ShortText {
 struct RecentRequest {
   uint64_t id = 0;      // 1 for the server's first
   int64_t time_ms = 0;  // when it was answered, since 1970
+  std::string_view api;
   std::string_view operation;
+  std::string_view error;
   int status = 0;
   int64_t elapsed_us = 0;
   uint64_t bytes_in = 0;
   uint64_t bytes_out = 0;
   ShortText<8> method;
   ShortText<32> access_key;  // as the request claims; empty: none
+  ShortText<96> caller;      // as its signature proved; empty: nobody
   ShortText<200> path;       // still encoded
 };
 

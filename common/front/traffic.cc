@@ -55,7 +55,8 @@ void Traffic::count(std::string_view operation, int status, std::chrono::nanosec
 }
 
 void Traffic::exchange_done(const http::ExchangeRecord& record) noexcept {
-  const std::string_view operation = record.operation.empty() ? "Unknown" : record.operation;
+  const std::string_view operation =
+      record.summary.operation.empty() ? "Unknown" : record.summary.operation;
   received_.add(record.request_bytes);
   sent_.add(record.response_bytes);
   count(operation, record.status, record.elapsed);

@@ -1,10 +1,11 @@
-// One HTTP listener with its handler's traffic counted: S3, admin or control.
+// WebServer: one HTTP listener, whose requests pass the pipeline and are recorded.
 #pragma once
 
-#include <memory>
 #include <string>
+#include <utility>
 
 #include "common/async/loop_threads.h"
+#include "common/front/pipeline.h"
 #include "common/front/traffic.h"
 #include "common/http/server.h"
 
@@ -12,26 +13,29 @@ namespace strata::front {
 
 class WebServer {
  public:
-  // wire: "s3", "gcs", "azure", "gce", "admin" or "control"; what watches and controls the server
-  // would drown out its users in the log, so only their requests are logged as news. Handler,
-  // registry, loops and what `more` names outlive this.
   struct More {
     const tls::CurrentContext* tls = nullptr;  // null: in the clear
     bool clear_too = false;                    // clients may do without TLS
     RecentRequests* recent = nullptr;          // where requests are kept to be looked at
+    http::Site site{};
   };
+
+  // wire: the listener's name, as "s3" or "admin". What watches and controls the server would drown
+  // out its users in the log, so only their requests are logged as news. Dialect, registry, loops
+  // and what `more` points at outlive this.
   WebServer(const std::string& wire, const async::LoopThreads& loops, async::Listener listener,
-            http::Handler& handler, metrics::Registry& registry, http::ServerLimits limits,
-            More more)
+            Dialect& dialect, metrics::Registry& registry, http::ServerLimits limits, More more)
       : traffic_(registry, wire,
                  wire == "admin" || wire == "control" || wire == "website" ? log::Level::kDebug
                                                                            : log::Level::kInfo,
                  more.recent),
-        server_(loops.all(), std::move(listener), handler, &traffic_, limits, more.tls,
-                more.clear_too) {}
+        pipeline_(dialect),
+        server_(loops.all(), std::move(listener), pipeline_, &traffic_, limits, more.tls,
+                more.clear_too, std::move(more.site)) {}
+
   WebServer(const std::string& wire, const async::LoopThreads& loops, async::Listener listener,
-            http::Handler& handler, metrics::Registry& registry, http::ServerLimits limits)
-      : WebServer(wire, loops, std::move(listener), handler, registry, limits, More{}) {}
+            Dialect& dialect, metrics::Registry& registry, http::ServerLimits limits)
+      : WebServer(wire, loops, std::move(listener), dialect, registry, limits, More{}) {}
 
   void start() { server_.start(); }
   void stop(Deadline deadline) { server_.stop(deadline); }
@@ -40,6 +44,7 @@ class WebServer {
 
  private:
   Traffic traffic_;
+  Pipeline pipeline_;
   http::Server server_;
 };
 

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/parse.h"
 #include "common/http/request_exchange.h"
 
 namespace strata::http {
@@ -25,25 +26,28 @@ constexpr uint64_t kLingerBytesMax = 64 * kMiB;
 // Response heads and request heads beyond this are not kept by idle connections.
 constexpr size_t kIdleTextMax = 2 * kKiB;
 
-}  // namespace
-
-std::string peer_name(int fd) {
+// An IPv4 client of an IPv6 listener has its IPv4 address. The port is 0 where there is none.
+HostPort peer_of(int fd) {
   sockaddr_storage address{};
   socklen_t length = sizeof address;
-  if (getpeername(fd, reinterpret_cast<sockaddr*>(&address), &length) != 0) return "gone";
+  if (getpeername(fd, reinterpret_cast<sockaddr*>(&address), &length) != 0) return {"gone", 0};
   std::array<char, INET6_ADDRSTRLEN> text{};
   if (address.ss_family == AF_INET) {
     const auto& four = reinterpret_cast<const sockaddr_in&>(address);
     inet_ntop(AF_INET, &four.sin_addr, text.data(), text.size());
-    return fmt::format("{}:{}", text.data(), ntohs(four.sin_port));
+    return {text.data(), ntohs(four.sin_port)};
   }
-  if (address.ss_family == AF_INET6) {
-    const auto& six = reinterpret_cast<const sockaddr_in6&>(address);
+  if (address.ss_family != AF_INET6) return {"unix", 0};
+  const auto& six = reinterpret_cast<const sockaddr_in6&>(address);
+  if (IN6_IS_ADDR_V4MAPPED(&six.sin6_addr)) {
+    inet_ntop(AF_INET, &six.sin6_addr.s6_addr[12], text.data(), text.size());
+  } else {
     inet_ntop(AF_INET6, &six.sin6_addr, text.data(), text.size());
-    return fmt::format("[{}]:{}", text.data(), ntohs(six.sin6_port));
   }
-  return "unix";
+  return {text.data(), ntohs(six.sin6_port)};
 }
+
+}  // namespace
 
 void RequestIds::next(std::string& out) {
   next_ += step_;
@@ -59,7 +63,9 @@ void RequestIds::next(std::string& out) {
 
 Connection::Connection(Shard& shard, UniqueFd socket)
     : shard_(shard), channel_(async::Socket(std::move(socket)), shard.blocks) {
-  peer_ = peer_name(channel_.socket.fd());
+  const HostPort peer = peer_of(channel_.socket.fd());
+  address_ = peer.host;
+  peer_ = peer.port == 0 ? peer.host : peer.to_string();
   shard_.connections.insert(this);
   if (shard_.common.observer != nullptr) shard_.common.observer->connection_opened();
 }
@@ -176,14 +182,14 @@ async::Task<Connection::Heard> Connection::receive_head() {
     refusal_ = *refusal;
     co_return Heard::kRefused;
   }
-  head_.secure = channel_.encryption != nullptr;
+  note_sender(shard_.common.site, address_, channel_.encryption != nullptr, head_);
   buffer.consume(scanner.head_size());
   co_return Heard::kHead;
 }
 
 async::Task<bool> Connection::answer() {
   shard_.ids.next(request_id_);
-  RequestExchange exchange(shard_, channel_, head_, request_id_, peer_, scratch_);
+  RequestExchange exchange(shard_, channel_, head_, request_id_, scratch_);
   co_await shard_.common.handler.handle(exchange);
   if (!exchange.responded() && !channel_.broken) {
     ResponseHead head;
@@ -194,7 +200,7 @@ async::Task<bool> Connection::answer() {
     static_cast<void>(sent);  // channel_.broken says it
   }
   const bool again = co_await exchange.finish();
-  report(exchange.operation(), exchange.status());
+  report(exchange.summary(), exchange.status());
   co_return again;
 }
 
@@ -209,7 +215,7 @@ async::Task<void> Connection::refuse() {
       co_await channel_.send(as_bytes(scratch_), as_bytes(body), shard_.common.limits.body_timeout);
   static_cast<void>(sent);  // channel_.broken says it
   head_ = RequestHead();    // what was understood of it is not to be trusted in a log
-  report("refused", refusal_.status);
+  report({.operation = "refused"}, refusal_.status);
 }
 
 async::Task<void> Connection::linger() {
@@ -227,16 +233,15 @@ async::Task<void> Connection::linger() {
   }
 }
 
-void Connection::report(std::string_view operation, int status) noexcept {
+void Connection::report(const Summary& summary, int status) noexcept {
   if (shard_.common.observer == nullptr) return;
-  ExchangeRecord record;
-  record.operation = operation;
-  record.method = head_.method;
-  record.path = head_.path;
-  record.head = &head_;
-  record.request_id = request_id_;
-  record.peer = peer_;
-  record.status = status;
+  const bool forwarded = !head_.client.empty() && head_.client != address_;
+  const std::string_view peer = forwarded ? head_.client : peer_;
+  for (const Summary::Part& part : summary.parts) {
+    shard_.common.observer->exchange_done({part.summary, part.method, part.path, &head_,
+                                           request_id_, peer, part.status, 0, 0, part.elapsed});
+  }
+  ExchangeRecord record{summary, head_.method, head_.path, &head_, request_id_, peer, status};
   // Bytes of a pipelined next request are in the buffer already and belong to that.
   record.request_bytes = channel_.received - channel_.buffer.bytes().size();
   record.response_bytes = channel_.sent;

@@ -50,11 +50,12 @@ class Connection {
   // answers its bytes with a reset, which can destroy the response on its way.
   [[nodiscard]] async::Task<void> linger();
   void prepare_next();
-  void report(std::string_view operation, int status) noexcept;
+  void report(const Summary& summary, int status) noexcept;
 
   Shard& shard_;
   Channel channel_;
-  std::string peer_;
+  std::string address_;  // of the peer: "127.0.0.1", "::1", "unix"
+  std::string peer_;     // with its port, for the log
   RequestHead head_;
   std::string request_id_;
   std::string scratch_;
@@ -70,8 +71,5 @@ class Connection {
 
 // Tells the peer of a socket beyond the limit that the server is full, and lets go of it.
 [[nodiscard]] async::Task<void> turn_away(Shard& shard, UniqueFd socket);
-
-// The address of a socket's peer: "127.0.0.1:5000", "[::1]:5000", "unix".
-[[nodiscard]] std::string peer_name(int fd);
 
 }  // namespace strata::http

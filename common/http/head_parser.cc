@@ -34,19 +34,10 @@ MaybeRefusal split_target(std::string_view target, RequestHead& out, std::string
     authority = target.substr(0, authority_end);
     target.remove_prefix(authority.size());
     if (authority.empty()) return bad("the absolute request target names no host");
-    out.target = target.starts_with('/') ? std::string() : std::string("/");
-    out.target += target;
+    out.set_target((target.starts_with('/') ? "" : "/") + std::string(target));
   } else {
     if (!target.starts_with('/')) return bad("the request target is not a path");
-    out.target = target;
-  }
-  const std::string_view whole = out.target;
-  const size_t mark = whole.find('?');
-  out.path = whole.substr(0, mark);
-  if (mark == std::string_view::npos) {
-    out.query.clear();
-  } else {
-    out.query = whole.substr(mark + 1);
+    out.set_target(target);
   }
   return std::nullopt;
 }
@@ -150,7 +141,7 @@ std::string_view explain(const boost::beast::error_code& error) noexcept {
     return "a field has no colon, or a name that is empty or has a byte that no name may have";
   }
   if (error == Failure::bad_value) {
-    return "a field value has a control byte, or Connection is no list of names";
+    return "a field value has a control byte";
   }
   if (error == Failure::bad_line_ending) return "a line ends in CR without LF";
   if (error == Failure::bad_content_length) {
@@ -212,6 +203,39 @@ class RequestParser final : public BeastParser<true> {
   std::string_view authority_;
   MaybeRefusal refusal_;
 };
+
+// Beast takes nothing but names in Connection and Proxy-Connection, and clients send
+// "keep-alive; timeout=5". The same head with commas for what parts the names; nullopt if it has
+// no such field.
+std::optional<std::string> with_plain_connection(std::string_view head) {
+  std::string plain(head);
+  const std::string lower = ascii_lower(head);
+  for (const std::string_view name : {"\nconnection:", "\nproxy-connection:"}) {
+    for (size_t at = lower.find(name); at != std::string::npos; at = lower.find(name, at)) {
+      for (at += name.size(); at < plain.size() && plain[at] != '\r'; ++at) {
+        const bool parts =
+            syntax::is_field_value_byte(plain[at]) && !syntax::is_token_byte(plain[at]);
+        if (parts) plain[at] = ',';
+      }
+    }
+  }
+  if (plain == head) return std::nullopt;
+  return plain;
+}
+
+// An empty head that has the memory of the last one and nothing else of it.
+void start_anew(RequestHead& head) {
+  RequestHead fresh;
+  fresh.keep_alive = false;
+  fresh.fields = std::move(head.fields);
+  fresh.fields.clear();
+  fresh.fields.reserve(kUsualFields);
+  for (const auto text : {&RequestHead::target, &RequestHead::path, &RequestHead::query}) {
+    (fresh.*text).swap(head.*text);
+    (fresh.*text).clear();
+  }
+  head = std::move(fresh);
+}
 
 class AnswerParser final : public BeastParser<false> {
  public:
@@ -288,15 +312,13 @@ HeadScanner::State HeadScanner::scan(std::string_view buffer) noexcept {
 }
 
 std::optional<Refusal> parse_head(std::string_view head, size_t fields_max, RequestHead& out) {
-  out.fields.clear();
-  out.content_length.reset();
-  out.chunked = false;
-  out.expect_continue = false;
-  out.keep_alive = false;
+  start_anew(out);
   if (head.starts_with("\r\n")) head.remove_prefix(2);
-  out.fields.reserve(kUsualFields);
   RequestParser parser(fields_max, out);
-  if (MaybeRefusal refusal = parser.parse(head)) return refusal;
+  if (MaybeRefusal refusal = parser.parse(head)) {
+    const std::optional<std::string> plain = with_plain_connection(head);
+    return plain ? parse_head(*plain, fields_max, out) : refusal;
+  }
   const Control control = gather(out.fields);
   const std::string_view authority = parser.authority();
   if (MaybeRefusal refusal = judge_host(control, authority, out.minor_version)) return refusal;

@@ -1,5 +1,7 @@
 #include "common/http/message.h"
 
+#include <algorithm>
+
 namespace strata::http {
 namespace {
 
@@ -80,6 +82,19 @@ size_t Fields::count(std::string_view name) const noexcept {
   size_t found = 0;
   for (const auto& field : fields_) found += field.first == name ? 1 : 0;
   return found;
+}
+
+void RequestHead::set_target(std::string_view path_and_query) {
+  const size_t mark = std::min(path_and_query.find('?'), path_and_query.size());
+  path = path_and_query.substr(0, mark);
+  query = path_and_query.substr(std::min(mark + 1, path_and_query.size()));
+  target = path_and_query;
+}
+
+void RequestHead::take_sender_of(const RequestHead& outer) {
+  client = outer.client;
+  secure = outer.secure;
+  public_url = outer.public_url;
 }
 
 std::string_view status_text(int status) noexcept {

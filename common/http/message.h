@@ -40,9 +40,17 @@ struct RequestHead {
   std::optional<uint64_t> content_length;  // absent: no body, or chunked
   bool chunked = false;
   bool expect_continue = false;
-  bool secure = false;  // it came under TLS
+  // Who sent it and how: by the connection, or as a trusted proxy says (site.h).
+  std::string client;             // an address without a port, or "unix"
+  bool secure = false;            // the client sent it under TLS
+  std::string_view public_url{};  // of the listener; empty: it has none
   // Names of metadata that hold capital letters, as they were sent: some clients want them back so.
   std::vector<std::string> spelled{};
+
+  // Sets path and query too.
+  void set_target(std::string_view path_and_query);
+  // For a request that is made within another one: it has the same sender.
+  void take_sender_of(const RequestHead& outer);
 };
 
 struct ResponseHead {

@@ -21,13 +21,11 @@ static_assert(kHeldBytesMax <= BlockPool::kBlockBytes);
 }  // namespace
 
 RequestExchange::RequestExchange(Shard& shard, Channel& channel, const RequestHead& head,
-                                 const std::string& request_id, std::string_view peer,
-                                 std::string& scratch)
+                                 const std::string& request_id, std::string& scratch)
     : shard_(shard),
       channel_(channel),
       head_(head),
       request_id_(request_id),
-      peer_(peer),
       scratch_(scratch),
       body_(channel, head, shard.common.limits) {}
 

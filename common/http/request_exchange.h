@@ -16,11 +16,10 @@ class RequestExchange final : public Exchange {
  public:
   // Everything outlives the exchange. `scratch` holds the response's head while it is sent.
   RequestExchange(Shard& shard, Channel& channel, const RequestHead& head,
-                  const std::string& request_id, std::string_view peer, std::string& scratch);
+                  const std::string& request_id, std::string& scratch);
 
   [[nodiscard]] const RequestHead& request() const noexcept override { return head_; }
   [[nodiscard]] const std::string& request_id() const noexcept override { return request_id_; }
-  [[nodiscard]] std::string_view peer() const noexcept override { return peer_; }
   [[nodiscard]] async::ByteSource& body() noexcept override { return body_; }
   [[nodiscard]] async::Task<Status> respond(ResponseHead head, std::string body) override;
   [[nodiscard]] async::Task<Status> respond_head(ResponseHead head, uint64_t length) override;
@@ -30,14 +29,13 @@ class RequestExchange final : public Exchange {
   [[nodiscard]] async::Task<Status> send_piece(Bytes piece) override;
   [[nodiscard]] async::Task<Status> end_stream() override;
   [[nodiscard]] bool responded() const noexcept override { return responded_; }
-  void set_operation(std::string_view static_name) noexcept override { operation_ = static_name; }
+  [[nodiscard]] Summary& summary() noexcept override { return summary_; }
 
   // Once the handler is done: passes over what it left of the body, if that is little. Whether
   // the connection can serve another request.
   [[nodiscard]] async::Task<bool> finish();
 
   [[nodiscard]] int status() const noexcept { return status_; }
-  [[nodiscard]] std::string_view operation() const noexcept { return operation_; }
 
  private:
   // Decides whether the connection stays open and writes the head into scratch_.
@@ -55,10 +53,9 @@ class RequestExchange final : public Exchange {
   Channel& channel_;
   const RequestHead& head_;
   const std::string& request_id_;
-  std::string_view peer_;
   std::string& scratch_;
   RequestBody body_;
-  std::string_view operation_;
+  Summary summary_;
   int status_ = 0;
   bool responded_ = false;
   bool sent_any_ = false;   // of the final response

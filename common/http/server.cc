@@ -65,8 +65,10 @@ async::detail::Detached tell_when_empty(async::EventLoop& loop, async::Gate& gat
 
 struct Server::Impl {
   Impl(std::vector<async::EventLoop*> loops, async::Listener listening, Handler& handler,
-       Observer* observer, ServerLimits limits, const tls::CurrentContext* tls, bool clear_too)
-      : common{handler, observer, limits, tls, clear_too}, listener(std::move(listening)) {
+       Observer* observer, ServerLimits limits, const tls::CurrentContext* tls, bool clear_too,
+       Site site)
+      : common{handler, observer, limits, tls, clear_too, std::move(site)},
+        listener(std::move(listening)) {
     CHECK(!loops.empty(), "a server needs a loop");
     SystemRandom random;
     const uint64_t seed = random.next_u64();
@@ -198,9 +200,9 @@ void Server::Impl::stop_shard(size_t number, std::shared_ptr<Countdown> countdow
 
 Server::Server(std::vector<async::EventLoop*> loops, async::Listener listener, Handler& handler,
                Observer* observer, ServerLimits limits, const tls::CurrentContext* tls,
-               bool clear_too)
+               bool clear_too, Site site)
     : impl_(std::make_unique<Impl>(std::move(loops), std::move(listener), handler, observer, limits,
-                                   tls, clear_too)) {}
+                                   tls, clear_too, std::move(site))) {}
 
 Server::~Server() {
   CHECK(!impl_->started || impl_->stopped, "a started server is stopped before it dies");

@@ -19,9 +19,29 @@
 #include "common/base/memory_account.h"
 #include "common/base/result.h"
 #include "common/http/message.h"
+#include "common/http/site.h"
 #include "common/tls/current_context.h"
 
 namespace strata::http {
+
+// What a handler made of a request, for the log, the metrics and the console. The views are of
+// static storage.
+struct Summary {
+  struct Part;
+
+  std::string_view api{};        // "s3"
+  std::string_view operation{};  // "GetObject"
+  std::string caller{};          // whom the signature proved it to be; empty: nobody
+  std::string_view error{};      // the API's code of the error, if it was one
+  std::vector<Part> parts{};     // the requests of a batch
+};
+struct Summary::Part {
+  Summary summary;
+  std::string method;
+  std::string path;
+  int status = 0;
+  std::chrono::nanoseconds elapsed{};
+};
 
 // One request being answered. The body is read through body(); "100 Continue" is sent when it is
 // first pulled. Exactly one of the respond functions is called, once; or begin_stream() and what
@@ -32,7 +52,6 @@ class Exchange {
   [[nodiscard]] virtual const RequestHead& request() const noexcept = 0;
   // Unique in this process's life and likely in the world; sixteen upper-case hex digits.
   [[nodiscard]] virtual const std::string& request_id() const noexcept = 0;
-  [[nodiscard]] virtual std::string_view peer() const noexcept = 0;  // address, for logs
   // The body after transfer decoding, at most request().content_length bytes. A peer that stops or
   // breaks the framing gives kClosed, kTimeout or kInvalidArgument.
   [[nodiscard]] virtual async::ByteSource& body() noexcept = 0;
@@ -58,8 +77,8 @@ class Exchange {
   [[nodiscard]] virtual async::Task<Status> end_stream() = 0;
   // Whether a response was started.
   [[nodiscard]] virtual bool responded() const noexcept = 0;
-  // For the access log and metrics, as the handler understood the request ("GetObject").
-  virtual void set_operation(std::string_view static_name) noexcept = 0;
+  // For the handler to fill in.
+  [[nodiscard]] virtual Summary& summary() noexcept = 0;
 };
 
 class Handler {
@@ -72,14 +91,15 @@ class Handler {
                                             std::string_view request_id, Fields& fields) = 0;
 };
 
-// Told after every exchange. Called on the connection's loop; must be quick.
+// Told after every exchange, and before that for each part of a batch. Called on the connection's
+// loop; must be quick.
 struct ExchangeRecord {
-  std::string_view operation;
-  std::string_view method;
-  std::string_view path;              // without query: presigned queries are secrets
+  const Summary& summary;
+  std::string_view method{};
+  std::string_view path{};            // without query: presigned queries are secrets
   const RequestHead* head = nullptr;  // all of it, secrets too; empty when it was not understood
-  std::string_view request_id;
-  std::string_view peer;
+  std::string_view request_id{};
+  std::string_view peer{};  // the connection's address and port, or the client behind a proxy
   int status = 0;
   uint64_t request_bytes = 0;
   uint64_t response_bytes = 0;
@@ -117,7 +137,7 @@ class Server {
   // with it if `clear_too`; null: in the clear.
   Server(std::vector<async::EventLoop*> loops, async::Listener listener, Handler& handler,
          Observer* observer, ServerLimits limits, const tls::CurrentContext* tls = nullptr,
-         bool clear_too = false);
+         bool clear_too = false, Site site = {});
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;

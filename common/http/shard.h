@@ -25,6 +25,7 @@ struct ServerCommon {
   const ServerLimits limits;
   const tls::CurrentContext* tls = nullptr;  // null: in the clear
   const bool clear_too = false;              // a client of a server with TLS may do without
+  const Site site{};
   std::atomic<size_t> connections{0};
   std::atomic<bool> stopping{false};
 };

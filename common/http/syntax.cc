@@ -6,7 +6,7 @@
 namespace strata::http::syntax {
 namespace {
 
-enum Class : uint8_t { kToken = 1, kValue = 2, kTarget = 4, kHost = 8 };
+enum Class : uint8_t { kToken = 1, kValue = 2, kTarget = 4, kHost = 8, kQuery = 16 };
 
 constexpr std::array<uint8_t, 256> make_classes() {
   std::array<uint8_t, 256> classes{};
@@ -19,8 +19,11 @@ constexpr std::array<uint8_t, 256> make_classes() {
   // Brackets are gen-delims that RFC 3986 wants encoded in a query; many clients do not.
   mark("[]", kTarget | kHost);
   mark("/?@", kTarget);
+  // Browsers leave these as they are in a query (WHATWG URL standard, query percent-encode set).
+  mark("|{}^`\\", kQuery);
   for (unsigned byte = 0x20; byte < 256; ++byte) {
     if (byte != 0x7f) classes[byte] |= kValue;
+    if ((classes[byte] & kTarget) != 0) classes[byte] |= kQuery;
   }
   classes['\t'] |= kValue;
   return classes;
@@ -48,7 +51,9 @@ bool is_field_value(std::string_view text) noexcept {
   return all_of_class(text, kValue);
 }
 bool is_target(std::string_view text) noexcept {
-  return !text.empty() && all_of_class(text, kTarget);
+  const std::string_view path = text.substr(0, text.find('?'));
+  return !text.empty() && all_of_class(path, kTarget) &&
+         all_of_class(text.substr(path.size()), kQuery);
 }
 bool is_host(std::string_view text) noexcept {
   return !text.empty() && all_of_class(text, kHost);

@@ -16,7 +16,8 @@ namespace strata::http::syntax {
 [[nodiscard]] bool is_field_value(std::string_view text) noexcept;
 [[nodiscard]] bool is_field_value_byte(char byte) noexcept;
 
-// What RFC 3986 allows in a path and query, still encoded; no fragment. At least one byte.
+// What RFC 3986 allows in a path and query, still encoded, and what browsers leave unencoded in a
+// query; no fragment. At least one byte.
 [[nodiscard]] bool is_target(std::string_view text) noexcept;
 
 // The characters of host, port and IPv6 literal; no user information. At least one byte.

@@ -6,11 +6,11 @@
 #include <string>
 
 #include "common/base/check.h"
-#include "common/http/form_data.h"
+#include "common/http/multipart.h"
 
 namespace {
 
-using strata::http::FormDataDecoder;
+using strata::http::MultipartScanner;
 
 struct Outcome {
   bool failed = false;
@@ -18,9 +18,9 @@ struct Outcome {
   std::string text;
 };
 
-Outcome decode(std::string_view form, size_t piece_bytes) {
+Outcome decode(std::string_view form, size_t piece_bytes, MultipartScanner::Lines lines) {
   Outcome out;
-  FormDataDecoder decoder("b");
+  MultipartScanner decoder("b", lines);
   for (size_t at = 0; at < form.size(); at += piece_bytes) {
     strata::Bytes input = strata::as_bytes(form.substr(at, piece_bytes));
     for (;;) {
@@ -29,11 +29,13 @@ Outcome decode(std::string_view form, size_t piece_bytes) {
         out.failed = true;
         return out;
       }
-      if (event->type == FormDataDecoder::EventType::kNeedMore) break;
-      if (event->type == FormDataDecoder::EventType::kPart) out.text += decoder.part().name + ":";
-      if (event->type == FormDataDecoder::EventType::kPartEnd) out.text += '|';
+      if (event->type == MultipartScanner::EventType::kNeedMore) break;
+      if (event->type == MultipartScanner::EventType::kPart) {
+        out.text += decoder.fields().get("content-disposition");
+      }
+      if (event->type == MultipartScanner::EventType::kPartEnd) out.text += '|';
       out.text += strata::as_text(event->data);
-      if (event->type == FormDataDecoder::EventType::kEnd) {
+      if (event->type == MultipartScanner::EventType::kEnd) {
         out.ended = true;
         return out;
       }
@@ -46,12 +48,14 @@ Outcome decode(std::string_view form, size_t piece_bytes) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  const auto boundary = strata::http::form_data_boundary(text);
+  const auto boundary = strata::http::boundary_of(text, "multipart/form-data");
   if (boundary.ok()) CHECK(!boundary->empty());
   if (size == 0) return 0;
-  const Outcome whole = decode(text, size);
-  const Outcome cut = decode(text, 1);
-  CHECK(whole.failed == cut.failed && whole.ended == cut.ended);
-  if (!whole.failed) CHECK(whole.text == cut.text);
+  for (const auto lines : {MultipartScanner::Lines::kCrLf, MultipartScanner::Lines::kAsTheyBegin}) {
+    const Outcome whole = decode(text, size, lines);
+    const Outcome cut = decode(text, 1, lines);
+    CHECK(whole.failed == cut.failed && whole.ended == cut.ended);
+    if (!whole.failed) CHECK(whole.text == cut.text);
+  }
   return 0;
 }

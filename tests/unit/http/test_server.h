@@ -122,7 +122,7 @@ class TestHandler final : public Handler {
  public:
   [[nodiscard]] async::Task<void> handle(Exchange& exchange) override {
     const std::string& path = exchange.request().path;
-    exchange.set_operation("Test");
+    exchange.summary().operation = "Test";
     ResponseHead head;
     head.fields.add("x-id", exchange.request_id());
     if (path == "/echo") {
@@ -270,8 +270,8 @@ class CountingObserver final : public Observer {
     closed_ += closed;
     if (record != nullptr) {
       exchanges_.push_back({std::string(record->method), std::string(record->path),
-                            std::string(record->operation), record->status, record->request_bytes,
-                            record->response_bytes});
+                            std::string(record->summary.operation), record->status,
+                            record->request_bytes, record->response_bytes});
     }
     changed_.notify_all();
   }

@@ -1,4 +1,4 @@
-#include "common/http/form_data.h"
+#include "common/http/multipart.h"
 
 #include <gtest/gtest.h>
 
@@ -7,18 +7,20 @@
 namespace strata::http {
 namespace {
 
-using EventType = FormDataDecoder::EventType;
+using EventType = MultipartScanner::EventType;
 
 struct Field {
   std::string name;
   std::string value;
-  std::optional<std::string> filename;
+  std::string filename;
   friend bool operator==(const Field&, const Field&) = default;
 };
 
 // The fields, or nothing for a form that does not end well.
-std::optional<std::vector<Field>> decode_form(std::string_view form, size_t piece_bytes) {
-  FormDataDecoder decoder("XX");
+std::optional<std::vector<Field>> decode_form(
+    std::string_view form, size_t piece_bytes,
+    MultipartScanner::Lines lines = MultipartScanner::Lines::kCrLf) {
+  MultipartScanner decoder("XX", lines);
   std::vector<Field> fields;
   for (size_t at = 0; at < form.size(); at += piece_bytes) {
     Bytes input = as_bytes(form.substr(at, piece_bytes));
@@ -28,7 +30,9 @@ std::optional<std::vector<Field>> decode_form(std::string_view form, size_t piec
       if (event->type == EventType::kNeedMore) break;
       if (event->type == EventType::kEnd) return fields;
       if (event->type == EventType::kPart) {
-        fields.push_back({decoder.part().name, "", decoder.part().filename});
+        const auto said = parse_typed_field(decoder.fields().get("content-disposition"));
+        if (!said) return std::nullopt;
+        fields.push_back({std::string(said->get("name")), "", std::string(said->get("filename"))});
       }
       if (event->type == EventType::kData) fields.back().value += as_text(event->data);
     }
@@ -43,9 +47,9 @@ constexpr std::string_view kForm =
     "Content-Type: text/plain\r\n\r\n"
     "line\r\n--X\r\n-\r\n\r\n--XY--\r\r\n--XX--\r\nepilogue";
 
-TEST(FormData, is_the_same_however_it_is_cut) {
-  const std::vector<Field> expected = {{"key", "uploads/${filename}", std::nullopt},
-                                       {"empty", "", std::nullopt},
+TEST(Multipart, is_the_same_however_it_is_cut) {
+  const std::vector<Field> expected = {{"key", "uploads/${filename}", ""},
+                                       {"empty", "", ""},
                                        {"file", "line\r\n--X\r\n-\r\n\r\n--XY--\r", "a \"b\".txt"}};
   for (size_t piece = 1; piece <= kForm.size(); ++piece) {
     const auto fields = decode_form(kForm, piece);
@@ -54,22 +58,27 @@ TEST(FormData, is_the_same_however_it_is_cut) {
   }
 }
 
-TEST(FormData, may_begin_with_a_line_end_or_a_short_preamble) {
+TEST(Multipart, may_begin_with_a_line_end_or_a_short_preamble) {
   EXPECT_TRUE(decode_form("\r\n" + std::string(kForm), 7).has_value());
   EXPECT_TRUE(decode_form("hello\r\n" + std::string(kForm), 7).has_value());
   EXPECT_FALSE(decode_form(std::string(2000, 'x') + "\r\n" + std::string(kForm), 7).has_value());
 }
 
-TEST(FormData, that_is_malformed_is_refused) {
+TEST(Multipart, lines_may_end_as_the_first_one_does_where_that_is_allowed) {
+  const std::string_view form = "--XX\nContent-Disposition: form-data; name=a\n\nv\r\n--XX--\n";
+  const std::vector<Field> expected = {{"a", "v\r", ""}};
+  for (size_t piece = 1; piece <= form.size(); ++piece) {
+    EXPECT_EQ(decode_form(form, piece, MultipartScanner::Lines::kAsTheyBegin), expected) << piece;
+  }
+  EXPECT_FALSE(decode_form(form, 7).has_value());
+}
+
+TEST(Multipart, that_is_malformed_is_refused) {
   const auto with_head = [](const std::string& head) {
     return decode_form("--XX\r\n" + head + "\r\n\r\nvalue\r\n--XX--\r\n", 1000).has_value();
   };
   EXPECT_TRUE(with_head("Content-Disposition: form-data; name=a"));
-  EXPECT_FALSE(with_head("Content-Type: text/plain"));
-  EXPECT_FALSE(with_head("Content-Disposition: form-data"));
-  EXPECT_FALSE(with_head("Content-Disposition: form-data; name=\"\""));
   EXPECT_FALSE(with_head("Content-Disposition: form-data; name=\"a"));
-  EXPECT_FALSE(with_head("Content-Disposition: attachment; name=a"));
   EXPECT_FALSE(with_head("Content-Disposition: form-data; name=a; name=b"));
   EXPECT_FALSE(with_head("Content-Disposition: form-data; name=a\r\nno colon"));
   EXPECT_FALSE(with_head("Content-Disposition: form-data; name=a\nX: y"));
@@ -85,17 +94,18 @@ TEST(FormData, that_is_malformed_is_refused) {
       decode_form("--XX\r\nContent-Disposition: form-data; name=a\r\n\r\nvalue", 9).has_value());
 }
 
-TEST(FormData, the_number_of_parts_is_bounded) {
+TEST(Multipart, the_number_of_parts_is_bounded) {
   std::string form;
-  for (size_t i = 0; i <= FormDataDecoder::kPartsMax; ++i) {
+  for (size_t i = 0; i <= MultipartScanner::kPartsMax; ++i) {
     form += "--XX\r\nContent-Disposition: form-data; name=a\r\n\r\n\r\n";
   }
   EXPECT_FALSE(decode_form(form + "--XX--", 100'000).has_value());
 }
 
-TEST(FormData, the_boundary_comes_from_the_content_type) {
-  EXPECT_EQ(form_data_boundary("multipart/form-data; boundary=abc").value(), "abc");
-  EXPECT_EQ(form_data_boundary("Multipart/Form-Data;charset=utf-8;BOUNDARY=\"a b\"").value(),
+TEST(Multipart, the_boundary_comes_from_the_content_type) {
+  EXPECT_EQ(boundary_of("multipart/form-data; boundary=abc", "multipart/form-data").value(), "abc");
+  EXPECT_EQ(boundary_of("Multipart/Form-Data;charset=utf-8;BOUNDARY=\"a b\"", "multipart/form-data")
+                .value(),
             "a b");
   for (const std::string& bad :
        {std::string(), std::string("multipart/form-data"), std::string("text/plain; boundary=a"),
@@ -105,7 +115,7 @@ TEST(FormData, the_boundary_comes_from_the_content_type) {
         std::string("multipart/form-data; boundary=a; boundary=b"),
         std::string("multipart/form-data; boundary=\"a\rb\""),
         "multipart/form-data; boundary=" + std::string(71, 'a')}) {
-    EXPECT_FALSE(form_data_boundary(bad).ok()) << bad;
+    EXPECT_FALSE(boundary_of(bad, "multipart/form-data").ok()) << bad;
   }
 }
 

@@ -1,0 +1,110 @@
+#include "common/front/pipeline.h"
+
+#include <utility>
+
+#include "common/base/log.h"
+
+namespace strata::front {
+namespace {
+
+// An error becomes an answer in the API's words.
+Answer refused(Request& request, const Steps& steps, const Error& error, const http::Fields& told) {
+  if (error.code == Code::kIo || error.code == Code::kCorrupt || error.code == Code::kInternal) {
+    log::error(steps.failure_event(), {{"request_id", request.id}, {"error", error.to_string()}});
+  }
+  WireError wire = steps.word(error);
+  const bool for_caller =
+      error.code == Code::kUnauthenticated || error.code == Code::kPermissionDenied;
+  if (for_caller && !request.hint.empty()) wire.message += " " + request.hint;
+  request.summary.error = wire.code;
+  Answer answer = steps.render(wire, told);
+  for (const auto& [name, value] : told.all()) answer.head.fields.add(name, value);
+  return answer;
+}
+
+// All outlive the task.
+async::Task<Answer> conclude(Request& request, Steps& steps, Result<Answer>& done) {
+  Answer answer = !done.ok()    ? refused(request, steps, done.error(), {})
+                  : done->error ? refused(request, steps, *done->error, done->head.fields)
+                                : std::move(*done);
+  co_await steps.finish(answer);
+  steps.stamp(answer.head.fields);
+  co_return std::move(answer);
+}
+
+// The head waits for the first piece, so that an early failure can still be told as an error.
+async::Task<Status> send_unmeasured(http::Exchange& exchange, Answer& answer) {
+  CO_TRY_ASSIGN(Bytes piece, co_await answer.stream->next());
+  CO_TRY(co_await exchange.begin_stream(std::move(answer.head)));
+  while (!piece.empty()) {
+    CO_TRY(co_await exchange.send_piece(piece));
+    CO_TRY_ASSIGN(piece, co_await answer.stream->next());
+  }
+  Status ended = co_await exchange.end_stream();
+  co_return ended;
+}
+
+// Both outlive the task.
+async::Task<Status> send(http::Exchange& exchange, Answer& answer) {
+  if (!answer.stream) {
+    if (answer.length) return exchange.respond_head(std::move(answer.head), *answer.length);
+    return exchange.respond(std::move(answer.head), std::move(answer.body));
+  }
+  if (!answer.length) return send_unmeasured(exchange, answer);
+  return exchange.respond_stream(std::move(answer.head), *answer.length, *answer.stream);
+}
+
+}  // namespace
+
+AnswerTask Pipeline::carry(Request& request, Steps& steps) const {
+  CO_TRY(co_await steps.identify());
+  if (!request.is_public) {
+    CO_TRY(steps.authenticate());
+    request.summary.caller = request.caller.principal->arn;
+  }
+  if (rules_) CO_TRY(co_await rules_(request));
+  if (!request.is_public) CO_TRY(co_await steps.authorize());
+  Result<Answer> done = co_await steps.run();
+  co_return std::move(done);
+}
+
+async::Task<void> Pipeline::handle(http::Exchange& exchange) {
+  Request request{*this, exchange.request(), exchange.body(), exchange.request_id(),
+                  exchange.summary()};
+  Dialect* const dialect = co_await dialect_.choose(request.head);
+  const std::unique_ptr<Steps> steps = dialect->begin(request);
+  Result<Answer> done = co_await carry(request, *steps);
+  Answer answer = co_await conclude(request, *steps, done);
+  const Status sent = co_await send(exchange, answer);
+  if (sent.ok() || exchange.responded()) co_return;
+  // The stream failed before its first byte left: there is still time for an error.
+  done = sent.error();
+  answer = co_await conclude(request, *steps, done);
+  (void)co_await send(exchange, answer);  // a client that is gone needs no answer
+}
+
+async::Task<Answer> Pipeline::answer_within(const Request& outer, const http::RequestHead& head,
+                                            async::ByteSource& body, http::Summary& summary) const {
+  Request request{*this, head, body, outer.id, summary};
+  Dialect* const dialect = co_await dialect_.choose(head);
+  const std::unique_ptr<Steps> steps = dialect->begin(request);
+  Result<Answer> done = co_await carry(request, *steps);
+  Answer answer = co_await conclude(request, *steps, done);
+  co_return std::move(answer);
+}
+
+std::string Pipeline::refusal(int status, std::string_view why, std::string_view request_id,
+                              http::Fields& fields) {
+  const http::RequestHead nothing;
+  async::MemorySource no_body{Bytes()};
+  const std::string id(request_id);
+  http::Summary summary;
+  Request request{*this, nothing, no_body, id, summary};
+  const std::unique_ptr<Steps> steps = dialect_.begin(request);
+  Answer answer = steps->render(steps->word_refusal(status, why), {});
+  fields = std::move(answer.head.fields);
+  steps->stamp(fields);
+  return std::move(answer.body);
+}
+
+}  // namespace strata::front
