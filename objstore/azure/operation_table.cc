@@ -51,7 +51,7 @@ constexpr OperationInfo kOperations[] = {
     {"Delete Container", kContainer, "DELETE", "container", "", "", delete_container, "s3:DeleteBucket", "d"},
     {"Restore Container", kContainer, "PUT", "container", "undelete", "", nullptr, "s3:CreateBucket", "w"},
     {"Rename Container", kContainer, "PUT", "container", "rename", "", nullptr, "s3:CreateBucket", "w"},
-    {"List Blobs", kContainer, "GET", "container", "list", "", list_blobs, "s3:ListBucket", "l"},
+    {"List Blobs", kContainer, "GET", "container", "list", "", list_blobs, "s3:ListBucket", "l", kAsksWhenRead},
     {"Find Blobs by Tags", kContainer, "GET", "container", "blobs", "", find_blobs_by_tags, "s3:ListBucket", "f"},
     // Of a blob.
     {"Get Blob", kBlob, "GET", "", "", "", get_blob, "s3:GetObject", "r", kOfVersion},

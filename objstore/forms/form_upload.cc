@@ -1,5 +1,7 @@
 #include "objstore/forms/form_upload.h"
 
+#include <algorithm>
+
 #include "common/base/parse.h"
 #include "objstore/forms/reasons.h"
 
@@ -7,17 +9,32 @@ namespace strata::forms {
 
 namespace {
 
-using http::FormDataDecoder;
+using Event = http::MultipartScanner::Event;
+using EventType = http::MultipartScanner::EventType;
 
 Error malformed() {
   return {Code::kInvalidArgument, reason::kMalformed,
           "The body of your POST request is not well-formed multipart/form-data."};
 }
 
-// The decoder's errors tell of the wire; clouds have one word for all of them.
+// The scanner's errors tell of the wire; clouds have one word for all of them.
 Error as_form_error(const Error& error) {
-  if (error.code == Code::kInvalidArgument || error.code == Code::kTooLarge) return malformed();
-  return error;
+  if (error.reason == http::kPartTooLongReason) {
+    return {Code::kTooLarge, reason::kFieldsTooLong,
+            "Your POST request fields preceding the upload file were too large."};
+  }
+  const bool of_wire = error.code == Code::kInvalidArgument || error.code == Code::kTooLarge;
+  return of_wire && error.reason.empty() ? malformed() : error;
+}
+
+// The parameters of a part's Content-Disposition, of which it has one, with a name.
+Result<http::Fields> disposition_of(const http::Fields& part) {
+  std::optional<http::Fields> said = http::parse_typed_field(part.get("content-disposition"));
+  if (part.count("content-disposition") != 1 || !said || said->all().front().first != "form-data" ||
+      said->get("name").empty()) {
+    return malformed();
+  }
+  return std::move(*said);
 }
 
 std::string base_name(std::string_view path) {
@@ -48,53 +65,41 @@ std::string_view FormFields::get(std::string_view lower_name) const noexcept {
   return value == nullptr ? std::string_view() : std::string_view(*value);
 }
 
-async::Task<Result<FormUpload::Event>> FormUpload::next_event() {
-  for (;;) {
-    Result<Event> event = decoder_.next(input_);
-    if (!event.ok()) co_return as_form_error(event.error());
-    if (event->type != FormDataDecoder::EventType::kNeedMore) co_return std::move(event);
-    CO_TRY_ASSIGN(input_, co_await raw_.next());
-    if (input_.empty()) co_return malformed();
-  }
-}
-
-async::Task<Status> FormUpload::read_value() {
-  std::string name = ascii_lower(decoder_.part().name);
-  field_bytes_ += name.size();
-  std::string value;
-  for (;;) {
-    CO_TRY_ASSIGN(const Event event, co_await next_event());
-    if (event.type == FormDataDecoder::EventType::kPartEnd) break;
-    field_bytes_ += event.data.size();
-    if (field_bytes_ > kFieldsBytesMax) {
-      co_return Error(Code::kTooLarge, reason::kFieldsTooLong,
-                      "Your POST request fields preceding the upload file were too large.");
-    }
-    value += as_text(event.data);
-  }
-  co_return fields_.add(std::move(name), std::move(value));
-}
-
 async::Task<Status> FormUpload::read_fields() {
-  for (;;) {
-    CO_TRY_ASSIGN(const Event event, co_await next_event());
-    if (event.type == FormDataDecoder::EventType::kEnd) {
+  const Status read = co_await read_parts();
+  co_return read.ok() ? Status() : Status(as_form_error(read.error()));
+}
+
+async::Task<Status> FormUpload::read_parts() {
+  for (size_t left = kFieldsBytesMax;;) {
+    CO_TRY_ASSIGN(const Event event, co_await parts_.next());
+    if (event.type == EventType::kEnd) {
       co_return Error(Code::kInvalidArgument, reason::kInvalid,
                       "POST requires exactly one file upload per request.");
     }
-    if (event.type != FormDataDecoder::EventType::kPart) continue;
-    if (ascii_iequals(decoder_.part().name, "file")) {
-      file_name_ = base_name(decoder_.part().filename.value_or(std::string()));
+    CO_TRY_ASSIGN(const http::Fields said, disposition_of(parts_.fields()));
+    std::string name = ascii_lower(said.get("name"));
+    if (name == "file") {
+      file_name_ = base_name(said.get("filename"));
       co_return Status();
     }
-    CO_TRY(co_await read_value());
+    left -= std::min(left, name.size());
+    CO_TRY_ASSIGN(std::string value, co_await parts_.read_part(left));
+    left -= value.size();
+    CO_TRY(fields_.add(std::move(name), std::move(value)));
   }
 }
 
 async::Task<Result<Bytes>> FormUpload::next() {
+  const Result<Bytes> piece = co_await read_file();
+  if (!piece.ok()) co_return as_form_error(piece.error());
+  co_return *piece;
+}
+
+async::Task<Result<Bytes>> FormUpload::read_file() {
   if (ended_) co_return Bytes();
-  CO_TRY_ASSIGN(const Event event, co_await next_event());
-  if (event.type == FormDataDecoder::EventType::kData) {
+  CO_TRY_ASSIGN(Event event, co_await parts_.next());
+  if (event.type == EventType::kData) {
     file_bytes_ += event.data.size();
     if (file_bytes_ > bytes_max_) {
       co_return Error(Code::kTooLarge, reason::kFileTooLarge,
@@ -108,14 +113,11 @@ async::Task<Result<Bytes>> FormUpload::next() {
                     "Your proposed upload is smaller than the minimum allowed size");
   }
   // The form itself must be whole; a body cut off right behind the file is no upload.
-  for (;;) {
-    CO_TRY_ASSIGN(const Event rest, co_await next_event());
-    if (rest.type == FormDataDecoder::EventType::kEnd) break;
+  while (event.type != EventType::kEnd) {
+    CO_TRY_ASSIGN(event, co_await parts_.next());
   }
-  for (;;) {
-    CO_TRY_ASSIGN(const Bytes ignored, co_await raw_.next());
-    if (ignored.empty()) co_return Bytes();
-  }
+  CO_TRY(co_await parts_.read_end());
+  co_return Bytes();
 }
 
 std::string key_of_form(std::string_view key, std::string_view file_name) {

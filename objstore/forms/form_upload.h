@@ -14,7 +14,7 @@
 #include "common/async/byte_source.h"
 #include "common/async/task.h"
 #include "common/base/result.h"
-#include "common/http/form_data.h"
+#include "common/http/multipart.h"
 
 namespace strata::forms {
 
@@ -40,7 +40,8 @@ class FormFields {
 class FormUpload final : public async::ByteSource {
  public:
   // raw: the request's body; it outlives the form.
-  FormUpload(async::ByteSource& raw, std::string_view boundary) : raw_(raw), decoder_(boundary) {}
+  FormUpload(async::ByteSource& raw, std::string_view boundary)
+      : parts_(raw, boundary, http::MultipartScanner::Lines::kCrLf) {}
 
   // kMalformed; kFieldsTooLong; kInvalid when there is no file.
   [[nodiscard]] async::Task<Status> read_fields();
@@ -57,16 +58,12 @@ class FormUpload final : public async::ByteSource {
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
 
  private:
-  using Event = http::FormDataDecoder::Event;
-  [[nodiscard]] async::Task<Result<Event>> next_event();
-  [[nodiscard]] async::Task<Status> read_value();
+  [[nodiscard]] async::Task<Status> read_parts();
+  [[nodiscard]] async::Task<Result<Bytes>> read_file();
 
-  async::ByteSource& raw_;
-  http::FormDataDecoder decoder_;
-  Bytes input_;
+  http::MultipartReader parts_;
   FormFields fields_;
   std::string file_name_;
-  size_t field_bytes_ = 0;
   uint64_t file_bytes_ = 0;
   uint64_t bytes_min_ = 0;
   uint64_t bytes_max_ = std::numeric_limits<uint64_t>::max();

@@ -33,7 +33,7 @@ constexpr OperationInfo kOperations[] = {
     {"storage.buckets.restore", kJson, "POST", "b/*/restore", "", nullptr, "s3:CreateBucket"},
     {"storage.buckets.relocate", kJson, "POST", "b/*/relocate", "", nullptr, "s3:CreateBucket"},
     // Objects.
-    {"storage.objects.list", kJson, "GET", "b/*/o", "", list_objects, "s3:ListBucket"},
+    {"storage.objects.list", kJson, "GET", "b/*/o", "", list_objects, "s3:ListBucket", kAsksItself},
     {"storage.objects.insert", kUpload, "PUT", "b/*/o", "upload_id", continue_upload, "s3:PutObject",
      kBySession},
     {"storage.objects.insert", kUpload, "POST", "b/*/o", "upload_id", continue_upload,

@@ -112,54 +112,31 @@ std::string_view code_of(const Error& error, int status) {
 
 }  // namespace
 
-Result<Parameters> parse_form(std::string_view form, size_t parameters_max) {
-  if (form.size() > kFormBytesMax) {
-    return Error(Code::kTooLarge, code::kValidationError, "A request has at most 256 KiB.");
-  }
-  Parameters parameters;
-  while (!form.empty()) {
-    const size_t end = form.find('&');
-    const std::string_view pair = form.substr(0, end);
-    form.remove_prefix(end == std::string_view::npos ? form.size() : end + 1);
-    if (pair.empty()) continue;
-    const size_t equals = pair.find('=');
-    const auto name = codec::uri_decode(pair.substr(0, equals), true);
-    const auto value = equals == std::string_view::npos
-                           ? std::optional<std::string>("")
-                           : codec::uri_decode(pair.substr(equals + 1), true);
-    if (!name || !value || !codec::is_utf8(*name) || !codec::is_utf8(*value)) {
-      return error(code::kValidationError, "The request is not a percent-encoded UTF-8 form.");
-    }
-    if (parameters.size() == parameters_max || !parameters.emplace(*name, *value).second) {
-      return error(code::kValidationError,
-                   "The parameter " + name->substr(0, 64) + " comes twice, or there are too many.");
-    }
-  }
-  return parameters;
-}
-
 QueryService service_of(const Parameters& parameters) noexcept {
   const auto version = parameters.find("Version");
   return version != parameters.end() && version->second.starts_with("2011-") ? QueryService::kSts
                                                                              : QueryService::kIam;
 }
 
-QueryAnswer QueryApi::error_answer(QueryService service, const Error& failure,
-                                   std::string_view request_id) {
+front::WireError to_wire(const Error& failure) {
   const int status = http_status_of(failure);
-  codec::XmlWriter xml("ErrorResponse", namespace_of(service));
-  xml.open("Error").element("Type", status >= 500 ? "Receiver" : "Sender");
-  xml.element("Code", code_of(failure, status));
-  xml.element("Message", status >= 500 ? std::string("The request could not be carried out.")
-                                       : failure.message);
-  xml.close().element("RequestId", request_id);
-  return {status, xml.finish()};
+  return {status, code_of(failure, status),
+          status >= 500 ? "The request could not be carried out." : failure.message};
 }
 
-async::Task<Result<std::string>> QueryApi::carry_out(const Parameters& parameters,
-                                                     const access::Caller& caller,
-                                                     const std::string& request_id,
-                                                     const access::RequestFacts& connection) {
+std::string render_error(QueryService service, const front::WireError& failure,
+                         std::string_view request_id) {
+  codec::XmlWriter xml("ErrorResponse", namespace_of(service));
+  xml.open("Error").element("Type", failure.status >= 500 ? "Receiver" : "Sender");
+  xml.element("Code", failure.code).element("Message", failure.message);
+  xml.close().element("RequestId", request_id);
+  return xml.finish();
+}
+
+async::Task<Result<std::string>> QueryApi::answer(const Parameters& parameters,
+                                                  const access::Caller& caller,
+                                                  const std::string& request_id,
+                                                  const access::RequestFacts& connection) {
   const auto action = parameters.find("Action");
   if (action == parameters.end()) {
     co_return error("MissingAction", "The request names no Action.");
@@ -195,13 +172,6 @@ async::Task<Result<std::string>> QueryApi::carry_out(const Parameters& parameter
   Directory::Edit edit = [&run](State& draft) { return run(draft, &draft); };
   CO_TRY(co_await directory_.change(std::move(edit)));
   co_return std::move(body);
-}
-
-async::Task<QueryAnswer> QueryApi::answer(Parameters parameters, access::Caller caller,
-                                          std::string request_id, access::RequestFacts connection) {
-  Result<std::string> done = co_await carry_out(parameters, caller, request_id, connection);
-  if (done.ok()) co_return QueryAnswer{200, std::move(*done)};
-  co_return error_answer(service_of(parameters), done.error(), request_id);
 }
 
 }  // namespace strata::iam

@@ -9,27 +9,23 @@
 
 #include "common/async/task.h"
 #include "common/base/random.h"
+#include "common/front/answer.h"
 #include "common/io/clock.h"
 #include "objstore/iam/api_call.h"
 #include "objstore/iam/directory.h"
 
 namespace strata::iam {
 
-inline constexpr size_t kFormBytesMax = 256 * kKiB;  // a policy of 20 KB, percent-encoded thrice
 inline constexpr size_t kFormParametersMax = 512;
-
-// The form as parameters. ValidationError for a bad escape, a name that comes twice, or too many.
-[[nodiscard]] Result<Parameters> parse_form(std::string_view form,
-                                            size_t parameters_max = kFormParametersMax);
 
 // The service whose namespace answers have.
 enum class QueryService : uint8_t { kIam, kSts };
 [[nodiscard]] QueryService service_of(const Parameters& parameters) noexcept;
 
-struct QueryAnswer {
-  int status = 200;
-  std::string body;  // XML
-};
+// An error in this wire's words, whatever room it is from, and its document.
+[[nodiscard]] front::WireError to_wire(const Error& failure);
+[[nodiscard]] std::string render_error(QueryService service, const front::WireError& failure,
+                                       std::string_view request_id);
 
 class QueryApi {
  public:
@@ -37,23 +33,15 @@ class QueryApi {
   QueryApi(Directory& directory, const io::Clock& clock, RandomSource& random)
       : directory_(directory), clock_(clock), random_(random) {}
 
-  // The caller has been authenticated. connection: how the call came and to which region, for
-  // conditions of policies; what it points at outlives the task. Never fails: an error is an
-  // answer.
-  [[nodiscard]] async::Task<QueryAnswer> answer(Parameters parameters, access::Caller caller,
-                                                std::string request_id,
-                                                access::RequestFacts connection = {});
-
-  // An error of this wire, whatever room it is from.
-  [[nodiscard]] static QueryAnswer error_answer(QueryService service, const Error& error,
-                                                std::string_view request_id);
+  // The document that answers the call. The caller has been authenticated; whether they may is
+  // decided here, on the state that the call changes. connection: how the call came and to which
+  // region, for conditions of policies. All outlive the task.
+  [[nodiscard]] async::Task<Result<std::string>> answer(const Parameters& parameters,
+                                                        const access::Caller& caller,
+                                                        const std::string& request_id,
+                                                        const access::RequestFacts& connection);
 
  private:
-  [[nodiscard]] async::Task<Result<std::string>> carry_out(const Parameters& parameters,
-                                                           const access::Caller& caller,
-                                                           const std::string& request_id,
-                                                           const access::RequestFacts& connection);
-
   Directory& directory_;
   const io::Clock& clock_;
   RandomSource& random_;

@@ -1,2 +1,1 @@
-strata_room(objstore_rules DEPS objstore_settings objstore_object objstore_object_records objstore_encryption
-  common_access common_async common_base)
+strata_room(objstore_rules DEPS objstore_settings objstore_object_records objstore_encryption common_access common_base)

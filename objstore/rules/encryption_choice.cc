@@ -3,6 +3,9 @@
 #include <string>
 #include <utility>
 
+#include "objstore/encryption/key_ring.h"
+#include "objstore/encryption/volume_keys.h"
+
 namespace strata::rules {
 
 using encryption::Choice;
@@ -53,6 +56,14 @@ Result<Choice> kms_choice(const KeyPlace& place, std::string_view id) {
   choice.make_key = id.empty() || (plain && encryption::check_key_name(id).ok());
   choice.key_text = plain ? std::string(id) : key_arn(place, choice.key_name);
   return choice;
+}
+
+Result<std::string> master_key_name(encryption::KeyRing& keys, std::string_view id) {
+  TRY_ASSIGN(const Choice choice, kms_choice({&keys, "", ""}, id));
+  // The usual one is always there, by all of its names.
+  const bool make = choice.make_key || choice.key_name == encryption::kVolumeKeyName;
+  TRY(keys.key_to_wrap(choice.key_name, make));
+  return choice.key_name;
 }
 
 Result<std::optional<Choice>> default_choice(const KeyPlace& place, const ParsedSettings& parsed) {

@@ -29,6 +29,9 @@ struct KeyPlace {
 // here.
 [[nodiscard]] Result<encryption::Choice> kms_choice(const KeyPlace& place, std::string_view id);
 
+// The name of the master key that such an id means, which is there afterwards; for volumes.
+[[nodiscard]] Result<std::string> master_key_name(encryption::KeyRing& keys, std::string_view id);
+
 // Of an object whose request says nothing; nullopt: it is stored in the clear. kUnsupported for a
 // default that cannot be read: writing in the clear would break a promise.
 [[nodiscard]] Result<std::optional<encryption::Choice>> default_choice(

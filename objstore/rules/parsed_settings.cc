@@ -13,8 +13,10 @@ void take(const object::BucketInfo& bucket, Result<T> parsed, std::optional<T>& 
     into = std::move(*parsed);
     return;
   }
-  log::error("bucket.setting_unreadable",
-             {{"bucket", bucket.name}, {"error", parsed.error().to_string()}});
+  // Each name is a release's, and alerts may wait for either.
+  for (const char* event : {"bucket.setting_unreadable", "s3.setting_unreadable"}) {
+    log::error(event, {{"bucket", bucket.name}, {"error", parsed.error().to_string()}});
+  }
 }
 
 ParsedSettings parse(const object::BucketInfo& bucket) {

@@ -75,12 +75,11 @@ Status refuse_selector(const OperationInfo& row, const std::string& name) {
 // Whether the row found is all that the query asks for: what a subresource is to be done to must
 // never be done to the object or the bucket itself.
 Status check_parameters(const OperationInfo& row, const ParsedRequest& request) {
-  for (const QueryParameter& parameter : request.query().all()) {
-    const std::string& name = parameter.name;
+  for (const auto& [name, value] : request.query().all()) {
     if (name == row.selector || name == row.also || is_modifier(name)) continue;
     if (ascii_iequals(std::string_view(name).substr(0, kAmzFields.size()), kAmzFields)) continue;
     if (name == "x-id") {
-      TRY(check_operation_id(row, parameter.value));
+      TRY(check_operation_id(row, value));
       continue;
     }
     if (names_something_else(name, row)) {
@@ -90,7 +89,7 @@ Status check_parameters(const OperationInfo& row, const ParsedRequest& request) 
     // A part is one of its upload.
     if (name == "uploadId" && row.selector == "part") continue;
     if (is_selector(name)) return refuse_selector(row, name);
-    if (!parameter.value.empty() || name == "versionId" || name == "partNumber") continue;
+    if (!value.empty() || name == "versionId" || name == "partNumber") continue;
     if (!is_read(row.method) || may_be_subresource(name)) {
       return not_implemented("the subresource " + name);
     }
@@ -102,10 +101,8 @@ Status check_parameters(const OperationInfo& row, const ParsedRequest& request) 
 
 Result<const OperationInfo*> route(const ParsedRequest& request) {
   // Most requests name no subresource: for them only the rows without one are looked at.
-  const std::vector<QueryParameter>& query = request.query().all();
-  const bool selects = std::any_of(query.begin(), query.end(), [](const QueryParameter& parameter) {
-    return is_selector(parameter.name);
-  });
+  const bool selects = std::ranges::any_of(
+      request.query().all(), [](const auto& parameter) { return is_selector(parameter.first); });
   for (const OperationInfo& row : operations()) {
     if (!selects && !row.selector.empty()) continue;
     if (!matches(row, request)) continue;

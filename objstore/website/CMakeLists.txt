@@ -1,2 +1,2 @@
-strata_room(objstore_website DEPS objstore_rules objstore_object common_access objstore_settings common_http
-  common_codec common_io common_base objstore_s3_request objstore_s3_call objstore_object_records)
+strata_room(objstore_website DEPS objstore_settings common_http common_codec common_base objstore_s3_request
+  objstore_s3_call objstore_wire common_front)

@@ -46,10 +46,10 @@ std::string head_of(int status) {
 
 std::string error_page(const Failure& failure, const Failure* error_document,
                        std::string_view request_id, std::string_view host_id) {
-  std::string page = head_of(failure.status);
+  std::string page = head_of(failure.error.status);
   page += "<ul>\n";
-  append_item(page, "Code", failure.code);
-  append_item(page, "Message", failure.message);
+  append_item(page, "Code", failure.error.code);
+  append_item(page, "Message", failure.error.message);
   if (!failure.detail_name.empty()) append_item(page, failure.detail_name, failure.detail);
   append_item(page, "RequestId", request_id);
   append_item(page, "HostId", host_id);
@@ -57,8 +57,8 @@ std::string error_page(const Failure& failure, const Failure* error_document,
   if (error_document != nullptr) {
     page +=
         "<h3>An Error Occurred While Attempting to Retrieve a Custom Error Document</h3>\n<ul>\n";
-    append_item(page, "Code", error_document->code);
-    append_item(page, "Message", error_document->message);
+    append_item(page, "Code", error_document->error.code);
+    append_item(page, "Message", error_document->error.message);
     if (!error_document->detail_name.empty()) {
       append_item(page, error_document->detail_name, error_document->detail);
     }

@@ -4,13 +4,13 @@
 #include <string>
 #include <string_view>
 
+#include "common/front/answer.h"
+
 namespace strata::website {
 
 // What went wrong, in S3's words.
 struct Failure {
-  int status = 500;
-  std::string code;           // "NoSuchKey"
-  std::string message;        // a sentence
+  front::WireError error;
   std::string detail_name{};  // "Key", "BucketName"; empty: none
   std::string detail{};
 };

@@ -4,14 +4,10 @@
 
 #include "common/base/parse.h"
 #include "common/codec/text.h"
+#include "common/http/site.h"
 
 namespace strata::website {
 namespace {
-
-std::string_view without_port(std::string_view host) {
-  if (host.starts_with('[')) return host.substr(0, host.find(']') + 1);
-  return host.substr(0, host.find(':'));
-}
 
 bool is_address(std::string_view host) {
   if (host.starts_with('[')) return true;
@@ -52,7 +48,7 @@ std::optional<SiteAddress> site_address(std::string_view host, std::string_view 
   const std::optional<std::string> decoded = codec::uri_decode(path.substr(1));
   if (!decoded || decoded->find('\0') != std::string::npos) return std::nullopt;
   SiteAddress site;
-  site.bucket = bucket_of(ascii_lower(without_port(host)), domains, region);
+  site.bucket = bucket_of(ascii_lower(http::without_port(host)), domains, region);
   if (!site.bucket.empty()) {
     site.base = "/";
     site.key = *decoded;

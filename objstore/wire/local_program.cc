@@ -1,48 +1,52 @@
 #include "objstore/wire/local_program.h"
 
 #include <algorithm>
-#include <string>
 
-#include "common/access/global_context.h"
 #include "common/base/parse.h"
+#include "common/http/site.h"
 
 namespace strata::wire {
-
 namespace {
 
-std::string_view without_port(std::string_view host) {
-  if (host.starts_with('[')) return host.substr(0, host.find(']') + 1);
-  return host.substr(0, host.find(':'));
-}
+constexpr size_t kNameShownMax = 253;
 
 // A name that a stranger cannot own: a page may have its own name lead to this machine.
-bool is_local_name(std::string_view host) {
-  host = without_port(host);
-  if (host.empty() || host.starts_with('[')) return true;
-  const bool address = std::all_of(host.begin(), host.end(),
-                                   [](char c) { return (c >= '0' && c <= '9') || c == '.'; });
-  if (address || host.find('.') == std::string_view::npos) return true;
-  const std::string lower = ascii_lower(host);
-  constexpr std::string_view kLocal[] = {".localhost", ".local", ".internal", ".test"};
-  return std::any_of(std::begin(kLocal), std::end(kLocal),
-                     [&](std::string_view end) { return lower.ends_with(end); });
+bool is_local_name(const LocalPrograms& local, const std::string& name) {
+  const bool address = name.find_first_not_of("0123456789.") == std::string::npos;
+  if (address || name.starts_with('[') || name.find('.') == std::string::npos) return true;
+  const auto is_below = [&name](const std::string& domain) {
+    return name == domain || name.ends_with("." + domain);
+  };
+  return is_below("localhost") || is_below("local") || is_below("internal") || is_below("test") ||
+         std::ranges::any_of(local.domains, is_below);
 }
 
 }  // namespace
 
-bool is_local_program(const http::RequestHead& head, std::string_view peer, bool from_anywhere) {
-  const std::string_view address = access::address_of_peer(peer);
-  const bool loopback = address.starts_with("127.") || address == "::1" || address == "unix" ||
-                        address.starts_with("::ffff:127.");
-  if (!loopback && !from_anywhere) return false;
-  for (const char* name : {"forwarded", "x-forwarded-for", "via"}) {
-    if (head.fields.find(name) != nullptr) return false;
+std::string why_not_local(const LocalPrograms& local, const http::RequestHead& head) {
+  const std::string lead =
+      "Programs on the server's machine need no credentials, but this request ";
+  if (!local.anywhere && !http::is_from_loopback(head)) {
+    return lead + "came from " + head.client +
+           ". Sign it, or start the server with --weak-credentials anywhere.";
   }
-  if (!is_local_name(head.fields.get("host"))) return false;
-  const std::string_view origin = head.fields.get("origin");
-  if (origin.empty()) return true;
+  for (const char* name : {"forwarded", "x-forwarded-for", "via"}) {
+    if (head.fields.find(name) == nullptr) continue;
+    return lead + "came through a proxy (it has the header " + name + "). Sign it.";
+  }
+  std::string_view origin = head.fields.get("origin");
   const size_t scheme = origin.find("://");
-  return scheme != std::string_view::npos && is_local_name(origin.substr(scheme + 3));
+  if (!origin.empty() && scheme == std::string_view::npos) return lead + "came from a web page.";
+  if (!origin.empty()) origin.remove_prefix(scheme + 3);
+  for (const std::string_view host : {head.fields.get("host"), origin}) {
+    const std::string name = ascii_lower(http::without_port(host).substr(0, kNameShownMax + 1));
+    if (name.size() <= kNameShownMax && is_local_name(local, name)) continue;
+    std::string why = lead;
+    why.append(host.data() == origin.data() ? "came from a web page of " : "went to the name ");
+    why.append(name).append(", which a stranger could own. If it is yours, start the server with ");
+    return why.append("--domain ").append(name).append(".");
+  }
+  return {};
 }
 
 }  // namespace strata::wire

@@ -1,15 +1,16 @@
-// fuzz-deps: objstore_iam common_access common_digest common_codec common_base
+// fuzz-deps: objstore_iam common_front common_access common_digest common_codec common_base
 // Forms of the query APIs and rows of the directory: bounded and refused, or understood.
 #include <cstddef>
 #include <cstdint>
 
 #include "common/base/check.h"
+#include "common/front/parameters.h"
 #include "objstore/iam/query_api.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace strata::iam;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  const auto form = parse_form(text);
+  const auto form = strata::front::parse_form(text, kFormParametersMax);
   if (form.ok()) CHECK(form->size() <= kFormParametersMax);
   State state;
   for (const char kind : {'a', 'u', 'g', 'r', 'p', 's', 'x'}) {

@@ -1,4 +1,4 @@
-// fuzz-deps: strata_exports common_codec common_base
+// fuzz-deps: strata_places common_codec common_base
 // Whatever another endpoint answers, an accepted listing is sorted and within the prefix.
 #include <cstddef>
 #include <cstdint>

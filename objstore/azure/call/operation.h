@@ -23,7 +23,7 @@ enum class Level : uint8_t { kService, kContainer, kBlob };
 enum class Trait : uint8_t {
   kNone = 0,
   kMakesContainer = 1,  // its container is not there yet
-  kAsksWhenRead = 2,    // as kOfVersion, but access is asked about what its document says
+  kAsksWhenRead = 2,    // as kOfVersion, but access is asked about what its document or query says
   kAnyLevel = 3,        // the same for an account, a container and a blob
   kOfVersion = 4,       // acts on the version or snapshot that the query names; others ignore that
 };

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/base/log.h"
 #include "common/base/parse.h"
 #include "common/front/dialect.h"
 #include "objstore/azure/call/blob_fields.h"
@@ -128,8 +127,7 @@ wire::Terms terms_of(const Call& call) {
 }
 
 Error denied(const access::Caller& caller, const rules::BucketRules& rules,
-             std::string_view action) {
-  log::debug("azure.denied", {{"action", action}});
+             std::string_view /*action*/) {
   if (!caller.is_anonymous()) return refuse(code::kAuthorizationFailure);
   // As Azure: who may not even know that it is there is told so.
   return refuse(rules.access->is_plain() ? code::kNoAuthentication : "ResourceNotFound");
@@ -149,8 +147,13 @@ constexpr ActionOfField kActionsOfFields[] = {
 }  // namespace
 
 wire::Asker asker_of(const Call& call) {
-  return {call.service, call.identity.caller, front::facts_of(call.head),
-          [&call] { return terms_of(call); }, denied};
+  return {call.service,
+          call.identity.caller,
+          front::facts_of(call.head),
+          [&call] { return terms_of(call); },
+          denied,
+          nullptr,
+          "azure.denied"};
 }
 
 Status check_grant_of(const Call& call) {
@@ -192,7 +195,9 @@ async::Task<Status> admit(const Call& call) {
   CO_TRY(check_grant_of(call));
   const OperationInfo& row = call.operation;
   if (row.trait == Trait::kAnyLevel) co_return Status();
-  if (row.level != Level::kBlob) co_return require_of_container(call, row.action);
+  if (row.level != Level::kBlob) {
+    co_return row.trait == Trait::kAsksWhenRead ? Status() : require_of_container(call, row.action);
+  }
   const wire::Asker asker = asker_of(call);
   if (wire::owns(asker, call.rules)) co_return Status();
   CO_TRY_ASSIGN(const object::VersionName blob,

@@ -213,10 +213,9 @@ Status write_entry(const Call& call, const Entry& entry, codec::XmlWriter& xml) 
 }  // namespace
 
 AnswerTask list_blobs(const Call& call) {
-  if (includes(call.query, "versions") || includes(call.query, "snapshots") ||
-      includes(call.query, "deleted")) {
-    CO_TRY(require_of_container(call, "s3:ListBucketVersions"));
-  }
+  const bool with_old = includes(call.query, "versions") || includes(call.query, "snapshots") ||
+                        includes(call.query, "deleted");
+  CO_TRY(require_of_container(call, with_old ? "s3:ListBucketVersions" : "s3:ListBucket"));
   if (includes(call.query, "uncommittedblobs")) {
     CO_TRY(require_of_container(call, "s3:ListBucketMultipartUploads"));
   }

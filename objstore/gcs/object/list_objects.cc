@@ -130,11 +130,12 @@ AnswerTask list_objects(const Call& call) {
   CO_TRY_ASSIGN(const bool versions, call.query.flag("versions"));
   CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));
   if (versions && soft_deleted) co_return invalid("Ask for versions or for softDeleted.");
+  CO_TRY(require_of_bucket(call,
+                           versions || soft_deleted ? "s3:ListBucketVersions" : "s3:ListBucket"));
   const uint64_t needed =
       wish.most * kEntryBytes + (call.query.has("matchGlob") ? Glob::kMemoryBytesMax : 0);
   CO_TRY_ASSIGN(MemoryLease memory, co_await async::take_memory(call.service.memory, needed));
   if (versions || soft_deleted) {
-    CO_TRY(require_of_bucket(call, "s3:ListBucketVersions"));
     Result<Answer> listed = Error(Code::kInternal, "not listed");
     if (versions) {
       listed = co_await list_all_versions(call, wish, std::move(start));

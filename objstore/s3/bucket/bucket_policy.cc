@@ -76,7 +76,7 @@ AnswerTask put_bucket_policy(const Call& call) {
                 access::parse_bucket_policy(document, call.request.bucket()));
   CO_TRY(check_principals(policy, call.service.directory));
   object::BucketCheck check = [&](const object::BucketInfo& bucket) -> Status {
-    TRY_ASSIGN(const BucketRules now, call.service.rules.rules_of(bucket));
+    TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));
     if (now.access->block.block_public_policy && access::is_public(policy)) {
       return access_denied();
     }
@@ -160,7 +160,7 @@ AnswerTask put_bucket_ownership_controls(const Call& call) {
   // What lists grant would be taken away: S3 wants that to be done first, by name.
   object::BucketCheck check = [&](const object::BucketInfo& bucket) -> Status {
     if (ownership != access::Ownership::kBucketOwnerEnforced) return {};
-    TRY_ASSIGN(const BucketRules now, call.service.rules.rules_of(bucket));
+    TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));
     if (!now.access->acl || now.access->acl->grants.empty() ||
         is_full_control_of(*now.access->acl, owner)) {
       return {};

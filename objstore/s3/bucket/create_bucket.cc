@@ -61,8 +61,8 @@ Status enable_object_lock(const Call& call, object::BucketSettings& settings) {
     return Error(Code::kInvalidArgument, code::kInvalidArgument,
                  "x-amz-bucket-object-lock-enabled must be true or false.");
   }
-  TRY(require(call, "s3:PutBucketObjectLockConfiguration", call.request.bucket(), {}));
-  TRY(require(call, "s3:PutBucketVersioning", call.request.bucket(), {}));
+  TRY(require(call, "s3:PutBucketObjectLockConfiguration", {}));
+  TRY(require(call, "s3:PutBucketVersioning", {}));
   settings.set(BucketSetting::kVersioning,
                std::string(object::versioning_document(object::Versioning::kEnabled)));
   settings.set(BucketSetting::kObjectLock, object::lock_document({}));
@@ -79,7 +79,7 @@ Status set_ownership(const Call& call, object::BucketSettings& settings) {
                  "Invalid x-amz-object-ownership header: BucketOwnerEnforced, "
                  "BucketOwnerPreferred or ObjectWriter.");
   }
-  TRY(require(call, "s3:PutBucketOwnershipControls", call.request.bucket(), {}));
+  TRY(require(call, "s3:PutBucketOwnershipControls", {}));
   std::optional<std::string> kept;
   if (*ownership != access::Ownership::kBucketOwnerEnforced) kept = *name;
   settings.set(BucketSetting::kOwnership, std::move(kept));
@@ -97,7 +97,7 @@ Status set_acl(const Call& call, object::BucketSettings& settings) {
   target.bucket_owner_id = target.owner_id;
   TRY_ASSIGN(const std::optional<access::Acl> acl,
              acl_of_fields(fields, target, call.service.directory));
-  TRY(require(call, "s3:PutBucketAcl", call.request.bucket(), {}));
+  TRY(require(call, "s3:PutBucketAcl", {}));
   if (is_full_control_of(*acl, target.owner_id)) return {};
   TRY_ASSIGN(const std::optional<access::Ownership> ownership,
              access::decode_ownership(settings.find(BucketSetting::kOwnership)));
@@ -118,7 +118,7 @@ Status set_acl(const Call& call, object::BucketSettings& settings) {
 Status set_tags(const Call& call, const object::Tags& tags, object::BucketSettings& settings) {
   if (tags.empty()) return {};
   TRY(object::check_tags(tags, object::kBucketTagsMax));
-  TRY(require(call, "s3:TagResource", call.request.bucket(), {}));
+  TRY(require(call, "s3:TagResource", {}));
   settings.set(BucketSetting::kTagging, render_tagging(tags));
   return {};
 }
@@ -143,7 +143,7 @@ async::Task<Status> create_again(const Call& call, const object::BucketSettings&
       return exists;
     }
     if (states_ownership && !same(BucketSetting::kOwnership)) return exists;
-    TRY_ASSIGN(const BucketRules now, call.service.rules.rules_of(bucket));
+    TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));
     if (stated.find(BucketSetting::kAcl) != nullptr && !now.access->acls_count()) return exists;
     return {};
   };
@@ -180,9 +180,9 @@ AnswerTask create_bucket(const Call& call) {
   const Result<std::string> region =
       document.ok() ? region_of_new(call, document->location) : document.error();
   // Policies may ask where the bucket is to be, so access is asked only now.
-  Stated told;
-  if (region.ok()) told.region = &*region;
-  CO_TRY(co_await admit_stated(call.service, call.operation, call.request, call.rules, told));
+  wire::Terms told;
+  if (region.ok()) told.add("locationconstraint", &*region);
+  CO_TRY(co_await admit_action(call, &told));
   CO_TRY_ASSIGN(const NewBucket asked, document);
   object::CreateBucketRequest create;
   create.name = call.request.bucket();

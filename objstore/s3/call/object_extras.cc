@@ -40,7 +40,7 @@ Status parse_lock_fields(const Call& call, object::Extras& extras) {
     }
     retention.until = *date;
     extras.retention = retention;
-    TRY(require(call, "s3:PutObjectRetention", call.request.bucket(), call.request.key()));
+    TRY(require(call, "s3:PutObjectRetention", call.request.key()));
   }
   const std::string* hold = fields.find("x-amz-object-lock-legal-hold");
   if (hold == nullptr) return {};
@@ -49,7 +49,7 @@ Status parse_lock_fields(const Call& call, object::Extras& extras) {
                  "Legal Hold must be either of 'ON' or 'OFF'");
   }
   extras.legal_hold = *hold == "ON";
-  return require(call, "s3:PutObjectLegalHold", call.request.bucket(), call.request.key());
+  return require(call, "s3:PutObjectLegalHold", call.request.key());
 }
 
 // The list of a new object. Where lists do not count, only that the bucket's owner has full control
@@ -75,9 +75,7 @@ Status parse_acl_fields(const Call& call, object::Extras& extras) {
   // Of an object that is the writer's own, where it will be.
   object::Extras own;
   own.owner = owner_of_new(call);
-  if (!may(call, "s3:PutObjectAcl", call.request.bucket(), call.request.key(), &own)) {
-    return access_denied();
-  }
+  TRY(require(call, "s3:PutObjectAcl", call.request.key(), &own));
   if (!rules.acls_count()) {
     return is_full_control_of(*acl, target.bucket_owner_id) ? Status()
                                                             : Status(acls_not_supported());
@@ -90,31 +88,14 @@ Status parse_acl_fields(const Call& call, object::Extras& extras) {
 }  // namespace
 
 std::string owner_of_new(const Call& call) {
-  const std::string& account = call.request.caller().account;
-  if (!call.rules.access->acls_count() || account == call.rules.owner) return {};
-  return account;
+  return wire::owner_of_new(call.rules, call.request.caller().account);
 }
 
 Result<object::Tags> parse_tagging_field(std::string_view field) {
   if (field.size() > kTaggingFieldBytesMax) return bad_tagging();
-  object::Tags tags;
-  while (!field.empty()) {
-    const size_t end = field.find('&');
-    const std::string_view piece = field.substr(0, end);
-    field = end == std::string_view::npos ? std::string_view() : field.substr(end + 1);
-    if (piece.empty()) continue;
-    const size_t equals = piece.find('=');
-    auto key = codec::uri_decode(piece.substr(0, equals), true);
-    auto value = codec::uri_decode(
-        equals == std::string_view::npos ? std::string_view() : piece.substr(equals + 1), true);
-    if (!key || !value || key->empty() || tags.size() > object::kObjectTagsMax) {
-      return bad_tagging();
-    }
-    for (const auto& [other, unused] : tags) {
-      if (other == *key) return bad_tagging();
-    }
-    tags.emplace_back(std::move(*key), std::move(*value));
-  }
+  const Result<Query> parsed = Query::parse(field);
+  if (!parsed.ok() || parsed->has("")) return bad_tagging();
+  object::Tags tags = parsed->all();
   TRY(object::check_tags(tags, object::kObjectTagsMax));
   return tags;
 }
@@ -148,7 +129,7 @@ Result<object::Extras> parse_extras(const Call& call) {
   const std::string* tagging = call.request.fields().find("x-amz-tagging");
   if (tagging != nullptr) {
     TRY_ASSIGN(extras.tags, parse_tagging_field(*tagging));
-    TRY(require(call, "s3:PutObjectTagging", call.request.bucket(), call.request.key()));
+    TRY(require(call, "s3:PutObjectTagging", call.request.key()));
   }
   TRY(parse_lock_fields(call, extras));
   return extras;

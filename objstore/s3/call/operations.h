@@ -1,5 +1,5 @@
 // The operations that are served, one function each, in one file per verb family. All have the same
-// shape; the handler calls them after it has asked access about the request's own resource.
+// shape; the pipeline runs them after it has asked access about the request's own resource.
 //
 // Thread rule: on the event loop of the request's connection; everything passed outlives the task.
 #pragma once
@@ -12,47 +12,42 @@
 #include "common/base/result.h"
 #include "common/io/clock.h"
 #include "objstore/encryption/key_ring.h"
-#include "objstore/iam/directory.h"
 #include "objstore/object/object_store.h"
-#include "objstore/rules/bucket_rules.h"
-#include "objstore/rules/parsed_settings.h"
 #include "objstore/s3/call/new_bucket.h"
 #include "objstore/s3/request/answer.h"
 #include "objstore/s3/request/authenticator.h"
 #include "objstore/s3/request/operation.h"
 #include "objstore/settings/lifecycle_due.h"
+#include "objstore/wire/service.h"
 
 namespace strata::s3 {
 
 using rules::BucketRules;
-using rules::BucketRulesCache;
 using rules::ParsedSettings;
-using rules::SettingsCache;
+
+// What is S3's own among the server's options.
+struct Config {
+  bool any_region = false;  // signatures and new buckets may name another than the service's
+  // Names below which "bucket.NAME" addresses a bucket, without port; path style always works.
+  std::vector<std::string> domains{};
+  bool signature_version2 = false;  // whether Signature Version 2 is believed
+  bool version2_in_urls = false;    // the same of URLs and forms alone
+  std::string open_key{};           // see AuthenticatorOptions
+  // Web pages of these origins (each with at most one *) may use what has no CORS rules of its own.
+  std::vector<std::string> cors_origins{};
+  NewBuckets new_buckets = NewBuckets::kClosed;
+  // Who may not list all buckets gets those that they may use, as on MinIO.
+  bool list_usable_buckets = false;
+  settings::DayLength lifecycle_day = settings::kRealDay;
+};
 
 // What operations work with.
-struct Service {
-  object::ObjectStore& store;
-  const iam::Directory& directory;  // whom the server knows
-  std::string region;
-  bool any_region = false;  // buckets are where their makers said; else all are in `region`
-  const io::Clock& clock;
-  BucketRulesCache rules;
-  encryption::KeyRing* keys = nullptr;  // null: only customers' keys encrypt
-  NewBuckets new_buckets = NewBuckets::kClosed;
-  bool list_usable_buckets = false;  // see buckets_to_list
-  // How long a day of lifecycle rules is.
-  settings::DayLength lifecycle_day = settings::kRealDay;
-  std::shared_ptr<SettingsCache> settings = std::make_shared<SettingsCache>();
-  // For buckets without rules of their own and for what concerns no bucket; absent: there are none.
-  std::optional<settings::CorsConfiguration> cors;
+struct Service : wire::Service, Config {
+  // For buckets without rules of their own and for what concerns no bucket; null: there are none.
+  std::shared_ptr<const settings::CorsConfiguration> cors;
 
   [[nodiscard]] const std::string& region_of(const object::BucketInfo& bucket) const noexcept {
     return any_region ? bucket.region : region;
-  }
-
-  // An account as records keep it: nothing where it is the one that owns what names nobody.
-  [[nodiscard]] std::string owner_in_record(const std::string& account) const {
-    return account == directory.owner_account() ? std::string() : account;
   }
 };
 
@@ -68,8 +63,6 @@ struct Call {
   const BucketRules& rules;
   const ParsedSettings& settings;
 };
-
-using AnswerTask = async::Task<Result<Answer>>;
 
 // buckets.cc
 [[nodiscard]] AnswerTask list_buckets(const Call& call);

@@ -1,80 +1,86 @@
 #include "objstore/s3/call/permission.h"
 
-#include <algorithm>
-#include <optional>
 #include <utility>
 
-#include "common/access/authorize.h"
-#include "common/base/check.h"
-#include "common/base/log.h"
-#include "objstore/rules/decision.h"
-#include "objstore/s3/call/request_context.h"
-#include "objstore/s3/call/versions.h"
+#include "common/codec/http_date.h"
+#include "common/front/dialect.h"
+#include "objstore/s3/call/request_fields.h"
 #include "objstore/s3/request/errors.h"
 
 namespace strata::s3 {
-
 namespace {
 
-using rules::versioned;
-
-// Who asks, of what, in which circumstances.
-struct Inquiry {
-  const Service& service;
-  const VerifiedRequest& request;
-  const BucketRules& rules;
-  access::Resource resource;
-  const object::Extras* object = nullptr;
-  const Stated& stated;
+// Keys of S3 that are a header of the same name, after "s3:".
+constexpr std::string_view kHeaderKeys[] = {
+    "x-amz-acl",
+    "x-amz-content-sha256",
+    "x-amz-copy-source",
+    "x-amz-grant-full-control",
+    "x-amz-grant-read",
+    "x-amz-grant-read-acp",
+    "x-amz-grant-write",
+    "x-amz-grant-write-acp",
+    "x-amz-metadata-directive",
+    "x-amz-object-ownership",
+    "x-amz-server-side-encryption",
+    "x-amz-server-side-encryption-aws-kms-key-id",
+    "x-amz-server-side-encryption-customer-algorithm",
+    "x-amz-storage-class",
+    "x-amz-website-redirect-location",
+    "if-match",
+    "if-none-match",
 };
 
-const Stated kNothingStated;
-
-Result<access::Decision> decide(const Inquiry& inquiry, std::string_view action) {
-  const access::Caller& caller = inquiry.request.caller();
-  const BucketRules& rules = inquiry.rules;
-  const bool of_bucket = !rules.name.empty();
-  if (!action.empty() && of_bucket && access::owner_decides(caller, rules.owner, *rules.access)) {
-    access::Decision yes;
-    yes.allowed = true;
-    return yes;
-  }
-  access::RequestFacts facts = facts_of(inquiry.request.head(), inquiry.request.parsed().peer());
-  facts.now_ms = inquiry.service.clock.wall_now().time_since_epoch().count();
-  const std::string& signed_region = inquiry.request.signed_region();
-  facts.region = signed_region.empty() ? inquiry.service.region : signed_region;
-  if (of_bucket) facts.resource_account = rules.owner;
-  const RequestContext context(asked_by(inquiry.request), facts,
-                               inquiry.object == nullptr ? nullptr : &inquiry.object->tags,
-                               inquiry.stated);
-  const rules::Question question{caller, rules, inquiry.resource, inquiry.object};
-  TRY_ASSIGN(access::Decision decision, rules::decide(question, action, context));
-  if (!decision.allowed && log::enabled(log::Level::kDebug)) {
-    log::debug("s3.denied", {{"action", action}, {"why", decision.explain()}});
-  }
-  return decision;
+void add_signature_terms(const Call& call, wire::Terms& terms) {
+  const Mechanism mechanism = call.request.mechanism();
+  if (mechanism == Mechanism::kAnonymous) return;
+  const bool version2 = mechanism == Mechanism::kHeaderV2 || mechanism == Mechanism::kQueryV2;
+  terms.values.set("signatureversion", version2 ? "AWS" : "AWS4-HMAC-SHA256");
+  terms.values.set("authtype", mechanism == Mechanism::kForm      ? "POST"
+                               : mechanism == Mechanism::kQueryV2 ? "REST-QUERY-STRING"
+                                                                  : "REST-HEADER");
+  if (mechanism != Mechanism::kQuery) return;
+  terms.add_url_age(codec::parse_iso8601_basic(call.request.query().get("X-Amz-Date")),
+                    call.service.clock.wall_now());
 }
 
-Status demand(const Inquiry& inquiry, std::string_view action) {
-  TRY_ASSIGN(const access::Decision decision, decide(inquiry, action));
-  if (decision.allowed) return {};
-  return access_denied();
+wire::Terms terms_of(const Call& call) {
+  const http::Fields& fields = call.request.fields();
+  const Query& query = call.request.query();
+  wire::Terms terms;
+  for (const std::string_view key : kHeaderKeys) terms.add(key, fields.find(key));
+  for (const char* key : {"prefix", "delimiter", "max-keys"}) terms.add(key, query.find(key));
+  terms.add("versionid", query.find("versionId"));
+  terms.add("object-lock-legal-hold", fields.find("x-amz-object-lock-legal-hold"));
+  terms.add("object-lock-mode", fields.find("x-amz-object-lock-mode"));
+  terms.add("object-lock-retain-until-date", fields.find("x-amz-object-lock-retain-until-date"));
+  // As "bucket/key" however the client spelt it, so that no spelling evades a policy.
+  if (const Result<CopySource> source = parse_copy_source(fields.get("x-amz-copy-source"));
+      source.ok()) {
+    terms.values.set("x-amz-copy-source", source->bucket + "/" + source->key);
+  }
+  if (const Result<Query> tags = Query::parse(fields.get("x-amz-tagging")); tags.ok()) {
+    terms.tags = tags->all();
+  }
+  // Whether an object comes of the request, or only a part of one or the beginning of an upload.
+  const std::string_view making = query.has("uploadId") ? "POST" : "PUT";
+  const bool creates = call.request.form() != nullptr || call.request.head().method == making;
+  terms.values.set("objectcreationoperation", creates ? "true" : "false");
+  add_signature_terms(call, terms);
+  return terms;
 }
 
-bool allows(const Inquiry& inquiry, std::string_view action) {
-  const Result<access::Decision> decision = decide(inquiry, action);
-  return decision.ok() && decision->allowed;
+bool may_list(const Call& call, const BucketRules& rules) {
+  return wire::require_of(asker_of(call), {rules, "s3:ListBucket"}, nullptr).ok();
 }
 
 // An object that is not there has no access control list to be read by. Who may list the bucket
 // learns that it is missing, unless a policy denies the very read.
-Status demand_of_missing(const Inquiry& inquiry, std::string_view action, bool names_version) {
-  TRY_ASSIGN(const access::Decision decision, decide(inquiry, action));
+Status require_of_missing(const Call& call, const wire::Question& question) {
+  TRY_ASSIGN(const access::Decision decision, wire::decide(asker_of(call), question, nullptr));
   if (decision.allowed) return {};
-  Inquiry listing = inquiry;
-  listing.resource.key = {};
-  if (!decision.policy.empty() || !allows(listing, "s3:ListBucket")) return access_denied();
-  if (names_version) {
+  if (!decision.policy.empty() || !may_list(call, call.rules)) return access_denied();
+  if (question.version) {
     return Error(Code::kNotFound, object::reason::kNoSuchVersion,
                  "The specified version does not exist.");
   }
@@ -87,67 +93,43 @@ Error access_denied() {
   return {Code::kPermissionDenied, code::kAccessDenied, "Access Denied"};
 }
 
-async::Task<Result<FoundBucket>> find_bucket(Service& service, std::string name) {
-  FoundBucket found;
-  CO_TRY_ASSIGN(found.info, co_await service.store.bucket(std::move(name)));
-  CO_TRY_ASSIGN(found.rules, service.rules.rules_of(found.info));
-  co_return std::move(found);
+wire::Asker asker_of(const Call& call) {
+  wire::Asker asker{call.service, call.request.caller(), front::facts_of(call.request.head()),
+                    [&call] { return terms_of(call); }};
+  asker.facts.region = call.request.signed_region();
+  return asker;
 }
 
-async::Task<Status> admit_action(Service& service, const OperationInfo& operation,
-                                 const VerifiedRequest& request, const BucketRules& rules) {
-  Status admitted = co_await admit_stated(service, operation, request, rules, kNothingStated);
-  co_return std::move(admitted);
-}
-
-async::Task<Status> admit_stated(Service& service, const OperationInfo& operation,
-                                 const VerifiedRequest& request, const BucketRules& rules,
-                                 const Stated& stated) {
-  const bool names_version = operation.level == Level::kObject && request.query().has("versionId");
-  const std::string_view action = versioned(operation.action, names_version);
-  Inquiry inquiry{service, request, rules, {request.bucket(), request.key()}, nullptr, stated};
-  std::optional<object::Extras> object;
-  if (!request.key().empty() && !rules.name.empty()) {
-    object::VersionName name{request.bucket(), request.key(), {}};
-    if (names_version) name.version_id = std::string(request.query().get("versionId"));
-    CO_TRY_ASSIGN(object, co_await rules::object_in_question(service.store, request.caller(), rules,
-                                                             action, std::move(name)));
-    if (object) inquiry.object = &*object;
+async::Task<Status> admit_action(const Call& call, const wire::Terms* stated) {
+  const VerifiedRequest& request = call.request;
+  const wire::Asker asker = asker_of(call);
+  if (wire::owns(asker, call.rules)) co_return Status();
+  wire::Question question{call.rules, call.operation.action, request.key(), {},
+                          stated,     request.bucket()};
+  const std::string* const version = request.query().find("versionId");
+  if (version != nullptr && call.operation.level == Level::kObject) question.version = *version;
+  CO_TRY_ASSIGN(const std::optional<object::Extras> found, co_await wire::look_up(asker, question));
+  const object::Extras* const object = found ? &*found : nullptr;
+  if (!found && !request.key().empty() &&
+      access::needs_object(*call.rules.access, question.action)) {
+    CO_TRY(require_of_missing(call, question));
   }
-  if (!object && !request.key().empty() && access::needs_object(*rules.access, action)) {
-    CO_TRY(demand_of_missing(inquiry, action, names_version));
-  }
-  CO_TRY(demand(inquiry, action));
+  CO_TRY(wire::require_of(asker, question, object));
+  if (!call.operation.is(Trait::kReadsToo)) co_return Status();
   // What an object is made of is told to those who may read it.
-  if (operation.is(Trait::kReadsToo)) {
-    CO_TRY(demand(inquiry, versioned("s3:GetObject", names_version)));
-  }
-  co_return Status();
+  question.action = "s3:GetObject";
+  co_return wire::require_of(asker, question, object);
 }
 
-bool may(const Call& call, std::string_view action, std::string_view bucket, std::string_view key,
-         const object::Extras* object) {
-  CHECK(bucket == call.request.bucket());
-  return allows({call.service, call.request, call.rules, {bucket, key}, object, kNothingStated},
-                action);
-}
-
-Status require_stated(const Call& call, std::string_view action, std::string_view key,
-                      const Stated& stated) {
-  return demand(
-      {call.service, call.request, call.rules, {call.request.bucket(), key}, nullptr, stated},
-      action);
-}
-
-Status require(const Call& call, std::string_view action, std::string_view bucket,
-               std::string_view key) {
-  if (may(call, action, bucket, key)) return {};
-  return access_denied();
+Status require(const Call& call, std::string_view action, std::string_view key,
+               const object::Extras* object) {
+  return wire::require_of(asker_of(call),
+                          {call.rules, action, key, {}, nullptr, call.request.bucket()}, object);
 }
 
 async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call& call) {
-  const Inquiry of_service{call.service, call.request, call.rules, {}, nullptr, kNothingStated};
-  CO_TRY_ASSIGN(const access::Decision all, decide(of_service, call.operation.action));
+  CO_TRY_ASSIGN(const access::Decision all,
+                wire::decide(asker_of(call), {call.rules, call.operation.action}, nullptr));
   const bool asked = call.service.list_usable_buckets ||
                      call.request.fields().find("x-strata-list-buckets") != nullptr;
   const bool anonymous = call.request.caller().kind == access::CallerKind::kAnonymous;
@@ -158,10 +140,9 @@ async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call&
   if (all.allowed) co_return std::move(buckets);
   std::vector<object::BucketInfo> usable;
   for (object::BucketInfo& bucket : buckets) {
-    CO_TRY_ASSIGN(const BucketRules rules, call.service.rules.rules_of(bucket));
-    const Inquiry of_bucket{call.service,      call.request, rules,
-                            {bucket.name, {}}, nullptr,      kNothingStated};
-    if (allows(of_bucket, "s3:ListBucket") || allows(of_bucket, "s3:GetBucketLocation")) {
+    CO_TRY_ASSIGN(const BucketRules rules, call.service.rules->rules_of(bucket));
+    if (may_list(call, rules) ||
+        wire::require_of(asker_of(call), {rules, "s3:GetBucketLocation"}, nullptr).ok()) {
       usable.push_back(std::move(bucket));
     }
   }
@@ -169,55 +150,28 @@ async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call&
   co_return std::move(usable);
 }
 
-async::Task<Result<FoundBucket>> require_source(const Call& call, const CopySource& source) {
-  CO_TRY_ASSIGN(FoundBucket found, co_await find_bucket(call.service, source.bucket));
-  const BucketRules& rules = found.rules;
+async::Task<Result<wire::Bucket>> require_source(const Call& call, const CopySource& source) {
+  CO_TRY_ASSIGN(wire::Bucket found, co_await call.service.find_bucket(source.bucket));
   const std::string* expected = call.request.fields().find("x-amz-source-expected-bucket-owner");
-  if (expected != nullptr && *expected != rules.owner) co_return access_denied();
-  const std::string_view action = source.version_id ? "s3:GetObjectVersion" : "s3:GetObject";
-  object::VersionName name{source.bucket, source.key, source.version_id};
-  CO_TRY_ASSIGN(const std::optional<object::Extras> object,
-                co_await rules::object_in_question(call.service.store, call.request.caller(), rules,
-                                                   action, std::move(name)));
-  const Inquiry inquiry{
-      call.service,  call.request, rules, {source.bucket, source.key}, object ? &*object : nullptr,
-      kNothingStated};
-  CO_TRY(demand(inquiry, action));
+  if (expected != nullptr && *expected != found.rules.owner) co_return access_denied();
+  const wire::Asker asker = asker_of(call);
+  const wire::Question read{found.rules, "s3:GetObject", source.key, source.version_id};
+  CO_TRY(co_await wire::require(asker, read));
   co_return std::move(found);
-}
-
-async::Task<Result<bool>> may_copy_tags(const Call& call, const CopySource& source,
-                                        const BucketRules& source_rules) {
-  if (!may(call, "s3:PutObjectTagging", call.request.bucket(), call.request.key())) {
-    co_return false;
-  }
-  const std::string_view action = versioned("s3:GetObjectTagging", source.version_id.has_value());
-  object::VersionName name{source.bucket, source.key, source.version_id};
-  CO_TRY_ASSIGN(const std::optional<object::Extras> object,
-                co_await rules::object_in_question(call.service.store, call.request.caller(),
-                                                   source_rules, action, std::move(name)));
-  const Inquiry inquiry{call.service,
-                        call.request,
-                        source_rules,
-                        {source.bucket, source.key},
-                        object ? &*object : nullptr,
-                        kNothingStated};
-  CO_TRY_ASSIGN(const access::Decision decision, decide(inquiry, action));
-  co_return decision.allowed;
 }
 
 async::Task<Status> require_match(const Call& call, const object::Conditions& conditions,
                                   const std::string& key) {
-  if (!conditions.if_match || *conditions.if_match == "*") co_return Status();
-  constexpr std::string_view kRead = "s3:GetObject";
-  object::VersionName name{call.request.bucket(), key, {}};
-  CO_TRY_ASSIGN(const std::optional<object::Extras> object,
-                co_await rules::object_in_question(call.service.store, call.request.caller(),
-                                                   call.rules, kRead, std::move(name)));
-  if (may(call, kRead, call.request.bucket(), key, object ? &*object : nullptr)) {
-    co_return Status();
-  }
-  co_return access_denied();
+  return wire::require_match(asker_of(call), call.rules, key,
+                             conditions.if_match ? &*conditions.if_match : nullptr);
+}
+
+async::Task<Status> check_conditions_now(const Call& call) {
+  const VerifiedRequest& request = call.request;
+  CO_TRY_ASSIGN(const object::Conditions conditions, write_conditions(request.fields()));
+  CO_TRY(co_await require_match(call, conditions, request.key()));
+  Status holds = co_await call.service.check_now(request.bucket(), request.key(), conditions);
+  co_return holds;
 }
 
 Error source_error(const Call& call, const BucketRules& source, Error error) {
@@ -229,9 +183,7 @@ Error source_error(const Call& call, const BucketRules& source, Error error) {
   if (error.reason != object::reason::kNoSuchKey && error.reason != object::reason::kDeleted) {
     return error;
   }
-  const Inquiry inquiry{call.service,      call.request, source,
-                        {source.name, {}}, nullptr,      kNothingStated};
-  return allows(inquiry, "s3:ListBucket") ? error : access_denied();
+  return may_list(call, source) ? error : access_denied();
 }
 
 bool says_missing(const Result<Answer>& answer) noexcept {

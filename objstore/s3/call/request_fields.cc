@@ -9,6 +9,7 @@
 #include "objstore/s3/request/amz_fields.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/s3/request/limits.h"
+#include "objstore/wire/object_steps.h"
 
 namespace strata::s3 {
 
@@ -21,6 +22,15 @@ constexpr std::string_view kStorageClasses[] = {
     "STANDARD", "REDUCED_REDUNDANCY", "STANDARD_IA",  "ONEZONE_IA",
     "GLACIER",  "GLACIER_IR",         "DEEP_ARCHIVE", "INTELLIGENT_TIERING",
 };
+
+// The beginning of an upload and its parts are held to what is there then, as on MinIO.
+constexpr std::string_view kConditionalWrites =
+    "|PutObject|PostObject|CopyObject|DeleteObject|CreateMultipartUpload|UploadPart|"
+    "UploadPartCopy|CompleteMultipartUpload|";
+constexpr wire::Guarded kWriteConditions[] = {{"if-match", kConditionalWrites},
+                                              {"if-none-match", kConditionalWrites},
+                                              {"if-modified-since"},
+                                              {"if-unmodified-since"}};
 
 bool contains(std::span<const std::string_view> names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
@@ -109,6 +119,11 @@ Result<object::Conditions> conditions_with(const http::Fields& fields,
 
 Status check_supported(const http::Fields& fields, const OperationInfo& operation,
                        std::string_view owner) {
+  const bool reads = operation.method == "GET" || operation.method == "HEAD";
+  const std::string_view dropped =
+      reads ? "" : wire::dropped_field(kWriteConditions, fields, operation.name);
+  if (!dropped.empty())
+    return not_implemented(std::string(dropped) + " with " + std::string(operation.name));
   for (const auto& [name, value] : fields.all()) {
     if (!name.starts_with(kAmz)) continue;
     const AmzField* const field = find_amz_field(name);
@@ -177,17 +192,6 @@ Result<object::WallTime> parse_condition_time(std::string_view text) {
   if (time) return *time;
   return Error(Code::kInvalidArgument, code::kInvalidArgument,
                "The last modified time of a condition must be an HTTP date or an ISO 8601 time.");
-}
-
-object::IfRange parse_if_range(std::string_view field) {
-  object::IfRange condition;
-  field = trim(field);
-  if (field.size() <= kConditionBytesMax && field.starts_with('"')) {
-    condition.etag = std::string(field);
-  } else {
-    condition.modified = codec::parse_http_date(field);
-  }
-  return condition;
 }
 
 std::string strip_aws_chunked(std::string_view content_encoding) {

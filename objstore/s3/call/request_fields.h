@@ -11,7 +11,7 @@
 #include "objstore/object/ranges.h"
 #include "objstore/object/records/types.h"
 #include "objstore/s3/request/operation.h"
-#include "objstore/s3/request/query.h"
+#include "objstore/s3/request/parsed_request.h"
 
 namespace strata::s3 {
 
@@ -36,9 +36,6 @@ namespace strata::s3 {
 
 // The header Range.
 using object::parse_range;
-
-// An entity tag in quotes, or a date. A weak tag, and what is neither, never matches.
-[[nodiscard]] object::IfRange parse_if_range(std::string_view field);
 
 // What is kept with an object. InvalidStorageClass for a class that S3 does not have.
 [[nodiscard]] Result<object::Attributes> parse_attributes(const http::Fields& fields);

@@ -75,7 +75,7 @@ async::Task<Result<object::ObjectInfo>> read_version_info(const Call& call,
 Result<bool> bypasses_governance(const Call& call, std::string_view key) {
   const std::string* asked = call.request.fields().find("x-amz-bypass-governance-retention");
   if (asked == nullptr || !ascii_iequals(*asked, "true")) return false;
-  TRY(require(call, "s3:BypassGovernanceRetention", call.request.bucket(), key));
+  TRY(require(call, "s3:BypassGovernanceRetention", key));
   return true;
 }
 

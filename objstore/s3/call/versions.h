@@ -8,7 +8,7 @@
 #include "common/base/result.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/request/answer.h"
-#include "objstore/s3/request/query.h"
+#include "objstore/s3/request/parsed_request.h"
 
 namespace strata::s3 {
 

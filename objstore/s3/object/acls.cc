@@ -81,7 +81,7 @@ AnswerTask put_bucket_acl(const Call& call) {
   }
   // The settings may have changed since they were looked at; the check sees them as they are.
   object::BucketCheck check = [&](const object::BucketInfo& bucket) -> Status {
-    TRY_ASSIGN(const BucketRules now, call.service.rules.rules_of(bucket));
+    TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));
     return check_allowed(*now.access, acl, target.bucket_owner_id);
   };
   std::optional<std::string> document = access::encode_acl(acl);

@@ -88,11 +88,11 @@ Result<object::CopyRequest> copy_request(const Call& call, CopySource source) {
 AnswerTask copy_object(const Call& call) {
   const http::Fields& fields = call.request.fields();
   CO_TRY_ASSIGN(CopySource source, parse_copy_source(fields.get("x-amz-copy-source")));
-  CO_TRY_ASSIGN(const FoundBucket from, co_await require_source(call, source));
-  CO_TRY_ASSIGN(const bool may_copy_tags, co_await s3::may_copy_tags(call, source, from.rules));
+  CO_TRY_ASSIGN(const wire::Bucket from, co_await require_source(call, source));
   CO_TRY_ASSIGN(object::CopyRequest copy, copy_request(call, std::move(source)));
   CO_TRY(co_await require_match(call, copy.conditions, copy.key));
-  copy.may_copy_tags = may_copy_tags;
+  const wire::Asker asker = asker_of(call);
+  copy.may_copy_tags = co_await wire::may_copy_tags(asker, call.rules, copy, from.rules);
   CO_TRY_ASSIGN(copy.encryption, write_encryption(call));
   CO_TRY_ASSIGN(const bool replace, replaces_metadata(fields));
   if (replace) {

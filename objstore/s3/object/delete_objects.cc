@@ -25,10 +25,11 @@ using Outcome = Result<object::Removal>;
 // The call and the entry outlive the task: its caller waits for all of them.
 async::Task<Outcome> delete_one(const Call& call, const DeleteEntry& entry) {
   const std::string& bucket = call.request.bucket();
-  Stated stated;
-  if (entry.if_match) stated.if_match = &*entry.if_match;
-  CO_TRY(require_stated(call, entry.version_id ? "s3:DeleteObjectVersion" : "s3:DeleteObject",
-                        entry.key, stated));
+  wire::Terms stated;
+  if (entry.if_match) stated.add("if-match", &*entry.if_match);
+  CO_TRY(wire::require_of(asker_of(call),
+                          {call.rules, "s3:DeleteObject", entry.key, entry.version_id, &stated},
+                          nullptr));
   if (entry.version_id && entry.version_id->empty()) {
     co_return Error(Code::kInvalidArgument, code::kInvalidArgument,
                     "Version id cannot be the empty string");

@@ -11,12 +11,11 @@
 #include "objstore/s3/call/request_fields.h"
 #include "objstore/s3/call/versions.h"
 #include "objstore/s3/request/errors.h"
+#include "objstore/wire/ranges.h"
 
 namespace strata::s3 {
 
 namespace {
-
-constexpr std::string_view kDefaultContentType = "binary/octet-stream";
 
 struct Override {
   std::string_view parameter;
@@ -58,25 +57,6 @@ void add_validators(http::Fields& fields, const object::ObjectInfo& info) {
   fields.add("etag", quoted_etag(info.etag));
 }
 
-void add_if_set(http::Fields& fields, const char* name, const std::string& value) {
-  if (!value.empty()) fields.add(name, value);
-}
-
-void add_attributes(http::Fields& fields, const object::Attributes& attributes) {
-  fields.add("content-type", attributes.content_type.empty() ? std::string(kDefaultContentType)
-                                                             : attributes.content_type);
-  add_if_set(fields, "content-encoding", attributes.content_encoding);
-  add_if_set(fields, "content-language", attributes.content_language);
-  add_if_set(fields, "content-disposition", attributes.content_disposition);
-  add_if_set(fields, "cache-control", attributes.cache_control);
-  add_if_set(fields, "expires", attributes.expires);
-  add_if_set(fields, "x-amz-website-redirect-location", attributes.website_redirect_location);
-  add_if_set(fields, "x-amz-storage-class", attributes.storage_class);
-  for (const auto& [name, value] : attributes.user_metadata) {
-    fields.add("x-amz-meta-" + name, codec::to_header_text(value));
-  }
-}
-
 Result<object::GetRequest> get_request(const VerifiedRequest& request) {
   object::GetRequest get;
   get.bucket = request.bucket();
@@ -86,9 +66,7 @@ Result<object::GetRequest> get_request(const VerifiedRequest& request) {
   TRY(check_read_encryption(request.fields()));
   TRY_ASSIGN(get.customer_key, customer_key(request.fields()));
   const std::string* range = request.fields().find("range");
-  if (range != nullptr) get.range = parse_range(*range);
-  const std::string* if_range = request.fields().find("if-range");
-  if (get.range && if_range != nullptr) get.if_range = parse_if_range(*if_range);
+  wire::ask_for_range(range, request.fields(), get);
   if (request.query().has("partNumber")) {
     if (range != nullptr) {
       return Error(Code::kInvalidArgument, code::kInvalidRequest,
@@ -99,39 +77,37 @@ Result<object::GetRequest> get_request(const VerifiedRequest& request) {
   return get;
 }
 
-// Tags, retention and legal hold are told to those who may ask for them.
-void add_extras(const Call& call, const object::Extras& extras, http::Fields& fields) {
-  const std::string& bucket = call.request.bucket();
-  const std::string& key = call.request.key();
-  if (!extras.tags.empty() && may(call, "s3:GetObjectTagging", bucket, key, &extras)) {
-    fields.add("x-amz-tagging-count", std::to_string(extras.tags.size()));
-  }
-  if (extras.retention && may(call, "s3:GetObjectRetention", bucket, key, &extras)) {
+void add_extras(const object::Extras& extras, http::Fields& fields) {
+  if (!extras.tags.empty()) fields.add("x-amz-tagging-count", std::to_string(extras.tags.size()));
+  if (extras.retention) {
     fields.add("x-amz-object-lock-mode", std::string(retention_mode_text(extras.retention->mode)));
     fields.add("x-amz-object-lock-retain-until-date",
                codec::format_iso8601(extras.retention->until));
   }
-  if (extras.legal_hold && may(call, "s3:GetObjectLegalHold", bucket, key, &extras)) {
+  if (extras.legal_hold) {
     fields.add("x-amz-object-lock-legal-hold", *extras.legal_hold ? "ON" : "OFF");
   }
 }
 
-Result<Answer> answer_for(const Call& call, const object::OpenObject& open) {
+Result<Answer> answer_for(const Call& call, object::OpenObject& open) {
   const VerifiedRequest& request = call.request;
-  const object::ObjectInfo& info = open.info;
-  const bool partial = open.partial && info.size_bytes > 0;
-  Answer answer = empty_answer(partial ? 206 : 200);
+  object::ObjectInfo& info = open.info;
+  Answer answer = wire::ranged_answer(open);
   http::Fields& fields = answer.head.fields;
+  // Of a current version, by all its tags: an older one has no date of its own.
+  if (!request.query().has("versionId")) add_expiration_field(call, info, answer);
+  wire::hide_from(asker_of(call), call.rules, wire::Seen::kRead, info);
   add_validators(fields, info);
-  fields.add("accept-ranges", "bytes");
-  add_attributes(fields, info.attributes);
-  add_extras(call, info.extras, fields);
-  add_encryption_fields(fields, info.extras, false);
-  if (partial) {
-    fields.add("content-range", "bytes " + std::to_string(open.first) + "-" +
-                                    std::to_string(open.first + open.length - 1) + "/" +
-                                    std::to_string(info.size_bytes));
+  add_content_fields(fields, info.attributes);
+  if (const std::string& elsewhere = info.attributes.website_redirect_location;
+      !elsewhere.empty()) {
+    fields.add("x-amz-website-redirect-location", elsewhere);
   }
+  if (!info.attributes.storage_class.empty()) {
+    fields.add("x-amz-storage-class", info.attributes.storage_class);
+  }
+  add_extras(info.extras, fields);
+  add_encryption_fields(fields, info.extras, false);
   if (request.query().has("partNumber") && info.parts > 0) {
     fields.add("x-amz-mp-parts-count", std::to_string(info.parts));
   }
@@ -144,7 +120,7 @@ Result<Answer> answer_for(const Call& call, const object::OpenObject& open) {
     }
   }
   TRY(apply_overrides(request, fields));
-  answer.length = open.length;
+  add_version_field(call.bucket, info.version_id, "x-amz-version-id", answer);
   return answer;
 }
 
@@ -158,16 +134,6 @@ AnswerTask not_modified(const Call& call, object::VersionName name) {
   co_return std::move(answer);
 }
 
-// A 416 tells how long the object is (RFC 9110 section 15.5.17).
-AnswerTask no_such_range(const Call& call, object::VersionName name, Error error) {
-  const Result<object::ObjectInfo> info = co_await call.service.store.describe(std::move(name));
-  if (!info.ok()) co_return std::move(error);
-  Answer answer = empty_answer(0);
-  answer.head.fields.add("content-range", "bytes */" + std::to_string(info->size_bytes));
-  answer.error = std::move(error);
-  co_return std::move(answer);
-}
-
 AnswerTask answer_error(const Call& call, Error error) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   if (error.code == Code::kNotModified) {
@@ -175,8 +141,9 @@ AnswerTask answer_error(const Call& call, Error error) {
     co_return std::move(unchanged);
   }
   if (error.reason == object::reason::kInvalidRange) {
-    Result<Answer> beyond = co_await no_such_range(call, std::move(name), std::move(error));
-    co_return std::move(beyond);
+    const Result<object::ObjectInfo> info = co_await call.service.store.describe(std::move(name));
+    if (!info.ok()) co_return std::move(error);
+    co_return wire::no_such_range(*info, std::move(error));
   }
   Result<Answer> answer = co_await explain_missing(call, std::move(name), std::move(error));
   co_return std::move(answer);
@@ -189,14 +156,7 @@ AnswerTask answer_open(const Call& call, Result<object::OpenObject> open) {
     Result<Answer> answer = co_await answer_error(call, std::move(error));
     co_return std::move(answer);
   }
-  CO_TRY_ASSIGN(Answer answer, answer_for(call, *open));
-  // Of a current version: an older one has no date of its own.
-  if (!call.request.query().has("versionId")) {
-    add_expiration_field(call, open->info, answer);
-  }
-  add_version_field(call.bucket, open->info.version_id, "x-amz-version-id", answer);
-  answer.stream = std::move(open->body);
-  co_return std::move(answer);
+  co_return answer_for(call, *open);
 }
 
 }  // namespace

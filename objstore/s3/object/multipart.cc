@@ -108,6 +108,7 @@ AnswerTask create_multipart_upload(const Call& call) {
     co_return Error(Code::kPermissionDenied, code::kAccessDenied,
                     "Anonymous users cannot initiate multipart uploads.  Please authenticate.");
   }
+  CO_TRY(co_await check_conditions_now(call));
   object::CreateUploadRequest create;
   create.bucket = call.request.bucket();
   create.key = call.request.key();
@@ -133,6 +134,7 @@ AnswerTask create_multipart_upload(const Call& call) {
 }
 
 AnswerTask upload_part(const Call& call) {
+  CO_TRY(co_await check_conditions_now(call));
   CO_TRY_ASSIGN(const std::unique_ptr<UploadBody> upload,
                 UploadBody::open(call.request, call.body, object::kPartBytesMax));
   object::UploadPartRequest part;
@@ -167,9 +169,7 @@ AnswerTask complete_multipart_upload(const Call& call) {
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.complete_upload(std::move(complete)));
   codec::XmlWriter xml = s3_document("CompleteMultipartUploadResult");
-  xml.element("Location", (call.request.head().secure ? "https://" : "http://") +
-                              std::string(call.request.fields().get("host")) +
-                              call.request.head().path);
+  xml.element("Location", call.request.parsed().address() + call.request.head().path);
   xml.element("Bucket", call.request.bucket()).element("Key", call.request.key());
   xml.element("ETag", quoted_etag(info.etag));
   write_checksums(xml, info.checksums, true);

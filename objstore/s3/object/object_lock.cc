@@ -72,9 +72,9 @@ AnswerTask put_object_retention(const Call& call) {
   const Result<std::string> document = co_await read_document(call, kConfigurationXmlBytesMax);
   Result<std::optional<object::Retention>> parsed =
       document.ok() ? parse_retention(*document) : document.error();
-  Stated stated;
-  if (parsed.ok()) stated.retention = *parsed;
-  CO_TRY(co_await admit_stated(call.service, call.operation, call.request, call.rules, stated));
+  wire::Terms stated;
+  if (parsed.ok()) stated.add_protection(*parsed, std::nullopt);
+  CO_TRY(co_await admit_action(call, &stated));
   CO_TRY_ASSIGN(const std::optional<object::Retention> retention, std::move(parsed));
   CO_TRY_ASSIGN(const bool bypass, bypasses_governance(call, name.key));
   object::VersionName named = name;
@@ -100,9 +100,9 @@ AnswerTask put_object_legal_hold(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   const Result<std::string> document = co_await read_document(call, kConfigurationXmlBytesMax);
   const Result<bool> parsed = document.ok() ? parse_legal_hold(*document) : document.error();
-  Stated stated;
-  if (parsed.ok()) stated.legal_hold = *parsed;
-  CO_TRY(co_await admit_stated(call.service, call.operation, call.request, call.rules, stated));
+  wire::Terms stated;
+  if (parsed.ok()) stated.add_protection(std::nullopt, *parsed);
+  CO_TRY(co_await admit_action(call, &stated));
   CO_TRY_ASSIGN(const bool hold, parsed);
   object::VersionName named = name;
   const Result<object::ObjectInfo> done =

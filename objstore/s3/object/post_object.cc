@@ -66,8 +66,7 @@ std::string header_of_field(std::string_view name) {
 }
 
 std::string location_of(const VerifiedRequest& request) {
-  std::string url = request.head().secure ? "https://" : "http://";
-  url += request.fields().get("host");
+  std::string url = request.parsed().address();
   if (!request.parsed().virtual_host()) url += "/" + request.bucket();
   url += '/';
   codec::append_uri_encoded(url, request.key(), false);
@@ -90,7 +89,8 @@ Answer answer_of_post(const VerifiedRequest& request, Answer stored) {
 }  // namespace
 
 Result<std::string> boundary_of_post(const http::Fields& fields) {
-  Result<std::string> boundary = http::form_data_boundary(fields.get("content-type"));
+  Result<std::string> boundary =
+      http::boundary_of(fields.get("content-type"), "multipart/form-data");
   if (boundary.ok()) return boundary;
   const std::string type = ascii_lower(trim(fields.get("content-type")));
   if (type.starts_with("multipart/form-data")) {

@@ -44,9 +44,9 @@ AnswerTask put_object_tagging(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   const Result<std::string> document = co_await read_document(call, kConfigurationXmlBytesMax);
   Result<object::Tags> parsed = document.ok() ? parse_tagging(*document) : document.error();
-  Stated stated;
-  if (parsed.ok()) stated.tags = &*parsed;
-  CO_TRY(co_await admit_stated(call.service, call.operation, call.request, call.rules, stated));
+  wire::Terms stated;
+  if (parsed.ok()) stated.tags = *parsed;
+  CO_TRY(co_await admit_action(call, &stated));
   CO_TRY_ASSIGN(object::Tags tags, std::move(parsed));
   Result<Answer> answer = co_await changed(call, std::move(name), std::move(tags), 200);
   co_return std::move(answer);

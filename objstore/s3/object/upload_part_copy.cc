@@ -46,9 +46,10 @@ Result<object::CopyPartRequest> copy_part_request(const Call& call, CopySource s
 }  // namespace
 
 AnswerTask upload_part_copy(const Call& call) {
+  CO_TRY(co_await check_conditions_now(call));
   CO_TRY_ASSIGN(CopySource source,
                 parse_copy_source(call.request.fields().get("x-amz-copy-source")));
-  CO_TRY_ASSIGN(const FoundBucket from, co_await require_source(call, source));
+  CO_TRY_ASSIGN(const wire::Bucket from, co_await require_source(call, source));
   CO_TRY_ASSIGN(object::CopyPartRequest copy, copy_part_request(call, std::move(source)));
   Result<object::CopyPartResult> done = co_await call.service.store.copy_part(std::move(copy));
   if (!done.ok()) co_return source_error(call, from.rules, std::move(done).error());

@@ -1,8 +1,11 @@
 #include "objstore/s3/request/answer.h"
 
+#include <array>
 #include <utility>
 
 #include "common/base/parse.h"
+#include "common/codec/encoded_word.h"
+#include "common/codec/text.h"
 #include "objstore/s3/request/claimed_checksum.h"
 
 namespace strata::s3 {
@@ -13,30 +16,24 @@ std::string_view type_of(const std::vector<object::StoredChecksum>& stored) noex
   return checksum_type(stored.front().composite);
 }
 
-// Enough for the answer to any read of an object without metadata; more grow the list.
-constexpr size_t kUsualFields = 12;
 }  // namespace
 
 std::string_view checksum_type(bool composite) noexcept {
   return composite ? "COMPOSITE" : "FULL_OBJECT";
 }
 
-Answer empty_answer(int status) {
-  Answer answer;
-  answer.head.status = status;
-  answer.head.fields.reserve(kUsualFields);
-  return answer;
-}
-
 Answer xml_answer(int status, std::string document) {
-  Answer answer = empty_answer(status);
-  answer.head.fields.add("content-type", "application/xml");
-  answer.body = std::move(document);
-  return answer;
+  return front::text_answer(status, "application/xml", std::move(document));
 }
 
 codec::XmlWriter s3_document(std::string_view root) {
   return {root, kXmlNamespace};
+}
+
+std::string random_host_id(RandomSource& random) {
+  std::array<std::byte, 24> bytes{};
+  random.fill(bytes);
+  return codec::to_base64(as_text(bytes));
 }
 
 std::string quoted_etag(std::string_view etag) {
@@ -54,6 +51,23 @@ std::string unquoted(std::string_view etag) {
     etag = etag.substr(1, etag.size() - 2);
   }
   return std::string(etag);
+}
+
+void add_content_fields(http::Fields& fields, const object::Attributes& attributes) {
+  const auto add_if_set = [&fields](const char* name, const std::string& value) {
+    if (!value.empty()) fields.add(name, value);
+  };
+  fields.add("accept-ranges", "bytes");
+  fields.add("content-type",
+             attributes.content_type.empty() ? "binary/octet-stream" : attributes.content_type);
+  add_if_set("content-encoding", attributes.content_encoding);
+  add_if_set("content-language", attributes.content_language);
+  add_if_set("content-disposition", attributes.content_disposition);
+  add_if_set("cache-control", attributes.cache_control);
+  add_if_set("expires", attributes.expires);
+  for (const auto& [name, value] : attributes.user_metadata) {
+    fields.add("x-amz-meta-" + name, codec::to_header_text(value));
+  }
 }
 
 void add_checksum_fields(http::Fields& fields, const std::vector<object::StoredChecksum>& stored) {

@@ -1,4 +1,4 @@
-// Answer: what an operation wants sent back, before it touches the connection.
+// What S3's answers share: documents, entity tags, checksums.
 #pragma once
 
 #include <cstdint>
@@ -9,34 +9,34 @@
 
 #include "common/async/byte_source.h"
 #include "common/base/memory_account.h"
+#include "common/base/random.h"
 #include "common/base/result.h"
 #include "common/codec/xml.h"
+#include "common/front/answer.h"
 #include "common/http/message.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::s3 {
 
-struct Answer {
-  http::ResponseHead head;
-  std::string body;
-  // Instead of body: a stream of `length` bytes, or (null) only the length, in answer to HEAD.
-  std::unique_ptr<async::ByteSource> stream;
-  std::optional<uint64_t> length;
-  // Instead of body and status: an error that has fields of its own to tell.
-  std::optional<Error> error;
-  MemoryLease memory;  // what the body was made in; held until it has been sent
-};
+using front::Answer;
+using front::AnswerTask;
+using front::empty_answer;
 
 inline constexpr std::string_view kXmlNamespace = "http://s3.amazonaws.com/doc/2006-03-01/";
 
-[[nodiscard]] Answer empty_answer(int status);
 [[nodiscard]] Answer xml_answer(int status, std::string document);
 // A document with S3's namespace on its root.
 [[nodiscard]] codec::XmlWriter s3_document(std::string_view root);
 
+// A new value for x-amz-id-2.
+[[nodiscard]] std::string random_host_id(RandomSource& random);
+
 // "\"etag\"".
 [[nodiscard]] std::string quoted_etag(std::string_view etag);
 [[nodiscard]] std::string unquoted(std::string_view etag);
+
+// What a read tells of the content: its type, encoding, caching and metadata.
+void add_content_fields(http::Fields& fields, const object::Attributes& attributes);
 
 // x-amz-checksum-* and x-amz-checksum-type.
 void add_checksum_fields(http::Fields& fields, const std::vector<object::StoredChecksum>& stored);

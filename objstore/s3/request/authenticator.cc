@@ -259,10 +259,11 @@ Result<access::Caller> Authenticator::verify_query_call(const ParsedRequest& req
   return owner->caller;
 }
 
-Result<ServiceCaller> Authenticator::verify_service_call(const ParsedRequest& request,
+Result<front::Sender> Authenticator::verify_service_call(const http::RequestHead& head,
                                                          std::string_view service,
                                                          std::string_view body,
                                                          bool may_be_unsigned) {
+  TRY_ASSIGN(const ParsedRequest request, ParsedRequest::parse(head, {}));
   TRY_ASSIGN(const Mechanism mechanism, mechanism_of(request));
   if (mechanism != Mechanism::kHeader) return one_mechanism_only();
   const std::string* const stated = request.head().fields.find("x-amz-content-sha256");
@@ -292,7 +293,7 @@ Result<ServiceCaller> Authenticator::verify_service_call(const ParsedRequest& re
   const sigv4::SigningKey key = keys_.get(credential.access_key, owner->secret, scope);
   TRY(check_signature(request, claim, key,
                       [](std::string_view name) { return name == "x-amz-user-agent"; }));
-  return ServiceCaller{owner->caller, scope.region};
+  return front::Sender{owner->caller, scope.region};
 }
 
 }  // namespace strata::s3

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "common/access/credentials.h"
+#include "common/front/dialect.h"
 #include "common/io/clock.h"
 #include "common/sigv4/authorization.h"
 #include "common/sigv4/canonical.h"
@@ -67,12 +68,6 @@ class VerifiedRequest {
   forms::FormUpload* form_ = nullptr;
 };
 
-// Who called another service of AWS that is on this port, and for which region.
-struct ServiceCaller {
-  access::Caller caller;
-  std::string region;
-};
-
 struct AuthenticatorOptions {
   std::string region;
   bool version2 = false;          // whether Signature Version 2 is believed
@@ -105,7 +100,7 @@ class Authenticator {
 
   // A call of the service that signatures' scopes call so. Version 4 in the header only, and every
   // x-amz-* header is signed. may_be_unsigned: whether the body may come without its digest.
-  [[nodiscard]] Result<ServiceCaller> verify_service_call(const ParsedRequest& request,
+  [[nodiscard]] Result<front::Sender> verify_service_call(const http::RequestHead& head,
                                                           std::string_view service,
                                                           std::string_view body,
                                                           bool may_be_unsigned);

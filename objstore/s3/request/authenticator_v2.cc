@@ -65,23 +65,23 @@ Result<V2Claim> v2_query_claim(const Query& query, sigv4::Time now) {
 std::vector<std::pair<std::string, std::string>> headers_of(const ParsedRequest& request) {
   static constexpr std::string_view kAmz = "x-amz-";
   std::vector<std::pair<std::string, std::string>> headers = request.head().fields.all();
-  for (const QueryParameter& parameter : request.query().all()) {
-    if (!ascii_iequals(std::string_view(parameter.name).substr(0, kAmz.size()), kAmz)) continue;
-    std::string name = ascii_lower(parameter.name);
+  for (const auto& [given, value] : request.query().all()) {
+    if (!ascii_iequals(std::string_view(given).substr(0, kAmz.size()), kAmz)) continue;
+    std::string name = ascii_lower(given);
     const std::string* const there = request.head().fields.find(name);
-    if (there != nullptr && *there == parameter.value) continue;  // said twice, signed once
-    headers.emplace_back(std::move(name), parameter.value);
+    if (there != nullptr && *there == value) continue;  // said twice, signed once
+    headers.emplace_back(std::move(name), value);
   }
   return headers;
 }
 
 // A subresource that the signature does not cover could be added by anyone who has the URL.
 Status check_subresources(const Query& query) {
-  for (const QueryParameter& parameter : query.all()) {
-    if (!is_selector(parameter.name) || parameter.name == "list-type") continue;
-    if (sigv4::is_v2_signed_parameter(parameter.name)) continue;
+  for (const auto& [given, value] : query.all()) {
+    if (!is_selector(given) || given == "list-type") continue;
+    if (sigv4::is_v2_signed_parameter(given)) continue;
     return Error(Code::kPermissionDenied, code::kAccessDenied,
-                 "Signature Version 2 does not cover the subresource " + parameter.name +
+                 "Signature Version 2 does not cover the subresource " + given +
                      ". Please use AWS4-HMAC-SHA256.");
   }
   return {};
@@ -97,8 +97,9 @@ bool signature_holds(const ParsedRequest& request, const V2Claim& claim, bool in
   };
   const auto headers = headers_of(request);
   std::vector<sigv4::V2Parameter> query;
-  for (const QueryParameter& one : request.query().all()) {
-    query.push_back({one.name, one.value, one.has_value});
+  query.reserve(request.query().all().size());
+  for (const auto& [name, value] : request.query().all()) {
+    query.push_back({name, value, request.query().has_value(query.size())});
   }
   sigv4::V2Request canonical;
   canonical.method = head.method;

@@ -2,6 +2,7 @@
 
 #include "common/access/policy.h"
 #include "common/codec/xml.h"
+#include "common/front/parameters.h"
 #include "common/sigv4/authorization.h"
 #include "common/sigv4/chunked_decoder.h"
 #include "common/sigv4/version2.h"
@@ -55,6 +56,7 @@ constexpr Mapping kByReason[] = {
     {object::reason::kInvalidLockRequest, "InvalidArgument", 400},
     {object::reason::kInvalidCopyRange, "InvalidArgument", 400},
     {object::reason::kTooFewDrives, "ServiceUnavailable", 503},
+    {front::kBadQueryReason, "InvalidURI", 400},
     // Of the signature room.
     {sigv4::kReasonHeaderMalformed, "AuthorizationHeaderMalformed", 400},
     {sigv4::kReasonQueryMalformed, "AuthorizationQueryParametersError", 400},
@@ -218,7 +220,7 @@ WireError to_wire(const Error& error) {
       }
     }
   }
-  WireError wire{mapping.code, mapping.status, std::string(fixed_message(mapping.code))};
+  WireError wire{mapping.status, mapping.code, std::string(fixed_message(mapping.code))};
   if (error.reason == object::reason::kTooFewDrives) {
     wire.message = "Too few of the drives that hold this are in service. Try again later.";
   }

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/front/answer.h"
 
 namespace strata::s3 {
 
@@ -58,12 +59,8 @@ inline constexpr std::string_view kUnexpectedContent = "UnexpectedContent";
 inline constexpr std::string_view kUnresolvableGrant = "UnresolvableGrantByEmailAddress";
 }  // namespace code
 
-// An error as S3 words it.
-struct WireError {
-  std::string_view code;
-  int status = 500;
-  std::string message;
-};
+using front::WireError;
+
 // Never tells of internals: what is wrong inside is for the log.
 [[nodiscard]] WireError to_wire(const Error& error);
 

@@ -19,15 +19,17 @@ std::string plain(std::string_view text) {
 
 }  // namespace
 
-std::optional<Answer> answer_json_call(const ParsedRequest& request) {
-  const std::string* const target = request.head().fields.find(kTarget);
-  if (target == nullptr || request.level() != Level::kService || request.head().method != "POST") {
-    return std::nullopt;
-  }
+bool is_json_call(const ParsedRequest& request) {
+  return request.level() == Level::kService && request.head().method == "POST" &&
+         request.head().fields.find(kTarget) != nullptr;
+}
+
+Answer answer_json_call(const ParsedRequest& request) {
   Answer answer = empty_answer(400);
   answer.head.fields.add("content-type", "application/x-amz-json-1.0");
   answer.head.fields.add("x-amzn-errortype", "UnknownOperationException");
-  answer.body = R"({"__type":"UnknownOperationException","message":")" + plain(*target) +
+  answer.body = R"({"__type":"UnknownOperationException","message":")" +
+                plain(request.head().fields.get(kTarget)) +
                 R"(: this server has no such service."})";
   return answer;
 }

@@ -3,14 +3,13 @@
 // only form that it reads.
 #pragma once
 
-#include <optional>
-
 #include "objstore/s3/request/answer.h"
 #include "objstore/s3/request/parsed_request.h"
 
 namespace strata::s3 {
 
-// UnknownOperationException for such a call; absent for any other request.
-[[nodiscard]] std::optional<Answer> answer_json_call(const ParsedRequest& request);
+[[nodiscard]] bool is_json_call(const ParsedRequest& request);
+// UnknownOperationException.
+[[nodiscard]] Answer answer_json_call(const ParsedRequest& request);
 
 }  // namespace strata::s3

@@ -11,8 +11,6 @@
 
 namespace strata::s3 {
 
-inline constexpr size_t kQueryBytesMax = 16 * kKiB;
-inline constexpr size_t kQueryParametersMax = 128;
 inline constexpr size_t kHostBytesMax = 255;
 inline constexpr size_t kOperationNameBytesMax = 64;   // of a name that is repeated to the client
 inline constexpr size_t kCopySourceBytesMax = 4096;    // percent-encoded

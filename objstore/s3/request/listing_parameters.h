@@ -6,7 +6,7 @@
 
 #include "common/base/result.h"
 #include "common/codec/xml.h"
-#include "objstore/s3/request/query.h"
+#include "objstore/s3/request/parsed_request.h"
 
 namespace strata::s3 {
 

@@ -4,15 +4,13 @@
 #include <cstdint>
 #include <string_view>
 
-#include "common/async/task.h"
-#include "common/base/result.h"
+#include "common/front/answer.h"
 
 namespace strata::s3 {
 
 struct Call;
-struct Answer;
 // See operations.h.
-using Handler = async::Task<Result<Answer>> (*)(const Call& call);
+using Handler = front::AnswerTask (*)(const Call& call);
 
 enum class Level : uint8_t { kService, kBucket, kObject };
 

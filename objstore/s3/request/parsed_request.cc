@@ -27,6 +27,16 @@ bool is_signature_parameter(std::string_view given) {
                      [given](std::string_view name) { return ascii_iequals(name, given); });
 }
 
+bool stands_for_header(std::string_view given) {
+  constexpr std::string_view kOthers[] = {"if-match", "if-none-match", "if-modified-since",
+                                          "if-unmodified-since", "content-md5"};
+  if (ascii_iequals(given.substr(0, kHeaderPrefix.size()), kHeaderPrefix)) {
+    return !is_signature_parameter(given);
+  }
+  return std::ranges::any_of(kOthers,
+                             [given](std::string_view name) { return ascii_iequals(name, given); });
+}
+
 // What SDKs put into a URL that they sign before its body exists: the checksum of no body at all.
 // S3 passes it over there, and programs rely on it; a checksum in a header is verified.
 bool is_checksum_of_no_body(std::string_view lower_name) {
@@ -118,26 +128,24 @@ Status ParsedRequest::parse_path(std::string_view host_bucket) {
 }
 
 Status ParsedRequest::hoist_query() {
-  for (const QueryParameter& parameter : query_.all()) {
-    const std::string_view prefix =
-        std::string_view(parameter.name).substr(0, kHeaderPrefix.size());
-    if (!ascii_iequals(prefix, kHeaderPrefix) || is_signature_parameter(parameter.name)) continue;
-    std::string name = ascii_lower(parameter.name);
+  for (const auto& [given, value] : query_.all()) {
+    if (!stands_for_header(given)) continue;
+    std::string name = ascii_lower(given);
     if (is_checksum_of_no_body(name)) continue;
     if (std::any_of(name.begin(), name.end(), is_control) ||
-        std::any_of(parameter.value.begin(), parameter.value.end(), is_control)) {
+        std::any_of(value.begin(), value.end(), is_control)) {
       return Error(Code::kInvalidArgument, code::kInvalidArgument,
                    "The query parameter of a header holds a control character.");
     }
     const std::string* const there = fields().find(name);
     // The JavaScript SDK's URLs repeat what the request has to say as a header, too.
-    if (there != nullptr && *there == parameter.value) continue;
+    if (there != nullptr && *there == value) continue;
     if (there != nullptr) {
       return Error(Code::kInvalidArgument, code::kInvalidArgument,
                    name + " is given in the headers and in the query.");
     }
     if (!merged_) merged_ = head_->fields;
-    merged_->add(std::move(name), parameter.value);
+    merged_->add(std::move(name), value);
   }
   return {};
 }

@@ -8,11 +8,14 @@
 #include <string_view>
 
 #include "common/base/result.h"
+#include "common/front/parameters.h"
 #include "common/http/message.h"
+#include "common/http/site.h"
 #include "objstore/s3/request/operation.h"
-#include "objstore/s3/request/query.h"
 
 namespace strata::s3 {
+
+using Query = front::Parameters;
 
 // A request as it was understood, not yet believed. The head outlives it.
 class ParsedRequest {
@@ -28,19 +31,20 @@ class ParsedRequest {
   [[nodiscard]] const std::string& bucket() const noexcept { return bucket_; }
   [[nodiscard]] const std::string& key() const noexcept { return key_; }
   [[nodiscard]] Level level() const noexcept;
-  // Where it came from: address and port, or "unix"; "" if nobody said. Lives as long as the
-  // connection.
-  [[nodiscard]] std::string_view peer() const noexcept { return peer_; }
-  void set_peer(std::string_view peer) noexcept { peer_ = peer; }
   // Whether the bucket is named by the host, so that the path holds the key alone.
   [[nodiscard]] bool virtual_host() const noexcept { return virtual_host_; }
+  // What a link to the request's path begins with.
+  [[nodiscard]] std::string address() const {
+    return http::address_of_request(
+        *head_, virtual_host_ ? http::HostNames::kResource : http::HostNames::kServer);
+  }
 
   // A POST to a bucket as the request on an object that its form stands for.
   [[nodiscard]] static ParsedRequest of_form(const ParsedRequest& post, std::string key,
                                              http::Fields fields);
 
-  // The header fields, with the x-amz-* query parameters that presigning clients write in place of
-  // headers among them.
+  // The header fields, with the query parameters that presigning clients write in place of headers
+  // among them: x-amz-*, conditions and Content-MD5.
   [[nodiscard]] const http::Fields& fields() const noexcept {
     return merged_ ? *merged_ : head_->fields;
   }
@@ -54,7 +58,6 @@ class ParsedRequest {
   std::string key_;
   Query query_;
   std::optional<http::Fields> merged_;
-  std::string_view peer_;
   bool virtual_host_ = false;
 };
 

@@ -1,1 +1,1 @@
-strata_tests(test_iam LABELS unit DEPS objstore_iam common_access common_codec common_digest common_async common_ring common_io common_base)
+strata_tests(test_iam LABELS unit DEPS objstore_iam common_front common_access common_codec common_digest common_async common_ring common_io common_base)

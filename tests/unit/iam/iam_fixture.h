@@ -61,11 +61,14 @@ class IamFixture : public ::testing::Test {
 
   Told ask(const access::Caller& caller, Parameters parameters) {
     if (!parameters.contains("Version")) parameters["Version"] = "2010-05-08";
-    const QueryAnswer answer = run(api_.answer(std::move(parameters), caller, "request-1"));
+    const std::string id = "request-1";
+    const Result<std::string> answer = run(api_.answer(parameters, caller, id, {}));
     Told told;
-    told.status = answer.status;
-    auto xml = codec::parse_xml(answer.body);
-    EXPECT_TRUE(xml.ok()) << answer.body;
+    told.status = answer.ok() ? 200 : to_wire(answer.error()).status;
+    const std::string body =
+        answer.ok() ? *answer : render_error(service_of(parameters), to_wire(answer.error()), id);
+    auto xml = codec::parse_xml(body);
+    EXPECT_TRUE(xml.ok()) << body;
     if (xml.ok()) told.root = std::move(*xml);
     return told;
   }

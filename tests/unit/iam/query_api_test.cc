@@ -8,18 +8,6 @@ namespace {
 
 class QueryApiTest : public IamFixture {};
 
-TEST(Form, is_decoded_once_and_every_name_comes_once) {
-  const auto form = parse_form("Action=Get%20User&Name=a%2Bb&Empty=&Bare&Plus=a+b");
-  ASSERT_TRUE(form.ok());
-  EXPECT_EQ(form->at("Action"), "Get User");
-  EXPECT_EQ(form->at("Name"), "a+b");
-  EXPECT_EQ(form->at("Plus"), "a b");
-  EXPECT_EQ(form->at("Empty"), "");
-  EXPECT_FALSE(parse_form("a=1&a=2").ok());
-  EXPECT_FALSE(parse_form("a=%zz").ok());
-  EXPECT_FALSE(parse_form(std::string(kFormBytesMax + 1, 'a')).ok());
-}
-
 TEST_F(QueryApiTest, errors_have_iams_codes_and_statuses) {
   EXPECT_EQ(ask({}).code(), "MissingAction");
   EXPECT_EQ(ask({{"Action", "MakeCoffee"}}).code(), "InvalidAction");

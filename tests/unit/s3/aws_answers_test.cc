@@ -15,7 +15,7 @@ class AwsAnswers : public IamWire {
   }
   void serve(std::string region, NewBuckets kind) {
     Config config;
-    config.region = std::move(region);
+    region_ = std::move(region);
     config.new_buckets = kind;
     make_handler(std::move(config));
   }

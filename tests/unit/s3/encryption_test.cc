@@ -12,10 +12,8 @@ constexpr const char* kCustomerMd5 = "x-amz-server-side-encryption-customer-key-
 class Encryption : public S3Fixture {
  protected:
   Encryption() {
-    Config config;
-    config.keys = ring_.get();
-    handler_ =
-        std::make_unique<S3Handler>(sealed_, directory_, api_, std::move(config), clock_, random_);
+    serve_from({.store = sealed_, .directory = directory_, .clock = clock_, .keys = ring_.get()},
+               {});
   }
   static Headers customer(char c, std::string prefix = "x-amz-server-side-encryption-customer-") {
     const std::string key(crypto::kKeyBytes, c);

@@ -47,7 +47,7 @@ TEST(Errors, the_document_is_xml_whatever_the_names_are) {
   context.resource = "/b/<&\"";
   context.bucket = "b";
   context.request_id = "0123";
-  const std::string text = render_error({"NoSuchBucket", 404, "a < b & c"}, context);
+  const std::string text = render_error({404, "NoSuchBucket", "a < b & c"}, context);
   const auto parsed = codec::parse_xml(text);
   ASSERT_TRUE(parsed.ok()) << text;
   EXPECT_EQ(parsed->name, "Error");

@@ -55,7 +55,8 @@ TEST_F(LocalClients, a_server_that_was_told_no_region_takes_a_client_of_any) {
 }
 
 TEST_F(LocalClients, a_client_that_signed_for_another_region_is_told_the_right_one_without_a_body) {
-  serve([](Config& config) { config.region = "eu-west-1"; });
+  region_ = "eu-west-1";
+  make_handler({});
   const Reply wrong = send({.method = "HEAD", .path = "/bucket", .region = "us-west-2"});
   EXPECT_EQ(wrong.status, 400);
   EXPECT_EQ(wrong.fields.get("x-amz-bucket-region"), "eu-west-1");

@@ -1,4 +1,4 @@
-// An S3Handler over memory, and a client that signs what it sends and may lie about it.
+// S3 over memory, and a client that signs what it sends and may lie about it.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -14,10 +14,12 @@
 #include "common/codec/text.h"
 #include "common/codec/xml.h"
 #include "common/digest/checksum.h"
+#include "common/front/pipeline.h"
 #include "common/sigv4/chunk_signer.h"
 #include "common/sigv4/client.h"
 #include "objstore/iam/query_api.h"
-#include "objstore/s3/s3_handler.h"
+#include "objstore/s3/s3_dialect.h"
+#include "tests/support/fake_exchange.h"
 #include "tests/support/memory_store.h"
 #include "tests/support/object_fixture.h"
 
@@ -26,60 +28,7 @@ namespace strata::s3 {
 inline constexpr const char* kKey = "AKIDTEST";
 inline constexpr const char* kSecret = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY";
 
-// One exchange without a connection.
-class FakeExchange final : public http::Exchange {
- public:
-  FakeExchange(http::RequestHead head, std::string body, size_t piece_bytes)
-      : head_(std::move(head)), text_(std::move(body)), body_(as_bytes(text_), piece_bytes) {}
-
-  [[nodiscard]] const http::RequestHead& request() const noexcept override { return head_; }
-  [[nodiscard]] const std::string& request_id() const noexcept override { return id_; }
-  [[nodiscard]] std::string_view peer() const noexcept override { return peer_address; }
-  [[nodiscard]] async::ByteSource& body() noexcept override { return body_; }
-  [[nodiscard]] async::Task<Status> respond(http::ResponseHead head, std::string body) override {
-    answer = std::move(head);
-    sent = std::move(body);
-    co_return Status();
-  }
-  [[nodiscard]] async::Task<Status> respond_head(http::ResponseHead head,
-                                                 uint64_t length) override {
-    answer = std::move(head);
-    announced = length;
-    co_return Status();
-  }
-  [[nodiscard]] async::Task<Status> respond_stream(http::ResponseHead head, uint64_t length,
-                                                   async::ByteSource& body) override {
-    Result<std::string> bytes = co_await strata::testing::read_all(body);
-    if (!bytes.ok()) co_return std::move(bytes).error();
-    EXPECT_EQ(bytes->size(), length);
-    answer = std::move(head);
-    sent = std::move(*bytes);
-    co_return Status();
-  }
-  [[nodiscard]] async::Task<Status> begin_stream(http::ResponseHead head) override {
-    answer = std::move(head);
-    co_return Status();
-  }
-  [[nodiscard]] async::Task<Status> send_piece(Bytes piece) override {
-    sent += as_text(piece);
-    co_return Status();
-  }
-  [[nodiscard]] async::Task<Status> end_stream() override { co_return Status(); }
-  [[nodiscard]] bool responded() const noexcept override { return answer.has_value(); }
-  void set_operation(std::string_view name) noexcept override { operation = name; }
-
-  std::string peer_address = "127.0.0.1:40000";
-  std::optional<http::ResponseHead> answer;
-  std::string sent;
-  uint64_t announced = 0;
-  std::string_view operation;
-
- private:
-  http::RequestHead head_;
-  std::string text_;
-  async::MemorySource body_;
-  std::string id_ = "0123456789ABCDEF";
-};
+using strata::testing::FakeExchange;
 
 struct Reply {
   int status = 0;
@@ -138,8 +87,11 @@ class S3Fixture : public ::testing::Test {
   // Serves with another configuration from now on.
   void make_handler(Config config) {
     config.domains = {"s3.example.com"};
-    handler_ =
-        std::make_unique<S3Handler>(objects_, directory_, api_, std::move(config), clock_, random_);
+    serve_from({objects_, directory_, clock_, region_}, config);
+  }
+  void serve_from(const wire::Service& service, const Config& config) {
+    dialect_ = std::make_unique<S3Dialect>(service, api_, config, random_);
+    handler_ = std::make_unique<front::Pipeline>(*dialect_);
   }
 
   Reply send(const Call& call) {
@@ -150,8 +102,7 @@ class S3Fixture : public ::testing::Test {
   }
 
   Reply send_raw(http::RequestHead head, std::string wire, size_t piece_bytes = 777) {
-    FakeExchange exchange(std::move(head), std::move(wire), piece_bytes);
-    exchange.peer_address = peer_address_;
+    FakeExchange exchange(std::move(head), std::move(wire), piece_bytes, peer_address_);
     const Result<void> done = async::run_until_complete(*loop_, handler_->handle(exchange));
     CHECK(done.ok() && exchange.responded());
     Reply reply;
@@ -257,7 +208,9 @@ class S3Fixture : public ::testing::Test {
   object::ObjectStore objects_{store_, clock_, random_};
   iam::Directory directory_{store_, {access::kRootAccount, kKey, kSecret}};
   iam::QueryApi api_{directory_, clock_, random_};
-  std::unique_ptr<S3Handler> handler_;
+  std::string region_ = "us-east-1";  // of the next make_handler
+  std::unique_ptr<S3Dialect> dialect_;
+  std::unique_ptr<front::Pipeline> handler_;
 };
 
 }  // namespace strata::s3

@@ -39,8 +39,8 @@ class Version2 : public S3Fixture {
                         const std::string& date) {
     const Query parsed = Query::parse(request.query).value();
     std::vector<sigv4::V2Parameter> query;
-    for (const QueryParameter& one : parsed.all()) {
-      query.push_back({one.name, one.value, one.has_value});
+    for (const auto& [name, value] : parsed.all()) {
+      query.push_back({name, value, parsed.has_value(query.size())});
     }
     sigv4::V2Request canonical;
     canonical.method = request.method;

@@ -1,2 +1,2 @@
-strata_tests(test_website LABELS unit DEPS objstore_website objstore_s3 objstore_object common_access
+strata_tests(test_website LABELS unit DEPS objstore_website objstore_s3 objstore_object common_front common_access
   objstore_settings common_http common_sigv4 common_async common_ring common_digest common_codec common_io common_base)

@@ -41,7 +41,8 @@ TEST(SiteAddress, what_does_not_decode_is_nowhere) {
 }
 
 TEST(ErrorPage, nothing_of_the_request_becomes_markup) {
-  const Failure failure{404, "NoSuchKey", "The specified key does not exist.", "Key",
+  const Failure failure{{404, "NoSuchKey", "The specified key does not exist."},
+                        "Key",
                         "<script>alert('\"&')</script>"};
   const std::string page = error_page(failure, nullptr, "R", "H");
   EXPECT_EQ(page.find("<script>"), std::string::npos);

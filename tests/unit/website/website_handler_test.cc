@@ -1,5 +1,5 @@
 // Websites through the handler, as a visitor's browser meets them.
-#include "objstore/website/website_handler.h"
+#include "objstore/website/website_dialect.h"
 
 #include "common/access/bucket_access.h"
 #include "objstore/object/records/bucket_settings.h"
@@ -60,7 +60,9 @@ class Website : public testing::ObjectFixture {
     return std::string(reply.fields.get("location"));
   }
 
-  WebsiteHandler handler_{objects, Config{.domains = {"localhost"}}, clock, random};
+  iam::Directory directory_{store, {access::kRootAccount, s3::kKey, s3::kSecret}};
+  WebsiteDialect dialect_{{objects, directory_, clock}, {"localhost"}, random};
+  front::Pipeline handler_{dialect_};
 };
 
 TEST_F(Website, the_root_and_folders_show_their_index_documents) {

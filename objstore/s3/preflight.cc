@@ -1,0 +1,50 @@
+#include "objstore/s3/preflight.h"
+
+#include "objstore/s3/request/errors.h"
+
+namespace strata::s3 {
+
+std::shared_ptr<const settings::CorsConfiguration> cors_for(
+    const std::vector<std::string>& origins) {
+  if (origins.empty()) return nullptr;
+  settings::CorsRule rule;
+  rule.origins = origins;
+  rule.methods = {"GET", "PUT", "HEAD", "POST", "DELETE"};
+  rule.headers = {"*"};
+  // The names that programs ask for stand here one by one: where a request has credentials of the
+  // browser, * is a name like any other.
+  rule.expose_headers = {"ETag",
+                         "Content-Range",
+                         "Content-Encoding",
+                         "Content-Disposition",
+                         "Accept-Ranges",
+                         "Last-Modified",
+                         "Date",
+                         "x-amz-request-id",
+                         "x-amz-id-2",
+                         "x-amz-version-id",
+                         "x-amz-delete-marker",
+                         "x-amz-bucket-region",
+                         "x-amz-mp-parts-count",
+                         "*"};
+  rule.max_age_seconds = 3600;
+  return std::make_shared<const settings::CorsConfiguration>(
+      settings::CorsConfiguration{{std::move(rule)}});
+}
+
+Status check_preflight(const http::Fields& fields) {
+  if (fields.get("origin").empty()) {
+    return Error(Code::kInvalidArgument, code::kBadRequest,
+                 "Insufficient information. Origin request header needed.");
+  }
+  const std::string* method = fields.find("access-control-request-method");
+  if (method != nullptr && settings::is_cors_method(*method)) return {};
+  return Error(Code::kInvalidArgument, code::kBadRequest,
+               "Invalid Access-Control-Request-Method: " + (method == nullptr ? "null" : *method));
+}
+
+Error preflight_refused(std::string_view why) {
+  return {Code::kPermissionDenied, code::kAccessForbidden, "CORSResponse: " + std::string(why)};
+}
+
+}  // namespace strata::s3

@@ -1,0 +1,31 @@
+// What is S3's own about CORS: the server's rule, and the errors of a preflight.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/result.h"
+#include "common/http/message.h"
+#include "objstore/settings/cors.h"
+
+namespace strata::s3 {
+
+// S3's sentence, with its spelling.
+inline constexpr std::string_view kNoRuleFits =
+    "This CORS request is not allowed. This is usually because the evalution of Origin, request "
+    "method / Access-Control-Request-Method or Access-Control-Request-Headers are not "
+    "whitelisted by the resource's CORS spec.";
+
+// One rule that lets pages of these origins do everything that they have a signature for; null for
+// no origin.
+[[nodiscard]] std::shared_ptr<const settings::CorsConfiguration> cors_for(
+    const std::vector<std::string>& origins);
+
+// BadRequest for an OPTIONS that lacks what a preflight says.
+[[nodiscard]] Status check_preflight(const http::Fields& fields);
+// AccessForbidden.
+[[nodiscard]] Error preflight_refused(std::string_view why);
+
+}  // namespace strata::s3

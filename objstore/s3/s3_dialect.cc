@@ -1,0 +1,263 @@
+#include "objstore/s3/s3_dialect.h"
+
+#include <optional>
+#include <utility>
+
+#include "common/async/take_memory.h"
+#include "common/base/parse.h"
+#include "objstore/s3/call/encryption_fields.h"
+#include "objstore/s3/call/permission.h"
+#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_memory.h"
+#include "objstore/s3/call/versions.h"
+#include "objstore/s3/object/post_object.h"
+#include "objstore/s3/preflight.h"
+#include "objstore/s3/request/errors.h"
+#include "objstore/s3/request/json_call.h"
+#include "objstore/s3/request/unknown_host.h"
+#include "objstore/s3/route.h"
+#include "objstore/wire/object_steps.h"
+
+namespace strata::s3 {
+namespace {
+
+Config with_lower_domains(Config config) {
+  for (std::string& name : config.domains) name = ascii_lower(name);
+  return config;
+}
+
+// S3 takes customers' keys over a secure connection only. What stays in this machine is one.
+Status check_customer_key_transport(const VerifiedRequest& request) {
+  const http::RequestHead& head = request.head();
+  if (!carries_customer_key(request.fields()) || head.secure || http::is_from_loopback(head)) {
+    return {};
+  }
+  return Error(
+      Code::kInvalidArgument, code::kInvalidRequest,
+      "Requests specifying Server Side Encryption with Customer provided keys must be made "
+      "over a secure connection.");
+}
+
+}  // namespace
+
+class S3Dialect::Steps final : public wire::ObjectSteps {
+ public:
+  Steps(front::Request& request, S3Dialect& dialect)
+      : ObjectSteps(request, "s3", dialect.service_),
+        dialect_(dialect),
+        service_(dialect.service_) {}
+
+  async::Task<Status> identify() override {
+    CO_TRY_ASSIGN(parsed_, ParsedRequest::parse(request_.head, service_.domains));
+    const bool is_preflight = request_.head.method == "OPTIONS";
+    if (is_preflight || is_json_call(*parsed_)) {
+      request_.summary.operation = is_preflight ? "OptionsObject" : "JsonCall";
+      request_.is_public = true;
+    } else {
+      CO_TRY_ASSIGN(operation_, route(*parsed_));
+      request_.summary.operation = operation_->name;
+    }
+    // A form has its key and its signature inside, before its file.
+    if (operation_ != nullptr && operation_->is(Trait::kForm)) {
+      CO_TRY_ASSIGN(const std::string boundary, boundary_of_post(request_.head.fields));
+      form_ = std::make_unique<forms::FormUpload>(request_.body, boundary);
+      CO_TRY(co_await form_->read_fields());
+      CO_TRY_ASSIGN(parsed_, request_of_form(*parsed_, *form_));
+    }
+    name_resource(parsed_->bucket(), parsed_->key());
+    co_return Status();
+  }
+
+  Status authenticate() override {
+    Authenticator& authenticator = dialect_.authenticator_;
+    Result<VerifiedRequest> verified = form_
+                                           ? authenticator.verify_form(std::move(*parsed_), *form_)
+                                           : authenticator.verify(std::move(*parsed_));
+    if (!verified.ok()) {
+      parsed_ = ParsedRequest::parse(request_.head, service_.domains).value();  // for the error
+      return std::move(verified).error();
+    }
+    request_.caller = verified_.emplace(std::move(*verified)).caller();
+    return check_customer_key_transport(*verified_);
+  }
+
+  async::Task<Status> authorize() override {
+    if (!verified_->bucket().empty() && !operation_->is(Trait::kMakesBucket)) {
+      CO_TRY(co_await find_bucket(verified_->bucket()));
+    }
+    // A list of keys to delete, tags, a retention: asked about when they are known.
+    if (operation_->is(Trait::kAsksWhenRead)) co_return Status();
+    const Call call = this_call();
+    Status admitted = co_await admit_action(call);
+    co_return admitted;
+  }
+
+  AnswerTask run() override { return operation_ != nullptr ? run_operation() : run_public(); }
+
+  [[nodiscard]] WireError word(const Error& error) const override {
+    WireError wire = to_wire(error);
+    const ParsedRequest* const parsed = names();
+    if (parsed == nullptr || parsed->virtual_host()) return wire;
+    // Version 2 signs the bucket that the client meant, not the host.
+    const bool other_bucket =
+        wire.code == code::kSignatureDoesNotMatch && parsed->query().has("AWSAccessKeyId");
+    if (other_bucket || may_mean_host(wire.code)) {
+      wire.message += unknown_host_hint(request_.head.fields.get("host"), service_.domains);
+    }
+    return wire;
+  }
+
+  [[nodiscard]] WireError word_refusal(int status, std::string_view why) const override {
+    return {status, code_of_status(status), std::string(why)};
+  }
+
+  [[nodiscard]] Answer render(const WireError& error, const http::Fields& told) const override {
+    if (error.status == 304) return empty_answer(304);
+    Answer answer = xml_answer(error.status, render_error(error, context_of(error, told)));
+    // What is short for one request is there again when others have ended.
+    if (error.code == "SlowDown") answer.head.fields.add("retry-after", "1");
+    return answer;
+  }
+
+  void stamp(http::Fields& fields) const override {
+    fields.add("x-amz-request-id", request_.id);
+    fields.add("x-amz-id-2", dialect_.host_id_);
+  }
+
+  async::Task<void> finish(Answer& answer) override {
+    return answer.head.status < 400 ? ObjectSteps::finish(answer) : finish_error(answer);
+  }
+
+ private:
+  // Null if the request was not understood.
+  [[nodiscard]] const ParsedRequest* names() const {
+    if (verified_) return &verified_->parsed();
+    return parsed_ ? &*parsed_ : nullptr;
+  }
+
+  [[nodiscard]] Call this_call() const {
+    return {service_,     *operation_,   *verified_,        form_ ? *form_ : request_.body,
+            bucket_.info, bucket_.rules, bucket_.settings()};
+  }
+
+  AnswerTask run_operation() {
+    const Call call = this_call();
+    const VerifiedRequest& request = call.request;
+    if (operation_->handler == nullptr) co_return not_implemented(operation_->name);
+    CO_TRY(check_supported(request.fields(), *operation_, call.rules.owner));
+    CO_TRY(check_version_use(*operation_, request));
+    if (!request.bucket().empty()) CO_TRY(object::check_bucket_name(request.bucket()));
+    if (!request.key().empty()) CO_TRY(object::check_key(request.key()));
+    MemoryLease memory;
+    const uint64_t needed = memory_needed(*operation_, request);
+    if (needed >= MemoryAccount::kCountedBytesMin) {
+      CO_TRY_ASSIGN(memory, co_await async::take_memory(service_.memory, needed));
+    }
+    Result<Answer> done = co_await operation_->handler(call);
+    if (done.ok()) done->memory = std::move(memory);
+    // Whoever may not list a bucket does not learn what is missing in it.
+    if (operation_->level == Level::kObject && operation_->header.empty() && says_missing(done)) {
+      CO_TRY(require(call, "s3:ListBucket", {}));
+    }
+    co_return std::move(done);
+  }
+
+  AnswerTask run_public() {
+    if (is_json_call(*parsed_)) co_return answer_json_call(*parsed_);
+    CO_TRY(check_preflight(request_.head.fields));
+    Answer answer = empty_answer(200);
+    Result<Cors> cors = co_await allow_origin(answer.head.fields);
+    if (!cors.ok() && cors.error().code != Code::kNotFound) co_return std::move(cors).error();
+    if (!cors.ok()) co_return preflight_refused("Bucket not found");
+    if (*cors == Cors::kNoRules)
+      co_return preflight_refused("CORS is not enabled for this bucket.");
+    if (*cors == Cors::kNoneFits) co_return preflight_refused(kNoRuleFits);
+    co_return std::move(answer);
+  }
+
+  // The bucket's own, else the server's; these also of a bucket that is not there.
+  async::Task<Result<CorsRules>> cors_rules() override {
+    if (names() == nullptr) co_return CorsRules();
+    if (names()->bucket().empty()) co_return service_.cors;
+    const Status found = co_await find_bucket(names()->bucket());
+    if (found.ok()) co_return cors_of_bucket() ? cors_of_bucket() : service_.cors;
+    const Code why = found.error().code;
+    if (service_.cors && (why == Code::kNotFound || why == Code::kInvalidArgument)) {
+      co_return service_.cors;
+    }
+    co_return found.error();
+  }
+
+  // With an error goes where the bucket is: clients that sign for another region ask again there.
+  async::Task<void> finish_error(Answer& answer) {
+    if (names() != nullptr && !names()->bucket().empty()) {
+      const Status found = co_await find_bucket(names()->bucket());
+      if (found.ok() || (!service_.any_region && answer.head.status != 404)) {
+        answer.head.fields.set("x-amz-bucket-region", service_.region_of(bucket_.info));
+      }
+    }
+    co_await ObjectSteps::finish(answer);
+  }
+
+  [[nodiscard]] ErrorContext context_of(const WireError& error, const http::Fields& told) const {
+    const http::RequestHead& head = request_.head;
+    ErrorContext context;
+    context.resource = head.path;
+    context.request_id = request_.id;
+    context.host_id = dialect_.host_id_;
+    if (error.code == code::kAuthorizationHeaderMalformed) context.region = service_.region;
+    if (const std::string_view range = told.get("content-range"); !range.empty()) {
+      context.range = head.fields.get("range");
+      context.object_size = range.substr(range.rfind('/') + 1);
+    }
+    const ParsedRequest* const parsed = names();
+    if (parsed == nullptr) return context;
+    if (error.code == "NoSuchBucket" || error.status == 409) context.bucket = parsed->bucket();
+    if (error.code == "NoSuchKey") context.key = parsed->key();
+    if (error.code == code::kAccessForbidden) {
+      context.method = head.fields.get("access-control-request-method");
+      context.resource_type = parsed->key().empty() ? "BUCKET" : "OBJECT";
+    }
+    return context;
+  }
+
+  S3Dialect& dialect_;
+  Service& service_;
+  std::optional<ParsedRequest> parsed_;  // until it is verified
+  const OperationInfo* operation_ = nullptr;
+  std::unique_ptr<forms::FormUpload> form_;
+  std::optional<VerifiedRequest> verified_;
+};
+
+S3Dialect::S3Dialect(const wire::Service& objects, iam::QueryApi& query_api, const Config& config,
+                     RandomSource& random)
+    : service_{objects, with_lower_domains(config), cors_for(config.cors_origins)},
+      authenticator_(service_.directory, service_.clock,
+                     {service_.region, service_.signature_version2, service_.version2_in_urls,
+                      service_.any_region, service_.open_key}),
+      host_id_(random_host_id(random)),
+      iam_(service_, authenticator_, query_api, host_id_) {}
+
+async::Task<front::Dialect*> S3Dialect::choose(const http::RequestHead& head) {
+  co_return iam_.is_meant(head) ? static_cast<Dialect*>(&iam_) : this;
+}
+
+std::unique_ptr<front::Steps> S3Dialect::begin(front::Request& request) {
+  return std::make_unique<Steps>(request, *this);
+}
+
+front::Authenticate S3Dialect::authenticate_for(std::string_view service, bool unsigned_bodies) {
+  return [this, service, unsigned_bodies](const http::RequestHead& head, std::string_view body) {
+    return authenticator_.verify_service_call(head, service, body, unsigned_bodies);
+  };
+}
+
+std::string_view named_service(const http::RequestHead& head) {
+  const std::string_view authorization = head.fields.get("authorization");
+  const size_t end = authorization.find("/aws4_request");
+  if (end == std::string_view::npos) return {};
+  const std::string_view scope = authorization.substr(0, end);
+  return scope.substr(scope.rfind('/') + 1);
+}
+
+}  // namespace strata::s3

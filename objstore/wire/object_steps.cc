@@ -1,0 +1,64 @@
+#include "objstore/wire/object_steps.h"
+
+namespace strata::wire {
+
+std::string_view dropped_field(std::span<const Guarded> guarded, const http::Fields& fields,
+                               std::string_view operation) {
+  for (const auto& [name, value] : fields.all()) {
+    for (const Guarded& row : guarded) {
+      const bool meant = row.name.ends_with('-') ? name.starts_with(row.name) : name == row.name;
+      if (!meant || value.empty() || value == "false") continue;
+      const std::string word = "|" + std::string(operation) + "|";
+      if (row.operations.find(word) == std::string_view::npos) return name;
+    }
+  }
+  return {};
+}
+
+void ObjectSteps::name_resource(std::string_view bucket, std::string_view key) {
+  request_.resource = bucket;
+  if (!key.empty()) request_.resource.append("/").append(key);
+}
+
+async::Task<Status> ObjectSteps::find_bucket(std::string name) {
+  if (bucket_.info.name != name) {
+    CO_TRY_ASSIGN(bucket_, co_await objects_.find_bucket(std::move(name)));
+  }
+  co_return Status();
+}
+
+ObjectSteps::CorsRules ObjectSteps::cors_of_bucket() const {
+  const std::optional<settings::CorsConfiguration>& cors = bucket_.settings().cors;
+  return cors ? CorsRules(bucket_.parsed, &*cors) : nullptr;
+}
+
+ObjectSteps::CorsFields ObjectSteps::cors_fields(const settings::CorsRule* rule,
+                                                 const settings::CorsRequest& request) const {
+  return rule == nullptr ? CorsFields() : settings::cors_fields(*rule, request);
+}
+
+async::Task<Result<ObjectSteps::Cors>> ObjectSteps::allow_origin(http::Fields& answer) {
+  const http::Fields& fields = request_.head.fields;
+  settings::CorsRequest request;
+  request.origin = fields.get("origin");
+  if (request.origin.empty()) co_return Cors::kNoneFits;
+  // As on S3: who states the method of a preflight is answered about that one.
+  const std::string* const stated = fields.find("access-control-request-method");
+  request.method = stated != nullptr ? *stated : request_.head.method;
+  request.headers = settings::split_header_names(fields.get("access-control-request-headers"));
+  CO_TRY_ASSIGN(const CorsRules rules, co_await cors_rules());
+  if (!rules) co_return Cors::kNoRules;
+  const settings::CorsRule* const rule = settings::find_cors_rule(*rules, request);
+  for (auto& [name, value] : cors_fields(rule, request)) {
+    answer.add(std::move(name), std::move(value));
+  }
+  co_return rule == nullptr ? Cors::kNoneFits : Cors::kAllowed;
+}
+
+async::Task<void> ObjectSteps::finish(front::Answer& answer) {
+  if (request_.head.method == "OPTIONS" || request_.head.fields.find("origin") == nullptr)
+    co_return;
+  (void)co_await allow_origin(answer.head.fields);  // where the rules cannot be had, none fits
+}
+
+}  // namespace strata::wire

@@ -1,0 +1,248 @@
+#include "objstore/wire/permission.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/log.h"
+#include "common/base/parse.h"
+#include "common/codec/http_date.h"
+
+namespace strata::wire {
+namespace {
+
+struct VersionedAction {
+  std::string_view action;
+  std::string_view of_version;  // when the request names one
+};
+constexpr VersionedAction kVersionedActions[] = {
+    {"s3:GetObject", "s3:GetObjectVersion"},
+    {"s3:DeleteObject", "s3:DeleteObjectVersion"},
+    {"s3:GetObjectAcl", "s3:GetObjectVersionAcl"},
+    {"s3:PutObjectAcl", "s3:PutObjectVersionAcl"},
+    {"s3:GetObjectTagging", "s3:GetObjectVersionTagging"},
+    {"s3:PutObjectTagging", "s3:PutObjectVersionTagging"},
+    {"s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging"},
+    {"s3:GetObjectAttributes", "s3:GetObjectVersionAttributes"},
+};
+
+bool reads_object_tags(const std::vector<access::NamedPolicy>& policies) {
+  return std::any_of(policies.begin(), policies.end(), [](const access::NamedPolicy& policy) {
+    return policy.policy->reads_object_tags;
+  });
+}
+
+// Whether the decision depends on the object that is there.
+bool depends_on_object(const access::Caller& caller, const rules::BucketRules& rules,
+                       std::string_view action) {
+  if (access::needs_object(*rules.access, action)) return true;
+  if (!access::is_about_object(action)) return false;
+  const access::Principal& who = *caller.principal;
+  const auto& policy = rules.access->policy.policy;
+  return (policy != nullptr && policy->reads_object_tags) || reads_object_tags(who.policies) ||
+         reads_object_tags(who.session_policies);
+}
+
+std::string_view action_of(const Question& question) {
+  if (!question.version) return question.action;
+  const auto* const row =
+      std::ranges::find(kVersionedActions, question.action, &VersionedAction::action);
+  return row == std::end(kVersionedActions) ? question.action : row->of_version;
+}
+
+// The keys that begin with "s3:", beside those of every service.
+class ObjectContext final : public access::GlobalContext {
+ public:
+  ObjectContext(const Asker& asker, const access::RequestFacts& facts, const Question& question,
+                const object::Extras* object)
+      : GlobalContext(*asker.caller.principal, facts),
+        asker_(asker),
+        question_(question),
+        object_(object) {}
+
+  [[nodiscard]] Values find(std::string_view key) const override {
+    constexpr std::string_view kExistingTag = "existingobjecttag/";
+    constexpr std::string_view kRequestTag = "requestobjecttag/";
+    if (Values found = asker_.imagined == nullptr ? Values() : asker_.imagined->find(key)) {
+      return found;
+    }
+    if (!key.starts_with("s3:")) return GlobalContext::find(key);
+    key.remove_prefix(3);
+    if (key == "resourceaccount") return if_any(facts().resource_account);
+    if (key == "versionid" && question_.version) return one(*question_.version);
+    if (key.starts_with(kExistingTag)) {
+      return object_ == nullptr ? Values() : tag_of(object_->tags, key.substr(kExistingTag.size()));
+    }
+    if (key.starts_with(kRequestTag)) return tag_of(terms().tags, key.substr(kRequestTag.size()));
+    if (key == "requestobjecttagkeys") return names_of(terms().tags);
+    if (key == "object-lock-remaining-retention-days") return remaining_days();
+    return if_there(terms().values.find(key));
+  }
+
+ private:
+  static Values tag_of(const object::Tags& tags, std::string_view wanted) {
+    for (const auto& [name, value] : tags) {
+      if (ascii_iequals(name, wanted)) return one(value);
+    }
+    return std::nullopt;
+  }
+
+  static Values names_of(const object::Tags& tags) {
+    std::vector<std::string> names;
+    names.reserve(tags.size());
+    for (const auto& [name, value] : tags) names.push_back(name);
+    return names.empty() ? Values() : Values(std::move(names));
+  }
+
+  // A day that has begun counts, so that a limit holds for what goes beyond it by any time.
+  [[nodiscard]] Values remaining_days() const {
+    const auto until = codec::parse_iso8601(terms().values.get("object-lock-retain-until-date"));
+    if (!until) return std::nullopt;
+    const auto left = until->time_since_epoch() - std::chrono::milliseconds(facts().now_ms);
+    const int64_t days = std::chrono::ceil<std::chrono::days>(left).count();
+    return one(std::to_string(std::max<int64_t>(days, 0)));
+  }
+
+  [[nodiscard]] const Terms& terms() const {
+    if (terms_) return *terms_;
+    Terms& all = terms_.emplace(asker_.terms ? asker_.terms() : Terms());
+    if (question_.stated == nullptr) return all;
+    for (const auto& [key, value] : question_.stated->values.all()) all.values.set(key, value);
+    all.tags.insert(all.tags.end(), question_.stated->tags.begin(), question_.stated->tags.end());
+    return all;
+  }
+
+  const Asker& asker_;
+  const Question& question_;
+  const object::Extras* const object_;
+  mutable std::optional<Terms> terms_;
+};
+
+}  // namespace
+
+void Terms::add(std::string_view key, const std::string* value) {
+  if (value != nullptr) values.set(key, *value);
+}
+
+void Terms::add_protection(const std::optional<object::Retention>& retention,
+                           std::optional<bool> legal_hold) {
+  if (legal_hold) values.set("object-lock-legal-hold", *legal_hold ? "ON" : "OFF");
+  if (!retention) return;
+  const bool governance = retention->mode == object::RetentionMode::kGovernance;
+  values.set("object-lock-mode", governance ? "GOVERNANCE" : "COMPLIANCE");
+  values.set("object-lock-retain-until-date", codec::format_iso8601(retention->until));
+}
+
+void Terms::add_url_age(std::optional<io::WallTime> signed_at, io::WallTime now) {
+  values.set("authtype", "REST-QUERY-STRING");
+  values.set("signatureage", std::to_string((now - signed_at.value_or(io::WallTime())).count()));
+}
+
+bool owns(const Asker& asker, const rules::BucketRules& rules) noexcept {
+  return !rules.name.empty() && access::owner_decides(asker.caller, rules.owner, *rules.access);
+}
+
+async::Task<Result<std::optional<object::Extras>>> look_up(const Asker& asker,
+                                                           const Question& question) {
+  const rules::BucketRules& rules = question.rules;
+  if (rules.name.empty() || question.key.empty() ||
+      !depends_on_object(asker.caller, rules, action_of(question))) {
+    co_return std::optional<object::Extras>();
+  }
+  object::VersionName name{rules.name, std::string(question.key), question.version};
+  Result<object::ObjectInfo> info = co_await asker.service.store.describe(std::move(name));
+  if (info.ok()) co_return std::optional<object::Extras>(std::move(info->extras));
+  const Code why = info.error().code;
+  if (why != Code::kNotFound && why != Code::kInvalidArgument) co_return std::move(info).error();
+  co_return std::optional<object::Extras>();
+}
+
+Result<access::Decision> decide(const Asker& asker, const Question& question,
+                                const object::Extras* object, access::Trace* trace) {
+  const rules::BucketRules& rules = question.rules;
+  const std::string_view action = action_of(question);
+  if (trace == nullptr && owns(asker, rules)) {
+    access::Decision yes;
+    yes.allowed = true;
+    return yes;
+  }
+  access::RequestFacts facts = asker.facts;
+  facts.now_ms = asker.service.clock.wall_now().time_since_epoch().count();
+  if (facts.region.empty()) facts.region = asker.service.region;
+  facts.resource_account = rules.owner;
+  const ObjectContext context(asker, facts, question, object);
+  if (rules.name.empty()) {
+    const std::string arn = access::Resource{question.new_bucket, question.key}.arn();
+    return access::authorize_own(asker.caller, action, arn, context, trace);
+  }
+  access::ObjectSide side;
+  if (object != nullptr) side.owner = object->owner;
+  if (object != nullptr && !object->acl.empty()) {
+    TRY_ASSIGN(side.acl, access::decode_acl(object->acl));
+  }
+  return access::authorize(asker.caller, action, {rules.name, question.key}, context,
+                           {rules.owner, *rules.access, object == nullptr ? nullptr : &side},
+                           trace);
+}
+
+Status require_of(const Asker& asker, const Question& question, const object::Extras* object) {
+  TRY_ASSIGN(const access::Decision decision, decide(asker, question, object));
+  if (decision.allowed) {
+    // Writing has no action for versions: it reaches those that the caller may read.
+    if (!question.version || question.action != "s3:PutObject") return {};
+    return require_of(asker, {question.rules, "s3:GetObject", question.key, question.version},
+                      object);
+  }
+  const std::string_view action = action_of(question);
+  if (log::enabled(log::Level::kDebug)) {
+    log::debug(asker.denied_event, {{"action", action}, {"why", decision.explain()}});
+  }
+  if (asker.denied != nullptr) return asker.denied(asker.caller, question.rules, action);
+  return Error(Code::kPermissionDenied, "Access Denied");
+}
+
+async::Task<Status> require(Asker asker, Question question) {
+  if (owns(asker, question.rules)) co_return Status();
+  Question seen = question;
+  if (seen.version && seen.action == "s3:PutObject") seen.action = "s3:GetObject";
+  CO_TRY_ASSIGN(const std::optional<object::Extras> object, co_await look_up(asker, seen));
+  co_return require_of(asker, question, object ? &*object : nullptr);
+}
+
+async::Task<Status> require_match(Asker asker, const rules::BucketRules& rules,
+                                  std::string_view key, const std::string* if_match) {
+  if (if_match == nullptr || *if_match == "*") co_return Status();
+  Question read{rules, "s3:GetObject", key};
+  Status allowed = co_await require(std::move(asker), std::move(read));
+  co_return allowed;
+}
+
+async::Task<bool> may_copy_tags(const Asker& asker, const rules::BucketRules& rules,
+                                const object::CopyRequest& copy,
+                                const rules::BucketRules& source_rules) {
+  if (!require_of(asker, {rules, "s3:PutObjectTagging", copy.key}, nullptr).ok()) co_return false;
+  const Question read{source_rules, "s3:GetObjectTagging", copy.source_key, copy.source_version_id};
+  const Status allowed = co_await require(asker, read);
+  co_return allowed.ok();
+}
+
+void hide_from(const Asker& asker, const rules::BucketRules& rules, Seen seen,
+               object::ObjectInfo& info) {
+  if (owns(asker, rules)) return;
+  const object::Extras whole = info.extras;
+  const auto hidden = [&](std::string_view action) {
+    Question question{rules, action, info.key};
+    if (seen == Seen::kListedVersion) question.version = info.version_id;
+    const Result<access::Decision> decision = decide(asker, question, &whole);
+    return !decision.ok() || !decision->allowed;
+  };
+  auto& metadata = info.attributes.user_metadata;
+  if (seen != Seen::kRead && !metadata.empty() && hidden("s3:GetObject")) metadata.clear();
+  if (!whole.tags.empty() && hidden("s3:GetObjectTagging")) info.extras.tags.clear();
+  if (whole.retention && hidden("s3:GetObjectRetention")) info.extras.retention.reset();
+  if ((whole.legal_hold || whole.event_hold) && hidden("s3:GetObjectLegalHold")) {
+    info.extras.legal_hold.reset();
+    info.extras.event_hold.reset();
+  }
+}
+
+}  // namespace strata::wire

@@ -1,0 +1,59 @@
+// Service: what the operations of every object API work with. Copies share one cache of what
+// buckets' settings say.
+//
+// Thread rule: any loop.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "common/base/memory_account.h"
+#include "common/io/clock.h"
+#include "objstore/iam/directory.h"
+#include "objstore/object/object_store.h"
+#include "objstore/rules/bucket_rules.h"
+#include "objstore/rules/encryption_choice.h"
+#include "objstore/rules/parsed_settings.h"
+
+namespace strata::wire {
+
+// A bucket as it was when it was looked up. Without a name: none is concerned.
+struct Bucket {
+  object::BucketInfo info;
+  rules::BucketRules rules;
+  std::shared_ptr<const rules::ParsedSettings> parsed;
+
+  [[nodiscard]] const rules::ParsedSettings& settings() const noexcept;
+};
+
+// All that is referred to outlives every copy.
+struct Service {
+  object::ObjectStore& store;
+  iam::Directory& directory;  // whom the server knows
+  const io::Clock& clock;
+  std::string region = "us-east-1";     // of new buckets, as S3 tells it
+  encryption::KeyRing* keys = nullptr;  // null: only customers' keys encrypt
+  MemoryAccount* memory = nullptr;      // for documents and listings; null: no limit
+  std::shared_ptr<rules::BucketRulesCache> rules =
+      std::make_shared<rules::BucketRulesCache>(directory.owner_account());
+  std::shared_ptr<rules::SettingsCache> settings = std::make_shared<rules::SettingsCache>();
+
+  // kNotFound/no_such_bucket.
+  [[nodiscard]] async::Task<Result<Bucket>> find_bucket(std::string name) const;
+  // The conditions of a write, of what is there now: for the steps of an upload before its last.
+  // All outlive the task.
+  [[nodiscard]] async::Task<Status> check_now(const std::string& bucket, const std::string& key,
+                                              const object::Conditions& conditions) const;
+  [[nodiscard]] rules::KeyPlace key_place() const {
+    return {keys, region, directory.owner_account()};
+  }
+  // An account as records keep it: nothing where it is the one that owns what names nobody.
+  [[nodiscard]] std::string owner_in_record(const std::string& account) const {
+    return account == directory.owner_account() ? std::string() : account;
+  }
+};
+
+// Whose a new version is, as records keep it: the writer's, or nothing for the bucket's owner.
+[[nodiscard]] std::string owner_of_new(const rules::BucketRules& rules, const std::string& writer);
+
+}  // namespace strata::wire
