@@ -47,12 +47,6 @@ void name_device(const std::string& name, const std::string& device) {
 
 }  // namespace
 
-std::string ec2_device_link(const std::string& id) {
-  std::string plain = id;
-  std::erase(plain, '-');
-  return "nvme-Amazon_Elastic_Block_Store_" + plain;
-}
-
 Result<std::string> attach_to_host(const HostAttachment& wish) {
   std::vector<std::string> words = {"attach", wish.volume, "--json", "--data", wish.data};
   if (wish.read_only) words.emplace_back("--read-only");

@@ -21,7 +21,4 @@ struct HostAttachment {
 [[nodiscard]] Result<std::string> attach_to_host(const HostAttachment& wish);
 [[nodiscard]] Status detach_from_host(const HostAttachment& there);
 
-// As EC2 calls the device of the volume with this id: "nvme-Amazon_Elastic_Block_Store_vol0123..."
-[[nodiscard]] std::string ec2_device_link(const std::string& id);
-
 }  // namespace strata::roof

@@ -32,26 +32,18 @@ std::string_view type_of_report_file(std::string_view name) {
   return "text/plain; charset=utf-8";
 }
 
-async::Task<void> show_report(http::Exchange& exchange, Comparison& comparison,
+front::AnswerTask show_report(std::string_view path, Comparison& comparison,
                               async::BlockingPool& pool) {
-  const std::string_view rest =
-      std::string_view(exchange.request().path).substr(kReportsPath.size());
+  const std::string_view rest = path.substr(kReportsPath.size());
   const size_t slash = rest.find('/');
   const std::string id(rest.substr(0, slash));
   std::string file(slash == std::string_view::npos ? "" : rest.substr(slash + 1));
   if (file.empty()) file = "report.html";
   auto work = [&comparison, &id, &file] { return comparison.read(id, file); };
-  Result<std::string> text = co_await pool.run(std::move(work));
-  if (!text.ok()) {
-    co_await respond_failure(exchange, text.error());
-    co_return;
-  }
-  http::ResponseHead head;
-  head.fields.add("content-type", std::string(type_of_report_file(file)));
-  head.fields.add("content-security-policy", kReportMayLoad);
-  head.fields.add("x-content-type-options", "nosniff");
-  // A client that is gone needs no answer.
-  (void)co_await exchange.respond(std::move(head), std::move(*text));
+  CO_TRY_ASSIGN(std::string text, co_await pool.run(std::move(work)));
+  front::Answer answer = front::text_answer(200, type_of_report_file(file), std::move(text));
+  answer.head.fields.add("content-security-policy", kReportMayLoad);
+  co_return std::move(answer);
 }
 
 Status start_as_asked(Comparison& comparison, const std::string& json) {
@@ -60,32 +52,26 @@ Status start_as_asked(Comparison& comparison, const std::string& json) {
   return comparison.start(quick);
 }
 
-}  // namespace
-
-async::Task<void> answer_comparison(http::Exchange& exchange, Comparison& comparison,
-                                    async::BlockingPool& pool) {
-  const http::RequestHead& request = exchange.request();
-  if (request.path.starts_with(kReportsPath)) {
-    co_await show_report(exchange, comparison, pool);
-    co_return;
-  }
-  const Result<std::string> body =
-      co_await http::read_all(exchange.body(), codec::kJsonRequestBytesMax);
-  if (!body.ok()) {
-    co_await respond_failure(exchange, body.error());
-    co_return;
-  }
+front::AnswerTask steer(const front::Request& request, Comparison& comparison,
+                        async::BlockingPool& pool) {
+  CO_TRY_ASSIGN(const std::string body,
+                co_await http::read_all(request.body, codec::kJsonRequestBytesMax));
   auto work = [&]() -> Result<ComparisonState> {
-    if (request.method == "POST") TRY(start_as_asked(comparison, *body));
-    if (request.method == "DELETE") comparison.stop();
+    if (request.head.method == "POST") TRY(start_as_asked(comparison, body));
+    if (request.head.method == "DELETE") comparison.stop();
     return comparison.state();
   };
-  const Result<ComparisonState> state = co_await pool.run(std::move(work));
-  if (!state.ok()) {
-    co_await respond_failure(exchange, state.error());
-    co_return;
-  }
-  co_await respond_json(exchange, 200, state_json(*state));
+  CO_TRY_ASSIGN(const ComparisonState state, co_await pool.run(std::move(work)));
+  co_return json_answer(200, state_json(state));
+}
+
+}  // namespace
+
+front::AnswerTask answer_comparison(const front::Request& request, Comparison& comparison,
+                                    async::BlockingPool& pool) {
+  const std::string_view path = request.head.path;
+  return path.starts_with(kReportsPath) ? show_report(path, comparison, pool)
+                                        : steer(request, comparison, pool);
 }
 
 }  // namespace strata::roof

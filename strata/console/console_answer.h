@@ -1,21 +1,25 @@
-// The console's own answers: JSON, and errors as {"error": {"code", "message"}}.
+// The console's own answers, and its errors beyond the control API's.
 #pragma once
 
-#include <nlohmann/json_fwd.hpp>
-#include <string>
+#include <nlohmann/json.hpp>
 #include <string_view>
 
-#include "common/http/server.h"
+#include "common/codec/json.h"
+#include "common/front/answer.h"
 
 namespace strata::roof {
 
-// fields: added to the answer's own.
-[[nodiscard]] async::Task<void> respond_json(http::Exchange& exchange, int status,
-                                             const nlohmann::json& value, http::Fields fields = {});
-[[nodiscard]] async::Task<void> respond_error(http::Exchange& exchange, int status,
-                                              std::string_view code, std::string_view message,
-                                              http::Fields fields = {});
-// With the status that the control API uses for the code.
-[[nodiscard]] async::Task<void> respond_failure(http::Exchange& exchange, const Error& error);
+// Reasons of errors that the page tells apart: each is sent as the error's code.
+inline constexpr std::string_view kInsecureReason = "insecure_connection";
+inline constexpr std::string_view kForeignOriginReason = "foreign_origin";
+inline constexpr std::string_view kSignedOutReason = "signed_out";
+inline constexpr std::string_view kTooManyTriesReason = "too_many_tries";
+inline constexpr std::string_view kInvalidRequestReason = "invalid_request";
+
+[[nodiscard]] inline front::Answer json_answer(int status, const nlohmann::json& value) {
+  front::Answer answer = front::text_answer(status, "application/json", codec::dump_json(value));
+  answer.head.fields.add("cache-control", "no-store");
+  return answer;
+}
 
 }  // namespace strata::roof

@@ -9,7 +9,7 @@
 //   POST /console/zip                 many objects as one file: zip_download.h
 // and for administrators:
 //   any  /console/control/v1/...      the control API
-//   GET  /console/requests?after=N    the last requests on the S3 port
+//   GET  /console/requests?after=N    the last requests to the clouds' APIs
 //        /console/compare...          the comparison: comparison_calls.h
 //        /console/images, /console/volumes/NAME/image   volume_images.h
 //
@@ -35,9 +35,9 @@ namespace strata::roof {
 
 // What the console works with; all that is referred to outlives it.
 struct ConsoleGround {
-  http::Handler& others;   // answers what is not the console's, such as health and metrics
-  http::Handler& s3;       // and IAM and STS
-  http::Handler& control;  // the control API
+  front::Dialect& others;  // answers what is not the console's, such as health and metrics
+  front::Dialect& s3;      // and IAM and STS
+  const ControlHandler& control;
   const front::RecentRequests& requests;
   const io::Clock& clock;
   RandomSource& random;  // safe from any thread and fit for secrets
@@ -54,36 +54,22 @@ struct ConsoleFacts {
   std::string version;
   std::string region;
   std::optional<HostPort> s3;  // absent: clients have no S3 port
+  std::string s3_public_url;   // empty: none
   bool s3_tls = false;
   bool tls = false;       // browsers can reach this port under TLS
   bool insecure = false;  // passwords may come in the clear from anywhere
 };
 
-// Thread rule: handles on any loop.
-class ConsoleHandler final : public http::Handler {
+// Thread rule: as front::Dialect.
+class ConsoleHandler final : public front::Dialect {
  public:
   ConsoleHandler(ConsoleGround ground, ConsoleFacts facts);
 
-  [[nodiscard]] async::Task<void> handle(http::Exchange& exchange) override;
-  [[nodiscard]] std::string refusal(int status, std::string_view why, std::string_view request_id,
-                                    http::Fields& fields) override {
-    return ground_.others.refusal(status, why, request_id, fields);
-  }
+  [[nodiscard]] async::Task<front::Dialect*> choose(const http::RequestHead& head) override;
+  [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
 
  private:
-  [[nodiscard]] async::Task<void> show_page(http::Exchange& exchange) const;
-  [[nodiscard]] async::Task<void> tell_info(http::Exchange& exchange) const;
-  [[nodiscard]] async::Task<void> handle_call(http::Exchange& exchange);
-  [[nodiscard]] async::Task<void> handle_for(http::Exchange& exchange,
-                                             std::shared_ptr<const SignedIn> who);
-  [[nodiscard]] async::Task<void> handle_for_administrator(http::Exchange& exchange);
-  [[nodiscard]] async::Task<void> pass_iam(http::Exchange& exchange, const SignedIn& who) const;
-  [[nodiscard]] async::Task<void> presign(http::Exchange& exchange, const SignedIn& who) const;
-  [[nodiscard]] async::Task<void> pass_control(http::Exchange& exchange) const;
-  [[nodiscard]] async::Task<void> tell_requests(http::Exchange& exchange) const;
-  // "http://HOST:PORT", as the browser's machine can reach it; empty without S3.
-  [[nodiscard]] std::string s3_url(const http::RequestHead& request) const;
-  [[nodiscard]] bool is_safe_enough(const http::RequestHead& request) const;
+  class Steps;
 
   const ConsoleGround ground_;
   const ConsoleFacts facts_;

@@ -21,12 +21,11 @@ std::string_view page_type(std::string_view name) {
 
 }  // namespace
 
-PageAnswer Page::answer(std::string_view path) const {
-  PageAnswer out;
+front::Answer Page::answer(std::string_view path) const {
+  front::Answer out;
   const bool front = path == "/";
   if (path.starts_with(kFolder)) path.remove_prefix(kFolder.size());
   const auto file = std::ranges::find(files_, front ? "index.html" : path, &PageFile::name);
-  out.head.fields.add("x-content-type-options", "nosniff");
   out.head.fields.add("referrer-policy", "no-referrer");
   out.head.fields.add("content-security-policy", std::string(kMayLoad));
   if (file == files_.end()) {

@@ -5,22 +5,17 @@
 #include <string_view>
 #include <vector>
 
-#include "common/http/message.h"
+#include "common/front/answer.h"
 #include "strata/console/page_files.h"
 
 namespace strata::roof {
-
-struct PageAnswer {
-  http::ResponseHead head;
-  std::string body;
-};
 
 // Thread rule: any thread.
 class Page {
  public:
   explicit Page(std::vector<PageFile> files = page_files()) : files_(std::move(files)) {}
   // path: "/", or "/console/NAME"; 404 for what is not there.
-  [[nodiscard]] PageAnswer answer(std::string_view path) const;
+  [[nodiscard]] front::Answer answer(std::string_view path) const;
 
  private:
   std::vector<PageFile> files_;

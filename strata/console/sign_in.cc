@@ -18,13 +18,10 @@ constexpr const char* kWhoAmI = "Action=GetCallerIdentity&Version=2011-06-15";
 // What an open page says when it only asks for news.
 constexpr std::string_view kOnlyNews = "news";
 
-std::string_view without_peer_port(std::string_view peer) {
-  return peer.substr(0, peer.rfind(':'));
-}
-
 std::string session_field(const http::RequestHead& request, std::string_view token) {
+  const bool secure = http::address_of_request(request).starts_with("https:");
   return fmt::format("{}={}; Path=/; HttpOnly; SameSite=Strict{}{}", session_cookie(request), token,
-                     request.secure ? "; Secure" : "", token.empty() ? "; Max-Age=0" : "");
+                     secure ? "; Secure" : "", token.empty() ? "; Max-Age=0" : "");
 }
 
 }  // namespace
@@ -48,41 +45,35 @@ std::shared_ptr<const SignedIn> SignIn::who(const http::RequestHead& request) {
   return sessions_.find(token, request.fields.get(kConsoleField) != kOnlyNews);
 }
 
-async::Task<void> SignIn::tell(http::Exchange& exchange, const SignedIn& who,
-                               http::Fields fields) const {
-  const nlohmann::json told = {{"user", who.user},
-                               {"account", who.account},
-                               {"root", who.is_root()},
-                               {"administrator", is_administrator(who, exchange)}};
-  return respond_json(exchange, 200, told, std::move(fields));
+front::Answer SignIn::tell(const SignedIn& who, const http::RequestHead& head) const {
+  return json_answer(200, {{"user", who.user},
+                           {"account", who.account},
+                           {"root", who.is_root()},
+                           {"administrator", is_administrator(who, head)}});
 }
 
-async::Task<void> SignIn::handle(http::Exchange& exchange) {
-  const http::RequestHead& request = exchange.request();
-  if (request.method == "POST") {
-    co_await sign_in(exchange);
-    co_return;
+front::AnswerTask SignIn::answer(const front::Request& request) {
+  const http::RequestHead& head = request.head;
+  if (head.method == "POST") {
+    Result<front::Answer> answer = co_await sign_in(request);
+    co_return std::move(answer);
   }
-  if (request.method == "DELETE") {
-    sessions_.close(cookie_value(request.fields, session_cookie(request)));
-    http::Fields fields;
-    fields.add("set-cookie", session_field(request, ""));
-    co_await respond_json(exchange, 200, nlohmann::json::object(), std::move(fields));
-    co_return;
+  if (head.method == "DELETE") {
+    sessions_.close(cookie_value(head.fields, session_cookie(head)));
+    front::Answer answer = json_answer(200, nlohmann::json::object());
+    answer.head.fields.add("set-cookie", session_field(head, ""));
+    co_return std::move(answer);
   }
-  const std::shared_ptr<const SignedIn> known = who(request);
-  if (known) {
-    co_await tell(exchange, *known, {});
-  } else {
-    co_await respond_error(exchange, 401, "signed_out", "nobody is signed in");
-  }
+  const std::shared_ptr<const SignedIn> known = who(head);
+  if (!known) co_return Error(Code::kUnauthenticated, kSignedOutReason, "nobody is signed in");
+  co_return tell(*known, head);
 }
 
-async::Task<Result<SignedIn>> SignIn::identify(const http::Exchange& exchange,
+async::Task<Result<SignedIn>> SignIn::identify(const front::Request& request,
                                                sigv4::Keys keys) const {
   const OwnCall call{.method = "POST", .body = kWhoAmI, .service = "sts"};
-  CO_TRY_ASSIGN(const OwnAnswer answer, co_await calls_.ask(exchange, keys, call));
-  if (answer.status != 200) {
+  CO_TRY_ASSIGN(const front::Answer answer, co_await calls_.ask(request, keys, call));
+  if (answer.head.status != 200) {
     co_return Error(Code::kPermissionDenied, "the access key or its secret is wrong");
   }
   CO_TRY_ASSIGN(const codec::XmlElement xml, codec::parse_xml(answer.body));
@@ -96,39 +87,32 @@ async::Task<Result<SignedIn>> SignIn::identify(const http::Exchange& exchange,
   co_return std::move(who);
 }
 
-async::Task<void> SignIn::sign_in(http::Exchange& exchange) {
-  const std::string address(without_peer_port(exchange.peer()));
-  const std::chrono::seconds wait = tries_.wait_of(address);
-  if (wait.count() > 0) {
-    http::Fields fields;
-    fields.add("retry-after", std::to_string(wait.count()));
-    const std::string why =
-        fmt::format("too many wrong secrets came from here: try again in {} s", wait.count());
-    co_await respond_error(exchange, 429, "too_many_tries", why, std::move(fields));
-    co_return;
+front::AnswerTask SignIn::sign_in(const front::Request& request) {
+  const std::string& address = request.head.client;
+  if (const std::chrono::seconds wait = tries_.wait_of(address); wait.count() > 0) {
+    front::Answer answer;
+    answer.head.fields.add("retry-after", std::to_string(wait.count()));
+    answer.error = Error(
+        Code::kBusy, kTooManyTriesReason,
+        fmt::format("too many wrong secrets came from here: try again in {} s", wait.count()));
+    co_return std::move(answer);
   }
-  const Result<std::string> body = co_await http::read_all(exchange.body(), kSignInBytesMax);
-  Result<sigv4::Keys> keys = body.ok() ? read_sign_in(*body) : Result<sigv4::Keys>(body.error());
-  if (!keys.ok()) {
-    co_await respond_failure(exchange, keys.error());
-    co_return;
-  }
+  CO_TRY_ASSIGN(const std::string body, co_await http::read_all(request.body, kSignInBytesMax));
+  CO_TRY_ASSIGN(sigv4::Keys keys, read_sign_in(body));
   // Counted before it is known, so that tries at the same time do not pass as one.
   tries_.failed(address);
-  const std::string access_key = keys->access_key;
-  Result<SignedIn> who = co_await identify(exchange, std::move(*keys));
+  const std::string access_key = keys.access_key;
+  Result<SignedIn> who = co_await identify(request, std::move(keys));
   if (!who.ok()) {
     log::warning("console.sign_in_refused", {{"peer", address}, {"access_key", access_key}});
-    co_await respond_failure(exchange, who.error());
-    co_return;
+    co_return std::move(who).error();
   }
   tries_.succeeded(address);
   log::info("console.signed_in", {{"peer", address}, {"who", who->arn}});
-  const SignedIn told = *who;
-  http::Fields fields;
-  const std::string token = sessions_.open(std::move(*who));
-  fields.add("set-cookie", session_field(exchange.request(), token));
-  co_await tell(exchange, told, std::move(fields));
+  front::Answer answer = tell(*who, request.head);
+  answer.head.fields.add("set-cookie",
+                         session_field(request.head, sessions_.open(std::move(*who))));
+  co_return std::move(answer);
 }
 
 }  // namespace strata::roof

@@ -21,7 +21,7 @@ namespace strata::roof {
 
 // Whether the key may look after the whole server. Must not block.
 using Administers =
-    std::function<bool(const std::string& access_key, const http::Exchange& exchange)>;
+    std::function<bool(const std::string& access_key, const http::RequestHead& head)>;
 
 class SignIn {
  public:
@@ -35,18 +35,18 @@ class SignIn {
 
   // Who a request's cookie stands for, or null.
   [[nodiscard]] std::shared_ptr<const SignedIn> who(const http::RequestHead& request);
-  [[nodiscard]] bool is_administrator(const SignedIn& who, const http::Exchange& exchange) const {
-    return administers_(who.keys.access_key, exchange);
+  [[nodiscard]] bool is_administrator(const SignedIn& who, const http::RequestHead& head) const {
+    return administers_(who.keys.access_key, head);
   }
-  [[nodiscard]] async::Task<void> handle(http::Exchange& exchange);
+  // The request outlives the task.
+  [[nodiscard]] front::AnswerTask answer(const front::Request& request);
 
  private:
-  [[nodiscard]] async::Task<void> sign_in(http::Exchange& exchange);
+  [[nodiscard]] front::AnswerTask sign_in(const front::Request& request);
   // Asks the server itself whom the keys stand for; kPermissionDenied: nobody.
-  [[nodiscard]] async::Task<Result<SignedIn>> identify(const http::Exchange& exchange,
+  [[nodiscard]] async::Task<Result<SignedIn>> identify(const front::Request& request,
                                                        sigv4::Keys keys) const;
-  [[nodiscard]] async::Task<void> tell(http::Exchange& exchange, const SignedIn& who,
-                                       http::Fields fields) const;
+  [[nodiscard]] front::Answer tell(const SignedIn& who, const http::RequestHead& head) const;
 
   const SignedCalls& calls_;
   Sessions sessions_;

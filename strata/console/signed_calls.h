@@ -1,5 +1,5 @@
 // SignedCalls: S3, IAM and STS calls that are signed with a session's key and answered by this
-// server's own S3 handler. So everything is decided as for any other client that has the key.
+// server's own S3 dialect. So everything is decided as for any other client that has the key.
 //
 // Thread rule: any loop.
 #pragma once
@@ -7,10 +7,10 @@
 #include <string>
 #include <string_view>
 
+#include "common/front/pipeline.h"
 #include "common/http/server.h"
 #include "common/io/clock.h"
 #include "common/sigv4/client.h"
-#include "strata/console/inner_exchange.h"
 
 namespace strata::roof {
 
@@ -21,32 +21,29 @@ struct OwnCall {
   std::string body{};      // a form, for IAM and STS
   std::string_view service = "s3";
 };
+// All arguments outlive the tasks; `outer` is the browser's request.
 class SignedCalls {
  public:
   // s3 and clock outlive this.
-  SignedCalls(http::Handler& s3, const io::Clock& clock, std::string region)
+  SignedCalls(front::Dialect& s3, const io::Clock& clock, std::string region)
       : s3_(s3), clock_(clock), region_(std::move(region)) {}
 
-  // Answers a browser's request to /console/s3, streamed both ways.
-  [[nodiscard]] async::Task<void> pass(http::Exchange& exchange, const sigv4::Keys& keys) const;
+  // Answers a request to /console/s3, streamed both ways.
+  [[nodiscard]] front::AnswerTask pass(front::Request& outer, const sigv4::Keys& keys) const;
   // Answers a form of IAM or STS.
-  [[nodiscard]] async::Task<void> pass_form(http::Exchange& exchange, const sigv4::Keys& keys,
-                                            const std::string& form) const;
-  // Calls of the console's own, made for whoever sent `outer`. All outlive the task.
-  [[nodiscard]] async::Task<Result<OwnAnswer>> ask(const http::Exchange& outer,
-                                                   const sigv4::Keys& keys,
-                                                   const OwnCall& call) const;
-  // The same with the answer's body going to the sink as it comes.
-  [[nodiscard]] async::Task<Status> ask_into(const http::Exchange& outer, const sigv4::Keys& keys,
-                                             const OwnCall& call, AnswerSink& sink) const;
+  [[nodiscard]] front::AnswerTask pass_form(front::Request& outer, const sigv4::Keys& keys) const;
+  // A call of the console's own. summary: where it is recorded; null: nowhere.
+  [[nodiscard]] front::AnswerTask ask(const front::Request& outer, const sigv4::Keys& keys,
+                                      const OwnCall& call, http::Summary* summary = nullptr) const;
 
   [[nodiscard]] const std::string& region() const noexcept { return region_; }
 
  private:
-  [[nodiscard]] Result<http::RequestHead> signed_head(const OwnCall& call, http::Fields fields,
+  [[nodiscard]] Result<http::RequestHead> signed_head(const http::RequestHead& outer,
+                                                      const OwnCall& call, http::Fields fields,
                                                       const sigv4::Keys& keys) const;
 
-  http::Handler& s3_;
+  const front::Pipeline s3_;
   const io::Clock& clock_;
   const std::string region_;
 };

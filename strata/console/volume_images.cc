@@ -10,7 +10,6 @@
 #include "strata/base/control_paths.h"
 #include "strata/base/data_folder.h"
 #include "strata/console/console_answer.h"
-#include "strata/console/inner_exchange.h"
 #include "strata/console/s3_target.h"
 
 namespace strata::roof {
@@ -66,57 +65,47 @@ nlohmann::json job_json(const ImageJob& job) {
 }
 
 // What the control API says of a volume. All outlive the task.
-async::Task<Result<nlohmann::json>> describe_volume(http::Exchange& exchange,
-                                                    const ImageGround& ground,
+async::Task<Result<nlohmann::json>> describe_volume(const ImageGround& ground,
                                                     const std::string& name) {
-  std::string path = fmt::format("{}/{}", kVolumesPath, name);
-  CO_TRY_ASSIGN(const OwnAnswer answer,
-                co_await ask_handler(ground.control, exchange, std::move(path)));
-  if (answer.status >= 500) {
+  async::MemorySource nothing{Bytes()};
+  front::AnswerTask asked =
+      ground.control.call("GET", fmt::format("{}/{}", kVolumesPath, name), nothing);
+  CO_TRY_ASSIGN(const front::Answer answer, co_await std::move(asked));
+  if (answer.head.status >= 500) {
     co_return Error(Code::kBusy, fmt::format("the volume '{}' cannot be looked up now", name));
   }
-  if (answer.status != 200) {
+  if (answer.head.status != 200) {
     co_return Error(Code::kNotFound, fmt::format("there is no volume '{}'", name));
   }
   co_return codec::parse_json(answer.body, codec::kJsonBytesMax);
 }
 
-async::Task<void> send_image(http::Exchange& exchange, const ImageGround& ground,
+front::AnswerTask send_image(const front::Request& request, const ImageGround& ground,
                              std::string name) {
-  const Result<nlohmann::json> volume = co_await describe_volume(exchange, ground, name);
-  if (!volume.ok()) {
-    co_await respond_failure(exchange, volume.error());
-    co_return;
-  }
-  const std::string writer = volume->value("writer", "");
-  if (!writer.empty() && exchange.request().query != "while_in_use=1") {
-    const std::string why = fmt::format(
-        "the volume is in use for writing by {}: the copy would be of no one moment", writer);
-    co_await respond_error(exchange, 409, "conflict", why);
-    co_return;
+  CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(ground, name));
+  const std::string writer = volume.value("writer", "");
+  if (!writer.empty() && request.head.query != "while_in_use=1") {
+    co_return Error(
+        Code::kConflict,
+        fmt::format("the volume is in use for writing by {}: the copy would be of no one moment",
+                    writer));
   }
   auto open = [&ground, &name] { return ground.open_volume(name); };
-  Result<std::unique_ptr<io::File>> file = co_await ground.pool.run(std::move(open));
-  if (!file.ok()) {
-    co_await respond_failure(exchange, file.error());
-    co_return;
-  }
-  const auto size = volume->value("size_bytes", uint64_t{0});
-  http::ResponseHead head;
-  head.fields.add("content-type", "application/octet-stream");
-  head.fields.add("content-disposition", attachment_named(name + ".raw"));
-  head.fields.add("cache-control", "no-store");
-  FileSource body(ground.pool, std::move(*file), size);
-  // A client that is gone needs no answer.
-  (void)co_await exchange.respond_stream(std::move(head), size, body);
+  CO_TRY_ASSIGN(std::unique_ptr<io::File> file, co_await ground.pool.run(std::move(open)));
+  front::Answer answer = front::text_answer(200, "application/octet-stream", {});
+  answer.head.fields.add("content-disposition", attachment_named(name + ".raw"));
+  answer.head.fields.add("cache-control", "no-store");
+  answer.length = volume.value("size_bytes", uint64_t{0});
+  answer.stream = std::make_unique<FileSource>(ground.pool, std::move(file), *answer.length);
+  co_return std::move(answer);
 }
 
 // The body into the file, as far as the filesystem has room.
-async::Task<Status> receive_image(http::Exchange& exchange, const ImageGround& ground,
+async::Task<Status> receive_image(async::ByteSource& body, const ImageGround& ground,
                                   const host::UnnamedFile& file) {
   uint64_t at = 0;
   while (true) {
-    CO_TRY_ASSIGN(const Bytes piece, co_await exchange.body().next());
+    CO_TRY_ASSIGN(const Bytes piece, co_await body.next());
     if (piece.empty()) co_return Status();
     auto work = [&ground, &file, piece, at]() -> Status {
       TRY_ASSIGN(const io::Space space, ground.files.space(ground.data));
@@ -131,99 +120,67 @@ async::Task<Status> receive_image(http::Exchange& exchange, const ImageGround& g
   }
 }
 
-async::Task<Status> import_body(http::Exchange& exchange, const ImageGround& ground,
-                                const std::string& name) {
+front::AnswerTask import_body(const front::Request& request, const ImageGround& ground,
+                              std::string name) {
   constexpr mode_t kOwnerOnly = 0600;
   constexpr std::string_view kSize = "size_bytes=";
   const std::string folder = volumes_path(ground.data);
-  CO_TRY_ASSIGN(const host::UnnamedFile file,
-                host::UnnamedFile::create(
-                    folder, fmt::format(".incoming-{}.part", exchange.request_id()), kOwnerOnly));
-  CO_TRY(co_await receive_image(exchange, ground, file));
+  CO_TRY_ASSIGN(
+      const host::UnnamedFile file,
+      host::UnnamedFile::create(folder, fmt::format(".incoming-{}.part", request.id), kOwnerOnly));
+  CO_TRY(co_await receive_image(request.body, ground, file));
   ImageWish wish;
   wish.volume = name;
   wish.place = file.path();
-  const std::string_view query = exchange.request().query;
+  const std::string_view query = request.head.query;
   if (query.starts_with(kSize)) {
     wish.size_bytes = parse_u64(query.substr(0, query.find('&')).substr(kSize.size())).value_or(0);
   }
   // Only its name tells a fixed VHD that is cut short from a raw image.
   if (query.ends_with("format=vhd")) wish.format = "vhd";
   auto work = [&ground, &wish] { return ground.jobs.import_now(wish); };
-  co_return co_await ground.pool.run(std::move(work));
+  CO_TRY(co_await ground.pool.run(std::move(work)));
+  CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(ground, name));
+  co_return json_answer(201, volume);
 }
 
-Result<nlohmann::json> start_job(const ImageGround& ground, const std::string& text,
-                                 uint64_t volume_bytes) {
-  TRY_ASSIGN(ImageWish wish, read_image_wish(text));
-  if (wish.is_export) wish.total_bytes = volume_bytes;
-  TRY_ASSIGN(const uint64_t job, ground.jobs.start(std::move(wish)));
-  return nlohmann::json{{"job", job}};
+front::AnswerTask begin_job(const front::Request& request, const ImageGround& ground) {
+  CO_TRY_ASSIGN(const std::string body,
+                co_await http::read_all(request.body, codec::kJsonRequestBytesMax));
+  CO_TRY_ASSIGN(ImageWish wish, read_image_wish(body));
+  if (wish.is_export) {
+    CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(ground, wish.volume));
+    wish.total_bytes = volume.value("size_bytes", uint64_t{0});
+  }
+  auto work = [&] { return ground.jobs.start(std::move(wish)); };
+  CO_TRY_ASSIGN(const uint64_t job, co_await ground.pool.run(std::move(work)));
+  nlohmann::json told;
+  told["job"] = job;
+  co_return json_answer(202, told);
 }
 
-async::Task<void> begin_job(http::Exchange& exchange, const ImageGround& ground) {
-  const Result<std::string> body =
-      co_await http::read_all(exchange.body(), codec::kJsonRequestBytesMax);
-  const Result<ImageWish> wish =
-      body.ok() ? read_image_wish(*body) : Result<ImageWish>(body.error());
-  if (!wish.ok()) {
-    co_await respond_failure(exchange, wish.error());
-    co_return;
-  }
-  uint64_t volume_bytes = 0;
-  if (wish->is_export) {
-    const Result<nlohmann::json> volume = co_await describe_volume(exchange, ground, wish->volume);
-    if (!volume.ok()) {
-      co_await respond_failure(exchange, volume.error());
-      co_return;
-    }
-    volume_bytes = volume->value("size_bytes", uint64_t{0});
-  }
-  auto work = [&] { return start_job(ground, *body, volume_bytes); };
-  const Result<nlohmann::json> begun = co_await ground.pool.run(std::move(work));
-  if (begun.ok()) {
-    co_await respond_json(exchange, 202, *begun);
-  } else {
-    co_await respond_failure(exchange, begun.error());
-  }
-}
-
-}  // namespace
-
-async::Task<void> answer_image_jobs(http::Exchange& exchange, const ImageGround& ground) {
-  if (exchange.request().method == "POST") {
-    co_await begin_job(exchange, ground);
-    co_return;
-  }
+front::AnswerTask list_jobs(const ImageGround& ground) {
   auto work = [&ground] { return ground.jobs.list(); };
   const std::vector<ImageJob> jobs = co_await ground.pool.run(std::move(work));
   nlohmann::json told;
   told["jobs"] = nlohmann::json::array();
   for (const ImageJob& job : jobs) told["jobs"].push_back(job_json(job));
-  co_await respond_json(exchange, 200, told);
+  co_return json_answer(200, told);
 }
 
-async::Task<void> answer_volume_image(http::Exchange& exchange, const ImageGround& ground) {
-  std::string name = volume_in_path(exchange.request().path);
-  if (name.empty()) {
-    co_await respond_error(exchange, 404, "not_found", "a volume has an image and nothing else");
-    co_return;
-  }
-  if (exchange.request().method != "PUT") {
-    co_await send_image(exchange, ground, std::move(name));
-    co_return;
-  }
-  const Status done = co_await import_body(exchange, ground, name);
-  if (!done.ok()) {
-    co_await respond_failure(exchange, done.error());
-    co_return;
-  }
-  const Result<nlohmann::json> volume = co_await describe_volume(exchange, ground, name);
-  if (volume.ok()) {
-    co_await respond_json(exchange, 201, *volume);
-  } else {
-    co_await respond_failure(exchange, volume.error());
-  }
+}  // namespace
+
+front::AnswerTask answer_image_jobs(const front::Request& request, const ImageGround& ground) {
+  return request.head.method == "POST" ? begin_job(request, ground) : list_jobs(ground);
+}
+
+front::AnswerTask answer_volume_image(const front::Request& request, const ImageGround& ground) {
+  const std::string name = volume_in_path(request.head.path);
+  if (name.empty()) co_return Error(Code::kNotFound, "a volume has an image and nothing else");
+  front::AnswerTask work = request.head.method == "PUT" ? import_body(request, ground, name)
+                                                        : send_image(request, ground, name);
+  Result<front::Answer> answer = co_await std::move(work);
+  co_return std::move(answer);
 }
 
 }  // namespace strata::roof

@@ -12,8 +12,8 @@
 #include <string>
 
 #include "common/async/blocking_pool.h"
-#include "common/http/server.h"
 #include "strata/console/image_jobs.h"
+#include "strata/control/control_api.h"
 
 namespace strata::roof {
 
@@ -25,7 +25,7 @@ using OpenVolume = std::function<Result<std::unique_ptr<io::File>>(const std::st
 
 // What the answers work with; all outlive them.
 struct ImageGround {
-  http::Handler& control;  // tells of volumes
+  const ControlHandler& control;  // tells of volumes
   io::FileSystem& files;
   async::BlockingPool& pool;
   ImageJobs& jobs;
@@ -33,9 +33,9 @@ struct ImageGround {
   OpenVolume open_volume;
 };
 
-[[nodiscard]] async::Task<void> answer_image_jobs(http::Exchange& exchange,
+[[nodiscard]] front::AnswerTask answer_image_jobs(const front::Request& request,
                                                   const ImageGround& ground);
-[[nodiscard]] async::Task<void> answer_volume_image(http::Exchange& exchange,
+[[nodiscard]] front::AnswerTask answer_volume_image(const front::Request& request,
                                                     const ImageGround& ground);
 
 }  // namespace strata::roof

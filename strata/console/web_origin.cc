@@ -1,20 +1,12 @@
 #include "strata/console/web_origin.h"
 
 #include "common/base/parse.h"
+#include "common/http/site.h"
 
 namespace strata::roof {
 namespace {
 
 constexpr std::string_view kNoCookie;
-
-// "host" of "host:port"; "[::1]" keeps its brackets.
-std::string_view without_port(std::string_view host) noexcept {
-  const size_t colon = host.rfind(':');
-  const size_t bracket = host.rfind(']');
-  const bool has_port =
-      colon != std::string_view::npos && (bracket == std::string_view::npos || bracket < colon);
-  return has_port ? host.substr(0, colon) : host;
-}
 
 bool is_loopback_number(std::string_view host) noexcept {
   if (!host.starts_with("127.")) return false;
@@ -26,16 +18,17 @@ bool only_reads(const http::RequestHead& request) noexcept {
 }
 
 // Whether the Origin is that of the address that the request went to.
-bool is_own_origin(const http::RequestHead& request, std::string_view origin) noexcept {
-  const std::string_view scheme = request.secure ? "https://" : "http://";
-  return origin.starts_with(scheme) &&
-         ascii_iequals(origin.substr(scheme.size()), request.fields.get("host"));
+bool is_own_origin(const http::RequestHead& request, std::string_view origin) {
+  // A browser on this machine may come past the proxy.
+  const std::string direct =
+      (request.secure ? "https://" : "http://") + std::string(request.fields.get("host"));
+  return ascii_iequals(origin, direct) || ascii_iequals(origin, http::address_of_request(request));
 }
 
 }  // namespace
 
 bool names_this_machine(std::string_view host) noexcept {
-  const std::string_view name = without_port(host);
+  const std::string_view name = http::without_port(host);
   return ascii_iequals(name, "localhost") || name == "[::1]" || is_loopback_number(name);
 }
 
@@ -43,7 +36,7 @@ bool is_safe(const http::RequestHead& request) noexcept {
   return request.secure || names_this_machine(request.fields.get("host"));
 }
 
-bool is_from_own_page(const http::RequestHead& request, SentBy sender) noexcept {
+bool is_from_own_page(const http::RequestHead& request, SentBy sender) {
   // Browsers send this over TLS and to their own machine; other programs don't.
   const std::string_view site = request.fields.get("sec-fetch-site");
   const std::string_view origin = request.fields.get("origin");
@@ -80,7 +73,7 @@ std::string_view cookie_value(const http::Fields& fields, std::string_view name)
 std::string session_cookie(const http::RequestHead& request) {
   const std::string_view host = request.fields.get("host");
   std::string name = "strata_session";
-  const std::string_view port = host.substr(without_port(host).size());
+  const std::string_view port = host.substr(http::without_port(host).size());
   if (port.size() > 1 && parse_u64(port.substr(1))) name.append("_").append(port.substr(1));
   return name;
 }

@@ -25,7 +25,7 @@ inline constexpr std::string_view kConsoleField = "x-strata-console";
 // Whether the request comes from the console's own page, as far as the browser says. What changes
 // something must carry kConsoleField; a form cannot, so there the browser must vouch for it.
 enum class SentBy { kScript, kForm };
-[[nodiscard]] bool is_from_own_page(const http::RequestHead& request, SentBy sender) noexcept;
+[[nodiscard]] bool is_from_own_page(const http::RequestHead& request, SentBy sender);
 
 // The value of a cookie; empty if there is none.
 [[nodiscard]] std::string_view cookie_value(const http::Fields& fields, std::string_view name);

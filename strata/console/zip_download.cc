@@ -8,7 +8,6 @@
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
 #include "common/codec/xml.h"
-#include "strata/console/console_answer.h"
 #include "strata/console/s3_target.h"
 #include "strata/console/zip_writer.h"
 
@@ -16,86 +15,12 @@ namespace strata::roof {
 namespace {
 
 constexpr size_t kZipFormBytesMax = 8 * kMiB;
+constexpr size_t kListingBytesMax = 4 * kMiB;
 constexpr size_t kSendBytes = 64 * kKiB;        // smaller pieces wait for each other
 constexpr size_t kUnreadBytesMax = 256 * kKiB;  // of the text that names what could not be read
 constexpr std::string_view kUnreadName = "NOT IN THIS ARCHIVE.txt";
 
 constexpr std::chrono::sys_seconds kNoTime{};
-
-// An archive on its way to a browser.
-class ZipStream final : public AnswerSink {
- public:
-  ZipStream(http::Exchange& exchange, const ZipWish& wish) : exchange_(exchange), wish_(wish) {}
-
-  // Of the object that is asked for next.
-  void expect(std::string_view key) {
-    key_ = key;
-    std::string_view name = key;
-    if (name.starts_with(wish_.folder)) name.remove_prefix(wish_.folder.size());
-    name_ = zip_name(name);
-  }
-  [[nodiscard]] async::Task<Status> begin(const http::ResponseHead& head) override {
-    is_open_ = head.status == 200;
-    if (!is_open_) {
-      note_unread(head.status);
-      co_return Status();
-    }
-    const auto modified = codec::parse_http_date(head.fields.get("last-modified"));
-    waiting_ += zip_.begin_file(
-        name_, modified ? std::chrono::floor<std::chrono::seconds>(*modified) : kNoTime);
-    co_return Status();
-  }
-  [[nodiscard]] async::Task<Status> take(Bytes piece) override {
-    if (!is_open_) co_return Status();
-    zip_.add(piece);
-    if (waiting_.size() + piece.size() < kSendBytes) {
-      waiting_ += as_text(piece);
-      co_return Status();
-    }
-    CO_TRY(co_await flush());
-    co_return co_await exchange_.send_piece(piece);
-  }
-  // After the object.
-  [[nodiscard]] async::Task<Status> end() {
-    if (std::exchange(is_open_, false)) waiting_ += zip_.end_file();
-    if (zip_.is_full()) {
-      co_return Error(Code::kTooLarge, "the archive has more files than the server keeps track of");
-    }
-    if (waiting_.size() < kSendBytes) co_return Status();
-    co_return co_await flush();
-  }
-  [[nodiscard]] async::Task<Status> finish() {
-    if (!unread_.empty()) {
-      waiting_ += zip_.begin_file(kUnreadName, kNoTime);
-      zip_.add(as_bytes(unread_));
-      waiting_ += unread_;
-      waiting_ += zip_.end_file();
-    }
-    waiting_ += zip_.finish();
-    CO_TRY(co_await flush());
-    co_return co_await exchange_.end_stream();
-  }
-
- private:
-  [[nodiscard]] async::Task<Status> flush() {
-    const std::string text = std::exchange(waiting_, {});
-    co_return co_await exchange_.send_piece(as_bytes(text));
-  }
-  void note_unread(int status) {
-    if (unread_.size() > kUnreadBytesMax) return;
-    const std::string_view why = status == 403 ? "may not be read" : "was not there any more";
-    unread_ += fmt::format("{}: {}\r\n", key_, status == 403 || status == 404 ? why : "failed");
-  }
-
-  http::Exchange& exchange_;
-  const ZipWish& wish_;
-  ZipWriter zip_;
-  std::string waiting_;
-  std::string key_;
-  std::string name_;
-  bool is_open_ = false;
-  std::string unread_;
-};
 
 // A page of the keys below a prefix.
 struct KeyPage {
@@ -103,13 +28,13 @@ struct KeyPage {
   std::string next;  // the token of the next page; empty: this was the last
 };
 
-Result<KeyPage> read_key_page(const OwnAnswer& answer) {
-  if (answer.status != 200) {
-    return Error(answer.status == 403 ? Code::kPermissionDenied : Code::kNotFound,
+Result<KeyPage> read_key_page(const front::Answer& answer) {
+  if (answer.head.status != 200) {
+    return Error(answer.head.status == 403 ? Code::kPermissionDenied : Code::kNotFound,
                  "the bucket cannot be listed");
   }
   TRY_ASSIGN(const codec::XmlElement xml,
-             codec::parse_xml(answer.body, {.bytes_max = CollectedAnswer::kAnswerBytesMax}));
+             codec::parse_xml(answer.body, {.bytes_max = kListingBytesMax}));
   KeyPage page;
   for (const codec::XmlElement& one : xml.children) {
     if (one.name != "Contents") continue;
@@ -131,43 +56,105 @@ OwnCall list_call(const std::string& bucket, const std::string& prefix, const st
   return call;
 }
 
-// What a download needs all along; outlives its tasks.
-struct ZipGround {
-  http::Exchange& exchange;
-  const SignedCalls& calls;
-  const sigv4::Keys& keys;
-  const ZipWish& wish;
-  ZipStream& zip;
-};
-
-async::Task<Status> add_object(const ZipGround& ground, const std::string& key) {
-  ground.zip.expect(key);
-  const OwnCall call{.path = fmt::format("/{}/{}", codec::uri_encode(ground.wish.bucket, true),
-                                         codec::uri_encode(key, false))};
-  CO_TRY(co_await ground.calls.ask_into(ground.exchange, ground.keys, call, ground.zip));
-  co_return co_await ground.zip.end();
-}
-
-async::Task<Status> add_prefix(const ZipGround& ground, const std::string& prefix) {
-  std::string token;
-  do {
-    const OwnCall call = list_call(ground.wish.bucket, prefix, token);
-    CO_TRY_ASSIGN(const OwnAnswer answer,
-                  co_await ground.calls.ask(ground.exchange, ground.keys, call));
-    CO_TRY_ASSIGN(const KeyPage page, read_key_page(answer));
-    for (const std::string& key : page.keys) CO_TRY(co_await add_object(ground, key));
-    token = page.next;
-  } while (!token.empty());
-  co_return Status();
-}
-
-async::Task<Status> add_all(const ZipGround& ground) {
-  for (const std::string& key : ground.wish.keys) CO_TRY(co_await add_object(ground, key));
-  for (const std::string& prefix : ground.wish.prefixes) {
-    CO_TRY(co_await add_prefix(ground, prefix));
+// An archive that is made as it is pulled.
+class ZipSource final : public async::ByteSource {
+ public:
+  ZipSource(const front::Request& request, const SignedCalls& calls, const sigv4::Keys& keys,
+            ZipWish wish)
+      : request_(request), calls_(calls), keys_(keys), wish_(std::move(wish)) {
+    page_.keys = std::move(wish_.keys);
   }
-  co_return co_await ground.zip.finish();
-}
+
+  [[nodiscard]] async::Task<Result<Bytes>> next() override {
+    piece_.clear();
+    while (piece_.size() < kSendBytes && !finished_) {
+      const Status stepped = co_await step();
+      if (stepped.ok()) continue;
+      log::warning("console.zip_failed",
+                   {{"bucket", wish_.bucket}, {"error", stepped.error().message}});
+      co_return stepped.error();
+    }
+    co_return as_bytes(piece_);
+  }
+  [[nodiscard]] bool ended() const noexcept override { return finished_; }
+
+ private:
+  [[nodiscard]] async::Task<Status> step() {
+    if (object_) return read_object();
+    if (next_key_ < page_.keys.size()) return open_object(page_.keys[next_key_++]);
+    return turn_page();
+  }
+
+  [[nodiscard]] async::Task<Status> turn_page() {
+    if (next_prefix_ == wish_.prefixes.size()) {
+      if (!unread_.empty()) {
+        piece_ += zip_.begin_file(kUnreadName, kNoTime);
+        add(as_bytes(unread_));
+        piece_ += zip_.end_file();
+      }
+      piece_ += zip_.finish();
+      finished_ = true;
+      co_return Status();
+    }
+    const OwnCall call = list_call(wish_.bucket, wish_.prefixes[next_prefix_], page_.next);
+    CO_TRY_ASSIGN(const front::Answer answer, co_await calls_.ask(request_, keys_, call));
+    CO_TRY_ASSIGN(page_, read_key_page(answer));
+    next_key_ = 0;
+    if (page_.next.empty()) ++next_prefix_;
+    co_return Status();
+  }
+
+  [[nodiscard]] async::Task<Status> open_object(std::string_view key) {
+    const OwnCall call{.path = fmt::format("/{}/{}", codec::uri_encode(wish_.bucket, true),
+                                           codec::uri_encode(key, false))};
+    CO_TRY_ASSIGN(front::Answer answer, co_await calls_.ask(request_, keys_, call));
+    if (const int status = answer.head.status; status != 200) {
+      const char* const why = status == 403   ? "may not be read"
+                              : status == 404 ? "was not there any more"
+                                              : "failed";
+      if (unread_.size() <= kUnreadBytesMax) unread_ += fmt::format("{}: {}\r\n", key, why);
+      co_return Status();
+    }
+    if (key.starts_with(wish_.folder)) key.remove_prefix(wish_.folder.size());
+    const auto modified = codec::parse_http_date(answer.head.fields.get("last-modified"));
+    piece_ += zip_.begin_file(
+        zip_name(key), modified ? std::chrono::floor<std::chrono::seconds>(*modified) : kNoTime);
+    add(as_bytes(answer.body));
+    object_ = std::move(answer);
+    co_return Status();
+  }
+
+  [[nodiscard]] async::Task<Status> read_object() {
+    Bytes read;
+    if (object_->stream) {
+      CO_TRY_ASSIGN(read, co_await object_->stream->next());
+    }
+    add(read);
+    if (!read.empty()) co_return Status();
+    object_.reset();
+    piece_ += zip_.end_file();
+    if (!zip_.is_full()) co_return Status();
+    co_return Error(Code::kTooLarge, "the archive has more files than the server keeps track of");
+  }
+
+  void add(Bytes content) {
+    zip_.add(content);
+    piece_ += as_text(content);
+  }
+
+  const front::Request& request_;
+  const SignedCalls& calls_;
+  const sigv4::Keys& keys_;
+  ZipWish wish_;
+  KeyPage page_;  // first the keys that were named
+  size_t next_key_ = 0;
+  size_t next_prefix_ = 0;
+  std::optional<front::Answer> object_;  // that is being read
+  ZipWriter zip_;
+  std::string piece_;
+  std::string unread_;
+  bool finished_ = false;
+};
 
 // "photos.zip" of the folder "2026/photos/", else of the bucket.
 std::string archive_name(const ZipWish& wish) {
@@ -205,25 +192,15 @@ Result<ZipWish> read_zip_wish(std::string_view form) {
   return wish;
 }
 
-async::Task<void> respond_zip(http::Exchange& exchange, const SignedCalls& calls,
-                              const sigv4::Keys& keys) {
-  const Result<std::string> form = co_await http::read_all(exchange.body(), kZipFormBytesMax);
-  const Result<ZipWish> wish = form.ok() ? read_zip_wish(*form) : Result<ZipWish>(form.error());
-  if (!wish.ok()) {
-    co_await respond_failure(exchange, wish.error());
-    co_return;
-  }
-  http::ResponseHead head;
-  head.fields.add("content-type", "application/zip");
-  head.fields.add("content-disposition", archive_name(*wish));
-  head.fields.add("cache-control", "no-store");
-  Status sent = co_await exchange.begin_stream(std::move(head));
-  if (!sent.ok()) co_return;
-  ZipStream zip(exchange, *wish);
-  const ZipGround ground{exchange, calls, keys, *wish, zip};
-  sent = co_await add_all(ground);
-  if (sent.ok() || sent.error().code == Code::kClosed) co_return;
-  log::warning("console.zip_failed", {{"bucket", wish->bucket}, {"error", sent.error().message}});
+front::AnswerTask answer_zip(const front::Request& request, const SignedCalls& calls,
+                             const sigv4::Keys& keys) {
+  CO_TRY_ASSIGN(const std::string form, co_await http::read_all(request.body, kZipFormBytesMax));
+  CO_TRY_ASSIGN(ZipWish wish, read_zip_wish(form));
+  front::Answer answer = front::text_answer(200, "application/zip", {});
+  answer.head.fields.add("content-disposition", archive_name(wish));
+  answer.head.fields.add("cache-control", "no-store");
+  answer.stream = std::make_unique<ZipSource>(request, calls, keys, std::move(wish));
+  co_return std::move(answer);
 }
 
 }  // namespace strata::roof

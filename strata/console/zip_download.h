@@ -27,7 +27,8 @@ struct ZipWish {
 // wrong.
 [[nodiscard]] Result<ZipWish> read_zip_wish(std::string_view form);
 
-[[nodiscard]] async::Task<void> respond_zip(http::Exchange& exchange, const SignedCalls& calls,
-                                            const sigv4::Keys& keys);
+// All outlive the answer.
+[[nodiscard]] front::AnswerTask answer_zip(const front::Request& request, const SignedCalls& calls,
+                                           const sigv4::Keys& keys);
 
 }  // namespace strata::roof

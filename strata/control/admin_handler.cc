@@ -6,62 +6,76 @@
 
 namespace strata::roof {
 
-AdminHandler::AdminHandler(const metrics::Registry& registry, std::function<Readiness()> readiness)
-    : registry_(registry), readiness_(std::move(readiness)) {}
+class AdminHandler::Steps final : public front::Steps {
+ public:
+  Steps(front::Request& request, const AdminHandler& admin)
+      : front::Steps(request, "admin"), admin_(admin) {}
 
-AdminHandler::Answer AdminHandler::answer(std::string_view method, std::string_view path) const {
-  Answer out;
-  out.head.fields.add("content-type", "text/plain; charset=utf-8");
-  const bool live = path == "/health/live" || path == "/minio/health/live";
-  const bool readable = path == "/minio/health/cluster/read";
-  const bool ready = path == "/health/ready" || path == "/health" ||
-                     path == "/minio/health/ready" || path == "/minio/health/cluster" || readable;
-  const bool metrics = path == "/metrics" || path.starts_with("/minio/v2/metrics/");
-  if (!live && !ready && !metrics) {
-    out.operation = "NotFound";
-    out.head.status = 404;
-    out.body = "not found: /health/live, /health/ready and /metrics are served here\n";
-  } else if (method != "GET" && method != "HEAD") {
-    out.operation = "MethodNotAllowed";
-    out.head.status = 405;
-    out.head.fields.add("allow", "GET, HEAD");
-    out.body = "use GET\n";
-  } else if (live) {
-    out.operation = "HealthLive";
-    out.body = "live\n";
-  } else if (ready) {
-    const Readiness state = readiness_();
-    out.operation = "HealthReady";
-    out.head.status = (readable ? state.readable : state.ready) ? 200 : 503;
-    out.body = state.why + "\n";
-    // MinIO's names are served on the S3 port too, where paths are nobody's business.
-    const bool for_operators = !path.starts_with("/minio/");
-    for (const std::string& drive : state.drives_away) {
-      if (for_operators) out.body += shown(drive) + "\n";
-    }
-    for (const std::string& volume : state.volumes_failed) {
-      if (for_operators) out.body += shown(volume) + "\n";
-    }
-  } else {
-    out.operation = "Metrics";
-    out.head.fields.set("content-type", "text/plain; version=0.0.4; charset=utf-8");
-    out.body = registry_.render();
+  async::Task<Status> identify() override {
+    const std::string_view path = request_.head.path;
+    const bool ready = path == "/health/ready" || path == "/health" ||
+                       path == "/minio/health/ready" || path == "/minio/health/cluster" ||
+                       path == kReadable;
+    std::string_view& operation = request_.summary.operation;
+    operation = "NotFound";
+    if (path == "/health/live" || path == "/minio/health/live") operation = "HealthLive";
+    if (ready) operation = "HealthReady";
+    if (path == "/metrics" || path.starts_with("/minio/v2/metrics/")) operation = "Metrics";
+    const bool reads = request_.head.method == "GET" || request_.head.method == "HEAD";
+    if (!reads && operation != "NotFound") operation = "MethodNotAllowed";
+    request_.is_public = true;
+    co_return Status();
   }
-  return out;
-}
 
-async::Task<void> AdminHandler::handle(http::Exchange& exchange) {
-  const http::RequestHead& request = exchange.request();
-  Answer out = answer(request.method, request.path);
-  exchange.set_operation(out.operation);
-  // A client that is gone needs no answer.
-  (void)co_await exchange.respond(std::move(out.head), std::move(out.body));
-}
+  front::AnswerTask run() override {
+    const std::string_view operation = request_.summary.operation;
+    if (operation == "HealthLive") co_return plain(200, "live\n");
+    if (operation == "HealthReady") co_return tell_readiness();
+    if (operation == "Metrics") {
+      co_return front::text_answer(200, "text/plain; version=0.0.4; charset=utf-8",
+                                   admin_.registry_.render());
+    }
+    if (operation == "NotFound") {
+      co_return plain(404, "not found: /health/live, /health/ready and /metrics are served here\n");
+    }
+    front::Answer answer = plain(405, "use GET\n");
+    answer.head.fields.add("allow", "GET, HEAD");
+    co_return std::move(answer);
+  }
 
-std::string AdminHandler::refusal(int status, std::string_view why, std::string_view request_id,
-                                  http::Fields& fields) {
-  fields.set("content-type", "text/plain; charset=utf-8");
-  return fmt::format("{} {} (request {})\n", status, why, request_id);
+  [[nodiscard]] front::WireError word(const Error& error) const override {
+    return {503, code_name(error.code), error.message};
+  }
+  [[nodiscard]] front::Answer render(const front::WireError& error,
+                                     const http::Fields& /*told*/) const override {
+    return plain(error.status,
+                 fmt::format("{} {} (request {})\n", error.status, error.message, request_.id));
+  }
+
+ private:
+  static constexpr std::string_view kReadable = "/minio/health/cluster/read";
+
+  static front::Answer plain(int status, std::string text) {
+    return front::text_answer(status, "text/plain; charset=utf-8", std::move(text));
+  }
+
+  [[nodiscard]] front::Answer tell_readiness() const {
+    const std::string_view path = request_.head.path;
+    const Readiness state = admin_.readiness_();
+    std::string text = state.why + "\n";
+    // MinIO's names are served on the S3 port too, where paths are nobody's business.
+    if (!path.starts_with("/minio/")) {
+      for (const std::string& drive : state.drives_away) text += shown(drive) + "\n";
+      for (const std::string& volume : state.volumes_failed) text += shown(volume) + "\n";
+    }
+    return plain((path == kReadable ? state.readable : state.ready) ? 200 : 503, std::move(text));
+  }
+
+  const AdminHandler& admin_;
+};
+
+std::unique_ptr<front::Steps> AdminHandler::begin(front::Request& request) {
+  return std::make_unique<Steps>(request, *this);
 }
 
 }  // namespace strata::roof

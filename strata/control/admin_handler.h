@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "common/http/server.h"
+#include "common/front/dialect.h"
 #include "common/metrics/metrics.h"
 
 namespace strata::roof {
@@ -25,22 +25,16 @@ struct Readiness {
   std::vector<std::string> volumes_failed = {};  // a line for each that is not ok, and why
 };
 
-// Thread rule: handles on any loop; `readiness` is called there and must not block.
-class AdminHandler final : public http::Handler {
+// Thread rule: as front::Dialect; `readiness` is called on the loops and must not block.
+class AdminHandler final : public front::Dialect {
  public:
-  AdminHandler(const metrics::Registry& registry, std::function<Readiness()> readiness);
+  AdminHandler(const metrics::Registry& registry, std::function<Readiness()> readiness)
+      : registry_(registry), readiness_(std::move(readiness)) {}
 
-  [[nodiscard]] async::Task<void> handle(http::Exchange& exchange) override;
-  [[nodiscard]] std::string refusal(int status, std::string_view why, std::string_view request_id,
-                                    http::Fields& fields) override;
+  [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
 
  private:
-  struct Answer {
-    http::ResponseHead head;
-    std::string body;
-    std::string_view operation;
-  };
-  [[nodiscard]] Answer answer(std::string_view method, std::string_view path) const;
+  class Steps;
 
   const metrics::Registry& registry_;
   const std::function<Readiness()> readiness_;

@@ -1,15 +1,16 @@
 #include "strata/control/administrators.h"
 
 #include "common/access/authorize.h"
-#include "objstore/s3/call/request_context.h"
+#include "common/access/global_context.h"
+#include "common/front/dialect.h"
 
 namespace strata::roof {
 
 bool may_administer(const AccessGround& ground, const std::string& access_key,
-                    const http::Exchange& exchange) {
+                    const http::RequestHead& head) {
   const std::shared_ptr<const access::Credential> credential = ground.directory.find(access_key);
   if (!credential || credential->caller.account != ground.directory.owner_account()) return false;
-  access::RequestFacts facts = s3::facts_of(exchange.request(), exchange.peer());
+  access::RequestFacts facts = front::facts_of(head);
   facts.now_ms = ground.clock.wall_now().time_since_epoch().count();
   facts.region = ground.region;
   facts.resource_account = ground.directory.owner_account();

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "common/http/server.h"
+#include "common/http/message.h"
 #include "strata/control/control_access.h"
 
 namespace strata::roof {
@@ -15,6 +15,6 @@ inline constexpr const char* kAdministerAction = "strata:Administer";
 // belong to, whose policies allow kAdministerAction under the conditions of this request. False for
 // a key that is unknown or switched off. Does not block.
 [[nodiscard]] bool may_administer(const AccessGround& ground, const std::string& access_key,
-                                  const http::Exchange& exchange);
+                                  const http::RequestHead& head);
 
 }  // namespace strata::roof

@@ -7,8 +7,7 @@
 #include "common/base/parse.h"
 #include "common/codec/json.h"
 #include "objstore/iam/principals.h"
-#include "objstore/rules/bucket_rules.h"
-#include "objstore/s3/call/request_context.h"
+#include "objstore/wire/permission.h"
 #include "strata/control/control_accounts.h"
 
 namespace strata::roof {
@@ -35,20 +34,18 @@ Result<access::Caller> find_caller(const iam::Directory& directory, const std::s
 
 using Stated = std::map<std::string, std::vector<std::string>, std::less<>>;
 
-// A request that was never made: what the question states of it, and what is known without one.
+// What the question states of a request that was never made.
 class ImaginedContext final : public access::Context {
  public:
-  // Both outlive this.
-  ImaginedContext(const Stated& stated, const access::Context& known)
-      : stated_(stated), known_(known) {}
+  explicit ImaginedContext(Stated stated) : stated_(std::move(stated)) {}
+
   [[nodiscard]] std::optional<std::vector<std::string>> find(std::string_view key) const override {
     const auto found = stated_.find(key);
-    return found == stated_.end() ? known_.find(key) : std::optional(found->second);
+    return found == stated_.end() ? std::nullopt : std::optional(found->second);
   }
 
  private:
-  const Stated& stated_;
-  const access::Context& known_;
+  const Stated stated_;
 };
 
 // {"aws:SourceIp": "10.0.0.1", "aws:TagKeys": ["a", "b"]}, with the keys in lower case.
@@ -72,14 +69,6 @@ Result<Stated> stated_context(const nlohmann::json& request) {
   return stated;
 }
 
-// The bucket as the S3 port sees it.
-Result<rules::BucketRules> rules_of(const AccessGround& ground, const access::Resource& target) {
-  if (target.bucket.empty()) return rules::BucketRules();
-  TRY_ASSIGN(const object::BucketInfo bucket,
-             ground.loops.run(ground.objects.bucket(std::string(target.bucket))));
-  return rules::BucketRulesCache(ground.directory.owner_account()).rules_of(bucket);
-}
-
 // The object that is there; without anything if there is none.
 object::Extras object_of(const AccessGround& ground, const access::Resource& target) {
   if (target.key.empty()) return {};
@@ -97,46 +86,21 @@ access::Resource resource_of(std::string_view named) {
           slash == std::string_view::npos ? std::string_view() : named.substr(slash + 1)};
 }
 
-// A question, understood.
-struct AccessQuestion {
-  access::Caller caller;
-  std::string action;
-  access::Resource target;
-  Stated stated;
-};
-
-// The same decision as on the S3 port.
-Result<access::Decision> decide(const AccessGround& ground, const AccessQuestion& question,
-                                access::Trace& trace) {
-  const access::Resource& target = question.target;
-  const bool no_bucket = target.bucket.empty() || question.action == "s3:CreateBucket";
-  rules::BucketRules rules;
+// The same decision as for a request.
+Result<access::Decision> decide(const AccessGround& ground, const access::Caller& caller,
+                                const std::string& action, const access::Resource& target,
+                                const access::Context& imagined, access::Trace& trace) {
+  const wire::Service service{ground.objects, ground.directory, ground.clock, ground.region};
+  wire::Bucket bucket;
   object::Extras object;
-  if (!no_bucket) {
-    TRY_ASSIGN(rules, rules_of(ground, target));
+  if (!target.bucket.empty() && action != "s3:CreateBucket") {
+    TRY_ASSIGN(bucket, ground.loops.run(service.find_bucket(std::string(target.bucket))));
     object = object_of(ground, target);
   }
-  access::RequestFacts facts;
-  facts.now_ms = ground.clock.wall_now().time_since_epoch().count();
-  facts.region = ground.region;
-  facts.resource_account = rules.owner;
-  const std::string method = question.action == "s3:PutObject" ? "PUT" : "GET";
-  const http::Fields no_fields;
-  const s3::Query no_query;
-  const s3::Stated nothing_stated;
-  const s3::RequestContext known({*question.caller.principal, method, no_fields, no_query}, facts,
-                                 &object.tags, nothing_stated);
-  const ImaginedContext context(question.stated, known);
-  if (no_bucket) {
-    return access::authorize_own(question.caller, question.action, target.arn(), context, &trace);
-  }
-  access::ObjectSide side;
-  side.owner = object.owner;
-  if (!object.acl.empty()) {
-    TRY_ASSIGN(side.acl, access::decode_acl(object.acl));
-  }
-  return access::authorize(question.caller, question.action, target, context,
-                           {rules.owner, *rules.access, &side}, &trace);
+  return wire::decide(
+      {.service = service, .caller = caller, .imagined = &imagined},
+      {.rules = bucket.rules, .action = action, .key = target.key, .new_bucket = target.bucket},
+      &object, &trace);
 }
 
 Result<nlohmann::json> explain(const AccessGround& ground, const std::string& text) {
@@ -149,13 +113,13 @@ Result<nlohmann::json> explain(const AccessGround& ground, const std::string& te
     TRY_ASSIGN(account, codec::json_string(request, "account"));
   }
   TRY_ASSIGN(account, account_id(ground.directory, account));
-  AccessQuestion question;
-  TRY_ASSIGN(question.caller, find_caller(ground.directory, account, user));
-  TRY_ASSIGN(question.stated, stated_context(request));
-  question.action = action;
-  question.target = resource_of(named);
+  TRY_ASSIGN(const access::Caller caller, find_caller(ground.directory, account, user));
+  TRY_ASSIGN(Stated stated, stated_context(request));
+  const ImaginedContext imagined(std::move(stated));
+
   access::Trace trace;
-  TRY_ASSIGN(const access::Decision decision, decide(ground, question, trace));
+  TRY_ASSIGN(const access::Decision decision,
+             decide(ground, caller, action, resource_of(named), imagined, trace));
   return nlohmann::json{
       {"allowed", decision.allowed}, {"decision", decision.explain()}, {"trace", trace}};
 }

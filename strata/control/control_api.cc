@@ -9,12 +9,28 @@
 namespace strata::roof {
 namespace {
 
-std::string error_body(const Error& error) {
-  nlohmann::json body;
-  body["error"]["code"] = std::string(code_name(error.code));
-  body["error"]["message"] = error.message;
-  return codec::dump_json(body);
+std::string error_body(std::string_view code, std::string_view message) {
+  return codec::dump_json({{"error", {{"code", code}, {"message", message}}}});
 }
+
+// The socket's mode has decided who may call.
+class SocketSteps final : public ControlSteps {
+ public:
+  SocketSteps(front::Request& request, const ControlHandler& handler)
+      : ControlSteps(request, "control"), handler_(handler) {}
+
+  async::Task<Status> identify() override {
+    request_.summary.operation = "Control";
+    request_.is_public = true;
+    co_return Status();
+  }
+  front::AnswerTask run() override {
+    return handler_.call(request_.head.method, request_.head.path, request_.body);
+  }
+
+ private:
+  const ControlHandler& handler_;
+};
 
 // Whether the path is the prefix or below it.
 bool is_under(std::string_view path, std::string_view prefix) {
@@ -24,7 +40,7 @@ bool is_under(std::string_view path, std::string_view prefix) {
 }  // namespace
 
 ControlAnswer control_error(const Error& error) {
-  return {control_status(error.code), error_body(error)};
+  return {control_status(error.code), error_body(code_name(error.code), error.message)};
 }
 
 int control_status(Code code) noexcept {
@@ -62,44 +78,39 @@ void ControlHandler::mount(std::string prefix, ControlRoute route) {
   routes_.emplace_back(std::move(prefix), std::move(route));
 }
 
-ControlHandler::Answer ControlHandler::answer(const std::string& method, const std::string& path,
-                                              const std::string& body) const {
+ControlAnswer ControlHandler::answer(const std::string& method, const std::string& path,
+                                     const std::string& body) const {
   if (path == "/v1/status") {
     if (method == "GET") return {200, codec::dump_json(status_())};
   } else {
     for (const auto& [prefix, route] : routes_) {
       if (is_under(path, prefix)) return route(method, path, body);
     }
-    return {404, error_body(Error(Code::kNotFound, "the control socket has no " + path))};
+    return control_error(Error(Code::kNotFound, "the control socket has no " + path));
   }
-  return {405, error_body(Error(Code::kUnsupported, path + " does not take " + method))};
+  return control_error(Error(Code::kUnsupported, path + " does not take " + method));
 }
 
-async::Task<void> ControlHandler::handle(http::Exchange& exchange) {
-  exchange.set_operation("Control");
-  http::ResponseHead head;
-  head.fields.add("content-type", "application/json");
-  Result<std::string> body = co_await http::read_all(exchange.body(), codec::kJsonRequestBytesMax);
-  if (!body.ok()) {
-    head.status = control_status(body.error().code);
-    std::string text = error_body(body.error());
-    (void)co_await exchange.respond(std::move(head), std::move(text));
-    co_return;
-  }
-  std::string method = exchange.request().method;
-  std::string path = exchange.request().path;
-  auto work = [this, method = std::move(method), path = std::move(path), text = std::move(*body)] {
-    return answer(method, path, text);
-  };
-  Answer out = co_await pool_.run(std::move(work));
-  head.status = out.status;
-  (void)co_await exchange.respond(std::move(head), std::move(out.body));
+std::unique_ptr<front::Steps> ControlHandler::begin(front::Request& request) {
+  return std::make_unique<SocketSteps>(request, *this);
 }
 
-std::string ControlHandler::refusal(int, std::string_view why, std::string_view,
-                                    http::Fields& fields) {
-  fields.set("content-type", "application/json");
-  return error_body(Error(Code::kInvalidArgument, std::string(why)));
+front::AnswerTask ControlHandler::call(std::string method, std::string path,
+                                       async::ByteSource& body) const {
+  CO_TRY_ASSIGN(const std::string text, co_await http::read_all(body, codec::kJsonRequestBytesMax));
+  auto work = [&] { return answer(method, path, text); };
+  ControlAnswer out = co_await pool_.run(std::move(work));
+  co_return front::text_answer(out.status, "application/json", std::move(out.body));
+}
+
+front::WireError ControlSteps::word(const Error& error) const {
+  return {control_status(error.code), code_name(error.code), error.message};
+}
+
+front::Answer ControlSteps::render(const front::WireError& error,
+                                   const http::Fields& /*told*/) const {
+  return front::text_answer(error.status, "application/json",
+                            error_body(error.code, error.message));
 }
 
 }  // namespace strata::roof

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "common/async/blocking_pool.h"
-#include "common/http/server.h"
+#include "common/front/dialect.h"
 
 namespace strata::roof {
 
@@ -29,8 +29,18 @@ struct ControlAnswer {
 using ControlRoute = std::function<ControlAnswer(const std::string& method, const std::string& path,
                                                  const std::string& body)>;
 
-// Thread rule: mounted before it serves; handles on any loop; `status` is called on a pool thread.
-class ControlHandler final : public http::Handler {
+// Errors in this API's form, which the console's calls have too.
+class ControlSteps : public front::Steps {
+ public:
+  using Steps::Steps;
+  [[nodiscard]] front::WireError word(const Error& error) const override;
+  [[nodiscard]] front::Answer render(const front::WireError& error,
+                                     const http::Fields& told) const override;
+};
+
+// Thread rule: mounted before it serves; then as front::Dialect; `status` is called on a pool
+// thread.
+class ControlHandler final : public front::Dialect {
  public:
   // pool outlives the handler.
   ControlHandler(async::BlockingPool& pool, std::function<nlohmann::json()> status);
@@ -38,15 +48,15 @@ class ControlHandler final : public http::Handler {
   // The route answers `prefix` and everything below it ("/v1/workers", "/v1/workers/scrub").
   void mount(std::string prefix, ControlRoute route);
 
-  [[nodiscard]] async::Task<void> handle(http::Exchange& exchange) override;
-  [[nodiscard]] std::string refusal(int status, std::string_view why, std::string_view request_id,
-                                    http::Fields& fields) override;
+  [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
+  // For whoever was found to be allowed it. The body outlives the task.
+  [[nodiscard]] front::AnswerTask call(std::string method, std::string path,
+                                       async::ByteSource& body) const;
 
  private:
-  using Answer = ControlAnswer;
   // Blocks on files.
-  [[nodiscard]] Answer answer(const std::string& method, const std::string& path,
-                              const std::string& body) const;
+  [[nodiscard]] ControlAnswer answer(const std::string& method, const std::string& path,
+                                     const std::string& body) const;
 
   async::BlockingPool& pool_;
   const std::function<nlohmann::json()> status_;

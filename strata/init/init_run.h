@@ -5,6 +5,7 @@
 #include <string>
 
 #include "blockdev/volume/catalog.h"
+#include "common/front/dialect.h"
 #include "strata/control/control_access.h"
 #include "strata/options/credentials.h"
 
@@ -14,7 +15,7 @@ struct InitGround {
   io::FileSystem& files;
   AccessGround access;
   volume::Catalog& volumes;
-  http::Handler& s3;  // a listener of its own serves it meanwhile, on a Unix socket in `data`
+  front::Dialect& s3;  // a listener of its own serves it meanwhile, on a Unix socket in `data`
   metrics::Registry& registry;
   const Credentials& owner;
   std::string region;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 
@@ -95,8 +96,16 @@ Credentials built_in_pair(Like like) {
 }  // namespace
 
 bool Credentials::well_known() const {
-  return built_in || password.size() < kPasswordBytesMin || password == kMinioBuiltIn ||
-         password == kDevelopmentPassword;
+  const auto is_known = [](const std::string& secret) {
+    return secret.size() < kPasswordBytesMin || secret == kMinioBuiltIn ||
+           secret == kDevelopmentPassword;
+  };
+  return built_in || is_known(password) ||
+         std::ranges::any_of(others, is_known, &KeyPair::password);
+}
+
+bool any_key_is_owner(const ServeOptions& options, const Credentials& credentials) {
+  return options.like == Like::kLocalStack && credentials.built_in && !options.behind_proxy();
 }
 
 bool Credentials::trusts(LocalClients clients) const {
@@ -143,6 +152,12 @@ Result<Credentials> choose_credentials(
     TRY(check_pair(names.user, user, names.password, password));
     TRY(check_length(options, names.user, user, names.password, password));
     return Credentials{user, password, false, names.source};
+  }
+  if (!weak_ones_will_do(options) && options.behind_proxy()) {
+    return Error(Code::kPermissionDenied,
+                 "with --public-url or --trusted-proxy other machines reach this server, so the "
+                 "built-in development credentials are refused: set STRATA_ROOT_USER and "
+                 "STRATA_ROOT_PASSWORD, or accept them with --weak-credentials anywhere");
   }
   if (!weak_ones_will_do(options)) {
     return Error(

@@ -29,7 +29,7 @@ struct Credentials {
   std::string password;     // secret: printed only if built_in
   bool built_in = false;    // a development pair, which everybody knows
   std::string_view source;  // which names they came from, for the start-up lines
-  // Built-in pairs of other servers, good for the same: programs bring them along.
+  // Good for the same: other servers' built-in pairs, or the AWS_* pair beside MinIO's older one.
   std::vector<KeyPair> others{};
 
   // Whether somebody who was told nothing could guess them.
@@ -38,6 +38,9 @@ struct Credentials {
   // as the option says, else where the pair is a built-in one, however it was set.
   [[nodiscard]] bool trusts(LocalClients clients) const;
 };
+
+// As on LocalStack no secret counts; the built-in pair says that only this machine can ask.
+[[nodiscard]] bool any_key_is_owner(const ServeOptions& options, const Credentials& credentials);
 
 // The content of the file that the variable NAME_FILE names, else the variable NAME, else empty.
 [[nodiscard]] Result<std::string> secret_variable(const std::string& name);

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "common/http/site.h"
 #include "objstore/replica/membership.h"
 #include "strata/options/drive_paths.h"
 
@@ -308,7 +309,41 @@ Status apply_index_cache(ServeOptions& into, Values values) {
 Status apply_domains(ServeOptions& into, Values values) {
   if (values.size() > kListItemsMax)
     return bad_value(fmt::format("more than {} names", kListItemsMax));
-  into.domains.assign(values.begin(), values.end());
+  into.domains.clear();
+  for (const std::string& name : values) into.domains.push_back(ascii_lower(name));
+  return {};
+}
+
+Status apply_public_urls(ServeOptions& into, Values values) {
+  constexpr auto kListeners =
+      std::to_array<std::string_view>({"s3", "website", "gcs", "azure", "gce", "admin"});
+  for (const std::string& item : values) {
+    const size_t equals = item.find('=');
+    const bool named = equals < item.find(':');
+    const std::string listener = named ? ascii_lower(item.substr(0, equals)) : "s3";
+    if (std::ranges::find(kListeners, listener) == kListeners.end()) {
+      return bad_value(
+          fmt::format("'{}' is none of s3, website, gcs, azure, gce, admin", listener));
+    }
+    TRY_ASSIGN(std::string url, http::parse_public_url(item.substr(named ? equals + 1 : 0)));
+    if (!into.public_urls.emplace(listener, std::move(url)).second) {
+      return bad_value(fmt::format("the listener {} has two addresses", listener));
+    }
+  }
+  return {};
+}
+
+Status apply_trusted_proxies(ServeOptions& into, Values values) {
+  if (values.size() > kListItemsMax) {
+    return bad_value(fmt::format("more than {} addresses", kListItemsMax));
+  }
+  for (const std::string& item : values) {
+    const std::optional<Network> network = parse_network(item);
+    if (!network) {
+      return bad_value(fmt::format("'{}' is not an address, as in 127.0.0.1 or 10.0.0.0/8", item));
+    }
+    into.trusted_proxies.push_back(*network);
+  }
   return {};
 }
 

@@ -49,6 +49,8 @@ using Values = std::span<const std::string>;
 [[nodiscard]] Status apply_memory(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_index_cache(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_domains(ServeOptions& into, Values values);
+[[nodiscard]] Status apply_public_urls(ServeOptions& into, Values values);
+[[nodiscard]] Status apply_trusted_proxies(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_buckets(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_volume_cache(ServeOptions& into, Values values);
 [[nodiscard]] Status apply_root_user(ServeOptions& into, Values values);

@@ -92,6 +92,25 @@ Status check_cluster(const ServeOptions& options) {
                   other));
 }
 
+Status derive_other_clouds(ServeOptions& options) {
+  // Whoever switches S3 off wants no objects served but where he says.
+  if (options.s3) {
+    if (!options.gcs_given) options.gcs = HostPort{"127.0.0.1", kGcsPort};
+    if (!options.azure_given) options.azure = HostPort{"127.0.0.1", kAzurePort};
+    if (!options.gce_given) options.gce = HostPort{"127.0.0.1", kGcePort};
+  }
+  if (!options.behind_proxy()) return {};
+  if (options.gcs_clients == LocalClients::kLocal ||
+      options.azure_clients == LocalClients::kLocal) {
+    return bad_options(fmt::format(
+        "--{}-clients local would make every client of the proxy the owner: leave it out where "
+        "--public-url or --trusted-proxy is set",
+        options.gcs_clients == LocalClients::kLocal ? "gcs" : "azure"));
+  }
+  options.gcs_clients = options.azure_clients = LocalClients::kKeys;
+  return {};
+}
+
 Status derive(ServeOptions& options) {
   if (options.data.empty()) return bad_options("--data: the name of the data folder is empty");
   options.drives_given = !options.drives.empty();
@@ -104,9 +123,7 @@ Status derive(ServeOptions& options) {
   options.rbd_pool_given = !options.rbd_pool.empty();
   if (!options.rbd_pool_given) options.rbd_pool = options.store_pool;
   options.kms_key_file_given = !options.kms_key_file.empty();
-  if (!options.gcs_given) options.gcs = HostPort{"127.0.0.1", kGcsPort};
-  if (!options.azure_given) options.azure = HostPort{"127.0.0.1", kAzurePort};
-  if (!options.gce_given) options.gce = HostPort{"127.0.0.1", kGcePort};
+  TRY(derive_other_clouds(options));
   if (options.kms_key_file.empty()) options.kms_key_file = io::join_path(options.data, "keys");
   derive_memory(options);
   if (!options.nbd_socket) {
@@ -118,7 +135,7 @@ Status derive(ServeOptions& options) {
     return bad_options("TLS needs both --tls-cert and --tls-key");
   }
   if (!options.sigv2_given) {
-    const bool local = !options.s3 || options.s3->is_loopback();
+    const bool local = !options.s3 || (options.s3->is_loopback() && !options.behind_proxy());
     options.sigv2 = local ? SignatureV2::kOn : SignatureV2::kUrls;
   }
   TRY(derive_nbd_tls(options));
@@ -136,12 +153,17 @@ Status derive(ServeOptions& options) {
 
 }  // namespace
 
+std::string ServeOptions::public_url(std::string_view listener) const {
+  const auto found = public_urls.find(listener);
+  return found == public_urls.end() ? std::string() : found->second;
+}
+
 bool ServeOptions::only_loopback() const {
   for (const std::optional<HostPort>* listener :
        {&s3, &admin, &nbd, &website, &gcs, &gcs_plain, &azure, &gce}) {
     if (listener->has_value() && !(*listener)->is_loopback()) return false;
   }
-  return true;
+  return !behind_proxy();
 }
 
 std::string OptionSpec::variable() const {
@@ -226,6 +248,10 @@ Status OptionValues::read_secret_files(io::FileSystem& files) {
 
 const std::vector<std::string>& OptionValues::given(std::string_view key) const {
   return entries_.at(find_option_by_key(key).value()).values;
+}
+
+bool OptionValues::is_foreign(std::string_view key) const {
+  return entries_.at(find_option_by_key(key).value()).layer == Layer::kForeign;
 }
 
 std::string OptionValues::origin(size_t option) const {

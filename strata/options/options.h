@@ -19,6 +19,7 @@
 #include "blockdev/nbd/negotiation.h"
 #include "common/base/bytes.h"
 #include "common/base/log.h"
+#include "common/base/network.h"
 #include "common/base/parse.h"
 #include "common/base/result.h"
 #include "common/io/file_system.h"
@@ -87,11 +88,13 @@ struct ServeOptions {
   bool gce_given = false;       // as for Cloud Storage
   std::optional<HostPort> nbd;
   std::optional<std::string> nbd_socket;
+  std::map<std::string, std::string, std::less<>> public_urls;  // by listener, as "s3"
+  std::vector<Network> trusted_proxies;
   Like like = Like::kStrata;
   std::string region = "us-east-1";
   bool any_region = true;                 // nobody named one: clients may
   std::string account;                    // of the server's own keys
-  std::vector<std::string> domains;       // BUCKET.DOMAIN addresses a bucket
+  std::vector<std::string> domains;       // BUCKET.DOMAIN addresses a bucket; in lower case
   std::vector<std::string> cors_origins;  // as given; see web_origins
   bool cors_given = false;
   TlsFiles tls_files;                         // for S3; certificate and key, or neither
@@ -132,6 +135,12 @@ struct ServeOptions {
   bool weak_credentials_anywhere = false;  // else only where nobody but this machine connects
   bool public_metrics = false;             // on the S3 port too, where MinIO has them
 
+  // Empty: the listener has none.
+  [[nodiscard]] std::string public_url(std::string_view listener) const;
+  // Then a connection from this machine may be anybody's.
+  [[nodiscard]] bool behind_proxy() const {
+    return !public_urls.empty() || !trusted_proxies.empty();
+  }
   // True while no TCP listener can be reached from another machine.
   [[nodiscard]] bool only_loopback() const;
 };
@@ -159,7 +168,7 @@ struct OptionSpec {
 // Position in the table, or nullopt. `key` is the TOML key.
 [[nodiscard]] std::optional<size_t> find_option_by_key(std::string_view key) noexcept;
 
-inline constexpr size_t kOptionCount = 58;
+inline constexpr size_t kOptionCount = 60;
 
 // Values as text, each from the highest layer that gave one.
 class OptionValues {
@@ -175,6 +184,8 @@ class OptionValues {
   [[nodiscard]] Status read_secret_files(io::FileSystem& files);
   // What was given for the option of that TOML key; empty: nothing.
   [[nodiscard]] const std::vector<std::string>& given(std::string_view key) const;
+  // Whether that came from another server's variable.
+  [[nodiscard]] bool is_foreign(std::string_view key) const;
   // Parses everything and derives what was left open. kInvalidArgument says where the bad value
   // came from and what would be good.
   [[nodiscard]] Result<ServeOptions> resolve() const;

@@ -12,6 +12,7 @@
 #include "common/base/thread.h"
 #include "common/io/filesystem_traits.h"
 #include "common/io/posix_file_system.h"
+#include "objstore/s3/s3_dialect.h"
 #include "strata/base/version.h"
 #include "strata/control/administrators.h"
 #include "strata/control/control_access.h"
@@ -137,51 +138,62 @@ http::ServerLimits House::web_limits() noexcept {
   return limits;
 }
 
-Result<std::unique_ptr<front::WebServer>> House::open_web(const char* wire, const HostPort& address,
-                                                          http::Handler& handler,
-                                                          front::WebServer::More more) {
-  Result<async::Listener> listener = async::Listener::tcp(address);
-  if (!listener.ok()) return listen_error(listener.error(), wire);
-  http::ServerLimits limits = web_limits();
-  // Who looks after the server comes in small numbers, and gets in where its users have to wait.
-  if (std::string_view(wire) == "admin") limits.connections_max = kOperatorConnectionsMax;
-  return std::make_unique<front::WebServer>(wire, *loops_, std::move(*listener), handler, registry_,
-                                            limits, more);
+Status House::open_apis(bool by_default) {
+  // The console shows the requests, and nobody else.
+  const bool shown = options_.admin && options_.console != ConsoleUse::kOff;
+  const front::WebServer::More plain{.recent = shown ? &recent_requests_ : nullptr};
+  const front::WebServer::More secure{.tls = certificate_ ? &certificate_->current() : nullptr,
+                                      .recent = plain.recent};
+  const http::ServerLimits limits = web_limits();
+  const OtherClouds& others = other_clouds_;
+  const Listeners::Row rows[] = {
+      {"s3", options_.s3, aws_port_.get(), false, limits, secure},
+      {"website", options_.website, &objects_->website(), false, limits, plain},
+      {"gcs", options_.gcs, others.gcs.get(), !options_.gcs_given, limits, secure},
+      {"gcs_plain", options_.gcs_plain, others.gcs.get(), false, limits, plain},
+      {"azure", options_.azure, others.azure.get(), !options_.azure_given, limits, secure},
+      {"gce", options_.gce, others.gce.get(), !options_.gce_given, limits, secure},
+  };
+  for (const Listeners::Row& row : rows) {
+    if (row.by_default == by_default) TRY(web_->open(row));
+  }
+  return {};
 }
 
 Status House::open_admin(const AccessGround& access) {
-  http::Handler* handler = admin_handler_.get();
+  Listeners::Row row{"admin", options_.admin, admin_handler_.get(), false, web_limits()};
   if (options_.console != ConsoleUse::kOff) {
     ConsoleFacts facts;
     facts.version = kVersion;
     facts.region = options_.region;
-    if (s3_server_) facts.s3 = HostPort{options_.s3->host, s3_server_->port()};
+    facts.s3 = web_->address("s3");
+    facts.s3_public_url = options_.public_url("s3");
     facts.s3_tls = facts.tls = certificate_ != nullptr;
     facts.insecure = options_.console == ConsoleUse::kInsecure;
     // Where any key signs for the owner it administers for the owner.
-    const bool any_key = options_.like == Like::kLocalStack && credentials_.built_in;
-    auto administers = [this, access, any_key](const std::string& key, const auto& exchange) {
-      return may_administer(access, any_key ? credentials_.user : key, exchange);
+    const bool any_key = any_key_is_owner(options_, credentials_);
+    auto administers = [this, access, any_key](const std::string& key, const auto& head) {
+      return may_administer(access, any_key ? credentials_.user : key, head);
     };
     comparison_ =
         std::make_unique<Comparison>(*files_, clock_, io::join_path(options_.data, "compare"));
     images_ = std::make_unique<ImageJobs>(*files_, options_.data);
     console_ = std::make_unique<ConsoleHandler>(
-        ConsoleGround{*admin_handler_, objects_->handler(), *control_handler_, recent_requests_,
-                      clock_, random_, *pool_, *comparison_, *images_, *files_, options_.data,
+        ConsoleGround{*admin_handler_, objects_->s3(), *control_handler_, recent_requests_, clock_,
+                      random_, *pool_, *comparison_, *images_, *files_, options_.data,
                       std::move(administers),
                       [this](const std::string& volume) {
                         return exports::open_volume_file(blocks_->catalog(), volume);
                       }},
         std::move(facts));
-    handler = console_.get();
+    row.dialect = console_.get();
+    if (certificate_) row.more.tls = &certificate_->current();
   }
-  const tls::CurrentContext* const tls =
-      console_ && certificate_ ? &certificate_->current() : nullptr;
   // Health and metrics stay as they are for those who ask in the clear.
-  TRY_ASSIGN(admin_server_,
-             open_web("admin", *options_.admin, *handler, {.tls = tls, .clear_too = true}));
-  return {};
+  row.more.clear_too = true;
+  // Who looks after the server comes in small numbers, and gets in where its users have to wait.
+  row.limits.connections_max = kOperatorConnectionsMax;
+  return web_->open(std::move(row));
 }
 
 // What a cluster does itself is refused.
@@ -205,12 +217,8 @@ void House::mount_drives() {
 }
 
 Status House::mount_volumes() {
-  const ControlRoute volumes = with_instances(
-      with_ublk(with_exports(volumes_route(blocks_->catalog()), blocks_->vhost_exports()),
-                blocks_->ublk_devices()),
-      blocks_->instances(), blocks_->catalog());
   const std::string owner = objects_->directory().owner_account();
-  control_handler_->mount(kVolumesPath, volumes);
+  control_handler_->mount(kVolumesPath, volumes_route(blocks_->volumes()));
   control_handler_->mount(kImageFilesPath, image_files_route(blocks_->catalog()));
   const cloud::CloudGround ground{
       blocks_->catalog(),
@@ -223,8 +231,8 @@ Status House::mount_volumes() {
       absolute_path(options_.data),
       blocks_->server_id(),
       owner,
-      volumes,
-      objects_->keys(),
+      blocks_->volumes(),
+      cloud_help(objects_->keys(), absolute_path(options_.data)),
       blocks_->instances(),
       [this](const std::string& volume) { blocks_->disconnect(volume); },
       options_.cloud_state_delay};
@@ -261,19 +269,13 @@ Status House::open_servers() {
   if (!options_.tls_files.certificate.empty()) {
     TRY_ASSIGN(certificate_, CertificateWatch::start(*files_, options_.tls_files, {"http/1.1"}));
   }
-  if (options_.s3) {
-    const tls::CurrentContext* tls = certificate_ ? &certificate_->current() : nullptr;
-    s3_front_ = std::make_unique<S3Front>(objects_->handler(), *admin_handler_, objects_->objects(),
-                                          options_.public_metrics);
-    // The console shows them, and nobody else.
-    const bool shown = options_.admin && options_.console != ConsoleUse::kOff;
-    TRY_ASSIGN(s3_server_, open_web("s3", *options_.s3, *s3_front_,
-                                    {.tls = tls, .recent = shown ? &recent_requests_ : nullptr}));
-  }
-  if (options_.website) {
-    TRY_ASSIGN(website_server_, open_web("website", *options_.website, objects_->website(), {}));
-  }
-  TRY(open_other_clouds());
+  aws_port_ = std::make_unique<AwsPort>(objects_->s3(), *cloud_front_, *admin_handler_,
+                                        objects_->objects(), options_.public_metrics);
+  TRY_ASSIGN(other_clouds_,
+             OtherClouds::open(options_, credentials_,
+                               {objects_->service(), *cloud_front_, *files_, random_}));
+  web_ = std::make_unique<Listeners>(options_, *loops_, registry_);
+  TRY(open_apis(false));
   if (options_.admin) TRY(open_admin(access));
   TRY_ASSIGN(async::Listener control,
              async::Listener::unix_socket(control_socket_path(options_.data), 0600));
@@ -282,39 +284,15 @@ Status House::open_servers() {
   control_server_ = std::make_unique<front::WebServer>(
       "control", *loops_, std::move(control), *control_handler_, registry_, control_limits);
   TRY(blocks_->start(options_));
+  TRY(open_apis(true));  // last, so that they take no port that was asked for
   if (!options_.init.empty()) {
-    TRY(run_init(options_.init, {*files_, access, blocks_->catalog(), objects_->handler(),
-                                 registry_, credentials_, options_.region, options_.data}));
+    TRY(run_init(options_.init, {*files_, access, blocks_->catalog(), objects_->s3(), registry_,
+                                 credentials_, options_.region, options_.data}));
   }
   TRY(crew_->start());
   cloud_front_->start();
-  if (s3_server_) s3_server_->start();
-  if (website_server_) website_server_->start();
-  if (gcs_front_) gcs_front_->start();
-  if (azure_front_) azure_front_->server().start();
-  if (gce_front_) gce_front_->server().start();
-  if (admin_server_) admin_server_->start();
+  web_->start();
   control_server_->start();
-  return {};
-}
-
-Status House::open_other_clouds() {
-  TRY_ASSIGN(gcs_front_,
-             GcsFront::open(options_, credentials_,
-                            {*objects_, *loops_, registry_, clock_, memory_, random_, *files_},
-                            web_limits(), certificate_ ? &certificate_->current() : nullptr));
-  TRY_ASSIGN(azure_front_,
-             AzureFront::open(options_, credentials_,
-                              {*objects_, *loops_, registry_, clock_, memory_, random_, *files_},
-                              web_limits(), certificate_ ? &certificate_->current() : nullptr));
-  TRY_ASSIGN(gce_front_,
-             GceFront::open(options_, credentials_,
-                            {{cloud_front_->volumes(), cloud_front_->snapshots(),
-                              cloud_front_->images(), *pool_, objects_->directory(), &memory_},
-                             *loops_,
-                             registry_,
-                             *files_},
-                            web_limits(), certificate_ ? &certificate_->current() : nullptr));
   return {};
 }
 
@@ -326,30 +304,22 @@ void House::stop(Deadline deadline) {
     log::warning("workers.stop", {{"error", stopped.error().to_string()}});
   }
   cloud_front_->stop();
-  if (s3_server_) s3_server_->stop(deadline);
-  if (website_server_) website_server_->stop(deadline);
-  if (gcs_front_) gcs_front_->stop(deadline);
-  if (azure_front_) azure_front_->server().stop(deadline);
-  if (gce_front_) gce_front_->server().stop(deadline);
+  web_->stop_apis(deadline);
   blocks_->stop(deadline);
   if (comparison_) comparison_->end();
   if (images_) images_->stop();
   // Last, so that health and status answer while the others drain.
   control_server_->stop(deadline);
-  if (admin_server_) admin_server_->stop(deadline);
+  web_->stop_admin(deadline);
 }
 
 std::vector<ListenerStatus> House::listeners() const {
-  const BannerFacts bound = facts();
   std::vector<ListenerStatus> out;
-  if (bound.s3) out.push_back({"s3", bound.s3->to_string()});
-  if (bound.website) out.push_back({"website", bound.website->to_string()});
-  if (bound.gcs) out.push_back({"gcs", bound.gcs->to_string()});
-  if (bound.azure) out.push_back({"azure", bound.azure->to_string()});
-  if (bound.gce) out.push_back({"gce", bound.gce->to_string()});
-  if (bound.admin) out.push_back({"admin", bound.admin->to_string()});
-  if (bound.nbd) out.push_back({"nbd", bound.nbd->to_string()});
-  if (bound.nbd_socket) out.push_back({"nbd_socket", *bound.nbd_socket});
+  for (const char* wire : {"s3", "website", "gcs", "azure", "gce", "admin"}) {
+    if (const auto address = web_->address(wire)) out.push_back({wire, address->to_string()});
+  }
+  if (const auto address = blocks_->tcp()) out.push_back({"nbd", address->to_string()});
+  if (const auto path = blocks_->socket()) out.push_back({"nbd_socket", *path});
   out.push_back({"control", control_socket_path(options_.data)});
   return out;
 }
@@ -372,13 +342,7 @@ ServerStatus House::status() const {
   out.warnings = warnings_;
   out.listeners = listeners();
   out.nbd_tls = nbd_tls_name(options_.nbd_tls);
-  for (const front::WebServer* server :
-       {s3_server_.get(), website_server_.get(), admin_server_.get()}) {
-    if (server != nullptr) out.http_connections += server->connections();
-  }
-  if (gcs_front_) out.http_connections += gcs_front_->server().connections();
-  if (azure_front_) out.http_connections += azure_front_->server().connections();
-  if (gce_front_) out.http_connections += gce_front_->server().connections();
+  out.http_connections = web_->connections();
   out.nbd_connections = blocks_->connections();
   return out;
 }
@@ -387,12 +351,12 @@ BannerFacts House::facts() const {
   BannerFacts out;
   out.version = kVersion;
   out.data = options_.data;
-  if (s3_server_) out.s3 = HostPort{options_.s3->host, s3_server_->port()};
-  if (website_server_) out.website = HostPort{options_.website->host, website_server_->port()};
-  if (gcs_front_) out.gcs = HostPort{options_.gcs->host, gcs_front_->server().port()};
-  if (azure_front_) out.azure = HostPort{options_.azure->host, azure_front_->server().port()};
-  if (gce_front_) out.gce = HostPort{options_.gce->host, gce_front_->server().port()};
-  if (admin_server_) out.admin = HostPort{options_.admin->host, admin_server_->port()};
+  out.s3 = web_->address("s3");
+  out.website = web_->address("website");
+  out.gcs = web_->address("gcs");
+  out.azure = web_->address("azure");
+  out.gce = web_->address("gce");
+  out.admin = web_->address("admin");
   out.console = console_ != nullptr;
   out.s3_tls = certificate_ != nullptr;
   out.nbd = blocks_->tcp();

@@ -23,16 +23,15 @@
 #include "strata/control/control_api.h"
 #include "strata/control/server_status.h"
 #include "strata/move/move_worker.h"
-#include "strata/serve/azure_front.h"
+#include "strata/serve/aws_port.h"
 #include "strata/serve/banner.h"
 #include "strata/serve/block_half.h"
 #include "strata/serve/certificate_watch.h"
 #include "strata/serve/cloud_front.h"
-#include "strata/serve/gce_front.h"
-#include "strata/serve/gcs_front.h"
+#include "strata/serve/listeners.h"
 #include "strata/serve/memory_watch.h"
 #include "strata/serve/object_half.h"
-#include "strata/serve/s3_front.h"
+#include "strata/serve/other_clouds.h"
 
 namespace strata::roof {
 
@@ -59,15 +58,11 @@ class House {
   House(ServeOptions options, Credentials credentials);
   [[nodiscard]] Status open_rooms();
   [[nodiscard]] Status open_servers();
-  // What Google's and Azure's clients ask for.
-  [[nodiscard]] Status open_other_clouds();
+  // The clouds' APIs: those that were asked for, or those that are there by default.
+  [[nodiscard]] Status open_apis(bool by_default);
   // What the verbs ask of volumes, and of drives.
   [[nodiscard]] Status mount_volumes();
   void mount_drives();
-  [[nodiscard]] Result<std::unique_ptr<front::WebServer>> open_web(const char* wire,
-                                                                   const HostPort& address,
-                                                                   http::Handler& handler,
-                                                                   front::WebServer::More more);
   // Health and metrics, and the console if the options want it.
   [[nodiscard]] Status open_admin(const AccessGround& access);
   [[nodiscard]] http::ServerLimits web_limits() noexcept;
@@ -105,19 +100,15 @@ class House {
   std::unique_ptr<worker::Crew> crew_;
   std::unique_ptr<CloudFront> cloud_front_;
   std::unique_ptr<AdminHandler> admin_handler_;
-  std::unique_ptr<S3Front> s3_front_;
+  std::unique_ptr<AwsPort> aws_port_;
+  OtherClouds other_clouds_;
   std::unique_ptr<ControlHandler> control_handler_;
-  front::RecentRequests recent_requests_;  // on the S3 port
+  front::RecentRequests recent_requests_;  // to the clouds' APIs
   std::unique_ptr<Comparison> comparison_;
   std::unique_ptr<ImageJobs> images_;
   std::unique_ptr<ConsoleHandler> console_;        // null: switched off
   std::unique_ptr<CertificateWatch> certificate_;  // null: S3 is served in the clear
-  std::unique_ptr<front::WebServer> s3_server_;
-  std::unique_ptr<front::WebServer> website_server_;
-  std::unique_ptr<GcsFront> gcs_front_;      // null: Google Cloud Storage is not served
-  std::unique_ptr<AzureFront> azure_front_;  // null: Azure Blob Storage is not served
-  std::unique_ptr<GceFront> gce_front_;      // null: Compute Engine is not served
-  std::unique_ptr<front::WebServer> admin_server_;
+  std::unique_ptr<Listeners> web_;
   std::unique_ptr<front::WebServer> control_server_;
   std::atomic<bool> draining_{false};
   std::atomic<int64_t> ready_ms_{0};

@@ -11,8 +11,8 @@
 #include "objstore/object/object_store.h"
 #include "objstore/object/upload_expiry.h"
 #include "objstore/replica/members/replica_set.h"
-#include "objstore/s3/s3_handler.h"
-#include "objstore/website/website_handler.h"
+#include "objstore/s3/s3_dialect.h"
+#include "objstore/website/website_dialect.h"
 #include "strata/control/public_bucket.h"
 #include "strata/move/move_worker.h"
 #include "strata/places/snapshot_bucket.h"
@@ -109,16 +109,12 @@ s3::Config s3_config(const ServeOptions& options, const Credentials& credentials
   s3::Config config;
   config.new_buckets = options.new_buckets_open ? s3::NewBuckets::kOpen : s3::NewBuckets::kClosed;
   config.list_usable_buckets = options.list_usable_buckets;
-  config.region = options.region;
   config.any_region = options.any_region;
   config.domains = options.domains;
   config.signature_version2 = options.sigv2 == SignatureV2::kOn;
   config.version2_in_urls = options.sigv2 == SignatureV2::kUrls;
   config.cors_origins = web_origins(options, credentials);
-  // As on LocalStack no secret counts; the built-in pair says that only this machine can ask.
-  if (options.like == Like::kLocalStack && credentials.built_in) {
-    config.open_key = credentials.user;
-  }
+  if (any_key_is_owner(options, credentials)) config.open_key = credentials.user;
   config.lifecycle_day = options.lifecycle_day;
   return config;
 }
@@ -135,8 +131,9 @@ struct ObjectHalf::Impl {
   std::unique_ptr<object::ObjectStore> objects;
   std::unique_ptr<object::UploadExpiry> expiry;  // null: uploads stay
   std::unique_ptr<lifecycle::LifecycleWorker> lifecycle;
-  std::unique_ptr<s3::S3Handler> handler;
-  std::unique_ptr<website::WebsiteHandler> website;
+  std::optional<wire::Service> service;
+  std::unique_ptr<s3::S3Dialect> s3;
+  std::unique_ptr<website::WebsiteDialect> website;
   std::vector<std::unique_ptr<LeasedWorker>> leased;
 
   [[nodiscard]] replica::Store& store() const {
@@ -201,18 +198,14 @@ Result<std::unique_ptr<ObjectHalf>> ObjectHalf::open(const ServeOptions& options
   }
   impl->lifecycle = std::make_unique<lifecycle::LifecycleWorker>(
       *impl->objects, ground.clock, options.lifecycle_day, run_on_loop);
-  s3::Config config = s3_config(options, credentials);
-  config.keys = &impl->keys();
-  config.memory = &ground.memory;
+  const s3::Config config = s3_config(options, credentials);
   TRY(ground.loops.run(ensure_buckets(*impl->objects, options, config.new_buckets)));
-  impl->handler =
-      std::make_unique<s3::S3Handler>(*impl->objects, *impl->directory, *impl->query_api,
-                                      std::move(config), ground.clock, ground.random);
-  website::Config site;
-  site.region = options.region;
-  site.domains = options.domains;
-  impl->website = std::make_unique<website::WebsiteHandler>(*impl->objects, std::move(site),
-                                                            ground.clock, ground.random);
+  const wire::Service& service =
+      impl->service.emplace(wire::Service{*impl->objects, *impl->directory, ground.clock,
+                                          options.region, &impl->keys(), &ground.memory});
+  impl->s3 = std::make_unique<s3::S3Dialect>(service, *impl->query_api, config, ground.random);
+  impl->website =
+      std::make_unique<website::WebsiteDialect>(service, options.domains, ground.random);
   if (replica::Gateways* const others = impl->store().gateways()) {
     for (worker::Worker* const worker : {static_cast<worker::Worker*>(impl->expiry.get()),
                                          static_cast<worker::Worker*>(impl->lifecycle.get())}) {
@@ -223,12 +216,12 @@ Result<std::unique_ptr<ObjectHalf>> ObjectHalf::open(const ServeOptions& options
   return std::unique_ptr<ObjectHalf>(new ObjectHalf(std::move(impl)));
 }
 
-http::Handler& ObjectHalf::handler() noexcept {
-  return *impl_->handler;
+const wire::Service& ObjectHalf::service() const noexcept {
+  return *impl_->service;
 }
 
-void ObjectHalf::add_service(s3::OtherService& service) {
-  impl_->handler->add_service(service);
+s3::S3Dialect& ObjectHalf::s3() noexcept {
+  return *impl_->s3;
 }
 
 replica::Store& ObjectHalf::store() noexcept {
@@ -248,7 +241,7 @@ encryption::KeyRing& ObjectHalf::keys() noexcept {
   return impl_->keys();
 }
 
-http::Handler& ObjectHalf::website() noexcept {
+front::Dialect& ObjectHalf::website() noexcept {
   return *impl_->website;
 }
 

@@ -1,4 +1,4 @@
-// The object half, composed: drives, replica set, object store and the S3 handler.
+// The object half, composed: drives, replica set, object store and S3.
 #pragma once
 
 #include <memory>
@@ -8,13 +8,14 @@
 #include "common/async/loop_threads.h"
 #include "common/base/memory_account.h"
 #include "common/base/random.h"
-#include "common/http/server.h"
+#include "common/front/dialect.h"
 #include "common/io/clock.h"
 #include "common/io/file_system.h"
 #include "common/io/space_ledger.h"
 #include "common/metrics/metrics.h"
 #include "common/worker/worker.h"
 #include "objstore/replica/members/replica_set.h"
+#include "objstore/wire/service.h"
 #include "strata/base/drive_list.h"
 #include "strata/options/credentials.h"
 #include "strata/options/options.h"
@@ -32,7 +33,7 @@ class Directory;
 }
 
 namespace strata::s3 {
-class OtherService;
+class S3Dialect;
 }
 
 namespace strata::roof {
@@ -62,11 +63,11 @@ class ObjectHalf {
   ObjectHalf(const ObjectHalf&) = delete;
   ObjectHalf& operator=(const ObjectHalf&) = delete;
 
-  [[nodiscard]] http::Handler& handler() noexcept;
-  // Another service of AWS on the same port; before the first request.
-  void add_service(s3::OtherService& service);
+  // What every object API works with.
+  [[nodiscard]] const wire::Service& service() const noexcept;
+  [[nodiscard]] s3::S3Dialect& s3() noexcept;
   // Buckets as websites.
-  [[nodiscard]] http::Handler& website() noexcept;
+  [[nodiscard]] front::Dialect& website() noexcept;
   // Null: a cluster has the objects.
   [[nodiscard]] replica::ReplicaSet* drives() noexcept;
   [[nodiscard]] replica::Store& store() noexcept;

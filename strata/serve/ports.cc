@@ -4,7 +4,8 @@
 
 #include <array>
 
-#include "common/base/log.h"
+#include "common/async/socket.h"
+#include "strata/serve/port_offers.h"
 
 namespace strata::roof {
 
@@ -21,16 +22,22 @@ Status check_ports(const ServeOptions& options) {
   }};
   std::vector<async::Listener> free;  // kept until the end: two options may name one address
   std::vector<std::pair<Error, std::string_view>> taken;
+  std::vector<uint16_t> offered;
   for (const auto& [address, option] : listeners) {
     if (!address) continue;
     Result<async::Listener> listener = async::Listener::tcp(*address);
     if (listener.ok()) {
       free.push_back(std::move(*listener));
+    } else if (is_offered(address->port)) {
+      offered.push_back(address->port);
     } else {
       taken.emplace_back(listener.error(), option);
     }
   }
-  if (taken.empty()) return {};
+  if (taken.empty()) {
+    for (const uint16_t port : offered) take_offered(port);
+    return {};
+  }
   if (taken.size() == 1) return listen_error(taken.front().first, taken.front().second);
   std::string all;
   std::string names;
@@ -41,17 +48,6 @@ Status check_ports(const ServeOptions& options) {
   return Error(
       taken.front().first.code, taken.front().first.reason,
       fmt::format("{}. Stop what listens there, or name other addresses with {}", all, names));
-}
-
-Result<std::optional<async::Listener>> listen_if_free(const std::optional<HostPort>& address,
-                                                      bool given, std::string_view option) {
-  if (!address) return std::optional<async::Listener>();
-  Result<async::Listener> listener = async::Listener::tcp(*address);
-  if (listener.ok()) return std::optional<async::Listener>(std::move(*listener));
-  if (given) return listen_error(listener.error(), option);
-  log::info(fmt::format("{}.off", option),
-            {{"why", listener.error().message}, {"choose", fmt::format("--{} HOST:PORT", option)}});
-  return std::optional<async::Listener>();
 }
 
 }  // namespace strata::roof

@@ -79,6 +79,12 @@ Result<ServeOptions> gather_options(const ServeArguments& arguments, const Minio
   }
   TRY(values.read_secret_files(files));
   TRY_ASSIGN(ServeOptions options, values.resolve());
+  // Unless MinIO was asked for, its variables may be meant for another program: they add to what is
+  // served and take nothing away.
+  if (options.like != Like::kMinio) {
+    if (values.is_foreign("region")) options.any_region = true;
+    if (values.is_foreign("domain")) options.domains.emplace_back("localhost");
+  }
   options.public_metrics = minio.public_metrics();
   options.gcs_plain = arguments.gcs_plain;
   if (options.init.empty()) options.init = arguments.init;
@@ -143,6 +149,16 @@ Result<Credentials> find_credentials(const ServeArguments& arguments, const Mini
     return found == of_aws.end() ? minio.find(name) : found->second.c_str();
   };
   Result<Credentials> found = choose_credentials(options, variable);
+  // Only MINIO_ROOT_USER in the environment takes the place of the AWS_* pair.
+  if (found.ok() && found->source.starts_with("MINIO_") && options.like != Like::kMinio &&
+      get_variable("MINIO_ROOT_USER") == nullptr) {
+    const Result<Credentials> beside = choose_credentials(options, [&](const char* name) {
+      return of_aws.contains(name) ? variable(name) : nullptr;
+    });
+    if (beside.ok() && !beside->built_in && beside->user != found->user) {
+      found->others.push_back({beside->user, beside->password});
+    }
+  }
   if (found.ok() || found.error().code != Code::kPermissionDenied ||
       !stay_on_loopback(arguments, options)) {
     return found;

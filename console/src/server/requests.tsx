@@ -1,4 +1,4 @@
-// The last requests on the S3 port, as they come.
+// The last requests to the clouds' APIs, as they come.
 import { useEffect, useRef, useState } from "react";
 import { callJson, reasonOf } from "../api/http";
 import { address } from "../app/route";
@@ -9,6 +9,7 @@ import { bytes, latency, visibleName } from "../ui/format";
 interface Request {
   id: number; time_ms: number; method: string; path: string; operation: string; status: number;
   duration_us: number; bytes_in: number; bytes_out: number; access_key: string;
+  api: string; caller: string; error: string;
 }
 
 const keptMost = 1000;
@@ -17,7 +18,8 @@ const clock = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" });
 
 // Every word has to be somewhere in the line; a status such as 4xx means all of them.
 export function matches(one: Request, filter: string): boolean {
-  const line = `${one.method} ${one.path} ${one.operation} ${one.access_key}`.toLowerCase();
+  const line = [one.method, one.path, one.operation, one.access_key, one.api, one.caller, one.error]
+    .join(" ").toLowerCase();
   return filter.toLowerCase().split(/\s+/).filter(Boolean).every((word) =>
     (/^[1-5]xx$/.test(word) ? String(one.status)[0] === word[0]
       : /^[1-5]\d\d$/.test(word) && String(one.status) === word) || line.includes(word));
@@ -81,7 +83,7 @@ export function Requests() {
       <Problem text={error} />
       {found.length === 0 ? <Empty icon="server" title={list.length ? "No request fits the filter"
         : "No requests yet"}>
-        <p>Requests on the S3 port appear here as they come.</p></Empty>
+        <p>Requests to S3, GCS, Azure, websites and the disk APIs appear here as they come.</p></Empty>
       : <table className="table tight requests fold">
         <thead><tr><th scope="col">Time</th><th scope="col">Status</th><th scope="col">Request</th>
           <th scope="col">Took</th><th scope="col" className="wide_only">Bytes</th>
@@ -92,11 +94,12 @@ export function Requests() {
             <td><Badge kind={one.status >= 500 ? "bad" : one.status >= 400 ? "warning" : ""}>
               {one.status}</Badge></td>
             <td className="path"><strong>{one.method}</strong> <bdi>{visibleName(one.path)}</bdi>
-              <small>{one.operation}{one.status === 403 && <> <a href={whyAddress(one)}>why?</a></>}</small>
-                </td>
+              <small>{one.api !== "s3" && `${one.api} `}{one.operation}{one.error && `: ${one.error}`}
+                {one.status === 403 && one.api === "s3" && <> <a href={whyAddress(one)}>why?</a></>}</small></td>
             <td>{latency(one.duration_us / 1e6)}</td>
             <td className="wide_only">{bytes(one.bytes_in + one.bytes_out)}</td>
-            <td className="wide_only"><code>{one.access_key || "–"}</code></td>
+            <td className="wide_only"><code title={one.caller}>
+              {one.access_key || one.caller.split(/[/:]/).pop() || "–"}</code></td>
           </tr>
         ))}</tbody>
       </table>}

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/io/posix_file_system.h"
+#include "strata/control/admin_handler.h"
 #include "tests/support/temp_folder.h"
 #include "tests/unit/s3/s3_fixture.h"
 
@@ -15,35 +16,22 @@ namespace {
 using s3::Headers;
 using s3::Reply;
 
-// Answers with the path, so that a test sees that it was asked.
-class EchoHandler final : public http::Handler {
- public:
-  explicit EchoHandler(std::string name) : name_(std::move(name)) {}
-  [[nodiscard]] async::Task<void> handle(http::Exchange& exchange) override {
-    (void)co_await exchange.respond({}, name_ + " " + exchange.request().path);
-  }
-  [[nodiscard]] std::string refusal(int /*status*/, std::string_view why, std::string_view /*id*/,
-                                    http::Fields& /*fields*/) override {
-    return std::string(why);
-  }
-
- private:
-  const std::string name_;
-};
-
 class Console : public s3::S3Fixture {
  protected:
   Console() {
     facts_.version = "1";
     facts_.region = "us-east-1";
     facts_.s3 = HostPort{"0.0.0.0", 9000};
+    control_.mount("/v1", [](const std::string&, const std::string& path, const std::string&) {
+      return ControlAnswer{200, "control " + path};
+    });
     begin();
   }
   void begin() {
     console_ = std::make_unique<ConsoleHandler>(
-        ConsoleGround{others_, *handler_, control_, requests_, clock_, random_, pool_, comparison_,
+        ConsoleGround{others_, *dialect_, control_, requests_, clock_, random_, pool_, comparison_,
                       images_, files_, folder_.path(),
-                      [this](const std::string& key, const http::Exchange& /*exchange*/) {
+                      [this](const std::string& key, const http::RequestHead& /*head*/) {
                         return administers_ && key == s3::kKey;
                       },
                       [](const std::string& volume) -> Result<std::unique_ptr<io::File>> {
@@ -65,7 +53,8 @@ class Console : public s3::S3Fixture {
     if (!cookie_.empty()) head.fields.add("cookie", cookie_);
     for (const auto& [name, value] : headers) head.fields.set(name, value);
     s3::FakeExchange exchange(std::move(head), std::move(body), 777);
-    const Result<void> done = async::run_until_complete(*loop_, console_->handle(exchange));
+    front::Pipeline pipeline(*console_);
+    const Result<void> done = async::run_until_complete(*loop_, pipeline.handle(exchange));
     CHECK(done.ok() && exchange.responded());
     return {exchange.answer->status, exchange.answer->fields, std::move(exchange.sent)};
   }
@@ -82,10 +71,11 @@ class Console : public s3::S3Fixture {
 
   strata::testing::TempFolder folder_;
   io::PosixFileSystem files_;
-  EchoHandler others_{"others"};
-  EchoHandler control_{"control"};
+  metrics::Registry registry_;
+  AdminHandler others_{registry_, [] { return Readiness(); }};
   front::RecentRequests requests_;
   async::BlockingPool pool_{"test", 1};
+  ControlHandler control_{pool_, [] { return nlohmann::json(); }};
   Comparison comparison_{files_, clock_, folder_.path() + "/compare"};
   ImageJobs images_{files_, folder_.path()};
   ConsoleFacts facts_;
@@ -97,8 +87,8 @@ class Console : public s3::S3Fixture {
 };
 
 TEST_F(Console, what_is_not_its_own_goes_on_to_others) {
-  EXPECT_EQ(ask("GET", "/health/live").body, "others /health/live");
-  EXPECT_EQ(ask("GET", "/consoles").body, "others /consoles");
+  EXPECT_EQ(ask("GET", "/health/live").body, "live\n");
+  EXPECT_TRUE(ask("GET", "/consoles").body.starts_with("not found: /health"));
 }
 
 TEST_F(Console, signing_in_gives_a_cookie_that_scripts_and_other_sites_do_not_get) {
@@ -244,8 +234,8 @@ TEST_F(Console, only_administrators_reach_the_control_api) {
 TEST_F(Console, requests_are_told_once_and_without_secrets) {
   http::RequestHead head;
   head.fields.add("authorization", "AWS4-HMAC-SHA256 Credential=AK/20261223/r/s3/x, Signature=top");
-  http::ExchangeRecord record;
-  record.operation = "GetObject";
+  const http::Summary summary{.api = "s3", .operation = "GetObject", .caller = "somebody"};
+  http::ExchangeRecord record{summary};
   record.path = "/bucket/key";
   record.head = &head;
   for (size_t i = 0; i < front::RecentRequests::kKept + 5; ++i) requests_.add(record);
@@ -255,6 +245,7 @@ TEST_F(Console, requests_are_told_once_and_without_secrets) {
   EXPECT_EQ(told["requests"].size(), front::RecentRequests::kKept);
   EXPECT_EQ(told["requests"][0]["id"], 6);
   EXPECT_EQ(told["requests"][0]["access_key"], "AK");
+  EXPECT_EQ(told["requests"][0]["caller"], "somebody");
   EXPECT_EQ(reply.body.find("top"), std::string::npos);
   const std::string next = "/console/requests?after=" + told["last"].dump();
   EXPECT_TRUE(nlohmann::json::parse(ask("GET", next).body)["requests"].empty());

@@ -27,7 +27,7 @@ class Control : public ::testing::Test {
     loops_ = *async::LoopThreads::start(2);
     handler_ =
         std::make_unique<ControlHandler>(pool_, [] { return nlohmann::json{{"version", "0"}}; });
-    handler_->mount(kVolumesPath, volumes_route(*catalog_));
+    handler_->mount(kVolumesPath, volumes_route(exports::VolumeService(*catalog_)));
     server_ = std::make_unique<front::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),
         *handler_, registry_, http::ServerLimits{});

@@ -1,0 +1,105 @@
+#include "strata/serve/aws_port.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "objstore/s3/s3_dialect.h"
+#include "strata/base/version.h"
+#include "strata/control/control_api.h"
+#include "strata/serve/minio_admin.h"
+
+namespace strata::roof {
+namespace {
+
+constexpr std::string_view kMinioBucket = "minio";
+constexpr std::string_view kMinioHealth = "/minio/health/";
+constexpr std::string_view kMinioMetrics = "/minio/v2/metrics/";
+constexpr std::string_view kLocalStackPaths = "/_localstack/";
+
+bool only_reads(const http::RequestHead& request) {
+  return request.method == "GET" || request.method == "HEAD";
+}
+
+bool is_signed(const http::RequestHead& request) {
+  return request.fields.find("authorization") != nullptr ||
+         request.query.find("Signature=") != std::string::npos;
+}
+
+// What LocalStack and MinIO say of themselves.
+class OtherServersSteps final : public ControlSteps {
+ public:
+  explicit OtherServersSteps(front::Request& request) : ControlSteps(request, "s3") {}
+
+  async::Task<Status> identify() override {
+    request_.summary.operation = of_localstack() ? "LocalStackInfo" : "MinioAdmin";
+    request_.is_public = true;
+    co_return Status();
+  }
+  front::AnswerTask run() override {
+    const std::string& path = request_.head.path;
+    if (of_localstack())
+      co_return front::text_answer(200, "application/json", localstack_answer(path));
+    co_return front::text_answer(501, "application/json", minio_admin_refusal(path));
+  }
+
+ private:
+  [[nodiscard]] bool of_localstack() const {
+    return request_.head.path.starts_with(kLocalStackPaths);
+  }
+};
+
+}  // namespace
+
+std::string localstack_answer(std::string_view path) {
+  path.remove_prefix(std::min(path.size(), kLocalStackPaths.size()));
+  if (path == "health") {
+    return fmt::format(
+        R"({{"services": {{"ec2": "available", "iam": "available", "s3": "available", )"
+        R"("sts": "available"}}, )"
+        R"("edition": "strata", "version": "{}"}})",
+        kVersion);
+  }
+  if (path == "info") return fmt::format(R"({{"version": "{}", "edition": "strata"}})", kVersion);
+  if (path == "init" || path == "init/ready") return R"({"completed": true, "scripts": []})";
+  return {};
+}
+
+async::Task<front::Dialect*> AwsPort::choose(const http::RequestHead& head) {
+  // No coroutine of its own: nearly every request is S3's.
+  if (head.path.starts_with("/minio/") || head.path.starts_with(kLocalStackPaths)) {
+    return choose_by_path(head);
+  }
+  front::Dialect* const of_disks = disks_.dialect_for(head, s3::named_service(head));
+  return (of_disks != nullptr ? *of_disks : s3_).choose(head);
+}
+
+async::Task<front::Dialect*> AwsPort::choose_by_path(const http::RequestHead& head) {
+  const std::string_view path = head.path;
+  // No bucket's name has an underscore.
+  if (path.starts_with(kLocalStackPaths) && only_reads(head) && !localstack_answer(path).empty()) {
+    co_return this;
+  }
+  if (path.starts_with(kMinioAdminPaths)) {
+    std::string bucket(kMinioBucket);
+    const Result<object::BucketInfo> there = co_await objects_.bucket(std::move(bucket));
+    if (!there.ok() && there.error().code == Code::kNotFound) co_return this;
+  }
+  const bool for_admin =
+      path.starts_with(kMinioHealth) || (public_metrics_ && path.starts_with(kMinioMetrics));
+  if (for_admin && only_reads(head) && !is_signed(head)) {
+    object::VersionName name{
+        std::string(kMinioBucket), std::string(path.substr(kMinioBucket.size() + 2)), {}};
+    const Result<object::ObjectInfo> there = co_await objects_.describe(std::move(name));
+    if (!there.ok()) co_return &admin_;
+  }
+  co_return &s3_;
+}
+
+std::unique_ptr<front::Steps> AwsPort::begin(front::Request& request) {
+  // What HTTP itself refuses has no path, and is refused in S3's words.
+  if (request.head.path.empty()) return s3_.begin(request);
+  return std::make_unique<OtherServersSteps>(request);
+}
+
+}  // namespace strata::roof

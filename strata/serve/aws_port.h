@@ -1,0 +1,44 @@
+// AwsPort: whose a request on the S3 port is. Beside S3 with IAM and STS there are EC2 and EBS, and
+// what other servers answer there without a signature:
+//
+//   GET /minio/health/live, /ready, /cluster, /cluster/read      as on the admin port
+//   GET /minio/v2/metrics/cluster and its neighbours              if the options say so
+//   GET /_localstack/health, /_localstack/info, /_localstack/init
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "common/front/dialect.h"
+#include "objstore/object/object_store.h"
+#include "strata/serve/cloud_front.h"
+
+namespace strata::roof {
+
+// Thread rule: as front::Dialect.
+class AwsPort final : public front::Dialect {
+ public:
+  // All outlive this. admin: answers health and metrics.
+  AwsPort(front::Dialect& s3, const CloudFront& disks, front::Dialect& admin,
+          object::ObjectStore& objects, bool public_metrics)
+      : s3_(s3), disks_(disks), admin_(admin), objects_(objects), public_metrics_(public_metrics) {}
+
+  [[nodiscard]] async::Task<front::Dialect*> choose(const http::RequestHead& head) override;
+  [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
+
+ private:
+  // A path that other servers have for themselves is theirs, unless it is a key of a bucket that is
+  // called the same.
+  [[nodiscard]] async::Task<front::Dialect*> choose_by_path(const http::RequestHead& head);
+
+  front::Dialect& s3_;
+  const CloudFront& disks_;
+  front::Dialect& admin_;
+  object::ObjectStore& objects_;
+  const bool public_metrics_;
+};
+
+// The JSON that LocalStack answers at this path; empty: nothing of its own.
+[[nodiscard]] std::string localstack_answer(std::string_view path);
+
+}  // namespace strata::roof

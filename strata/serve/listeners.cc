@@ -1,0 +1,81 @@
+#include "strata/serve/listeners.h"
+
+#include <fmt/format.h>
+
+#include "common/base/log.h"
+
+namespace strata::roof {
+namespace {
+
+// For the requests under way on a port that is given up.
+constexpr std::chrono::seconds kGiveUpTime{3};
+
+void log_off(const std::string& wire, std::string_view why) {
+  log::info(wire + ".off", {{"why", why}, {"choose", fmt::format("--{} HOST:PORT", wire)}});
+}
+
+}  // namespace
+
+Status Listeners::open(Row row) {
+  if (!row.address || row.dialect == nullptr) return {};
+  Result<async::Listener> listener = async::Listener::tcp(*row.address);
+  if (!listener.ok() && row.by_default) {
+    log_off(row.wire, listener.error().message);
+    return {};
+  }
+  const std::string option = row.wire.substr(0, row.wire.find('_'));  // "gcs" of "gcs_plain"
+  if (!listener.ok()) return listen_error(listener.error(), option);
+  row.more.site = {options_.trusted_proxies, options_.public_url(option)};
+  auto server = std::make_unique<front::WebServer>(row.wire, loops_, std::move(*listener),
+                                                   *row.dialect, registry_, row.limits, row.more);
+  const HostPort address{row.address->host, server->port()};
+  Open& made = open_.emplace_back();
+  made.wire = row.wire;
+  made.address = address;
+  made.by_default = row.by_default;
+  made.server = std::move(server);
+  return {};
+}
+
+void Listeners::start() {
+  std::vector<PortOffers::Offer> offers;
+  for (Open& one : open_) {
+    one.server->start();
+    if (!one.by_default) continue;
+    offers.push_back({one.address.port, [&one] {
+                        one.given_up.store(true, std::memory_order_relaxed);
+                        log_off(one.wire, fmt::format("another server was asked to listen on {}",
+                                                      one.address.to_string()));
+                        one.server->stop(Deadline::after(kGiveUpTime));
+                      }});
+  }
+  offers_ = PortOffers::make(offers);
+}
+
+void Listeners::stop_apis(Deadline deadline) {
+  offers_.reset();
+  for (Open& one : open_) {
+    if (one.wire != "admin") one.server->stop(deadline);
+  }
+}
+
+void Listeners::stop_admin(Deadline deadline) {
+  for (Open& one : open_) {
+    if (one.wire == "admin") one.server->stop(deadline);
+  }
+}
+
+std::optional<HostPort> Listeners::address(std::string_view wire) const {
+  for (const Open& one : open_) {
+    if (one.wire == wire && !one.given_up.load(std::memory_order_relaxed)) return one.address;
+  }
+  return std::nullopt;
+}
+
+int64_t Listeners::connections() const noexcept {
+  int64_t all = 0;
+  for (const Open& one : open_) all += one.server->connections();
+  return all;
+}
+
+}  // namespace strata::roof

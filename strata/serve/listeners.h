@@ -1,0 +1,61 @@
+// Listeners: the server's HTTP ports, each with its API, opened, started and stopped alike.
+#pragma once
+
+#include <atomic>
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "common/front/web_server.h"
+#include "strata/options/options.h"
+#include "strata/serve/port_offers.h"
+
+namespace strata::roof {
+
+// Thread rule: opened, started and stopped by one thread; asked from any thread in between.
+class Listeners {
+ public:
+  struct Row {
+    std::string wire;                 // "s3": its name in the log, in metrics and in options
+    std::optional<HostPort> address;  // absent: switched off
+    front::Dialect* dialect = nullptr;
+    // Nobody asked for it: it does without a port that is taken, and gives its own up to another
+    // server that is asked to listen there.
+    bool by_default = false;
+    http::ServerLimits limits{};
+    front::WebServer::More more{};  // its site comes from the options
+  };
+
+  // All outlive this, as does what rows point at.
+  Listeners(const ServeOptions& options, const async::LoopThreads& loops,
+            metrics::Registry& registry)
+      : options_(options), loops_(loops), registry_(registry) {}
+
+  [[nodiscard]] Status open(Row row);
+  void start();
+  // All but the admin port, so that health and metrics answer while the others drain.
+  void stop_apis(Deadline deadline);
+  void stop_admin(Deadline deadline);
+
+  // With the port that it got; absent: it does not listen.
+  [[nodiscard]] std::optional<HostPort> address(std::string_view wire) const;
+  [[nodiscard]] int64_t connections() const noexcept;
+
+ private:
+  struct Open {
+    std::string wire;
+    HostPort address;
+    bool by_default = false;
+    std::unique_ptr<front::WebServer> server;
+    std::atomic<bool> given_up{false};
+  };
+
+  const ServeOptions& options_;
+  const async::LoopThreads& loops_;
+  metrics::Registry& registry_;
+  std::list<Open> open_;
+  std::unique_ptr<PortOffers> offers_;
+};
+
+}  // namespace strata::roof

@@ -1,0 +1,55 @@
+#include "strata/serve/other_clouds.h"
+
+#include "common/io/text_file.h"
+#include "objstore/azure/azure_dialect.h"
+#include "objstore/gcs/gcs_dialect.h"
+#include "strata/serve/google_clients.h"
+
+namespace strata::roof {
+namespace {
+
+constexpr std::string_view kTokenKeyFile = "azure-token-key.pem";
+
+Result<azure::Config> azure_config(const ServeOptions& options, const Credentials& credentials,
+                                   io::FileSystem& files) {
+  azure::Config config;
+  // Everybody knows the key of the development account, as everybody knows the built-in
+  // credentials.
+  if (credentials.trusts(options.azure_clients)) config.clients.local.key = credentials.user;
+  config.clients.local.anywhere = options.weak_credentials_anywhere;
+  config.clients.local.domains = options.domains;
+  // The key that signs tokens; there need not be one.
+  const std::string path = io::join_path(options.data, kTokenKeyFile);
+  const Result<std::string> pem = io::read_text_file(files, path, crypto::kPemBytesMax);
+  if (!pem.ok() && pem.error().code == Code::kNotFound) return config;
+  if (!pem.ok()) return pem.error();
+  Result<crypto::RsaKey> key = crypto::RsaKey::parse(*pem);
+  if (!key.ok()) return std::move(key).error().with_context(path);
+  config.clients.tokens = std::make_shared<const azure::TokenCheck>(std::move(*key));
+  return config;
+}
+
+}  // namespace
+
+Result<OtherClouds> OtherClouds::open(const ServeOptions& options, const Credentials& credentials,
+                                      Ground ground) {
+  OtherClouds self;
+  if (options.azure) {
+    TRY_ASSIGN(azure::Config config, azure_config(options, credentials, ground.files));
+    self.azure =
+        std::make_unique<azure::AzureDialect>(ground.objects, std::move(config), ground.random);
+  }
+  if (!options.gcs && !options.gce) return self;
+  gcs::Config config;
+  TRY_ASSIGN(config.clients, google_clients(options, credentials, ground.files));
+  if (options.gce) {
+    self.gce = ground.disks.compute_engine(gcs::authenticate_for(ground.objects, config.clients),
+                                           ground.objects.memory);
+  }
+  config.session_secret = "sessions of uploads " + credentials.password;
+  config.secrets = &ground.random;
+  if (options.gcs) self.gcs = std::make_unique<gcs::GcsDialect>(ground.objects, std::move(config));
+  return self;
+}
+
+}  // namespace strata::roof
