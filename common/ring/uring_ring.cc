@@ -45,6 +45,10 @@ Error setup_error(int error_number) {
                            std::generic_category().message(error_number), advice));
 }
 
+// A new ring may get the addresses of one that another thread has closed. liburing maps them by raw
+// system calls, so ThreadSanitizer learns of that order only through this.
+std::atomic<uint64_t> rings_closed{0};
+
 }  // namespace
 
 class UringRing final : public Ring {
@@ -53,7 +57,9 @@ class UringRing final : public Ring {
   UringRing(const UringRing&) = delete;
   UringRing& operator=(const UringRing&) = delete;
   ~UringRing() override {
-    if (uring_ready_) io_uring_queue_exit(&uring_);
+    if (!uring_ready_) return;
+    rings_closed.fetch_add(1, std::memory_order_release);
+    io_uring_queue_exit(&uring_);
   }
   [[nodiscard]] Status open(RingOptions options);
 
@@ -160,6 +166,7 @@ Status UringRing::open(RingOptions options) {
     if (error != EINVAL) break;
   }
   if (error != 0) return setup_error(error);
+  (void)rings_closed.load(std::memory_order_acquire);
   uring_ready_ = true;
   return {};
 }
