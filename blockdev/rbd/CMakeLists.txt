@@ -1,1 +1,1 @@
-strata_room(blockdev_rbd DEPS blockdev_volume blockdev_device common_ceph common_ring common_io common_base)
+strata_room(blockdev_rbd DEPS blockdev_volume blockdev_device common_ceph common_base)
