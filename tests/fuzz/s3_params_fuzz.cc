@@ -12,6 +12,7 @@
 #include "objstore/s3/request/copy_source.h"
 #include "objstore/s3/request/listing_parameters.h"
 #include "objstore/s3/route.h"
+#include "objstore/wire/ranges.h"
 
 namespace {
 
@@ -61,7 +62,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   const auto tags = s3::parse_tagging_field(value);
   if (tags.ok()) CHECK(tags->size() <= object::kObjectTagsMax);
-  (void)s3::parse_if_range(value);
+  http::Fields ranged;
+  ranged.add("if-range", std::string(value));
+  const std::string first_byte = "bytes=0-0";
+  object::GetRequest get;
+  wire::ask_for_range(&first_byte, ranged, get);
   (void)s3::parse_condition_time(value).ok();
   const auto range = s3::parse_range(value);
   if (range) CHECK(range->first.has_value() != range->suffix.has_value());
