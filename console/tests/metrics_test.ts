@@ -28,8 +28,10 @@ test("latency between two readings", () => {
 
 test("the filter of requests", () => {
   const one = { id: 1, time_ms: 0, method: "GET", path: "/photos/cat.jpg", operation: "GetObject", status: 404,
-    duration_us: 1, bytes_in: 0, bytes_out: 0, access_key: "KEY" };
-  for (const fits of ["", "photos", "get CAT", "404", "4xx", "key getobject"]) assert(matches(one, fits), fits);
+    duration_us: 1, bytes_in: 0, bytes_out: 0, access_key: "KEY", api: "s3", caller: "user/ann", error: "NoSuchKey" };
+  for (const fits of ["", "photos", "get CAT", "404", "4xx", "key getobject", "ann nosuch"]) {
+    assert(matches(one, fits), fits);
+  }
   for (const not of ["put", "5xx", "200", "photos dog"]) assert(!matches(one, not), not);
 });
 
