@@ -34,6 +34,8 @@ class CountingDevice final : public device::BlockDevice {
     void submit(device::IoRequest& request) noexcept override {
       ++owner.arrived;
       owner.last = request;
+      // A disk in memory takes no registered buffers.
+      if (request.registered.exists()) return request.complete(request, 0);
       next->submit(request);
     }
     CountingDevice& owner;
