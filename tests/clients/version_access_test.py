@@ -55,11 +55,11 @@ class VersionAccess(unittest.TestCase):
             return json.load(answer)
 
     def allow(self, *more):
-        """Everybody gets the plain actions, and these statements."""
+        """Everybody gets the plain actions, may give a copy its tags, and gets these statements."""
         arn = "arn:aws:s3:::" + self.name
         self.s3.put_bucket_policy(Bucket=self.name, Policy=json.dumps({"Version": "2012-10-17", "Statement": [
             {"Effect": "Allow", "Principal": "*", "Resource": [arn, arn + "/*"], **one}
-            for one in ({"Action": PLAIN}, *more)]}))
+            for one in ({"Action": [*PLAIN, "s3:PutObjectTagging"]}, *more)]}))
 
     def reads(self):
         old = f"{self.azure}/k?versionid={self.version}"

@@ -8,6 +8,7 @@
 #include "objstore/drive/blob_file.h"
 #include "objstore/drive/identity.h"
 #include "objstore/drive/inspect_drive.h"
+#include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
 
@@ -136,21 +137,29 @@ class DriveInspectionTest : public ::testing::Test {
   }
   Description look(bool verify) {
     bad.clear();
-    return DriveInspection::open(disk, "/d0")
+    return DriveInspection::open(watched, "/d0")
         .value()
         ->summary(verify, [&](const Description& one) { bad.push_back(one); })
         .value();
   }
   io::MemoryFileSystem disk;
+  fault::FaultyFileSystem watched{
+      disk};  // the inspection's alone: the owner writes in the background
   ReplicaFixture fixture{{&disk}, 1};
   replica::BlobRef big;
   std::vector<Description> bad;
 };
 
 TEST_F(DriveInspectionTest, counts_and_position_are_seen_beside_the_one_who_has_it_open) {
-  const uint64_t changes = disk.mutations();
+  using enum fault::Operation;
+  fault::FaultPlan plan;
+  for (const auto change : {kWrite, kSync, kTruncate, kAllocate, kRename, kLink, kRemove,
+                            kCreateDirectory, kSyncDirectory}) {
+    plan.rules.push_back({.operation = change});
+  }
+  ASSERT_TRUE(watched.set_plan(plan).ok());
   const Description drive = look(true);
-  EXPECT_EQ(disk.mutations(), changes) << "looking changes nothing";
+  EXPECT_EQ(watched.injected(), 0U) << "looking changes nothing";
   EXPECT_FALSE(drive.damaged());
   EXPECT_EQ(*drive.find("rows_records"), "3");
   EXPECT_EQ(*drive.find("data_records"), "1");
