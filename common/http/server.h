@@ -33,7 +33,7 @@ struct Summary {
   std::string_view operation{};  // "GetObject"
   std::string caller{};          // whom the signature proved it to be; empty: nobody
   std::string_view error{};      // the API's code of the error, if it was one
-  std::vector<Part> parts{};     // the requests of a batch
+  std::vector<Part> parts;       // the requests of a batch
 };
 struct Summary::Part {
   Summary summary;

@@ -234,7 +234,8 @@ TEST_F(Console, only_administrators_reach_the_control_api) {
 TEST_F(Console, requests_are_told_once_and_without_secrets) {
   http::RequestHead head;
   head.fields.add("authorization", "AWS4-HMAC-SHA256 Credential=AK/20261223/r/s3/x, Signature=top");
-  const http::Summary summary{.api = "s3", .operation = "GetObject", .caller = "somebody"};
+  const http::Summary summary{
+      .api = "s3", .operation = "GetObject", .caller = "somebody", .parts = {}};
   http::ExchangeRecord record{summary};
   record.path = "/bucket/key";
   record.head = &head;
