@@ -12,8 +12,10 @@
 #define CEPH_FUNCTION_TYPE(function) decltype(&::function)
 #endif
 // A member of a table of functions. The table's first member is the `library` that it is found in.
+// NOLINTBEGIN(bugprone-macro-parentheses): `name` is declared here.
 #define CEPH_FUNCTION(prefix, name) \
   CEPH_FUNCTION_TYPE(prefix##_##name) name = library.find({#prefix "_" #name})
+// NOLINTEND(bugprone-macro-parentheses)
 
 namespace strata::ceph {
 

@@ -215,7 +215,7 @@ async::Task<void> Connection::refuse() {
       co_await channel_.send(as_bytes(scratch_), as_bytes(body), shard_.common.limits.body_timeout);
   static_cast<void>(sent);  // channel_.broken says it
   head_ = RequestHead();    // what was understood of it is not to be trusted in a log
-  report({.operation = "refused"}, refusal_.status);
+  report({.operation = "refused", .parts = {}}, refusal_.status);
 }
 
 async::Task<void> Connection::linger() {

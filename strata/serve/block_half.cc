@@ -151,6 +151,7 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
   self->guarded_exports_ =
       std::make_unique<exports::InstanceExports>(*self->exports_, *volumes, *self->instances_);
   std::vector<exports::MemoryVolume> in_memory;
+  in_memory.reserve(options.memory_volumes.size());
   for (const auto& [name, bytes] : options.memory_volumes) in_memory.push_back({name, bytes});
   TRY_ASSIGN(self->all_exports_,
              exports::MemoryExports::create(*self->guarded_exports_, in_memory));

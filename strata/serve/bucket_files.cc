@@ -113,8 +113,9 @@ class ObjectFiles final : public cloud::BucketFiles {
   ObjectFiles(const wire::Service& objects, async::LoopThreads& loops, async::BlockingPool& pool)
       : objects_(objects), loops_(loops), pool_(pool) {}
 
-  Status check(const access::Caller& caller, const access::RequestFacts& connection,
-               std::string_view action, const cloud::BucketFile& file) const override {
+  [[nodiscard]] Status check(const access::Caller& caller, const access::RequestFacts& connection,
+                             std::string_view action,
+                             const cloud::BucketFile& file) const override {
     const Result<wire::Bucket> bucket = loops_.run(objects_.find_bucket(file.bucket));
     if (!bucket.ok()) {
       if (bucket.error().code != Code::kNotFound) return bucket.error();

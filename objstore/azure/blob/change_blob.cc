@@ -41,7 +41,7 @@ async::Task<Result<object::ObjectInfo>> protect(const Call& call, AttributesEdit
   CO_TRY_ASSIGN(update.name, named_version(call));
   update.conditions.decide = [&](const object::ObjectInfo* info, object::Extras&) -> Status {
     TRY_ASSIGN(const BlobState state, state_of(*info));
-    const Status holds = check_read(conditions, *info, state, call.now());
+    Status holds = check_read(conditions, *info, state, call.now());
     if (holds.ok() || holds.error().code != Code::kNotModified) return holds;
     return refuse(code::kConditionNotMet);
   };

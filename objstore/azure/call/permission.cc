@@ -218,7 +218,8 @@ Error hide_missing(const Call& call, Error error) {
     return error;
   }
   const Status listed = require_of_container(call, "s3:ListBucket");
-  return listed.ok() ? std::move(error) : listed.error();
+  if (!listed.ok()) return listed.error();
+  return error;
 }
 
 }  // namespace strata::azure

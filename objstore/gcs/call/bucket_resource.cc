@@ -92,7 +92,7 @@ std::optional<bool> enabled_in(const Json* object) {
 Status check_bucket_extras(const Json& document, const BucketSettings& settings) {
   const auto says_other = [](const Json* object, std::string_view name, std::string_view off) {
     const Json* const value = object == nullptr ? nullptr : member(*object, name);
-    return value != nullptr && !value->is_null() && *value != "" && *value != off;
+    return value != nullptr && !value->is_null() && *value != Json("") && *value != off;
   };
   if (says_other(member(document, "ipFilter"), "mode", "Disabled"))
     return not_implemented("ipFilter");
