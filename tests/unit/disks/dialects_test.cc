@@ -14,8 +14,8 @@ namespace {
 
 class NoBuckets final : public BucketFiles {
  public:
-  Status check(const access::Caller&, const access::RequestFacts&, std::string_view,
-               const BucketFile&) const override {
+  [[nodiscard]] Status check(const access::Caller&, const access::RequestFacts&, std::string_view,
+                             const BucketFile&) const override {
     return none_;
   }
   Result<std::unique_ptr<image::ImageFile>> open(const BucketFile&) const override { return none_; }

@@ -18,7 +18,7 @@ namespace strata::exports {
 class SharedDriver final : public ublk::Driver {
  public:
   explicit SharedDriver(testing::SimulatedUblk& kernel) : kernel_(kernel) {}
-  uint64_t features() const noexcept override { return kernel_.features(); }
+  [[nodiscard]] uint64_t features() const noexcept override { return kernel_.features(); }
   Result<ublk::DeviceInfo> add(const ublk::DeviceInfo& wanted) override {
     return kernel_.add(wanted);
   }
