@@ -50,6 +50,11 @@ def http_of(status):
     return {wire: address for wire, address in status["listeners"].items() if wire in HTTP}
 
 
+def without_drives(words):
+    """Tests give these options to be faster; a server on Ceph refuses them."""
+    return [word for before, word in zip(["", *words], words) if not {before, word} & {"--replicas", "--durability"}]
+
+
 class BalancedServer(StrataServer):
     run = None
 
@@ -71,14 +76,15 @@ class BalancedServer(StrataServer):
         return ["--store", "ceph:" + self.run.pool_of[self.data]]
 
     def command(self):
-        return [*super().command(), *self._store()]
+        return [*without_drives(super().command()), *self._store()]
 
     def start(self):
         self._end_others(StrataServer.stop)  # if the test has ended `process` itself
         self.run.running.add(self)
         super().start()
         self.count, self.due = 0, SPACING
-        self.balancer = Haproxy(http_of(super().status()), self._start_second(), self._before_request, self._identity())
+        self.balancer = Haproxy(http_of(super().status()), self._start_second(), self._before_request, self._identity(),
+                                names_clients="--trusted-proxy" in self.arguments)
         self.s3_address = self.balancer.addresses["s3"]
         self.endpoint = f"http://{self.s3_address}"
         self.admin = f"http://{self.balancer.addresses['admin']}"
@@ -88,7 +94,7 @@ class BalancedServer(StrataServer):
         return "".join(pathlib.Path(file).read_text() for word, file in pairs if word in ("--tls-cert", "--tls-key"))
 
     def _start_second(self):
-        self.second = second = StrataServer(self.folder, [*self.arguments, *self._store()])
+        self.second = second = StrataServer(self.folder, [*without_drives(self.arguments), *self._store()])
         second.data = self.folder / "second"
         second.binary, second.environment, second.ready_seconds = self.binary, self.environment, self.ready_seconds
         second.data.mkdir()

@@ -1,4 +1,4 @@
-"""A real haproxy before two servers, with the sections `global` and `defaults` of docs/guides/ceph.md."""
+"""A real haproxy before two servers, with the `global`, `defaults` and rules of docs/guides/ceph.md."""
 
 import collections
 import csv
@@ -34,9 +34,10 @@ def documented():
 class Haproxy:
     """`first` and `second` are the servers' addresses by listener; `addresses` are those for clients.
     before_request() is called for one request at a time, and no further request is passed on while it runs.
-    `identity` is a certificate with its key, in PEM, if the servers speak TLS."""
+    `identity` is a certificate with its key, in PEM, if the servers speak TLS. `names_clients`: by X-Forwarded-For,
+    with which no client is a local program any more."""
 
-    def __init__(self, first, second, before_request, identity=None):
+    def __init__(self, first, second, before_request, identity="", names_clients=False):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="haproxy-"))
         self.gate = socket.create_server(str(self.folder / "gate"), family=socket.AF_UNIX, backlog=4096)
         self.keeper = threading.Thread(target=self._keep_gate, args=(before_request,), daemon=True)
@@ -44,13 +45,15 @@ class Haproxy:
         ports = {wire: socket.create_server(("127.0.0.1", 0), backlog=4096) for wire in first}
         self.addresses = {wire: "%s:%d" % port.getsockname() for wire, port in ports.items()}
         (self.folder / "gate.lua").write_text(GATE % (self.folder / "gate"))
-        (self.folder / "identity.pem").write_text(identity or "")
-        text = documented().partition("\nlisten ")[0]
+        (self.folder / "identity.pem").write_text(identity)
+        text, _, sections = documented().partition("\nlisten ")
+        rules = "".join(re.findall(r".*txn\.waits.*\n", sections))
+        rules += "  option forwardfor\n" if names_clients else ""
         text += f"\nglobal\n  nbthread 1\n  maxconn 2000\n  stats socket {self.folder}/orders level admin\n"
         text += f"  lua-load {self.folder}/gate.lua\n"
         for wire, port in ports.items():
             tls = identity and wire in WITH_TLS
-            text += f"listen {wire}\n  http-request lua.gate\n  bind fd@{port.fileno()}"
+            text += f"listen {wire}\n  http-request lua.gate\n{rules}  bind fd@{port.fileno()}"
             text += f" ssl crt {self.folder}/identity.pem\n  default-server ssl verify none\n" if tls else "\n"
             for seat, addresses in zip(SEATS, (first, second)):
                 text += f"  server {seat} {addresses[wire]} {'check' if wire == 'admin' else 'track admin/' + seat}\n"

@@ -348,7 +348,8 @@ class Heads(Served):
         for character in "|{}^`\\":
             url = url.replace(urllib.parse.quote(character), character)
         status, headers, body = self.send("GET", url)
-        self.assertEqual((status, headers.get("Cache-Control"), body), (200, "|{}^`\\", b"odd"))
+        headers = {name.lower(): value for name, value in headers.items()}
+        self.assertEqual((status, headers.get("cache-control"), body), (200, "|{}^`\\", b"odd"))
 
     def test_only_unknown_parameters_may_come_twice(self):
         self.s3.put_object_acl(**self.at, ACL="public-read")
