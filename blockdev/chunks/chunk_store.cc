@@ -131,7 +131,7 @@ Result<std::vector<StoredManifest>> ChunkStore::list_manifests() {
         return Error(Code::kTooLarge, fmt::format("{} holds more than {} snapshots; delete some",
                                                   place_->name(), kSnapshotsMax));
       }
-      out.push_back({std::move(name), object.size_bytes, object.modified_ms});
+      out.push_back({std::move(name), object.size_bytes, object.modified_ms, object.etag});
     }
     after = page.back().key;
   }

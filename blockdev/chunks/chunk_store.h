@@ -34,6 +34,7 @@ struct StoredManifest {
   std::string name;
   uint64_t size_bytes = 0;
   int64_t modified_ms = 0;
+  std::string etag = {};
 };
 
 class ChunkStore {

@@ -19,6 +19,10 @@ struct PlacedObject {
   std::string key;
   uint64_t size_bytes = 0;
   int64_t modified_ms = 0;  // wall time, by the clock of the place
+  std::string etag = {};    // differs for other bytes; empty: the place does not say
+
+  // Whether it is still the object that an earlier listing showed.
+  friend bool operator==(const PlacedObject&, const PlacedObject&) = default;
 };
 
 // Keys that one list() gives at most.

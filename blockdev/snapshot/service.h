@@ -26,6 +26,7 @@
 #include "blockdev/snapshot/tracked_device.h"
 #include "blockdev/volume/catalog.h"
 #include "common/base/random.h"
+#include "common/worker/peers.h"
 
 namespace strata::snapshot {
 
@@ -73,6 +74,7 @@ class SnapshotService final : public volume::VolumeHooks {
     MakePlace make_place;
     MemoryAccount* memory = nullptr;  // for what snapshots in progress keep; null: no limit
     std::string queue_path = {};      // the file of the CollectQueue; empty: none
+    worker::Peers* peers = nullptr;  // the servers that share the own place; null: no others
   };
   explicit SnapshotService(Ground ground);
   ~SnapshotService() override;
@@ -130,6 +132,7 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(const std::string& name);
 
   [[nodiscard]] Result<Repository*> repository(const std::string& place);
+  [[nodiscard]] worker::Peers& peers() noexcept { return ground_.peers ? *ground_.peers : alone_; }
   // Those of the catalogue.
   [[nodiscard]] crypto::DataKeys* data_keys() const noexcept { return ground_.catalog.data_keys(); }
 
@@ -178,6 +181,7 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] std::string random_id();
 
   const Ground ground_;
+  worker::Peers alone_;
   OpenVolumes open_;
   const std::shared_ptr<chunks::ClaimSet> held_claims_ = std::make_shared<chunks::ClaimSet>();
   CollectQueue queue_;

@@ -26,9 +26,9 @@ Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& place
   TRY_ASSIGN(const auto stored, from->store().list_manifests());
   std::vector<SnapshotInfo> out;
   for (const chunks::StoredManifest& one : stored) {
-    // A manifest is never changed: one of the same name, time and size is the same.
+    // A manifest is never changed: one of the same name, time, size and ETag is the same.
     const std::string key =
-        fmt::format("{} {} {} {}", place, one.name, one.modified_ms, one.size_bytes);
+        fmt::format("{} {} {} {} {}", place, one.name, one.modified_ms, one.size_bytes, one.etag);
     {
       const std::lock_guard lock(mutex_);
       const auto found = known_.find(key);

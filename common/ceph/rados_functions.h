@@ -66,7 +66,8 @@ struct RadosFunctions {
   CEPH_FUNCTION(rados, aio_read_op_operate);
 
   CEPH_FUNCTION(rados, lock_exclusive);
-  CEPH_FUNCTION(rados, unlock);
+  CEPH_FUNCTION(rados, write_op_exec);
+  CEPH_FUNCTION(rados, write_op_operate);
 
   CEPH_FUNCTION(rados, watch3);
   CEPH_FUNCTION(rados, watch_check);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <utility>
 
@@ -41,12 +42,38 @@ struct Line::Held {
   std::string cookie;
   std::atomic<int64_t> renewed{0};  // steady time
   std::atomic<bool> lost{false};
+  std::mutex changing;
+  bool given_back = false;  // under changing
 
   void now_renewed() { renewed = std::chrono::steady_clock::now().time_since_epoch().count(); }
   int lock(uint8_t flags) {
+    const std::lock_guard one_at_a_time(changing);
+    // A renewal that comes late would take it again.
+    if (given_back) return -EBUSY;
     timeval time = kLeaseTime;
     return connection->api.lock_exclusive(connection->handle, object.c_str(), kLockName,
                                           cookie.c_str(), "", &time, flags);
+  }
+  // Removes the lease's object if the lock is still this one's: an unlock would leave an object
+  // behind for every name.
+  void give_back() {
+    const std::lock_guard one_at_a_time(changing);
+    given_back = true;
+    const auto counted = [](std::string_view text) {
+      std::array<std::byte, sizeof(uint32_t)> length;
+      store_little<uint32_t>(length.data(), static_cast<uint32_t>(text.size()));
+      return std::string(as_text(length)).append(text);
+    };
+    // Ceph's cls_lock_assert_op in version 1: the name, 1 for exclusive, the cookie, no tag.
+    const std::string mine =
+        "\1\1" + counted(counted(kLockName) + '\1' + counted(cookie) + counted(""));
+    const ceph::RadosFunctions& api = connection->api;
+    const rados_write_op_t op = api.create_write_op();
+    api.write_op_exec(op, "lock", "assert_locked", mine.data(), mine.size(), nullptr);
+    api.write_op_remove(op);
+    api.write_op_operate(op, connection->handle, object.c_str(), nullptr,
+                         LIBRADOS_OPERATION_FULL_TRY);
+    api.release_write_op(op);
   }
 };
 
@@ -291,10 +318,7 @@ void Line::release(const std::shared_ptr<Held>& held) {
     const std::lock_guard lock(mutex_);
     std::erase(leases_, held);
   }
-  ground_.background.insist([held] {
-    const ceph::PoolConnection& over = *held->connection;
-    over.api.unlock(over.handle, held->object.c_str(), kLockName, held->cookie.c_str());
-  });
+  ground_.background.insist([held] { held->give_back(); });
 }
 
 void Line::answer(std::string topic, Answer answer) {

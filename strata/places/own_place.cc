@@ -151,7 +151,7 @@ class OwnPlace final : public chunks::ObjectPlace {
     }
     for (const object::ListedObject& info : page->objects) {
       out.push_back({std::string(info.key.substr(prefix_.size())), info.size_bytes,
-                     info.modified.time_since_epoch().count()});
+                     info.modified.time_since_epoch().count(), std::string(info.etag)});
     }
     return out;
   }

@@ -141,7 +141,8 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
                                         .server_id = self->server_id_,
                                         .make_place = std::move(make_place),
                                         .memory = &ground.memory,
-                                        .queue_path = io::join_path(options.data, "snapshot-gc")});
+                                        .queue_path = io::join_path(options.data, "snapshot-gc"),
+ .peers = &ground.peers});
   volumes->set_hooks(self->snapshots_.get());
   TRY(self->snapshots_->start());
   self->uploads_ = std::make_unique<snapshot::SnapshotUploads>(snapshot::SnapshotUploads::Ground{

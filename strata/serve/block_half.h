@@ -50,6 +50,7 @@ class BlockHalf {
     MemoryAccount& memory;
     io::SpaceLedger& ledger;
     crypto::DataKeys& data_keys;  // of encrypted volumes and snapshots
+    worker::Peers& peers;
   };
   // Opens the catalogue and makes the volumes of the options that it does not know. A usable volume
   // of the same name and another size is kConflict.

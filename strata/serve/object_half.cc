@@ -4,6 +4,7 @@
 
 #include "blockdev/chunks/claims.h"
 #include "common/base/log.h"
+#include "objstore/cluster/cluster_peers.h"
 #include "objstore/cluster/cluster_store.h"
 #include "objstore/cluster/leased_worker.h"
 #include "objstore/encryption/key_ring.h"
@@ -143,6 +144,7 @@ struct ObjectHalf::Impl {
   io::MovableClock clock;
   std::unique_ptr<replica::ReplicaSet> replicas;   // either this,
   std::unique_ptr<cluster::ClusterStore> cluster;  // or this
+  std::unique_ptr<worker::Peers> peers;
   std::unique_ptr<iam::Directory> directory;
   std::unique_ptr<iam::QueryApi> query_api;
   std::unique_ptr<StoreKeys> store_keys;
@@ -236,6 +238,7 @@ Result<std::unique_ptr<ObjectHalf>> ObjectHalf::open(const ServeOptions& options
   impl->s3 = std::make_unique<s3::S3Dialect>(service, *impl->query_api, config, ground.random);
   impl->website =
       std::make_unique<website::WebsiteDialect>(service, options.domains, ground.random);
+  impl->peers = cluster::make_peers(impl->store().gateways(), ground.loops);
   if (replica::Gateways* const others = impl->store().gateways()) {
     for (worker::Worker* const worker : {static_cast<worker::Worker*>(impl->expiry.get()),
                                          static_cast<worker::Worker*>(impl->lifecycle.get())}) {
@@ -274,6 +277,10 @@ const wire::Service& ObjectHalf::service() const noexcept {
 
 s3::S3Dialect& ObjectHalf::s3() noexcept {
   return *impl_->s3;
+}
+
+worker::Peers& ObjectHalf::peers() noexcept {
+  return *impl_->peers;
 }
 
 replica::Store& ObjectHalf::store() noexcept {

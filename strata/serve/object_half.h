@@ -13,6 +13,7 @@
 #include "common/io/file_system.h"
 #include "common/io/space_ledger.h"
 #include "common/metrics/metrics.h"
+#include "common/worker/peers.h"
 #include "common/worker/worker.h"
 #include "objstore/lifecycle/advance.h"
 #include "objstore/replica/members/replica_set.h"
@@ -82,6 +83,7 @@ class ObjectHalf {
   // Null: a cluster has the objects.
   [[nodiscard]] replica::ReplicaSet* drives() noexcept;
   [[nodiscard]] replica::Store& store() noexcept;
+  [[nodiscard]] worker::Peers& peers() noexcept;
   [[nodiscard]] bool commits_under_way() const noexcept;
   [[nodiscard]] object::ObjectStore& objects() noexcept;
   [[nodiscard]] events::Hub& events() noexcept;

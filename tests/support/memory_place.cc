@@ -66,7 +66,8 @@ Result<std::vector<PlacedObject>> MemoryPlace::list(const std::string& prefix,
   auto at = after < prefix ? objects_.lower_bound(prefix) : objects_.upper_bound(after);
   for (; at != objects_.end() && at->first.starts_with(prefix); ++at) {
     if (out.size() == kListedKeysMax) break;
-    out.push_back({at->first, at->second.bytes.size(), at->second.modified_ms});
+    const size_t hash = std::hash<std::string_view>()(as_text(at->second.bytes));
+    out.push_back({at->first, at->second.bytes.size(), at->second.modified_ms, std::to_string(hash)});
   }
   return out;
 }

@@ -59,6 +59,8 @@ struct CloudGround {
   // time.
   std::chrono::milliseconds state_delay{0};
 
+  // The servers that share volumes and snapshots with this one.
+  [[nodiscard]] worker::Peers& peers() const noexcept { return snapshots.peers(); }
   // Percent of such a state that is past, when it began then; 100: all.
   [[nodiscard]] unsigned percent_past(int64_t began_ms) const;
   [[nodiscard]] bool is_passing(int64_t began_ms) const { return percent_past(began_ms) < 100; }

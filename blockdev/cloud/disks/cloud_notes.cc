@@ -24,9 +24,11 @@ Result<std::shared_ptr<const CloudNote>> CloudNotes::read(const std::string& nam
 Result<CloudNotes::All> CloudNotes::all() {
   TRY_ASSIGN(snapshot::Repository * repository, repository_());
   All out;
-  std::map<std::string, Known, std::less<>> seen;
+  KnownNotes seen;
   std::string after;
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
+  const std::shared_ptr<const KnownNotes> known = known_;
+  lock.unlock();
   for (;;) {
     TRY_ASSIGN(const auto page, repository->store().place().list(prefix_, after));
     if (page.empty()) break;
@@ -35,10 +37,9 @@ Result<CloudNotes::All> CloudNotes::all() {
     }
     for (const chunks::PlacedObject& object : page) {
       std::string name = object.key.substr(prefix_.size());
-      const auto found = known_.find(name);
-      Known one{object.modified_ms, object.size_bytes, nullptr};
-      if (found != known_.end() && found->second.modified_ms == one.modified_ms &&
-          found->second.size_bytes == one.size_bytes) {
+      const auto found = known->find(name);
+      Known one{object, nullptr};
+      if (found != known->end() && found->second.listed == object) {
         one.note = found->second.note;
       } else {
         auto note = read(name);
@@ -60,19 +61,17 @@ Result<CloudNotes::All> CloudNotes::all() {
     }
     after = page.back().key;
   }
-  known_ = std::move(seen);
+  lock.lock();
+  known_ = std::make_shared<KnownNotes>(std::move(seen));
   return out;
 }
 
 Result<std::shared_ptr<const CloudNote>> CloudNotes::find(const std::string& name) {
-  const std::lock_guard lock(mutex_);
   return read(name);
 }
 
 Status CloudNotes::put(const std::string& name, const CloudNote& note) {
   TRY_ASSIGN(snapshot::Repository * repository, repository_());
-  const std::lock_guard lock(mutex_);
-  known_.erase(name);
   return repository->store().place().put(prefix_ + name, as_bytes(encode_note(note)), false);
 }
 
@@ -90,15 +89,13 @@ Status CloudNotes::change(const std::string& name, const CloudNote& otherwise,
     TRY(edit(note));
     return encode_note(note);
   };
-  const std::lock_guard lock(mutex_);
-  known_.erase(name);
+  // The compare-and-swap decides; this spares the threads of one server its retries.
+  const std::lock_guard lock(changing_);
   return repository->store().place().update(prefix_ + name, kNoteObjectMax, edited);
 }
 
 Status CloudNotes::remove(const std::string& name) {
   TRY_ASSIGN(snapshot::Repository * repository, repository_());
-  const std::lock_guard lock(mutex_);
-  known_.erase(name);
   return repository->store().place().remove(prefix_ + name);
 }
 

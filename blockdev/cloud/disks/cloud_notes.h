@@ -38,16 +38,18 @@ class CloudNotes {
 
  private:
   struct Known {
-    int64_t modified_ms = 0;
-    uint64_t size_bytes = 0;
+    chunks::PlacedObject listed;
     std::shared_ptr<const CloudNote> note;
   };
   [[nodiscard]] Result<std::shared_ptr<const CloudNote>> read(const std::string& name);
 
   const FindRepository repository_;
   const std::string prefix_;
+  std::mutex changing_;
   std::mutex mutex_;
-  std::map<std::string, Known, std::less<>> known_;  // under mutex_
+  using KnownNotes = std::map<std::string, Known, std::less<>>;
+  // Spares reading again what a listing shows unchanged. Under mutex_.
+  std::shared_ptr<const KnownNotes> known_ = std::make_shared<KnownNotes>();
 };
 
 }  // namespace strata::cloud
