@@ -89,11 +89,12 @@ class ConsoleHandler::Steps final : public ControlSteps {
       co_return Error(Code::kPermissionDenied, kForeignOriginReason,
                       "only the console's own page may ask for this");
     }
+    if (request_.is_public) co_return Status();
+    CO_TRY_ASSIGN(who_, co_await console_.sign_in_.who(head_));
     co_return Status();
   }
 
   Status authenticate() override {
-    who_ = console_.sign_in_.who(head_);
     if (!who_) return Error(Code::kUnauthenticated, kSignedOutReason, "sign in first");
     // Only a name for the record: what the session may do is decided by its key, call by call.
     auto named = std::make_shared<access::Principal>();
@@ -221,10 +222,11 @@ class ConsoleHandler::Steps final : public ControlSteps {
 ConsoleHandler::ConsoleHandler(ConsoleGround ground, ConsoleFacts facts)
     : ground_(std::move(ground)),
       facts_(std::move(facts)),
-      images_{ground_.control, ground_.files, ground_.pool,
-              ground_.images,  ground_.data,  ground_.open_volume},
+      jobs_(*ground_.board, ground_.loops, [this] { return ground_.images.list(); }),
+      images_{ground_.control, ground_.files, ground_.pool,       ground_.images,
+              jobs_,           ground_.data,  ground_.open_volume},
       calls_(ground_.s3, ground_.clock, facts_.region),
-      sign_in_(calls_, ground_.clock, ground_.random, ground_.administers) {}
+      sign_in_(calls_, *ground_.board, ground_.random, ground_.secret, ground_.administers) {}
 
 async::Task<front::Dialect*> ConsoleHandler::choose(const http::RequestHead& head) {
   co_return head.path == "/" || is_below(head.path, "/console") ? this : &ground_.others;

@@ -48,6 +48,9 @@ struct ConsoleGround {
   std::string data;  // the server's data folder
   Administers administers;
   OpenVolume open_volume;
+  async::LoopThreads& loops;
+  std::shared_ptr<sessions::Board> board;  // of sessions and jobs
+  std::string secret;                      // sessions end when it changes
 };
 
 struct ConsoleFacts {
@@ -74,6 +77,7 @@ class ConsoleHandler final : public front::Dialect {
   const ConsoleGround ground_;
   const ConsoleFacts facts_;
   const Page page_;
+  sessions::JobList jobs_;
   const ImageGround images_;
   const SignedCalls calls_;
   SignIn sign_in_;

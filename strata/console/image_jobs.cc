@@ -79,7 +79,7 @@ std::vector<std::string> ImageJobs::command(const ImageWish& wish) const {
   return words;
 }
 
-Result<uint64_t> ImageJobs::start(ImageWish wish) {
+Status ImageJobs::start(uint64_t number, ImageWish wish) {
   const std::lock_guard lock(mutex_);
   for (Running& one : jobs_) look_at(one);
   const auto running =
@@ -92,14 +92,14 @@ Result<uint64_t> ImageJobs::start(ImageWish wish) {
     if (source.ok()) wish.total_bytes = source->size_bytes;
   }
   Running next;
-  next.job.number = ++last_;
+  next.job.number = number;
   next.log = io::join_path(data_, fmt::format("image-job-{}.log", next.job.number));
   (void)files_.remove_file(next.log);  // of a server that was killed
   TRY_ASSIGN(next.program, host::ChildProgram::start(command(wish), next.log));
   next.job.wish = std::move(wish);
   jobs_.push_front(std::move(next));
-  if (jobs_.size() > kKeptMax && jobs_.back().job.ended) jobs_.pop_back();
-  return last_;
+  if (jobs_.size() > sessions::JobList::kKeptMax && jobs_.back().job.ended) jobs_.pop_back();
+  return {};
 }
 
 void ImageJobs::look_at(Running& one) {
@@ -124,12 +124,22 @@ void ImageJobs::look_at(Running& one) {
   (void)files_.remove_file(one.log);
 }
 
-std::vector<ImageJob> ImageJobs::list() {
+std::vector<sessions::Job> ImageJobs::list() {
   const std::lock_guard lock(mutex_);
-  std::vector<ImageJob> out;
+  std::vector<sessions::Job> out;
   for (Running& one : jobs_) {
     look_at(one);
-    out.push_back(one.job);
+    const ImageJob& job = one.job;
+    out.push_back({job.number,
+                   job.ended ? sessions::JobState::kEnded : sessions::JobState::kRunning,
+                   codec::dump_json({{"job", job.number},
+                                     {"what", job.wish.is_export ? "Export" : "Import"},
+                                     {"volume", job.wish.volume},
+                                     {"ended", job.ended},
+                                     {"failed", job.failed},
+                                     {"message", job.message},
+                                     {"done_bytes", job.done_bytes},
+                                     {"total_bytes", job.wish.total_bytes}})});
   }
   return out;
 }

@@ -12,6 +12,7 @@
 
 #include "blockdev/host/child_program.h"
 #include "common/io/file_system.h"
+#include "objstore/sessions/job_list.h"
 
 namespace strata::roof {
 
@@ -40,14 +41,14 @@ struct ImageJob {
 class ImageJobs {
  public:
   static constexpr size_t kRunningMax = 4;
-  static constexpr size_t kKeptMax = 20;  // ended ones, so that their outcome can be read
 
   // files outlives this. data: the server's data folder.
   ImageJobs(io::FileSystem& files, std::string data) : files_(files), data_(std::move(data)) {}
 
-  // Its number; kBusy while as many run as may.
-  [[nodiscard]] Result<uint64_t> start(ImageWish wish);
-  [[nodiscard]] std::vector<ImageJob> list();  // newest first
+  // kBusy while as many run as may.
+  [[nodiscard]] Status start(uint64_t number, ImageWish wish);
+  // Each with its JSON for the page.
+  [[nodiscard]] std::vector<sessions::Job> list();
   // Runs an import and waits for it.
   [[nodiscard]] Status import_now(const ImageWish& wish) const;
   void stop();
@@ -64,8 +65,7 @@ class ImageJobs {
   io::FileSystem& files_;
   const std::string data_;
   std::mutex mutex_;
-  uint64_t last_ = 0;         // guarded by mutex_, as is:
-  std::deque<Running> jobs_;  // newest first
+  std::deque<Running> jobs_;  // guarded by mutex_; newest first
 };
 
 }  // namespace strata::roof

@@ -40,9 +40,9 @@ Result<sigv4::Keys> read_sign_in(std::string_view json) {
   return keys;
 }
 
-std::shared_ptr<const SignedIn> SignIn::who(const http::RequestHead& request) {
-  const std::string_view token = cookie_value(request.fields, session_cookie(request));
-  return sessions_.find(token, request.fields.get(kConsoleField) != kOnlyNews);
+async::Task<Result<std::shared_ptr<const SignedIn>>> SignIn::who(const http::RequestHead& request) {
+  return sessions_.find(session_token(request, shared_),
+                        request.fields.get(kConsoleField) != kOnlyNews);
 }
 
 front::Answer SignIn::tell(const SignedIn& who, const http::RequestHead& head) const {
@@ -59,12 +59,13 @@ front::AnswerTask SignIn::answer(const front::Request& request) {
     co_return std::move(answer);
   }
   if (head.method == "DELETE") {
-    sessions_.close(cookie_value(head.fields, session_cookie(head)));
+    const std::string token = session_token(head, shared_);
+    CO_TRY(co_await sessions_.close(token));
     front::Answer answer = json_answer(200, nlohmann::json::object());
     answer.head.fields.add("set-cookie", session_field(head, ""));
     co_return std::move(answer);
   }
-  const std::shared_ptr<const SignedIn> known = who(head);
+  CO_TRY_ASSIGN(const std::shared_ptr<const SignedIn> known, co_await who(head));
   if (!known) co_return Error(Code::kUnauthenticated, kSignedOutReason, "nobody is signed in");
   co_return tell(*known, head);
 }
@@ -89,7 +90,10 @@ async::Task<Result<SignedIn>> SignIn::identify(const front::Request& request,
 
 front::AnswerTask SignIn::sign_in(const front::Request& request) {
   const std::string& address = request.head.client;
-  if (const std::chrono::seconds wait = tries_.wait_of(address); wait.count() > 0) {
+  CO_TRY_ASSIGN(const std::string body, co_await http::read_all(request.body, kSignInBytesMax));
+  const async::KeyMutex::Guard turn = co_await tries_.turn_of(address);
+  CO_TRY_ASSIGN(const std::chrono::seconds wait, co_await tries_.wait_of(address));
+  if (wait.count() > 0) {
     front::Answer answer;
     answer.head.fields.add("retry-after", std::to_string(wait.count()));
     answer.error = Error(
@@ -97,21 +101,19 @@ front::AnswerTask SignIn::sign_in(const front::Request& request) {
         fmt::format("too many wrong secrets came from here: try again in {} s", wait.count()));
     co_return std::move(answer);
   }
-  CO_TRY_ASSIGN(const std::string body, co_await http::read_all(request.body, kSignInBytesMax));
   CO_TRY_ASSIGN(sigv4::Keys keys, read_sign_in(body));
-  // Counted before it is known, so that tries at the same time do not pass as one.
-  tries_.failed(address);
   const std::string access_key = keys.access_key;
   Result<SignedIn> who = co_await identify(request, std::move(keys));
   if (!who.ok()) {
     log::warning("console.sign_in_refused", {{"peer", address}, {"access_key", access_key}});
+    CO_TRY(co_await tries_.failed(address));
     co_return std::move(who).error();
   }
-  tries_.succeeded(address);
+  CO_TRY(co_await tries_.succeeded(address));
+  CO_TRY_ASSIGN(const std::string token, co_await sessions_.open(*who));
   log::info("console.signed_in", {{"peer", address}, {"who", who->arn}});
   front::Answer answer = tell(*who, request.head);
-  answer.head.fields.add("set-cookie",
-                         session_field(request.head, sessions_.open(std::move(*who))));
+  answer.head.fields.add("set-cookie", session_field(request.head, token));
   co_return std::move(answer);
 }
 

@@ -13,11 +13,13 @@
 #include <string>
 
 #include "common/http/server.h"
-#include "strata/console/sessions.h"
-#include "strata/console/sign_in_tries.h"
+#include "objstore/sessions/sessions.h"
+#include "objstore/sessions/sign_in_tries.h"
 #include "strata/console/signed_calls.h"
 
 namespace strata::roof {
+
+using sessions::SignedIn;
 
 // Whether the key may look after the whole server. Must not block.
 using Administers =
@@ -25,16 +27,18 @@ using Administers =
 
 class SignIn {
  public:
-  // calls and clock outlive this; random as for Sessions.
-  SignIn(const SignedCalls& calls, const io::Clock& clock, RandomSource& random,
+  // calls outlives this; the next three as for Sessions.
+  SignIn(const SignedCalls& calls, sessions::Board& board, RandomSource& random, std::string secret,
          Administers administers)
       : calls_(calls),
-        sessions_(clock, random),
-        tries_(clock),
+        shared_(board.is_shared()),
+        sessions_(board, random, std::move(secret)),
+        tries_(board),
         administers_(std::move(administers)) {}
 
   // Who a request's cookie stands for, or null.
-  [[nodiscard]] std::shared_ptr<const SignedIn> who(const http::RequestHead& request);
+  [[nodiscard]] async::Task<Result<std::shared_ptr<const SignedIn>>> who(
+      const http::RequestHead& request);
   [[nodiscard]] bool is_administrator(const SignedIn& who, const http::RequestHead& head) const {
     return administers_(who.keys.access_key, head);
   }
@@ -49,8 +53,9 @@ class SignIn {
   [[nodiscard]] front::Answer tell(const SignedIn& who, const http::RequestHead& head) const;
 
   const SignedCalls& calls_;
-  Sessions sessions_;
-  SignInTries tries_;
+  const bool shared_;  // with other servers, which may have other ports
+  sessions::Sessions sessions_;
+  sessions::SignInTries tries_;
   const Administers administers_;
 };
 

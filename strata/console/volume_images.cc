@@ -53,17 +53,6 @@ std::string volume_in_path(std::string_view path) {
   return path.find('/') == std::string_view::npos ? std::string(path) : std::string();
 }
 
-nlohmann::json job_json(const ImageJob& job) {
-  return {{"job", job.number},
-          {"what", job.wish.is_export ? "Export" : "Import"},
-          {"volume", job.wish.volume},
-          {"ended", job.ended},
-          {"failed", job.failed},
-          {"message", job.message},
-          {"done_bytes", job.done_bytes},
-          {"total_bytes", job.wish.total_bytes}};
-}
-
 // What the control API says of a volume. All outlive the task.
 async::Task<Result<nlohmann::json>> describe_volume(const ImageGround& ground,
                                                     const std::string& name) {
@@ -152,7 +141,9 @@ front::AnswerTask begin_job(const front::Request& request, const ImageGround& gr
     CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(ground, wish.volume));
     wish.total_bytes = volume.value("size_bytes", uint64_t{0});
   }
-  auto work = [&] { return ground.jobs.start(std::move(wish)); };
+  auto work = [&] {
+    return ground.all_jobs.add([&](uint64_t number) { return ground.jobs.start(number, wish); });
+  };
   CO_TRY_ASSIGN(const uint64_t job, co_await ground.pool.run(std::move(work)));
   nlohmann::json told;
   told["job"] = job;
@@ -160,11 +151,18 @@ front::AnswerTask begin_job(const front::Request& request, const ImageGround& gr
 }
 
 front::AnswerTask list_jobs(const ImageGround& ground) {
-  auto work = [&ground] { return ground.jobs.list(); };
-  const std::vector<ImageJob> jobs = co_await ground.pool.run(std::move(work));
+  auto work = [&ground] { return ground.all_jobs.list(); };
+  CO_TRY_ASSIGN(const std::vector<sessions::Job> jobs, co_await ground.pool.run(std::move(work)));
   nlohmann::json told;
   told["jobs"] = nlohmann::json::array();
-  for (const ImageJob& job : jobs) told["jobs"].push_back(job_json(job));
+  for (const sessions::Job& job : jobs) {
+    CO_TRY_ASSIGN(nlohmann::json one, codec::parse_json(job.text, codec::kJsonBytesMax));
+    if (job.state == sessions::JobState::kLost) {
+      one["ended"] = one["failed"] = true;
+      one["message"] = "the server that made the copy no longer answers";
+    }
+    told["jobs"].push_back(std::move(one));
+  }
   co_return json_answer(200, told);
 }
 

@@ -28,7 +28,8 @@ struct ImageGround {
   const ControlHandler& control;  // tells of volumes
   io::FileSystem& files;
   async::BlockingPool& pool;
-  ImageJobs& jobs;
+  ImageJobs& jobs;  // of this server
+  sessions::JobList& all_jobs;
   std::string data;  // the server's data folder
   OpenVolume open_volume;
 };

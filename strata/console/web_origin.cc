@@ -7,6 +7,7 @@ namespace strata::roof {
 namespace {
 
 constexpr std::string_view kNoCookie;
+constexpr std::string_view kSessionCookie = "strata_session";
 
 bool is_loopback_number(std::string_view host) noexcept {
   if (!host.starts_with("127.")) return false;
@@ -51,7 +52,7 @@ bool is_from_own_page(const http::RequestHead& request, SentBy sender) {
   return !site.empty() || !origin.empty();
 }
 
-std::string_view cookie_value(const http::Fields& fields, std::string_view name) {
+std::string_view cookie_value(const http::Fields& fields, std::string_view name, bool any_ending) {
   for (const auto& [field, value] : fields.all()) {
     if (field != "cookie") continue;
     std::string_view left = value;
@@ -62,9 +63,9 @@ std::string_view cookie_value(const http::Fields& fields, std::string_view name)
       const size_t begin = pair.find_first_not_of(' ');
       if (begin == std::string_view::npos) continue;
       const std::string_view cookie = pair.substr(begin);
-      if (cookie.size() > name.size() && cookie.starts_with(name) && cookie[name.size()] == '=') {
-        return cookie.substr(name.size() + 1);
-      }
+      const size_t equals = cookie.find('=', name.size());
+      if (!cookie.starts_with(name) || equals == std::string_view::npos) continue;
+      if (any_ending || equals == name.size()) return cookie.substr(equals + 1);
     }
   }
   return kNoCookie;
@@ -72,10 +73,16 @@ std::string_view cookie_value(const http::Fields& fields, std::string_view name)
 
 std::string session_cookie(const http::RequestHead& request) {
   const std::string_view host = request.fields.get("host");
-  std::string name = "strata_session";
+  std::string name(kSessionCookie);
   const std::string_view port = host.substr(http::without_port(host).size());
   if (port.size() > 1 && parse_u64(port.substr(1))) name.append("_").append(port.substr(1));
   return name;
+}
+
+std::string session_token(const http::RequestHead& request, bool any_port) {
+  const std::string_view own = cookie_value(request.fields, session_cookie(request));
+  if (!own.empty() || !any_port) return std::string(own);
+  return std::string(cookie_value(request.fields, kSessionCookie, true));
 }
 
 }  // namespace strata::roof

@@ -27,10 +27,13 @@ inline constexpr std::string_view kConsoleField = "x-strata-console";
 enum class SentBy { kScript, kForm };
 [[nodiscard]] bool is_from_own_page(const http::RequestHead& request, SentBy sender);
 
-// The value of a cookie; empty if there is none.
-[[nodiscard]] std::string_view cookie_value(const http::Fields& fields, std::string_view name);
+// The value of a cookie; empty if there is none. any_ending: of the first whose name begins so.
+[[nodiscard]] std::string_view cookie_value(const http::Fields& fields, std::string_view name,
+                                            bool any_ending = false);
 
 // The name of the session's cookie. Cookies are shared by the ports of a host, so it has the port.
 [[nodiscard]] std::string session_cookie(const http::RequestHead& request);
+// Its value. any_port: without it, that of the cookie for another port.
+[[nodiscard]] std::string session_token(const http::RequestHead& request, bool any_port);
 
 }  // namespace strata::roof

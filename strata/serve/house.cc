@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "blockdev/exports/volume_file.h"
 #include "common/async/socket.h"
 #include "common/base/descriptors.h"
 #include "common/base/log.h"
@@ -19,7 +18,6 @@
 #include "objstore/events/report.h"
 #include "objstore/s3/s3_dialect.h"
 #include "strata/base/version.h"
-#include "strata/control/administrators.h"
 #include "strata/control/control_access.h"
 #include "strata/control/control_buckets.h"
 #include "strata/control/control_drives.h"
@@ -49,7 +47,6 @@ constexpr std::chrono::seconds kCrewStop{5};
 // What the server takes before it serves anybody, and what indexes hold of changes under load.
 constexpr uint64_t kProgramBytes = 48 * kMiB + front::Journal::kMemoryBytes;
 constexpr uint64_t kIndexWritesLikely = 64 * kMiB;
-constexpr size_t kOperatorConnectionsMax = 256;
 // What a connection takes while it rests, with its socket.
 constexpr uint64_t kConnectionBytes = 48 * kKiB;
 
@@ -179,42 +176,6 @@ Status House::open_apis(bool by_default) {
     if (row.by_default == by_default) TRY(web_->open(std::move(row)));
   }
   return {};
-}
-
-Status House::open_admin(const AccessGround& access) {
-  Listeners::Row row{"admin", options_.admin, admin_handler_.get(), false, web_limits()};
-  if (options_.console != ConsoleUse::kOff) {
-    ConsoleFacts facts;
-    facts.version = kVersion;
-    facts.region = options_.region;
-    facts.s3 = web_->address("s3");
-    facts.s3_public_url = options_.public_url("s3");
-    facts.s3_tls = facts.tls = certificate_ != nullptr;
-    facts.insecure = options_.console == ConsoleUse::kInsecure;
-    // Where any key signs for the owner it administers for the owner.
-    const bool any_key = any_key_is_owner(options_, credentials_);
-    auto administers = [this, access, any_key](const std::string& key, const auto& head) {
-      return may_administer(access, any_key ? credentials_.user : key, head);
-    };
-    comparison_ =
-        std::make_unique<Comparison>(*files_, clock_, io::join_path(options_.data, "compare"));
-    images_ = std::make_unique<ImageJobs>(*files_, options_.data);
-    console_ = std::make_unique<ConsoleHandler>(
-        ConsoleGround{*admin_handler_, objects_->s3(), *control_handler_, journal_, clock_, random_,
-                      *pool_, *comparison_, *images_, *files_, options_.data,
-                      std::move(administers),
-                      [this](const std::string& volume) {
-                        return exports::open_volume_file(blocks_->catalog(), volume);
-                      }},
-        std::move(facts));
-    row.dialect = console_.get();
-    if (certificate_) row.more.tls = &certificate_->current();
-  }
-  // Health and metrics stay as they are for those who ask in the clear.
-  row.more.clear_too = true;
-  // Who looks after the server comes in small numbers, and gets in where its users have to wait.
-  row.limits.connections_max = kOperatorConnectionsMax;
-  return web_->open(std::move(row));
 }
 
 // What a cluster does itself is refused.

@@ -64,6 +64,8 @@ class House {
   [[nodiscard]] Status check_testing_folder() const;
 
  private:
+  static constexpr size_t kOperatorConnectionsMax = 256;
+
   House(ServeOptions options, Credentials credentials);
   [[nodiscard]] Status open_rooms();
   [[nodiscard]] Status choose_profiles();

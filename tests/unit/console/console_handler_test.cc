@@ -36,7 +36,8 @@ class Console : public s3::S3Fixture {
                       },
                       [](const std::string& volume) -> Result<std::unique_ptr<io::File>> {
                         return Error(Code::kNotFound, volume);
-                      }},
+                      },
+                      *loops_, sessions::board_in_memory(clock_), "owner"},
         facts_);
   }
   // As the page asks.
@@ -78,6 +79,7 @@ class Console : public s3::S3Fixture {
   ControlHandler control_{pool_, [] { return nlohmann::json(); }};
   Comparison comparison_{files_, clock_, folder_.path() + "/compare"};
   ImageJobs images_{files_, folder_.path()};
+  const std::unique_ptr<async::LoopThreads> loops_ = async::LoopThreads::start(1).value();
   ConsoleFacts facts_;
   std::unique_ptr<ConsoleHandler> console_;
   std::string host_ = "localhost:9001";
@@ -107,7 +109,8 @@ TEST_F(Console, signing_in_gives_a_cookie_that_scripts_and_other_sites_do_not_ge
 }
 
 TEST_F(Console, wrong_secrets_are_refused_and_soon_have_to_wait) {
-  for (int i = 0; i < SignInTries::kFree; ++i) EXPECT_EQ(sign_in("wrong-secret").status, 403);
+  for (int i = 0; i < sessions::SignInTries::kFree; ++i)
+    EXPECT_EQ(sign_in("wrong-secret").status, 403);
   const Reply reply = sign_in();
   EXPECT_EQ(reply.status, 429) << "the right one too";
   EXPECT_FALSE(reply.fields.get("retry-after").empty());

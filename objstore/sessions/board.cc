@@ -1,0 +1,175 @@
+#include "objstore/sessions/board.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <mutex>
+
+#include "objstore/object/records/record_io.h"
+
+namespace strata::sessions {
+namespace {
+
+constexpr char kBoardRowKind = 'w';
+constexpr const char* kBoardPlacement = "strata:console";
+constexpr uint8_t kBoardFormat = 1;
+// What is left over goes with the next trim.
+constexpr size_t kTrimmedAtOnce = 32;
+
+class MemoryBoard final : public Board {
+ public:
+  explicit MemoryBoard(const io::Clock& clock) : clock_(clock) {}
+
+  [[nodiscard]] bool is_shared() const noexcept override { return false; }
+  [[nodiscard]] Moment now() const override { return clock_.steady_now().time_since_epoch(); }
+
+  async::Task<Result<std::optional<Record>>> find(std::string name) override {
+    const std::lock_guard lock(mutex_);
+    const auto found = records_.find(name);
+    co_return found == records_.end() ? std::optional<Record>() : std::optional(found->second);
+  }
+
+  async::Task<Result<std::vector<Record>>> list(std::string prefix) override {
+    std::vector<Record> found;
+    const std::lock_guard lock(mutex_);
+    for (auto at = records_.lower_bound(prefix); at != records_.end(); ++at) {
+      if (!at->first.starts_with(prefix) || found.size() == replica::kScanRowsMax) break;
+      found.push_back(at->second);
+    }
+    co_return std::move(found);
+  }
+
+  async::Task<Result<bool>> swap(std::string name, std::optional<Record> seen,
+                                 std::optional<std::string> text) override {
+    const std::lock_guard lock(mutex_);
+    const auto found = records_.find(name);
+    const bool is_there = found != records_.end();
+    if (is_there != seen.has_value()) co_return false;
+    if (is_there && found->second.version != seen->version) co_return false;
+    if (text) {
+      records_[name] = Record{name, now(), std::move(*text), replica::Sequence(++last_version_)};
+    } else {
+      records_.erase(name);
+    }
+    co_return true;
+  }
+
+ private:
+  const io::Clock& clock_;
+  std::mutex mutex_;  // guards all below
+  std::map<std::string, Record> records_;
+  uint64_t last_version_ = 0;
+};
+
+std::string board_value(Moment written, std::string_view text) {
+  object::RecordWriter out;
+  out.u8(kBoardFormat);
+  out.signed_varint(written.count());
+  out.text(text);
+  return std::move(out).take();
+}
+
+Result<Record> record_in(const replica::Row& row) {
+  constexpr std::string_view kWhat = "a record of the console";
+  object::RecordReader in(row.value);
+  TRY(object::read_record_version(in, kBoardFormat, kWhat));
+  Record record;
+  record.name = row.key.substr(1);
+  record.written = Moment(in.signed_varint());
+  record.text = in.text(replica::kRowValueBytesMax);
+  record.version = row.sequence;
+  if (!in.ok() || !in.at_end()) return object::record_corrupt(kWhat);
+  return record;
+}
+
+class StoreBoard final : public Board {
+ public:
+  StoreBoard(replica::Store& store, const io::Clock& clock) : store_(store), clock_(clock) {}
+
+  [[nodiscard]] bool is_shared() const noexcept override { return true; }
+  [[nodiscard]] Moment now() const override { return clock_.wall_now().time_since_epoch(); }
+
+  async::Task<Result<std::optional<Record>>> find(std::string name) override {
+    std::string placement = kBoardPlacement;
+    std::string key = kBoardRowKind + name;
+    CO_TRY_ASSIGN(const auto row, co_await store_.get(std::move(placement), std::move(key)));
+    if (!row) co_return std::optional<Record>();
+    CO_TRY_ASSIGN(Record record, record_in(*row));
+    co_return std::optional(std::move(record));
+  }
+
+  async::Task<Result<std::vector<Record>>> list(std::string prefix) override {
+    const std::string head = kBoardRowKind + prefix;
+    replica::ScanRequest scan{head, head + '\xff', replica::kScanRowsMax, kBoardPlacement};
+    CO_TRY_ASSIGN(const std::vector<replica::Row> rows, co_await store_.scan(std::move(scan)));
+    std::vector<Record> found;
+    for (const replica::Row& row : rows) {
+      CO_TRY_ASSIGN(Record record, record_in(row));
+      found.push_back(std::move(record));
+    }
+    co_return std::move(found);
+  }
+
+  async::Task<Result<bool>> swap(std::string name, std::optional<Record> seen,
+                                 std::optional<std::string> text) override {
+    const std::string key = kBoardRowKind + name;
+    replica::Mutation mutation;
+    mutation.placement = kBoardPlacement;
+    std::optional<replica::Row> row;
+    if (seen) row = replica::Row{key, board_value(seen->written, seen->text), seen->version};
+    mutation.seen.push_back({key, std::move(row)});
+    if (text) {
+      mutation.puts.push_back({key, board_value(now(), *text)});
+    } else {
+      mutation.deletes.push_back(key);
+    }
+    const Result<replica::Sequence> done = co_await store_.commit(std::move(mutation));
+    if (done.ok() || done.error().reason == replica::kReasonRaced) co_return done.ok();
+    co_return done.error();
+  }
+
+ private:
+  replica::Store& store_;
+  const io::Clock& clock_;
+};
+
+}  // namespace
+
+async::Task<Status> Board::set(std::string name, std::optional<std::string> text) {
+  for (int attempt = 0; attempt < kSwapsMax; ++attempt) {
+    CO_TRY_ASSIGN(std::optional<Record> seen, co_await find(name));
+    if (!seen && !text) co_return Status();
+    CO_TRY_ASSIGN(const bool done, co_await swap(name, std::move(seen), text));
+    if (done) co_return Status();
+  }
+  co_return too_many_swaps();
+}
+
+async::Task<Status> Board::trim(std::string prefix, Moment age, size_t count) {
+  CO_TRY_ASSIGN(std::vector<Record> records, co_await list(std::move(prefix)));
+  std::ranges::sort(records, std::greater(), &Record::written);
+  const std::optional<std::string> nothing;
+  for (size_t removed = 0; removed < kTrimmedAtOnce && !records.empty(); ++removed) {
+    const std::optional<Record> oldest = records.back();
+    if (records.size() <= count && now() - oldest->written <= age) break;
+    // One that was written meanwhile stays.
+    CO_TRY(co_await swap(oldest->name, oldest, nothing));
+    records.pop_back();
+  }
+  co_return Status();
+}
+
+std::unique_ptr<Board> board_in_memory(const io::Clock& clock) {
+  return std::make_unique<MemoryBoard>(clock);
+}
+
+std::unique_ptr<Board> board_for(replica::Store& store, const io::Clock& clock) {
+  if (store.gateways() == nullptr) return board_in_memory(clock);
+  return std::make_unique<StoreBoard>(store, clock);
+}
+
+Error too_many_swaps() {
+  return {Code::kBusy, "other requests keep changing the same record of the console; try again"};
+}
+
+}  // namespace strata::sessions

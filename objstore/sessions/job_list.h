@@ -1,0 +1,67 @@
+// JobList: the jobs of all servers that share a board. Each server writes its own there: when
+// somebody asks, and every second while one of them runs.
+//
+// Thread rule: any thread that may block.
+#pragma once
+
+#include <condition_variable>
+#include <functional>
+#include <mutex>
+#include <set>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "common/async/loop_threads.h"
+#include "objstore/sessions/board.h"
+
+namespace strata::sessions {
+
+enum class JobState : char {
+  kRunning = 'r',
+  kEnded = 'e',
+  kLost = 'l',  // it was running when its server was last heard of
+};
+
+struct Job {
+  uint64_t number = 0;
+  JobState state = JobState::kRunning;
+  std::string text;  // whatever its server says of it
+};
+
+class JobList {
+ public:
+  static constexpr size_t kKeptMax = 20;  // older ones go once they no longer run
+  static constexpr std::chrono::seconds kLostAfter{30};
+
+  // own: the jobs of this server as they are now. Board and loops outlive this.
+  JobList(Board& board, async::LoopThreads& loops, std::function<std::vector<Job>()> own)
+      : board_(board), loops_(loops), own_(std::move(own)) {}
+  // Writes what has become of the jobs.
+  ~JobList();
+  JobList(const JobList&) = delete;
+  JobList& operator=(const JobList&) = delete;
+
+  // Has `start` begin a job under a number that is greater than all before, and gives that.
+  [[nodiscard]] Result<uint64_t> add(const std::function<Status(uint64_t number)>& start);
+  // Newest first.
+  [[nodiscard]] Result<std::vector<Job>> list();
+
+ private:
+  [[nodiscard]] async::Task<Result<uint64_t>> next_number();
+  [[nodiscard]] async::Task<Result<std::vector<Job>>> read();
+  [[nodiscard]] Status write_own();
+  void keep_writing();
+
+  Board& board_;
+  async::LoopThreads& loops_;
+  const std::function<std::vector<Job>()> own_;
+
+  std::mutex mutex_;         // guards all below; held while jobs are written
+  std::set<uint64_t> open_;  // own jobs whose end is not written yet
+  bool ending_ = false;
+  std::condition_variable ended_;
+  std::thread writer_;  // from the first job on
+};
+
+}  // namespace strata::sessions

@@ -1,0 +1,1 @@
+strata_tests(test_sessions LABELS unit DEPS objstore_sessions common_async common_ring common_io common_base)
