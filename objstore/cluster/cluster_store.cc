@@ -10,6 +10,7 @@
 #include "objstore/cluster/core.h"
 #include "objstore/cluster/entries.h"
 #include "objstore/cluster/merged_rows.h"
+#include "objstore/cluster/neighbourhood.h"
 #include "objstore/cluster/operations.h"
 #include "objstore/cluster/reclaimer.h"
 #include "objstore/cluster/shard_growth.h"
@@ -114,6 +115,7 @@ class CommitOp {
 ClusterStore::ClusterStore(ClusterStoreOptions options, std::unique_ptr<Core> core)
     : options_(std::move(options)),
       core_(std::move(core)),
+      neighbours_(std::make_unique<Neighbourhood>(*core_)),
       status_(std::make_unique<StatusWatch>(*core_)),
       reclaimer_(std::make_unique<Reclaimer>(*core_)),
       growth_(std::make_unique<ShardGrowth>(*core_, options_.shard_entries_max)) {}

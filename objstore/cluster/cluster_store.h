@@ -16,6 +16,7 @@
 #include "common/worker/worker.h"
 #include "objstore/replica/commit_count.h"
 #include "objstore/replica/guesses.h"
+#include "objstore/replica/neighbours.h"
 #include "objstore/replica/store.h"
 
 namespace strata::cluster {
@@ -58,6 +59,7 @@ class ClusterStore final : public replica::Store, public replica::Guesses {
   [[nodiscard]] bool probably_new() noexcept override;
   void learn(bool was_new) noexcept override;
 
+  [[nodiscard]] replica::Neighbours& neighbours() noexcept { return *neighbours_; }
   [[nodiscard]] bool commits_under_way() const noexcept { return commits_.any(); }
   // What works in the background, for whoever runs it: they live as long as this.
   [[nodiscard]] std::vector<worker::Job> workers();
@@ -66,6 +68,7 @@ class ClusterStore final : public replica::Store, public replica::Guesses {
   ClusterStore(ClusterStoreOptions options, std::unique_ptr<Core> core);
   const ClusterStoreOptions options_;
   std::unique_ptr<Core> core_;
+  std::unique_ptr<replica::Neighbours> neighbours_;
   std::atomic<int> new_keys_{0};  // rises with rows that were new, falls with others
   std::atomic<uint32_t> asked_{0};
   std::unique_ptr<StatusWatch> status_;

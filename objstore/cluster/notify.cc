@@ -10,8 +10,6 @@
 namespace strata::cluster {
 namespace {
 
-constexpr uint64_t kWatchersMs = 20'000;
-constexpr Duration kClusterMax = std::chrono::seconds(50);
 constexpr int kGaveUp = 1;  // no answer of the library's
 
 // Outlives the task if that gives up: the library writes into it at the end.
@@ -46,8 +44,8 @@ void noticed(rados_completion_t completion, void* argument) {
 
 class GivesUp final : public async::Timer {
  public:
-  explicit GivesUp(std::shared_ptr<Notice> notice) : notice_(std::move(notice)) {
-    async::EventLoop::current().set_timer(*this, Deadline::after(kClusterMax));
+  GivesUp(std::shared_ptr<Notice> notice, Duration after) : notice_(std::move(notice)) {
+    async::EventLoop::current().set_timer(*this, Deadline::after(after));
   }
   ~GivesUp() { async::EventLoop::current().clear_timer(*this); }
   GivesUp(const GivesUp&) = delete;
@@ -61,7 +59,8 @@ class GivesUp final : public async::Timer {
 }  // namespace
 
 async::Task<Result<Replies>> notify(std::shared_ptr<ceph::PoolConnection> connection,
-                                    std::string object, std::string message) {
+                                    std::string object, std::string message,
+                                    NotifyPatience patience) {
   const auto notice = std::make_shared<Notice>();
   notice->connection = std::move(connection);
   notice->object = std::move(object);
@@ -73,14 +72,14 @@ async::Task<Result<Replies>> notify(std::shared_ptr<ceph::PoolConnection> connec
   if (answer < 0) co_return cluster_error(answer, "calling the gateways");
   answer = api.aio_notify(notice->connection->handle, notice->object.c_str(), completion,
                           notice->message.data(), static_cast<int>(notice->message.size()),
-                          kWatchersMs, &notice->raw, &notice->bytes);
+                          patience.watchers.count(), &notice->raw, &notice->bytes);
   if (answer < 0) {
     api.aio_release(completion);
     co_return cluster_error(answer, "calling the gateways");
   }
   [[maybe_unused]] const auto* const given = held.release();  // to the library
   {
-    const GivesUp timer(notice);
+    const GivesUp timer(notice, patience.cluster);
     auto& done = notice->done;
     answer = co_await done;
   }

@@ -1,6 +1,7 @@
 // notify: tells all watchers of an object something, and brings back what they answer.
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <string>
 
@@ -10,9 +11,15 @@
 
 namespace strata::cluster {
 
+struct NotifyPatience {
+  std::chrono::milliseconds watchers{20'000};  // Ceph counts whole seconds
+  std::chrono::milliseconds cluster{50'000};
+};
+
 // Waits for watchers that live and do not answer, but not for ever: they are among the silent then.
 // kBusy: the cluster itself does not answer.
 [[nodiscard]] async::Task<Result<Replies>> notify(std::shared_ptr<ceph::PoolConnection> connection,
-                                                  std::string object, std::string message);
+                                                  std::string object, std::string message,
+                                                  NotifyPatience patience = {});
 
 }  // namespace strata::cluster

@@ -2,11 +2,18 @@
 
 #include <fmt/format.h>
 
+#include <mutex>
+
 #include "objstore/events/bell.h"
+#include "objstore/events/relay.h"
 #include "objstore/object/outbox.h"
 
 namespace strata::events {
 namespace {
+
+constexpr Duration kReadyMax = std::chrono::seconds(15);
+// Without a relay all listeners begin in round 0, and all events come in this one.
+constexpr uint64_t kOnlyRound = 1;
 
 size_t memory_of(const Event& event) noexcept {
   constexpr size_t kSmallTextsBytes = 512;
@@ -25,29 +32,59 @@ Error feed_closed() {
 
 }  // namespace
 
+class Feed::Ears final : public Audience {
+ public:
+  [[nodiscard]] BucketNames begin_round(uint64_t round) override;
+  void end_round(uint64_t round) override;
+  void hear(const Event& event, uint64_t round) override;
+  void miss(const std::string& bucket, uint64_t events, uint64_t round) override;
+
+  std::mutex mutex;
+  std::vector<Ear*> all;  // guarded by mutex, as is all that they hold
+  bool closed = false;
+};
+
 class Feed::Ear final : public Listener {
  public:
   Ear(Feed& feed, std::string bucket, Subscription filter)
-      : feed_(feed), bucket_(std::move(bucket)), filter_(std::move(filter)) {}
+      : feed_(feed), ears_(*feed.ears_), bucket_(std::move(bucket)), filter_(std::move(filter)) {
+    if (feed.relay_) return;
+    first_round_ = 0;
+    ready_ = true;
+  }
   Ear(const Ear&) = delete;
   Ear& operator=(const Ear&) = delete;
   ~Ear() override {
-    const std::lock_guard lock(feed_.mutex_);
-    std::erase(feed_.ears_, this);
-    feed_.outbox_.set_listened(!feed_.ears_.empty());
+    const std::lock_guard lock(ears_.mutex);
+    std::erase(ears_.all, this);
+    if (!feed_.relay_) feed_.outbox_.set_listened(!ears_.all.empty());
+  }
+
+  async::Task<Status> ready() override {
+    const auto bell = std::make_shared<Bell>();
+    const Deadline deadline = Deadline::after(kReadyMax);
+    if (begin_to_wait(bell, true)) co_await bell->until(deadline);
+    co_return check_ready();
   }
 
   async::Task<Result<Heard>> next(Deadline deadline) override {
     const auto bell = std::make_shared<Bell>();
-    if (begin_to_wait(bell)) co_await bell->until(deadline);
+    if (begin_to_wait(bell, false)) co_await bell->until(deadline);
     co_return take();
   }
 
-  // The feed's mutex is held for these two.
-  void hear(const Event& event) {
-    if (!bucket_.empty() && bucket_ != event.bucket) return;
+  // The mutex of the ears is held for these five.
+  [[nodiscard]] const std::string& begin_round(uint64_t round) {
+    first_round_ = std::min(first_round_, round);
+    return bucket_;
+  }
+  void end_round(uint64_t round) {
+    if (round >= first_round_ && !std::exchange(ready_, true)) wake();
+  }
+  void hear(const Event& event, uint64_t round) {
+    if (round <= first_round_ || (!bucket_.empty() && bucket_ != event.bucket)) return;
     if (!object::is_wanted(event, filter_)) return;
-    if (bytes_ >= kListenerBytesMax) {
+    if (bytes_ >= kListenerBytesMax || heard_.missed > 0) {
       ++heard_.missed;
       return;
     }
@@ -55,68 +92,108 @@ class Feed::Ear final : public Listener {
     heard_.events.push_back(event);
     wake();
   }
+  void miss(const std::string& bucket, uint64_t events, uint64_t round) {
+    if (round <= first_round_ || (!bucket.empty() && bucket != bucket_)) return;
+    heard_.missed += events;
+    wake();
+  }
   void wake() {
     if (bell_) loop_->post([bell = std::move(bell_)] { bell->ring(); });
   }
 
  private:
-  bool begin_to_wait(const std::shared_ptr<Bell>& bell) {
-    const std::lock_guard lock(feed_.mutex_);
-    if (feed_.closed_ || !heard_.events.empty()) return false;
+  bool begin_to_wait(const std::shared_ptr<Bell>& bell, bool until_ready) {
+    const std::lock_guard lock(ears_.mutex);
+    const bool is_there = until_ready ? ready_ : !heard_.events.empty() || heard_.missed > 0;
+    if (ears_.closed || is_there) return false;
     bell_ = bell;
     loop_ = &async::EventLoop::current();
     return true;
   }
-  Result<Heard> take() {
-    const std::lock_guard lock(feed_.mutex_);
+  Status check_ready() {
+    const std::lock_guard lock(ears_.mutex);
     bell_.reset();
-    if (feed_.closed_ && heard_.events.empty()) return feed_closed();
+    if (ready_) return {};
+    if (ears_.closed) return feed_closed();
+    return Error(Code::kBusy, "the other servers cannot be asked for their events; try again");
+  }
+  Result<Heard> take() {
+    const std::lock_guard lock(ears_.mutex);
+    bell_.reset();
+    if (ears_.closed && heard_.events.empty()) return feed_closed();
     bytes_ = 0;
     return std::exchange(heard_, {});
   }
 
   Feed& feed_;
+  Ears& ears_;
   const std::string bucket_;
   const Subscription filter_;
+  uint64_t first_round_ = UINT64_MAX;  // what that one fetches happened before
+  bool ready_ = false;
   Heard heard_;
   size_t bytes_ = 0;
   std::shared_ptr<Bell> bell_;  // while a task waits on loop_
   async::EventLoop* loop_ = nullptr;
 };
 
-Feed::Feed(object::Outbox& outbox) : outbox_(outbox) {
-  outbox_.set_tap([this](const Event& event) { tell(event); });
+BucketNames Feed::Ears::begin_round(uint64_t round) {
+  BucketNames buckets;
+  const std::lock_guard lock(mutex);
+  for (Ear* const ear : all) buckets.insert(ear->begin_round(round));
+  return buckets;
+}
+
+void Feed::Ears::end_round(uint64_t round) {
+  const std::lock_guard lock(mutex);
+  for (Ear* const ear : all) ear->end_round(round);
+}
+
+void Feed::Ears::hear(const Event& event, uint64_t round) {
+  const std::lock_guard lock(mutex);
+  for (Ear* const ear : all) ear->hear(event, round);
+}
+
+void Feed::Ears::miss(const std::string& bucket, uint64_t events, uint64_t round) {
+  const std::lock_guard lock(mutex);
+  for (Ear* const ear : all) ear->miss(bucket, events, round);
+}
+
+Feed::Feed(object::Outbox& outbox) : outbox_(outbox), ears_(std::make_unique<Ears>()) {
+  outbox_.set_tap([this](const Event& event) { ears_->hear(event, kOnlyRound); });
 }
 
 Feed::~Feed() {
   outbox_.set_tap(nullptr);
 }
 
+Status Feed::join(replica::Neighbours& neighbours) {
+  const auto set_wanted = [&outbox = outbox_](bool wanted) { outbox.set_listened(wanted); };
+  TRY_ASSIGN(relay_, Relay::start(neighbours, *ears_, set_wanted));
+  outbox_.set_tap([&relay = *relay_](const Event& event) { relay.keep(event); });
+  return {};
+}
+
 Result<std::unique_ptr<Listener>> Feed::listen(std::string bucket, Subscription filter) {
-  const std::lock_guard lock(mutex_);
-  if (closed_) return feed_closed();
-  if (ears_.size() >= kListenersMax) {
+  const std::lock_guard lock(ears_->mutex);
+  if (ears_->closed) return feed_closed();
+  if (ears_->all.size() >= kListenersMax) {
     return Error(Code::kBusy, fmt::format("{} clients listen for events already", kListenersMax));
   }
   auto ear = std::make_unique<Ear>(*this, std::move(bucket), std::move(filter));
-  ears_.push_back(ear.get());
-  outbox_.set_listened(true);
+  ears_->all.push_back(ear.get());
+  if (relay_) {
+    relay_->wake();
+  } else {
+    outbox_.set_listened(true);
+  }
   return std::unique_ptr<Listener>(std::move(ear));
 }
 
-bool Feed::hears_all() const noexcept {
-  return outbox_.store().gateways() == nullptr;
-}
-
 void Feed::close() {
-  const std::lock_guard lock(mutex_);
-  closed_ = true;
-  for (Ear* const ear : ears_) ear->wake();
-}
-
-void Feed::tell(const Event& event) {
-  const std::lock_guard lock(mutex_);
-  for (Ear* const ear : ears_) ear->hear(event);
+  const std::lock_guard lock(ears_->mutex);
+  ears_->closed = true;
+  for (Ear* const ear : ears_->all) ear->wake();
 }
 
 }  // namespace strata::events

@@ -1,9 +1,7 @@
-// Feed: events as they happen, for whoever listens now. Nothing is stored, and only changes made
-// through this server are heard.
+// Feed: events as they happen, for whoever listens now. Nothing is stored.
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
@@ -15,7 +13,13 @@ namespace strata::object {
 class Outbox;
 }  // namespace strata::object
 
+namespace strata::replica {
+class Neighbours;
+}  // namespace strata::replica
+
 namespace strata::events {
+
+class Relay;
 
 inline constexpr size_t kListenersMax = 64;
 inline constexpr size_t kListenerBytesMax = 1 * kMiB;  // of events that were not fetched yet
@@ -30,6 +34,9 @@ struct Heard {
 class Listener {
  public:
   virtual ~Listener() = default;
+  // Returns when every change that begins from now on is heard. kBusy if the other servers cannot
+  // be asked for theirs.
+  [[nodiscard]] virtual async::Task<Status> ready() = 0;
   // kClosed once the server stops.
   [[nodiscard]] virtual async::Task<Result<Heard>> next(Deadline deadline) = 0;
 };
@@ -43,21 +50,22 @@ class Feed {
   Feed(const Feed&) = delete;
   Feed& operator=(const Feed&) = delete;
 
+  // For a store that other servers share, before anything is served: their changes are heard too.
+  // The neighbours outlive this.
+  [[nodiscard]] Status join(replica::Neighbours& neighbours);
+
   // bucket: empty for all. Of the filter, kinds, prefix and suffix count. kBusy at kListenersMax.
   [[nodiscard]] Result<std::unique_ptr<Listener>> listen(std::string bucket, Subscription filter);
-  // False where other servers change the same objects: their changes are not heard.
-  [[nodiscard]] bool hears_all() const noexcept;
   // Ends all listening, so that requests that wait do not hold up the server's stop.
   void close();
 
  private:
   class Ear;
-  void tell(const Event& event);
+  class Ears;
 
   object::Outbox& outbox_;
-  std::mutex mutex_;
-  std::vector<Ear*> ears_;  // guarded by mutex_, as is all that they hold
-  bool closed_ = false;
+  const std::unique_ptr<Ears> ears_;
+  std::unique_ptr<Relay> relay_;  // null: no other server changes the store
 };
 
 }  // namespace strata::events

@@ -49,8 +49,10 @@ class ListenStream final : public async::ByteSource {
     piece_.clear();
     if (behind_) co_return Bytes();
     // The head leaves with the first piece, and tells the client that it is heard.
-    if (std::exchange(begun_, true)) {
-      events::Listener& listener = *listener_;
+    events::Listener& listener = *listener_;
+    if (!std::exchange(begun_, true)) {
+      CO_TRY(co_await listener.ready());
+    } else {
       const Deadline end = Deadline::after(ping_.value_or(kBlankPeriod));
       const Result<events::Heard> heard = co_await listener.next(end);
       if (!heard.ok()) co_return Bytes();

@@ -38,9 +38,7 @@ Status follow_watch(const WatchWish& wish, const WatchHands& hands) {
                                {"events", wish.events}};
   TRY_ASSIGN(const nlohmann::json begun, hands.ask("POST", kWatchesPath, codec::dump_json(body)));
   TRY_ASSIGN(const std::string id, codec::json_string(begun, "id"));
-  TRY_ASSIGN(const bool all_servers, codec::json_flag(begun, "all_servers"));
-  hands.note(fmt::format("watching {}{}", wish.bucket,
-                         all_servers ? "" : "; changes made through other servers are not shown"));
+  hands.note("watching " + wish.bucket);
   const std::string path = fmt::format("{}/{}", kWatchesPath, id);
   TRY_ASSIGN(const uint64_t shown, show_watched(path, wish, hands));
   (void)hands.ask("DELETE", path, "");  // else it ends by itself

@@ -134,11 +134,13 @@ class Watches {
     CO_TRY_ASSIGN(object::Subscription filter, watch_filter(wish));
     CO_TRY(co_await store_.bucket(bucket));
     CO_TRY_ASSIGN(Listener listener, feed_.listen(bucket, std::move(filter)));
+    events::Listener& ear = *listener;
+    CO_TRY(co_await ear.ready());
     const std::string id = fmt::format("{:016x}", SystemRandom().below(UINT64_MAX));
     CO_TRY(keep(id, std::move(listener)));
     json told;
     told["id"] = id;
-    told["all_servers"] = feed_.hears_all();
+    told["all_servers"] = true;
     co_return told;
   }
 

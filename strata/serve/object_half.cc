@@ -233,6 +233,7 @@ Result<std::unique_ptr<ObjectHalf>> ObjectHalf::open(const ServeOptions& options
       impl->service.emplace(wire::Service{*impl->objects, *impl->directory, impl->clock,
                                           options.region, &impl->keys(), &ground.memory});
   impl->events = std::make_unique<events::Hub>(impl->objects->outbox());
+  if (impl->cluster) TRY(impl->events->feed.join(impl->cluster->neighbours()));
   impl->service->events = impl->events.get();
   impl->service->key_habits = {.encrypt_always = config.todays_fields, .make_any_key = localstack};
   impl->s3 = std::make_unique<s3::S3Dialect>(service, *impl->query_api, config, ground.random);

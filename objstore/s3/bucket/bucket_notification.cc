@@ -111,7 +111,6 @@ AnswerTask listen_bucket_notification(const Call& call) {
   answer.head.fields.add("content-type", "text/event-stream");
   answer.head.fields.add("cache-control", "no-cache");
   answer.head.fields.add("x-accel-buffering", "no");  // for nginx
-  if (!service.events->feed.hears_all()) answer.head.fields.add("x-strata-events", "this-server");
   co_return std::move(answer);
 }
 

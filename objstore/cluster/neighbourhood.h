@@ -1,0 +1,37 @@
+// Neighbourhood: replica::Neighbours over the object that all gateways watch.
+#pragma once
+
+#include "objstore/cluster/core.h"
+#include "objstore/cluster/notify.h"
+#include "objstore/replica/neighbours.h"
+
+namespace strata::cluster {
+
+class Neighbourhood final : public replica::Neighbours {
+ public:
+  // The core outlives this.
+  explicit Neighbourhood(Core& core) : core_(core) {}
+
+  void reply(std::string topic, Reply reply) override {
+    core_.line.reply(std::move(topic), std::move(reply));
+  }
+
+  [[nodiscard]] async::Task<Result<std::vector<std::string>>> ask(std::string topic,
+                                                                  std::string question) override {
+    constexpr NotifyPatience kShort{std::chrono::seconds(2), std::chrono::seconds(5)};
+    std::shared_ptr<ceph::PoolConnection> connection = core_.pool->now();
+    std::string message = topic + '\0' + question;
+    CO_TRY_ASSIGN(Replies replies, co_await notify(std::move(connection), Line::kObject,
+                                                   std::move(message), kShort));
+    std::vector<std::string> said;
+    for (auto& answer : replies.answers) {
+      if (!answer.second.empty()) said.push_back(std::move(answer.second));
+    }
+    co_return std::move(said);
+  }
+
+ private:
+  Core& core_;
+};
+
+}  // namespace strata::cluster

@@ -1,0 +1,82 @@
+// Relay: brings the events of all servers of a store to the listeners of this one.
+//
+// Each server has a collector. While a server has listeners, its relay fetches from all collectors,
+// its own too, in rounds. An event that ended before another began comes at most one round after
+// that one, so events are held for a round and then passed on by their sequencers.
+//
+// Thread rule: made and destroyed outside event loops; the rest from any thread.
+#pragma once
+
+#include <future>
+#include <memory>
+
+#include "common/async/loop_thread.h"
+#include "objstore/events/bell.h"
+#include "objstore/events/collector.h"
+#include "objstore/replica/neighbours.h"
+
+namespace strata::events {
+
+// The listeners. Rounds are numbered from 1; one that failed begins again under its number.
+class Audience {
+ public:
+  virtual ~Audience() = default;
+  // What is listened to now.
+  [[nodiscard]] virtual BucketNames begin_round(uint64_t round) = 0;
+  // All servers that answered collect what begin_round asked for.
+  virtual void end_round(uint64_t round) = 0;
+  // round: the one that fetched it.
+  virtual void hear(const object::Event& event, uint64_t round) = 0;
+  // bucket: empty for all.
+  virtual void miss(const std::string& bucket, uint64_t events, uint64_t round) = 0;
+};
+
+class Relay {
+ public:
+  // Returns when this server collects for those that have listeners already. set_wanted: as for
+  // Collector. The others outlive the relay.
+  [[nodiscard]] static Result<std::unique_ptr<Relay>> start(replica::Neighbours& neighbours,
+                                                            Audience& audience,
+                                                            std::function<void(bool)> set_wanted);
+  // Gives the others a moment to fetch this server's last events.
+  ~Relay();
+  Relay(const Relay&) = delete;
+  Relay& operator=(const Relay&) = delete;
+
+  // Of a change made through this server.
+  void keep(const object::Event& event);
+  // There is a new listener.
+  void wake();
+
+ private:
+  struct Desk;
+  struct Haul {
+    uint64_t round = 0;
+    std::vector<object::Event> events{};  // by sequencer
+    std::map<std::string, uint64_t> missed{};
+  };
+  Relay(replica::Neighbours& neighbours, Audience& audience, std::function<void(bool)> set_wanted,
+        std::unique_ptr<async::LoopThread> thread);
+  // These run on the loop.
+  async::detail::Detached run(std::promise<void> started, std::promise<void> ended);
+  [[nodiscard]] async::Task<void> learn_wishes();
+  // Until nobody listens.
+  [[nodiscard]] async::Task<void> gather();
+  [[nodiscard]] async::Task<Result<Haul>> fetch(Wish& wish);
+  [[nodiscard]] async::Task<void> pass_on(Haul& before, Haul& now);
+
+  replica::Neighbours& neighbours_;
+  Audience& audience_;
+  const std::shared_ptr<Desk> desk_;
+  std::future<void> ended_;
+  // Of the loop.
+  Bell bell_;
+  uint64_t round_ = 1;
+  std::map<uint64_t, uint64_t> last_heard_;  // the round, by collector
+  bool woken_ = false;
+  bool stopped_ = false;
+
+  std::unique_ptr<async::LoopThread> thread_;  // last: it ends first
+};
+
+}  // namespace strata::events

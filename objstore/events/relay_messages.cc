@@ -1,0 +1,94 @@
+#include "objstore/events/relay_messages.h"
+
+#include "objstore/object/records/event_record.h"
+#include "objstore/object/records/record_io.h"
+#include "objstore/object/records/row_keys.h"
+
+namespace strata::events {
+namespace {
+
+constexpr uint8_t kRelayFormat = 1;
+constexpr uint64_t kRelayEntriesMax = 10'000;
+constexpr std::string_view kRelayMessage = "a message about listeners";
+
+}  // namespace
+
+std::string pack_wish(const Wish& wish) {
+  object::RecordWriter out;
+  out.u8(kRelayFormat);
+  out.varint(wish.gatherer);
+  out.varint(wish.buckets.size());
+  for (const std::string& bucket : wish.buckets) out.text(bucket);
+  out.varint(wish.receipts.size());
+  for (const auto& [collector, number] : wish.receipts) {
+    out.varint(collector);
+    out.varint(number);
+  }
+  return std::move(out).take();
+}
+
+Result<Wish> unpack_wish(std::string_view text) {
+  object::RecordReader in(text);
+  TRY(object::read_record_version(in, kRelayFormat, kRelayMessage));
+  Wish wish;
+  wish.gatherer = in.varint();
+  for (uint64_t left = in.varint(kRelayEntriesMax); left > 0; --left) {
+    wish.buckets.emplace(in.text(text.size()));
+  }
+  for (uint64_t left = in.varint(kRelayEntriesMax); left > 0; --left) {
+    const uint64_t collector = in.varint();
+    wish.receipts[collector] = in.varint();
+  }
+  if (!in.ok() || !in.at_end()) return object::record_corrupt(kRelayMessage);
+  return wish;
+}
+
+std::string pack_parcel(const Parcel& parcel) {
+  object::RecordWriter out;
+  out.u8(kRelayFormat);
+  out.varint(parcel.collector);
+  out.varint(parcel.number);
+  out.text(parcel.events);
+  out.varint(parcel.missed.size());
+  for (const auto& [bucket, count] : parcel.missed) {
+    out.text(bucket);
+    out.varint(count);
+  }
+  return std::move(out).take();
+}
+
+Result<Parcel> unpack_parcel(std::string_view text) {
+  object::RecordReader in(text);
+  TRY(object::read_record_version(in, kRelayFormat, kRelayMessage));
+  Parcel parcel;
+  parcel.collector = in.varint();
+  parcel.number = in.varint();
+  parcel.events = in.text(text.size());
+  for (uint64_t left = in.varint(kRelayEntriesMax); left > 0; --left) {
+    const std::string bucket(in.text(text.size()));
+    parcel.missed[bucket] = in.varint();
+  }
+  if (!in.ok() || !in.at_end()) return object::record_corrupt(kRelayMessage);
+  return parcel;
+}
+
+// As the row of an event that waits, for a target that does not matter.
+std::string pack_event(const object::Event& event) {
+  object::RecordWriter out;
+  out.text(object::rows::event("-", 0, event.bucket, event.object.key));
+  out.text(object::encode_event(event, {}, 0));
+  return std::move(out).take();
+}
+
+Status unpack_events(std::string_view text, std::vector<object::Event>& into) {
+  object::RecordReader in(text);
+  while (!in.at_end()) {
+    const std::string_view name = in.text(text.size());
+    const std::string_view value = in.text(text.size());
+    TRY_ASSIGN(object::EventRecord record, object::decode_event(name, value));
+    into.push_back(std::move(record.notice.event));
+  }
+  return {};
+}
+
+}  // namespace strata::events

@@ -1,0 +1,42 @@
+// What servers tell each other so that a listener hears the changes made through all of them.
+// None of it is stored.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "objstore/object/records/event.h"
+
+namespace strata::events {
+
+inline constexpr const char* kFetchTopic = "events.fetch";  // a Wish, answered by a Parcel
+inline constexpr const char* kWishTopic = "events.wish";    // nothing, answered by a Wish
+
+using BucketNames = std::set<std::string>;  // an empty name stands for all
+
+// Of a server that has listeners.
+struct Wish {
+  uint64_t gatherer = 0;
+  BucketNames buckets{};                    // none: it listens no more
+  std::map<uint64_t, uint64_t> receipts{};  // by collector: the last parcel that it has
+};
+
+// What one server has collected for another.
+struct Parcel {
+  uint64_t collector = 0;
+  uint64_t number = 0;
+  std::string events{};                      // by pack_event, one after the other
+  std::map<std::string, uint64_t> missed{};  // by bucket: events after these that found no room
+};
+
+[[nodiscard]] std::string pack_wish(const Wish& wish);
+[[nodiscard]] std::string pack_parcel(const Parcel& parcel);
+[[nodiscard]] std::string pack_event(const object::Event& event);
+// These three: kCorrupt, or kUnsupported for what a newer program has written.
+[[nodiscard]] Result<Wish> unpack_wish(std::string_view text);
+[[nodiscard]] Result<Parcel> unpack_parcel(std::string_view text);
+[[nodiscard]] Status unpack_events(std::string_view text, std::vector<object::Event>& into);
+
+}  // namespace strata::events
