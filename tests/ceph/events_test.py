@@ -9,9 +9,9 @@ import unittest
 import boto3
 
 from ceph_cluster import POOL, CephCluster, missing_programs
-from event_ledger import SUBSCRIPTION, WEBHOOK, EventLedger
+from event_ledger import SUBSCRIPTION, TARGET, WEBHOOK, EventLedger
 from gateways import Gateways, at_once, wire
-from strata_server import ACCESS_KEY, SECRET_KEY, StrataServer
+from strata_server import ACCESS_KEY, SECRET_KEY, StrataServer, wait_for
 from webhook_receiver import Receiver
 
 PATIENCE_SECONDS = 180  # the turn of a dead server has to run out
@@ -69,6 +69,21 @@ class Events(unittest.TestCase):
         servers[2].kill()
         hook.status = 200
         ledger.check(s3, servers[:2], PATIENCE_SECONDS)
+
+    def test_a_backlog_fills_through_one_server_and_is_dropped_through_another(self):
+        hook = self.enterContext(Receiver(status=503))
+        settings = {"STRATA_WEBHOOK": f"{WEBHOOK}={hook.url}", "STRATA_EVENT_BACKLOG": "5"}
+        servers = self.enterContext(Gateways(2, environment=settings)).servers
+        one, two = (self.enterContext(contextlib.closing(wire(server))) for server in servers)
+        self.assertEqual(one.request("PUT", "/box", {"notification": ""}, SUBSCRIPTION).status, 200)
+        self.assertEqual([one.request("PUT", f"/box/{key}").status for key in "abcde"], [200] * 5)
+        wait_for(lambda: servers[1].status()["events"]["waiting"] == 5, PATIENCE_SECONDS, "the other to count")
+        self.assertEqual(two.request("PUT", "/box/more").status, 503)
+        self.assertEqual(json.loads(servers[1].run_verb("events", "drop", TARGET, "--json").stdout)["dropped"], 5)
+        wait_for(lambda: one.request("PUT", "/box/after").status == 200, PATIENCE_SECONDS, "room at the first")
+        hook.status = 200
+        while (request := hook.next()).json()["Key"] != "box/after" or request.status != 200:
+            pass
 
     def test_a_queue_is_the_same_on_every_server_and_hands_each_message_out_once(self):
         servers = self.enterContext(Gateways(2)).servers

@@ -62,6 +62,19 @@ class Listeners(unittest.TestCase):
         self.assertEqual(server.stop(), 0)
         self.assertEqual(hear(2), made)
 
+    def test_more_events_at_once_than_a_listener_may_be_behind(self):
+        keys = [f"many/{number:04}" + "k" * 500 for number in range(600)]
+        with contextlib.closing(wire(self.two)) as client:
+            self.assertEqual({client.request("PUT", "/box/" + key).status for key in keys}, {200})
+        hear = self.listen(self.one)
+        s3 = self.two.boto3()
+        self.one.process.send_signal(signal.SIGSTOP)
+        try:
+            s3.delete_objects(Bucket="box", Delete={"Objects": [{"Key": key} for key in keys]})
+        finally:
+            self.one.process.send_signal(signal.SIGCONT)
+        self.assertEqual(sorted(hear(len(keys))), [(DELETE, key) for key in keys])
+
     def test_strata_watch(self):
         command = [self.one.binary, "watch", "box", "--count", "1", "--timeout", "60s", "--json",
                    "--data", self.one.data]

@@ -133,8 +133,7 @@ class Init(Emulated):
                     return record["s3"]["object"]["key"]
         return None
 
-    def test_every_destination_gets_its_events_also_after_a_reset(self):
-        self.server.run_verb("reset")
+    def test_every_destination_gets_its_events(self):
         for key in ("a b+/1", "t/2", "w/3"):
             self.s3.put_object(Bucket="files", Key=key, Body=b"")
         self.assertEqual((self.key_in("direct"), self.key_in("fanned")), ("a+b%2B/1", "t/2"))
@@ -145,6 +144,10 @@ class Init(Emulated):
         told = sqs.get_queue_attributes(QueueUrl=sqs.get_queue_url(QueueName="direct")["QueueUrl"],
                                         AttributeNames=["VisibilityTimeout"])
         self.assertEqual(told["Attributes"], {"VisibilityTimeout": "77"})
+
+    def test_every_destination_gets_its_events_also_after_a_reset(self):
+        self.server.run_verb("reset")
+        self.test_every_destination_gets_its_events()
 
     def test_event_grid_validates_and_then_tells_of_blobs(self):
         container = self.azure().get_container_client("blobs")

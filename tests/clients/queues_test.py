@@ -177,12 +177,16 @@ class Sqs(WithQueues):
         self.sqs.send_message(QueueUrl=url, MessageBody="x")
         self.assertEqual(self.bodies(url), ["x"])
 
-    def test_a_long_poll_ends_with_a_message_and_with_a_reset(self):
+    def test_a_long_poll_ends_with_a_message(self):
         url = self.queue()
         with concurrent.futures.ThreadPoolExecutor() as pool:
             waiting = pool.submit(self.bodies, url, WaitTimeSeconds=20)
             self.sqs.send_message(QueueUrl=url, MessageBody="x")
             self.assertEqual(waiting.result(), ["x"])
+
+    def test_a_reset_ends_long_polls_and_removes_everything(self):
+        url = self.queue()
+        with concurrent.futures.ThreadPoolExecutor() as pool:
             waiting = pool.submit(self.outcome, self.receive, url=url, WaitTimeSeconds=20)
             self.sns.create_topic(Name=self.name)
             self.server.run_verb("reset")

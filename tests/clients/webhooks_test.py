@@ -64,10 +64,19 @@ class Webhooks(unittest.TestCase):
         self.assertIn("Boto3", record["source"]["userAgent"])
         s3.put_object_tagging(**named, Tagging={"TagSet": [{"Key": "a", "Value": "b"}]})
         s3.delete_object(**named)
-        self.assertEqual([(one.json()["EventName"], one.client_port) for one in (hook.next(), hook.next())],
-                         [("s3:ObjectCreated:PutTagging", first.client_port),
-                          ("s3:ObjectRemoved:Delete", first.client_port)])
+        self.assertEqual([one.json()["EventName"] for one in (hook.next(), hook.next())],
+                         ["s3:ObjectCreated:PutTagging", "s3:ObjectRemoved:Delete"])
         self.assertTrue(proxy.requests.empty())
+
+    def test_the_connection_is_kept(self):
+        hook = self.enterContext(Receiver())
+        server = self.serve(one=hook.url)
+        subscribe(server, "one")
+        s3, ports = server.boto3(), set()
+        for key in "abc":
+            s3.put_object(Bucket="box", Key=key)
+            ports.add(hook.next().client_port)
+        self.assertEqual(len(ports), 1)
 
     def test_webhooks_that_hang_or_redirect_delay_no_other_and_show_no_secret(self):
         live, mute, moved, elsewhere = (self.enterContext(Receiver(status)) for status in (200, 200, 307, 200))
