@@ -18,7 +18,8 @@ Directory::Directory(replica::Store& store, OwnerKey owner)
     : store_(store), owner_(std::move(owner)) {
   show(std::make_shared<State>());
   if (replica::Gateways* const others = store.gateways()) {
-    others->answer(std::string(kTopic), [this](const std::string&) { return read_again(); });
+    others->answer(std::string(kTopic),
+                   [this](std::string edition) { return read_again(std::move(edition)); });
   }
 }
 
@@ -79,20 +80,30 @@ async::Task<Result<Directory::Rows>> Directory::read_rows() {
   co_return std::move(rows);
 }
 
-async::Task<Status> Directory::load() {
+async::Task<Result<std::optional<replica::Row>>> Directory::show_rows() {
   CO_TRY_ASSIGN(Rows rows, co_await read_rows());
   show(std::move(rows.state));
+  edition_ = rows.edition ? rows.edition->value : std::string();
+  uncertain_ = false;
+  co_return std::move(rows.edition);
+}
+
+async::Task<Status> Directory::load() {
+  // Others call already: what is read here must not replace something newer.
+  const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
+  CO_TRY(co_await show_rows());
   co_return Status();
 }
 
-async::Task<void> Directory::read_again() {
+async::Task<void> Directory::read_again(std::string edition) {
   // Not what a change of this process has read before.
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
+  if (!edition.empty() && edition == edition_) co_return;
   // Who has made the change waits for this, and must not be told that it counts here before it
   // does.
   const Deadline end = Deadline::after(replica::kLeasePatience);
   while (true) {
-    const Status loaded = co_await load();
+    const Result<std::optional<replica::Row>> loaded = co_await show_rows();
     if (loaded.ok()) co_return;
     log::error("directory.load", {{"error", loaded.error().to_string()}});
     // kClosed: cut off from the store, and told again when that is over.
@@ -112,13 +123,22 @@ async::Task<Status> Directory::change(Edit edit) {
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
   std::optional<replica::Row> edition;
   if (uncertain_ || others != nullptr) {
-    CO_TRY_ASSIGN(Rows fresh, co_await read_rows());
-    show(std::move(fresh.state));
-    edition = std::move(fresh.edition);
-    uncertain_ = false;
+    CO_TRY_ASSIGN(edition, co_await show_rows());
   }
   auto draft = std::make_shared<State>(*state());
-  CO_TRY(edit(*draft));
+  Status edited = edit(*draft);
+  if (edited.ok()) CO_TRY(co_await commit(std::move(draft), std::move(edition)));
+  // Whoever was refused or allowed before is so nowhere when this ends. Also if nothing changed
+  // now: this may repeat a change whose process died after its commit, before it told anybody.
+  if (others == nullptr) co_return edited;
+  std::string topic(kTopic);
+  std::string now = edition_;
+  CO_TRY(co_await others->call(std::move(topic), std::move(now)));
+  co_return edited;
+}
+
+async::Task<Status> Directory::commit(std::shared_ptr<State> draft,
+                                      std::optional<replica::Row> edition) {
   replica::Mutation mutation;
   mutation.placement = std::string(kPlacement);
   for (auto& [key, value] : draft->take_changes()) {
@@ -131,19 +151,18 @@ async::Task<Status> Directory::change(Edit edit) {
     }
   }
   if (mutation.puts.empty() && mutation.deletes.empty()) co_return Status();
-  if (others != nullptr) {
+  std::string next_edition;
+  if (store_.gateways() != nullptr) {
+    next_edition = std::to_string(store_.next_stamp().value());
     mutation.seen.push_back({std::string(kEditionRow), std::move(edition)});
-    mutation.puts.push_back(
-        {std::string(kEditionRow), std::to_string(store_.next_stamp().value())});
+    mutation.puts.push_back({std::string(kEditionRow), next_edition});
   }
   uncertain_ = true;
   CO_TRY(co_await store_.commit(std::move(mutation)));
   uncertain_ = false;
   show(std::move(draft));
-  if (others == nullptr) co_return Status();
-  // Whoever was refused or allowed before is so nowhere when this ends.
-  Status told = co_await others->call(std::string(kTopic), std::string());
-  co_return told;
+  edition_ = std::move(next_edition);
+  co_return Status();
 }
 
 async::Task<Status> Directory::wipe() {

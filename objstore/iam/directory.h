@@ -85,13 +85,18 @@ class Directory final : public access::CredentialSource {
     std::optional<replica::Row> edition;
   };
   [[nodiscard]] async::Task<Result<Rows>> read_rows();
-  // Another process has changed something.
-  [[nodiscard]] async::Task<void> read_again();
+  // These two hold changing_. The row is the edition's.
+  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> show_rows();
+  [[nodiscard]] async::Task<Status> commit(std::shared_ptr<State> draft,
+                                           std::optional<replica::Row> edition);
+  // Another process has seen or made that edition; empty: something may have changed.
+  [[nodiscard]] async::Task<void> read_again(std::string edition);
 
   replica::Store& store_;
   const OwnerKey owner_;
   async::KeyMutex changing_;
   bool uncertain_ = false;  // held by changing_: a commit failed, so the rows have to be read again
+  std::string edition_;     // held by changing_: of what is shown
   mutable std::mutex mutex_;
   std::shared_ptr<const View> view_;  // guarded by mutex_
 };

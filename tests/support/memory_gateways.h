@@ -36,11 +36,15 @@ class MemoryGateways final : public replica::Gateways {
 
   [[nodiscard]] const std::shared_ptr<Hall>& hall() const { return hall_; }
 
+  // Its calls reach nobody, as those of a process that dies before them.
+  bool mute = false;
+
   void answer(std::string topic, Answer answer) override {
     const std::lock_guard lock(hall_->mutex);
     answers_[std::move(topic)] = std::move(answer);
   }
   [[nodiscard]] async::Task<Status> call(std::string topic, std::string text) override {
+    if (mute) co_return Status();
     for (const Answer& answer : answers_of_others(topic)) {
       async::Task<void> task = answer(text);
       co_await std::move(task);

@@ -1,5 +1,6 @@
 #include "objstore/iam/directory.h"
 
+#include "objstore/iam/user_admin.h"
 #include "tests/unit/iam/iam_fixture.h"
 
 namespace strata::iam {
@@ -35,6 +36,25 @@ TEST_F(DirectoryTest, a_change_that_fails_is_not_seen_and_the_next_one_works) {
   EXPECT_EQ(ask({{"Action", "CreateUser"}, {"UserName", "bob"}}).status, 200);
   EXPECT_EQ(directory_.state()->user(kOwner, "alice"), nullptr);
   EXPECT_NE(directory_.state()->user(kOwner, "bob"), nullptr);
+}
+
+TEST_F(DirectoryTest, a_repeated_change_counts_everywhere_though_the_first_told_nobody) {
+  user("alice");
+  const std::string key = keys_["alice"];
+  testing::MemoryStore second_store(&store_);
+  testing::MemoryStore third_store(&store_);
+  Directory second(second_store, {kOwner, "ROOTKEY", "rootsecret"});
+  Directory third(third_store, {kOwner, "ROOTKEY", "rootsecret"});
+  ASSERT_TRUE(run(second.load()).ok());
+  ASSERT_TRUE(run(third.load()).ok());
+  static_cast<testing::MemoryGateways*>(store_.gateways())->mute = true;
+  ASSERT_TRUE(run(remove_key(directory_, kOwner, "alice", key)).ok());
+  ASSERT_NE(third.find(key), nullptr);
+
+  const Status repeated = run(remove_key(second, kOwner, "alice", key));
+  ASSERT_FALSE(repeated.ok());
+  EXPECT_EQ(repeated.error().code, Code::kNotFound);
+  EXPECT_EQ(third.find(key), nullptr);
 }
 
 TEST_F(DirectoryTest, a_row_that_cannot_be_understood_stops_the_start) {
