@@ -15,6 +15,7 @@
 #include "common/io/text_file.h"
 #include "common/sigv4/client.h"
 #include "objstore/iam/user_admin.h"
+#include "objstore/object/once.h"
 #include "strata/init/init_events.h"
 #include "strata/init/init_plan.h"
 #include "strata/init/init_uploads.h"
@@ -31,12 +32,15 @@ class Init {
   Init(const InitGround& ground, std::string socket)
       : ground_(ground), socket_(std::move(socket)) {}
 
-  Status run(const InitPlan& plan, const std::string& folder) {
+  Status run(const InitPlan& plan, const std::string& folder, bool done_elsewhere) const {
+    for (const InitVolume& volume : plan.volumes) {
+      if (!done_elsewhere || !volume.in_cluster) TRY(add_volume(volume));
+    }
+    if (done_elsewhere) return {};
     for (const InitCall& call : plan.buckets) TRY(carry_out(call));
     TRY(set_up_events(plan, ground_, [this](const InitCall& call) { return carry_out(call); }));
     for (const InitUser& user : plan.users) TRY(add_user(user, folder));
     for (const InitCall& call : plan.user_policies) TRY(carry_out(call));
-    for (const InitVolume& volume : plan.volumes) TRY(add_volume(volume));
     for (const InitUpload& upload : plan.uploads) {
       TRY(upload_folder(upload, folder, [this](const InitCall& call) { return send(call); }));
     }
@@ -143,8 +147,11 @@ Status run_init(const std::string& init, const InitGround& ground) {
   const std::string digest = codec::to_hex(digest::sha256(as_bytes(text)));
   const std::string done_path = io::join_path(ground.data, kDoneFile);
   const auto done = io::read_file(ground.files, done_path, 2 * digest.size());
-  const bool noted = done.ok() && as_text(*done) == digest;
-  if (noted && !ground.again) return {};
+  const object::Once once{ground.access.objects, ground.access.loops, "set-up", digest};
+  if (done.ok() && as_text(*done) == digest && !ground.again) {
+    once.note_if_missing();
+    return {};
+  }
 
   TRY_ASSIGN(const InitPlan plan, read_init_document(decode_text_file(text), name));
   const std::string socket = io::join_path(ground.data, "init.sock");
@@ -153,14 +160,14 @@ Status run_init(const std::string& init, const InitGround& ground) {
   front::WebServer server("init", ground.access.loops, std::move(listener), ground.s3, registry,
                           http::ServerLimits{});
   server.start();
-  const Status made = Init(ground, socket).run(plan, folder);
+  const Status made = once.run(std::bind_front(&Init::run, Init(ground, socket), plan, folder));
   server.stop(Deadline::after(kInitCallTimeout));
   (void)ground.files.remove_file(socket);  // the next start would replace it
   if (!made.ok()) return made.error().with_context(name);
   log::info("init.done", {{"buckets", plan.buckets.size()},
                           {"users", plan.users.size()},
                           {"volumes", plan.volumes.size()}});
-  return noted ? Status() : io::write_file_atomic(ground.files, done_path, as_bytes(digest));
+  return io::write_file_atomic(ground.files, done_path, as_bytes(digest));
 }
 
 }  // namespace strata::roof

@@ -1,5 +1,5 @@
 // Carries out what `--init` names, once: before the server's ports answer, and not again while the
-// document stays the same.
+// document stays the same, also not by another server of the store.
 #pragma once
 
 #include <string>
