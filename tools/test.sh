@@ -92,7 +92,8 @@ usage: ./dev test [--asan | --tsan] [--all] [--label LABEL] [--only REGEX] [--fu
   long (ten minutes without a number), and checks that nothing is lost; as root, for it mounts a small disk
   --power-cuts runs PostgreSQL and SQLite under strata crash-test, on ext4 and XFS: safe settings must pass 200
   crash states (or STATES), unsafe ones must fail within 20; as root, about ten minutes
-  --ceph starts Ceph clusters on loopback, several servers on each, and kills both; about ten minutes
+  --ceph starts Ceph clusters on loopback, several servers on each, and kills both; and runs the client tests
+  against two servers behind haproxy; about half an hour
   --guests starts virtual machines that use volumes over ublk, vhost-user and the kernel's NBD client; about
   ten minutes
   --released runs the client tests of each released commit, unedited, against today's program; it needs the

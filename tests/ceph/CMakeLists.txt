@@ -16,6 +16,10 @@ foreach(script ${scripts})
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
     ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata;STRATA_CEPH_DIVISION=${CMAKE_CURRENT_BINARY_DIR}/ceph_division;PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/clients")
 endforeach()
+# The tests of tests/clients behind haproxy: one case, so that they share a cluster.
+add_test(NAME ceph.balanced COMMAND ${client_python} ${CMAKE_CURRENT_SOURCE_DIR}/balanced.py)
+set_tests_properties(ceph.balanced PROPERTIES LABELS "ceph;ceph_long" TIMEOUT 3600 RUN_SERIAL ON
+  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 add_executable(ceph_division division.cc)
 target_link_libraries(ceph_division PRIVATE strata_flags objstore_cluster common_worker common_async common_io common_base
   GTest::gtest GTest::gtest_main)

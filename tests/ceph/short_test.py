@@ -3,8 +3,10 @@
 import json
 import os
 import subprocess
+import sys
 import unittest
 
+import balanced
 from botocore.exceptions import ClientError
 from ceph_cluster import POOL, missing_programs
 from gateways import Gateways, Load, at_once, empty_bucket, wire
@@ -104,6 +106,12 @@ class TwoServers(unittest.TestCase):
                   for n in range(2 * KEYS)])
         for client in ec2:
             self.assertEqual(len(client.describe_snapshots(SnapshotIds=ids)["Snapshots"][0]["Tags"]), 2 * KEYS)
+
+    def test_a_client_test_passes_behind_haproxy(self):
+        cluster = self.gateways.cluster.environment["CEPH_CONF"]
+        run = subprocess.run([sys.executable, balanced.__file__, "--cluster", cluster, "init"],
+                             capture_output=True, text=True, timeout=600)
+        self.assertEqual(run.returncode, 0, run.stdout.replace("[ RUN ", "[ run ") + run.stderr)
 
     def test_z_a_killed_server_loses_nothing(self):
         load = Load(self.gateways)
