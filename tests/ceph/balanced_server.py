@@ -83,8 +83,7 @@ class BalancedServer(StrataServer):
         self.run.running.add(self)
         super().start()
         self.count, self.due = 0, SPACING
-        self.balancer = Haproxy(http_of(super().status()), self._start_second(), self._before_request, self._identity(),
-                                names_clients="--trusted-proxy" in self.arguments)
+        self.balancer = Haproxy(http_of(super().status()), self._start_second(), self._before_request, self._identity())
         self.s3_address = self.balancer.addresses["s3"]
         self.endpoint = f"http://{self.s3_address}"
         self.admin = f"http://{self.balancer.addresses['admin']}"

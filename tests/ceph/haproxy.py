@@ -34,10 +34,9 @@ def documented():
 class Haproxy:
     """`first` and `second` are the servers' addresses by listener; `addresses` are those for clients.
     before_request() is called for one request at a time, and no further request is passed on while it runs.
-    `identity` is a certificate with its key, in PEM, if the servers speak TLS. `names_clients`: by X-Forwarded-For,
-    with which no client is a local program any more."""
+    `identity` is a certificate with its key, in PEM, if the servers speak TLS."""
 
-    def __init__(self, first, second, before_request, identity="", names_clients=False):
+    def __init__(self, first, second, before_request, identity=""):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="haproxy-"))
         self.gate = socket.create_server(str(self.folder / "gate"), family=socket.AF_UNIX, backlog=4096)
         self.keeper = threading.Thread(target=self._keep_gate, args=(before_request,), daemon=True)
@@ -48,7 +47,8 @@ class Haproxy:
         (self.folder / "identity.pem").write_text(identity)
         text, _, sections = documented().partition("\nlisten ")
         rules = "".join(re.findall(r".*txn\.waits.*\n", sections))
-        rules += "  option forwardfor\n" if names_clients else ""
+        # The servers see the client's own address. With X-Forwarded-For no client would be a local program.
+        rules += "  source 0.0.0.0 usesrc clientip\n"
         text += f"\nglobal\n  nbthread 1\n  maxconn 2000\n  stats socket {self.folder}/orders level admin\n"
         text += f"  lua-load {self.folder}/gate.lua\n"
         for wire, port in ports.items():
