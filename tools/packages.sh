@@ -51,7 +51,7 @@ packages_csi=(  # what the CSI driver's image is made of
   python3-minimal python3-grpcio python3-protobuf python3-botocore protobuf-compiler
   nbd-client libnbd-bin python3-libnbd e2fsprogs xfsprogs mount util-linux kmod
 )
-packages_packages=(podman runc uidmap podman-compose python3-yaml python3-boto3 file iproute2)  # to try them
+packages_packages=(podman runc uidmap podman-compose python3-yaml python3-boto3 file iproute2 qemu-utils)  # to try them
 
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi

@@ -1,13 +1,19 @@
 #!/usr/bin/env bash
-# make_root.sh PROGRAM FOLDER: the root filesystem of the image: the program, every library it needs, the
-# dynamic linker, a user of id 1000 and an empty /data that belongs to it.
+# make_root.sh PROGRAM FOLDER: the root filesystem of the image: the program, every library it needs (Ceph's
+# too), the dynamic linker, a user of id 1000 and an empty /data that belongs to it.
 set -euo pipefail
 program=$1 root=$2
 mkdir -p "$root"/{usr/bin,etc,tmp,data,run}
 install -m 755 "$program" "$root/usr/bin/strata"
 strip "$root/usr/bin/strata"
 deploy=$(dirname "$(readlink -f "$0")")/..
-mapfile -t libraries < <("$deploy/libraries.sh" "$program")
+# The program loads Ceph's libraries only when it needs them, so ldd does not name them.
+mapfile -t ceph < <(/sbin/ldconfig -p | awk '$1 ~ /^(librados.so.2|librbd.so.1)$/ && !seen[$1]++ {print $NF}')
+if [ ${#ceph[@]} -ne 2 ]; then
+  echo "The image needs Ceph's libraries: apt-get install librados2 librbd1" >&2
+  exit 1
+fi
+mapfile -t libraries < <(printf '%s\n' "${ceph[@]}" && "$deploy/libraries.sh" "$program" "${ceph[@]}")
 for library in "${libraries[@]}"; do install -D -m 755 "$(readlink -f "$library")" "$root$library"; done
 "$deploy/licenses.sh" "$root/usr/share/doc/strata/licenses" "${libraries[@]}"
 install -m 644 "$deploy/../LICENSE" "$root/usr/share/doc/strata/"

@@ -34,7 +34,7 @@ Maintainer: Strata developers <strata@localhost>
 Installed-Size: $(du -sk --exclude=DEBIAN "$root" | cut -f 1)
 Depends: $depends, adduser, python3 (>= 3.11)
 Recommends: ca-certificates, libnbd-bin
-Suggests: python3-matplotlib, qemu-utils, nbd-client, s3fs
+Suggests: python3-matplotlib, qemu-utils, nbd-client, s3fs, librados2, librbd1
 Section: admin
 Priority: optional
 Description: S3-compatible object server and block-volume server

@@ -4,7 +4,7 @@
 #   kubectl apply -f deploy/kubernetes/strata.yaml
 #
 # Programs in the cluster reach S3 as http://strata:9000 and volumes as nbd://strata/NAME. One replica only: a
-# data folder belongs to one server.
+# data folder belongs to one server. strata-ceph.yaml runs several on a Ceph cluster.
 apiVersion: v1
 kind: Service
 metadata:

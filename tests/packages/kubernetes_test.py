@@ -16,7 +16,7 @@ class Kubernetes(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             run(sys.executable, "-m", "venv", folder)
             run(f"{folder}/bin/pip", "install", "--quiet", "--disable-pip-version-check", "kubernetes-validate")
-            for name in ("strata.yaml", "csi.yaml"):
+            for name in ("strata.yaml", "strata-ceph.yaml", "csi.yaml"):
                 documents = (ROOT / "deploy/kubernetes" / name).read_text().split("\n---\n")
                 known = pathlib.Path(folder) / name
                 known.write_text("\n---\n".join(one for one in documents if MORE_KINDS not in one))
