@@ -34,26 +34,46 @@ InstanceExports::Asked InstanceExports::understood(std::string_view name) const 
   if (found == all.end()) return out;
   out.name = found->name + std::string(name.substr(parsed->volume.size()));
   out.volume_id = found->id;
+  out.is_local = !found->in_cluster;
   return out;
+}
+
+bool InstanceExports::may_be_stale(const Asked& asked) const {
+  return instances_.is_shared() && !asked.is_local;
 }
 
 Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease(std::string_view name) {
   return lease_for(name, device::kThisMachine);
 }
 
-Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::string_view name,
-                                                                        std::string_view client) {
-  const Asked asked = understood(name);
-  if (!asked.volume_id.empty() && !instances_.lets_in(asked.volume_id, client)) {
+Status InstanceExports::check_let_in(const Asked& asked, std::string_view client) {
+  if (asked.volume_id.empty()) return {};
+  if (may_be_stale(asked)) TRY(instances_.refresh());
+  if (!instances_.lets_in(asked.volume_id, client)) {
     return Error(
         Code::kConflict, volume::kInUseReason,
         fmt::format("the volume {} is attached to another machine than {}", asked.name, client));
   }
-  return others_.lease_for(asked.name, client);
+  return {};
+}
+
+Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::string_view name,
+                                                                        std::string_view client) {
+  Asked asked = understood(name);
+  if (may_be_stale(asked)) {
+    TRY(volumes_.catch_up());
+    asked = understood(name);
+  }
+  TRY(check_let_in(asked, client));
+  TRY_ASSIGN(auto lease, others_.lease_for(asked.name, client));
+  // Whoever has attached the volume meanwhile may have looked for its clients too early.
+  TRY(check_let_in(asked, client));
+  return lease;
 }
 
 bool InstanceExports::may_wait(std::string_view name) const {
-  return others_.may_wait(understood(name).name);
+  const Asked asked = understood(name);
+  return may_be_stale(asked) || others_.may_wait(asked.name);
 }
 
 }  // namespace strata::exports

@@ -15,8 +15,7 @@ namespace strata::exports {
 class InstanceExports final : public device::ExportTable {
  public:
   // All outlive this. others: with the catalogue's volumes among them.
-  InstanceExports(device::ExportTable& others, const volume::Catalog& volumes,
-                  const Instances& instances)
+  InstanceExports(device::ExportTable& others, const volume::Catalog& volumes, Instances& instances)
       : others_(others), volumes_(volumes), instances_(instances) {}
   [[nodiscard]] std::vector<device::ExportInfo> exports() const override {
     return others_.exports();
@@ -30,12 +29,16 @@ class InstanceExports final : public device::ExportTable {
   struct Asked {
     std::string name;       // of the export
     std::string volume_id;  // empty: it is no volume
+    bool is_local = false;  // only this server has it
   };
   [[nodiscard]] Asked understood(std::string_view name) const;
+  // Whether another server may just have made or attached it.
+  [[nodiscard]] bool may_be_stale(const Asked& asked) const;
+  [[nodiscard]] Status check_let_in(const Asked& asked, std::string_view client);
 
   device::ExportTable& others_;
   const volume::Catalog& volumes_;
-  const Instances& instances_;
+  Instances& instances_;
 };
 
 }  // namespace strata::exports

@@ -1,24 +1,17 @@
 // Instances: other machines that volumes are attached to, as the clouds' APIs see them, and which
-// volume is kept for which.
+// volume is kept for which (instance_list.h).
 //
 // A machine registers under its name, and then uses its volumes over NBD or vhost-user. The server
-// only keeps others off: see instance_exports.h. All is in DATA/instances.json, replaced as a whole
-// and durable when a method returns:
+// only keeps others off: see instance_exports.h. A change is durable when its method returns.
 //
-//   {"version": 1,
-//    "instances": [{"id": "i-0123...", "name": "node1", "account": "000000000001",
-//                   "address": "10.0.0.7", "registered_ms": 1766534400000}],
-//    "volumes": [{"id": "0123...", "instance": "i-0123...", "device": "/dev/sdf",
-//                 "since_ms": 1766534400000}]}
-//
-// Members that only some have: docs/internals/volume-format.md.
+// A server with drives has the list in DATA/instances.json. Servers that share a store have it
+// there as one object, which changes by compare-and-swap: edits may run several times, and what
+// reads the list has it as of the last change or refresh() through this server.
 //
 // Thread rule: opened by one thread; then from any thread that may block.
 #pragma once
 
-#include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -26,6 +19,9 @@
 #include <string_view>
 #include <vector>
 
+#include "blockdev/chunks/object_place.h"
+#include "blockdev/exports/instance_list.h"
+#include "blockdev/volume/catalog.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
 #include "common/io/clock.h"
@@ -33,110 +29,100 @@
 
 namespace strata::exports {
 
-inline constexpr size_t kInstancesMax = 1000;
-inline constexpr size_t kInstanceNameMax = 253;  // as of a host in DNS
-inline constexpr std::string_view kInstancePrefix = "i-";
-
-enum class InstanceState : uint8_t { kPending, kRunning, kStopped, kShuttingDown, kTerminated };
-
-// Of an instance that RunInstances made: a place to attach volumes, where no machine runs.
-struct Launch {
-  std::string reservation;  // "r-...", the same for all of one call
-  uint64_t index = 0;       // among those
-  std::string image;
-  std::string type;
-  std::string architecture;
-  std::string root_device;
-  std::string key_name;
-  std::string subnet;
-  std::string token;    // ClientToken; empty: none
-  std::string request;  // digest of what was asked with it
-  std::string zone;     // "us-east-1b"
-  InstanceState state = InstanceState::kPending;
-  int64_t changed_ms = 0;  // when it got that state
-  bool no_termination = false;
-  bool no_stop = false;
-};
-
-struct Instance {
-  std::string id;  // "i-" and 17 hexadecimal digits
-  std::string name;
-  std::string account;
-  std::string address;  // of its NBD connections; empty: any
-  int64_t registered_ms = 0;
-  std::map<std::string, std::string, std::less<>> tags = {};
-  std::optional<Launch> launch = {};
-
-  [[nodiscard]] bool is_terminated() const noexcept {
-    return launch && launch->state == InstanceState::kTerminated;
-  }
-};
-
-// A volume that is kept for an instance.
-struct Reservation {
-  std::string volume;  // VolumeInfo::id
-  std::string instance;
-  std::string device;  // as the instance calls it
-  int64_t since_ms = 0;
-  bool ends_with_instance = false;
+// The server's object store.
+struct InstanceStore {
+  chunks::ObjectPlace* place = nullptr;  // null: none
+  bool shared = false;                   // with other servers
+  std::string server = {};               // this one's id
 };
 
 class Instances {
  public:
-  // What is handed in outlives this. kCorrupt names the file and what to do.
+  // What is handed in outlives this. kCorrupt names the file and what to do. A list that lies where
+  // a server of the other kind keeps it is taken over.
   [[nodiscard]] static Result<std::unique_ptr<Instances>> open(io::FileSystem& files,
                                                                const std::string& data,
                                                                const io::Clock& clock,
-                                                               RandomSource& random);
+                                                               RandomSource& random,
+                                                               InstanceStore store = {});
+
+  [[nodiscard]] bool is_shared() const noexcept { return store_.shared; }
+  // Learns what other servers have changed.
+  [[nodiscard]] Status refresh();
+  // Puts the file's list into the store, for servers that are to share a copy of that.
+  [[nodiscard]] Status copy_to_store();
 
   // The account's instance of that name, new or there already. An address replaces the one before;
-  // without one that stays. Names: letters, digits, '.', '_' and '-'.
+  // without one that stays.
   [[nodiscard]] Result<Instance> add(const std::string& account, const std::string& name,
                                      const std::optional<std::string>& address);
-  // kNotFound; kConflict while a volume that `exists` is kept for it.
-  [[nodiscard]] Status remove(const std::string& id,
-                              const std::function<bool(const std::string& volume)>& exists);
+  // kNotFound; kConflict while a volume is kept for it that still exists.
+  [[nodiscard]] Status remove(const std::string& id, const volume::Catalog& volumes);
   // No instance is left, and no volume is kept for one.
   [[nodiscard]] Status clear();
-  // All of them or none. Terminated ones make room.
-  [[nodiscard]] Status add_launched(const std::vector<Instance>& launched);
+  // All of them or none; terminated ones make room. If some were launched with their token before,
+  // none is added and those are returned. By index.
+  [[nodiscard]] Result<std::vector<Instance>> add_launched(const std::vector<Instance>& launched);
   // kNotFound. The edit's error changes nothing.
   [[nodiscard]] Status change(const std::string& id,
                               const std::function<Status(Instance& instance)>& edit);
   // By id. terminated_too: with those that were terminated in the last hour.
   [[nodiscard]] std::vector<Instance> list(bool terminated_too = false) const;
 
-  // Keeps the volume for the instance from now on. kConflict if it is kept for one already.
+  // Keeps the volume for the instance or host from now on. kConflict if it is kept for one already;
+  // kAlreadyExists if the instance has a device of that name.
   [[nodiscard]] Status reserve(const Reservation& wanted);
-  [[nodiscard]] Status release(const std::string& volume);
-  // Replaces the reservation of that volume for that instance; kNotFound if there is none.
+  // instance: only if it is kept for that one; empty: for whichever.
+  [[nodiscard]] Status release(const std::string& volume, const std::string& instance = {});
+  // Sets whether that volume ends with that instance; kNotFound if it is not kept for it.
   [[nodiscard]] Status amend(const Reservation& wanted);
   [[nodiscard]] std::vector<Reservation> reservations() const;
   [[nodiscard]] std::optional<Reservation> reservation(std::string_view volume) const;
+  // Whether it is for this server's host, which knows better what is attached to it.
+  [[nodiscard]] bool is_for_this_host(const Reservation& one) const;
+  // False for one that was left when its volume went.
+  [[nodiscard]] Result<bool> has_volume(const Reservation& one, const InstanceList& list,
+                                        const volume::Catalog& volumes) const;
   // Whether a client, as device::ExportTable::lease_for() takes it, may use the volume: not if it
   // is kept for an instance with another address.
   [[nodiscard]] bool lets_in(std::string_view volume, std::string_view client) const;
 
+  [[nodiscard]] std::shared_ptr<const InstanceList> now() const;
+  // Any change. The edit's error changes nothing.
+  using Edit = std::function<Status(InstanceList& list)>;
+  [[nodiscard]] Status update(const Edit& edit);
+
  private:
-  struct State {
-    std::vector<Instance> instances;  // by id
-    std::vector<Reservation> reservations;
-  };
-  Instances(io::FileSystem& files, std::string path, const io::Clock& clock, RandomSource& random)
-      : files_(files), path_(std::move(path)), clock_(clock), random_(random) {}
-  [[nodiscard]] Status load();
+  Instances(io::FileSystem& files, std::string path, const io::Clock& clock, RandomSource& random,
+            InstanceStore store)
+      : files_(files),
+        path_(std::move(path)),
+        clock_(clock),
+        random_(random),
+        store_(std::move(store)) {}
   [[nodiscard]] bool is_forgotten(const Instance& one) const;
-  // kTooLarge if the state cannot have so many more.
-  [[nodiscard]] Status make_room(State& state, size_t more) const;
-  // Makes the state what is then on disk. Under mutex_.
-  [[nodiscard]] Status change_to(State next);
+  // kTooLarge if the list cannot have so many more.
+  [[nodiscard]] Status make_room(InstanceList& list, size_t more) const;
+
+  // instances_storage.cc
+  [[nodiscard]] Status load();
+  void take_from_store();
+  // The shared list, with the file's in it. stored: null if there is no object yet.
+  [[nodiscard]] Result<InstanceList> shared_list(const ByteVector* stored) const;
+  [[nodiscard]] Status update_shared(const Edit& edit);
+  // Once the shared list has what the file had.
+  void retire_file();
+  void remember(InstanceList list);
 
   io::FileSystem& files_;
   const std::string path_;
   const io::Clock& clock_;
   RandomSource& random_;
+  const InstanceStore store_;
+  std::mutex changing_;  // before mutex_
   mutable std::mutex mutex_;
-  State state_;  // under mutex_
+  std::shared_ptr<const InstanceList> list_ = std::make_shared<InstanceList>();  // under mutex_
+  std::shared_ptr<const InstanceList> of_file_;  // still to be shared, or null; under mutex_
 };
 
 // What a client from this address is called by device::ExportTable::lease_for(); nothing for a text

@@ -23,7 +23,7 @@ auto when_left(const volume::Catalog& catalog, const std::string& name, Change c
   const auto in_use = [&] {
     if (done.ok() || done.error().reason != volume::kInUseReason) return false;
     const auto now = catalog.show(name);
-    return now.ok() && now->clients > 0 && now->attachments.empty();
+    return now.ok() && (now->clients > 0 || now->in_cluster) && now->attachments.empty();
   };
   const Deadline deadline = Deadline::after(kLeavingTime);
   while (in_use() && !deadline.passed(std::chrono::steady_clock::now())) {
@@ -40,8 +40,9 @@ Status VolumeService::check_unclaimed(const std::string& name) const {
   if (users_.instances != nullptr) {
     const std::vector<volume::VolumeKey> all = catalog_.keys();
     const auto found = std::ranges::find(all, name, &volume::VolumeKey::name);
+    if (found != all.end() && found->in_cluster) TRY(users_.instances->refresh());
     const auto kept = found == all.end() ? std::nullopt : users_.instances->reservation(found->id);
-    if (kept) {
+    if (kept && !users_.instances->is_for_this_host(*kept)) {
       return Error(Code::kConflict,
                    fmt::format("the volume '{}' is attached to the instance {}; detach it first, "
                                "by EC2's call DetachVolume",
@@ -72,7 +73,7 @@ Status VolumeService::remove(const std::string& name) const {
   TRY(check_unclaimed(name));
   return when_left(catalog_, name, [&] {
     cancel_idle_cut(name);
-    return catalog_.remove(name);
+    return catalog_.remove(name, [&] { return check_unclaimed(name); });
   });
 }
 

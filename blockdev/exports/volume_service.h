@@ -17,7 +17,7 @@ class VhostExports;
 
 // Who has a claim on volumes that the catalogue does not know of; null: there is no such thing.
 struct VolumeUsers {
-  const Instances* instances = nullptr;
+  Instances* instances = nullptr;
   UblkDevices* devices = nullptr;
   VhostExports* machines = nullptr;
   PowerCuts* power = nullptr;

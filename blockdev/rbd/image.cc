@@ -60,6 +60,7 @@ Result<std::unique_ptr<Image>> Image::open_to_read(std::shared_ptr<Link> link,
 
 Image::~Image() {
   api().close(handle_);
+  if (after_close_) after_close_();
 }
 
 Result<std::string> Image::id() {

@@ -3,6 +3,7 @@
 // Thread rule: from any thread; every call waits for the cluster, and so does the destructor.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -26,6 +27,9 @@ class Image {
   ~Image();
   Image(const Image&) = delete;
   Image& operator=(const Image&) = delete;
+
+  // Called by the destructor, when the cluster no longer counts this among the image's users.
+  void after_close(std::function<void()> call) { after_close_ = std::move(call); }
 
   [[nodiscard]] rbd_image_t handle() const noexcept { return handle_; }
   [[nodiscard]] Link& link() const noexcept { return *link_; }
@@ -70,6 +74,7 @@ class Image {
 
   const std::shared_ptr<Link> link_;
   const rbd_image_t handle_;
+  std::function<void()> after_close_;
 };
 
 }  // namespace strata::rbd

@@ -18,9 +18,11 @@ using volume::ClusterVolume;
 constexpr const char* kVolumeRow = "volume.";
 constexpr const char* kNameRow = "name.";
 constexpr const char* kWriterRow = "writer.";
+constexpr const char* kUsersRow = "users.";
 constexpr const char* kImageKey = "image";
 constexpr uint8_t kEqual = LIBRADOS_CMPXATTR_OP_EQ;
 constexpr uint64_t kRowsMax = 1000;  // of one answer
+constexpr int kUsersTriesMax = 200;
 
 // The end of one operation on an object, awaited by the thread that began it.
 class ObjectWait {
@@ -92,7 +94,7 @@ WriterRecord decode_writer(const std::string& row) {
 }
 
 Error changed_meanwhile(const ClusterVolume& volume) {
-  return Error(Code::kConflict,
+  return Error(Code::kConflict, volume::kChangedReason,
                fmt::format("the volume '{}' was just changed through another gateway; try again",
                            volume.metadata.name));
 }
@@ -181,9 +183,14 @@ Result<Records::List> Records::list() {
     if (name.starts_with(kWriterRow)) {
       out.writers.emplace(key.substr(std::string_view(kWriterRow).size()), decode_writer(value));
     }
+    if (name.starts_with(kUsersRow)) {
+      out.users.emplace(key.substr(std::string_view(kUsersRow).size()), decode_users(value));
+    }
     if (!name.starts_with(kVolumeRow)) continue;
     auto volume = decode(value);
     if (volume.ok()) {
+      const auto users = rows.find(kUsersRow + volume->metadata.id);
+      if (users != rows.end()) volume->use_stamp = users->second;
       out.volumes.push_back(std::move(volume).value());
     } else {
       log::warning("volume.record_unreadable",
@@ -201,7 +208,7 @@ Result<bool> Records::has(const std::string& volume_id) {
 Status Records::add(const ClusterVolume& volume) {
   const std::string name_row = kNameRow + volume.metadata.name;
   const int result = write(
-      {{name_row, ""}},
+      {{name_row, ""}, {kVolumeRow + volume.metadata.id, ""}},
       {{name_row, volume.metadata.id}, {kVolumeRow + volume.metadata.id, encode(volume)}}, {});
   if (result == -ECANCELED) {
     return Error(Code::kAlreadyExists, fmt::format("the volume '{}' exists already in the cluster",
@@ -229,11 +236,31 @@ Status Records::change(const ClusterVolume& volume, const volume::Metadata& now)
 
 Status Records::remove(const ClusterVolume& volume) {
   const std::string row = kVolumeRow + volume.metadata.id;
-  const int result = write({{row, encode(volume)}}, {},
-                           {row, kNameRow + volume.metadata.name, kWriterRow + volume.metadata.id});
+  const std::string users = kUsersRow + volume.metadata.id;
+  const int result =
+      write({{row, encode(volume)}, {users, volume.use_stamp}}, {},
+            {row, users, kNameRow + volume.metadata.name, kWriterRow + volume.metadata.id});
   if (result == -ECANCELED) return changed_meanwhile(volume);
   if (result < 0) return link_->error(result, "taking a volume off the cluster's list");
   return {};
+}
+
+Status Records::change_users(const std::string& volume_id,
+                             const std::function<void(Users& users)>& edit) {
+  const std::string row = kUsersRow + volume_id;
+  for (int tries = 0; tries < kUsersTriesMax; ++tries) {
+    TRY_ASSIGN(Rows expected, read(kVolumeRow + volume_id));
+    if (expected.empty()) return Error(Code::kNotFound, "the volume was just deleted");
+    TRY_ASSIGN(Rows before, read(row));
+    expected[row] = before[row];
+    Users users = decode_users(before[row]);
+    ++users.changes;
+    edit(users);
+    const int result = write(expected, {{row, encode_users(users)}}, {});
+    if (result >= 0) return {};
+    if (result != -ECANCELED) return link_->error(result, "saying who uses a volume");
+  }
+  return Error(Code::kBusy, "other gateways keep opening and closing the volume; try again");
 }
 
 Result<std::optional<WriterRecord>> Records::writer(const std::string& volume_id) {

@@ -3,6 +3,7 @@
 //   volume.ID   "image IMAGE-ID\n", then the text of docs/internals/volume-format.md
 //   name.NAME   ID: no two volumes have one name, whichever gateways make them
 //   writer.ID   "ADDRESS CLIENT HOST": the gateway that writes to it, or did when it died
+//   users.ID    the gateways that have it open (users.h)
 //
 // Every change is one operation of the cluster's on all the rows that it needs, and is refused if
 // another gateway came first.
@@ -11,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -18,6 +20,7 @@
 #include <vector>
 
 #include "blockdev/rbd/link.h"
+#include "blockdev/rbd/users.h"
 #include "blockdev/volume/cluster_volumes.h"
 
 namespace strata::rbd {
@@ -41,15 +44,20 @@ class Records {
   struct List {
     std::vector<volume::ClusterVolume> volumes;
     std::map<std::string, WriterRecord> writers;  // by the volume's id
+    std::map<std::string, Users> users;           // the same
   };
   // What cannot be read is logged and left out.
   [[nodiscard]] Result<List> list();
   [[nodiscard]] Result<bool> has(const std::string& volume_id);
-  // kAlreadyExists if the name is taken.
+  // kAlreadyExists if the name or the id is taken.
   [[nodiscard]] Status add(const volume::ClusterVolume& volume);
   // kConflict if the record is not what `volume` says.
   [[nodiscard]] Status change(const volume::ClusterVolume& volume, const volume::Metadata& now);
+  // Also if its users have changed since.
   [[nodiscard]] Status remove(const volume::ClusterVolume& volume);
+  // kNotFound if the volume is gone. `edit` runs again if another gateway came between.
+  [[nodiscard]] Status change_users(const std::string& volume_id,
+                                    const std::function<void(Users& users)>& edit);
 
   [[nodiscard]] Result<std::optional<WriterRecord>> writer(const std::string& volume_id);
   [[nodiscard]] Status set_writer(const std::string& volume_id, const WriterRecord& writer);

@@ -20,6 +20,8 @@ using volume::Metadata;
 
 // The note that says which volume an image is of.
 constexpr const char* kVolumeNote = "strata.volume";
+// So many digits of an id are not in a name by chance.
+constexpr size_t kTellingDigits = 16;
 
 class ImageWriter final : public volume::ClusterWriter {
  public:
@@ -110,6 +112,12 @@ Result<std::vector<ClusterVolume>> RbdVolumes::list() {
     const auto size = allocated_.find(volume.metadata.id);
     if (size != allocated_.end()) volume.allocated_bytes = size->second;
     volume.image_missing = missing_.contains(volume.metadata.id);
+    const Users& users = found.users[volume.metadata.id];
+    volume.evictions = users.evictions;
+    for (const Users::Gateway& one : users.gateways) {
+      if (one.client == own || dead_.contains(one.client)) continue;
+      volume.user = fmt::format("the gateway on {}", one.host);
+    }
     const auto writer = found.writers.find(volume.metadata.id);
     if (writer == found.writers.end() || writer->second.client == own) continue;
     if (dead_.contains(writer->second.client)) continue;
@@ -120,11 +128,19 @@ Result<std::vector<ClusterVolume>> RbdVolumes::list() {
 
 // The name of a new volume's image is taken: by a volume, by an image of somebody else's, or by
 // what a crash left of a volume in the making.
-Status RbdVolumes::make_room_for(const Session& at, const std::string& name) {
+Status RbdVolumes::make_room_for(const Session& at, const Metadata& wanted) {
+  const std::string& name = wanted.name;
   std::string volume_id;
+  size_t users = 0;
   {
     TRY_ASSIGN(const auto image, Image::open_by_name(at.link, name));
     TRY_ASSIGN(volume_id, image->note(kVolumeNote));
+    // Before the record is looked for: whoever makes the volume closes the image after adding that.
+    TRY_ASSIGN(users, image->users());
+  }
+  // Nobody else names an image after the volume's random id: an earlier attempt left it.
+  if (volume_id.empty() && name.find(wanted.id.substr(0, kTellingDigits)) != std::string::npos) {
+    volume_id = wanted.id;
   }
   if (volume_id.empty()) {
     return Error(Code::kAlreadyExists,
@@ -136,7 +152,7 @@ Status RbdVolumes::make_room_for(const Session& at, const std::string& name) {
   if (exists) {
     return Error(Code::kAlreadyExists, fmt::format("the volume '{}' exists already", name));
   }
-  const int result = at.link->api().remove(at.link->handle(), name.c_str());
+  const int result = users > 1 ? -EBUSY : at.link->api().remove(at.link->handle(), name.c_str());
   if (result >= 0 || result == -ENOENT) return {};
   if (result != -EBUSY) return at.link->error(result, "removing what was left of a volume");
   return Error(Code::kConflict,
@@ -156,7 +172,7 @@ Status RbdVolumes::make_image(const Session& at, const Metadata& metadata) {
   if (result >= 0) result = make();
   Status room;
   if (result == -EEXIST) {
-    room = make_room_for(at, metadata.name);
+    room = make_room_for(at, metadata);
     if (room.ok()) result = make();
   }
   api.image_options_destroy(options);
@@ -165,8 +181,8 @@ Status RbdVolumes::make_image(const Session& at, const Metadata& metadata) {
   return at.link->error(result, fmt::format("making the RBD image {}", metadata.name));
 }
 
-Status RbdVolumes::fill_image(const Session& at, const Metadata& metadata, const Fill& fill) {
-  ClusterVolume made{.metadata = metadata};
+Status RbdVolumes::fill_image(const Session& at, ClusterVolume& made, const Fill& fill) {
+  const Metadata& metadata = made.metadata;
   // Open until the record is there: so nobody takes it for what a crash left.
   TRY_ASSIGN(const auto image, Image::open_by_name(at.link, metadata.name));
   TRY(image->set_note(kVolumeNote, metadata.id));
@@ -177,14 +193,19 @@ Status RbdVolumes::fill_image(const Session& at, const Metadata& metadata, const
     const int flushed = at.link->api().flush(image->handle());
     if (flushed < 0) return at.link->error(flushed, "flushing the image of a new volume");
   }
+  // If this gateway stood still for long, another one has removed the image.
+  TRY(Image::open_to_read(at.link, made.image));
   return at.records->add(made);
 }
 
 Status RbdVolumes::create(const Metadata& metadata, const Fill& fill) {
   const Session at = session();
   TRY(make_image(at, metadata));
-  Status filled = fill_image(at, metadata, fill);
+  ClusterVolume made{.metadata = metadata};
+  Status filled = fill_image(at, made, fill);
   if (!filled.ok()) {
+    // Then the name may be another image's by now.
+    if (!made.image.empty() && !Image::open_to_read(at.link, made.image).ok()) return filled;
     const int result = at.link->api().remove(at.link->handle(), metadata.name.c_str());
     if (result < 0) {
       log::warning("volume.image_left",
@@ -279,6 +300,7 @@ Status RbdVolumes::set(const ClusterVolume& volume, const volume::Provision& pro
 Result<std::unique_ptr<volume::ClusterDisk>> RbdVolumes::open(const ClusterVolume& volume) {
   const Session at = session();
   TRY_ASSIGN(auto image, Image::open(at.link, volume.image));
+  TRY(enter_as_user(at, volume.metadata.id, *image));
   return RbdDisk::open(std::move(image), at.records, volume.metadata,
                        [this] { return session().bulletin->living(); });
 }

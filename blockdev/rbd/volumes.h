@@ -36,6 +36,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   RbdVolumes(const RbdVolumes&) = delete;
   RbdVolumes& operator=(const RbdVolumes&) = delete;
 
+  [[nodiscard]] std::string pool() const override { return pool_; }
   [[nodiscard]] std::string address(const volume::ClusterVolume& volume) const override;
   void on_change(std::function<void()> changed) override;
   void stop() noexcept override { stopping_.store(true); }
@@ -50,6 +51,8 @@ class RbdVolumes final : public volume::ClusterVolumes {
                            const volume::Provision& provision) override;
   [[nodiscard]] Result<std::unique_ptr<volume::ClusterDisk>> open(
       const volume::ClusterVolume& volume) override;
+  [[nodiscard]] Status claim(const volume::ClusterVolume& volume) override;
+  [[nodiscard]] Status evict(const volume::ClusterVolume& volume) override;
 
   [[nodiscard]] Result<std::vector<volume::ClusterSnapshot>> snapshots(
       const volume::ClusterVolume& volume) override;
@@ -80,11 +83,13 @@ class RbdVolumes final : public volume::ClusterVolumes {
   void on_news() noexcept;
 
   [[nodiscard]] Status make_image(const Session& at, const volume::Metadata& metadata);
-  [[nodiscard]] Status make_room_for(const Session& at, const std::string& name);
-  [[nodiscard]] Status fill_image(const Session& at, const volume::Metadata& metadata,
-                                  const Fill& fill);
+  [[nodiscard]] Status make_room_for(const Session& at, const volume::Metadata& wanted);
+  [[nodiscard]] Status fill_image(const Session& at, volume::ClusterVolume& made, const Fill& fill);
   [[nodiscard]] Result<std::string> name_to_remove(const Session& at,
                                                    const volume::ClusterVolume& volume);
+
+  // users.cc. Until the image is closed.
+  [[nodiscard]] Status enter_as_user(const Session& at, const std::string& volume_id, Image& image);
 
   // volumes_upkeep.cc: the thread
   void run();
@@ -104,7 +109,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   bool removed_ = true;                        // there may be images to remove; under mutex_
   std::map<std::string, uint64_t> allocated_;  // by volume id; under mutex_
   std::set<std::string> missing_;              // ids of volumes without an image; under mutex_
-  std::set<uint64_t> dead_;                    // clients that wrote once; under mutex_
+  std::set<uint64_t> dead_;                    // clients that had volumes open; under mutex_
   std::string last_measured_;                  // the thread's
   std::mutex calling_;                         // held while changed_ is called
   std::function<void()> changed_;              // under calling_

@@ -71,12 +71,17 @@ void RbdVolumes::renew_session() {
   std::swap(session_, now);
 }
 
-// Writers of other gateways that do not answer have died, and nobody has taken over yet.
+// Other gateways that have volumes open and do not answer have died.
 void RbdVolumes::look_for_writers(const Session& at, const Records::List& known) {
   const uint64_t own = at.link->pool().cluster().number();
   std::set<uint64_t> others;
   for (const auto& [id, writer] : known.writers) {
     if (writer.client != own) others.insert(writer.client);
+  }
+  for (const auto& [id, users] : known.users) {
+    for (const Users::Gateway& one : users.gateways) {
+      if (one.client != own) others.insert(one.client);
+    }
   }
   if (!others.empty()) {
     const auto living = at.bulletin->living();

@@ -62,6 +62,7 @@ VolumeInfo Catalog::Impl::describe(Entry& entry) {
     info.data_key = metadata.data_key;
     if (entry.in_cluster) {
       info.in_cluster = true;
+      info.user_elsewhere = entry.cluster.user;
       info.image_path = cluster->address(entry.cluster);
       info.allocated_bytes = entry.cluster.allocated_bytes;
       if (info.writer.empty()) info.writer = entry.cluster.writer;
@@ -102,6 +103,7 @@ Catalog::Catalog(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
 Catalog::~Catalog() {
   if (impl_->cluster != nullptr) impl_->cluster->on_change({});
+  impl_->catching_up.reset();
   for (const auto& [name, entry] : impl_->volumes) {
     CHECK(entry->clients == 0 && entry->holds == 0,
           "the catalogue was destroyed while a client holds a volume");
@@ -142,7 +144,9 @@ std::vector<VolumeKey> Catalog::keys() const {
   const std::lock_guard lock(impl_->mutex);
   std::vector<VolumeKey> all;
   all.reserve(impl_->volumes.size());
-  for (const auto& [name, entry] : impl_->volumes) all.push_back({name, entry->metadata.id});
+  for (const auto& [name, entry] : impl_->volumes) {
+    all.push_back({name, entry->metadata.id, entry->in_cluster});
+  }
   return all;
 }
 

@@ -36,6 +36,7 @@
 #include "blockdev/volume/host_device.h"
 #include "blockdev/volume/provision.h"
 #include "blockdev/volume/volume_hooks.h"
+#include "common/base/deadline.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
 #include "common/crypto/sealed_key.h"
@@ -50,6 +51,10 @@ inline constexpr size_t kNameBytesMax = 64;
 inline constexpr size_t kVolumesMax = 1024;
 inline constexpr uint64_t kVolumeBytesMin = 4096;
 inline constexpr uint64_t kVolumeBytesMax = 64 * kTiB;  // and a multiple of 4096
+
+inline constexpr std::chrono::seconds kClusterPatience{30};
+// For who can do without the cluster, as with volumes of this host.
+inline constexpr std::chrono::seconds kClusterGlance{2};
 
 // Of errors: somebody uses the volume.
 inline constexpr std::string_view kInUseReason = "volume_in_use";
@@ -90,6 +95,7 @@ struct VolumeInfo {
   std::string image_path;  // the device's, of a volume on one; ClusterVolumes::address
   std::optional<DeviceReference> device;
   bool in_cluster = false;
+  std::string user_elsewhere;                 // another gateway that has it open; empty: none
   std::optional<crypto::SealedKey> data_key;  // of an encrypted one
   Provision provision;
   layers::StackSettings limits;  // what the provision means for this size
@@ -108,6 +114,7 @@ struct VolumeInfo {
 struct VolumeKey {
   std::string name;
   std::string id;
+  bool in_cluster = false;
 };
 
 // A block device or raw image file that a new volume is to be on.
@@ -182,6 +189,14 @@ class Catalog final : public device::ExportTable {
   // A volume as its cluster knows it. kUnsupported for one that is on this host.
   [[nodiscard]] Result<ClusterVolume> in_cluster(std::string_view name) const;
   [[nodiscard]] ClusterVolumes* cluster() const noexcept;
+  // Learns of all that other gateways have changed before this call. Otherwise their news comes a
+  // moment later. kTimeout if the cluster does not answer.
+  [[nodiscard]] Status catch_up(Duration patience = kClusterPatience) const;
+  // As ClusterVolumes has them; nothing for a volume on this host.
+  [[nodiscard]] Status claim(std::string_view name);
+  [[nodiscard]] Status evict(std::string_view name);
+  // Gets the names of volumes that a gateway has evicted, and must not wait. Empty: nobody does.
+  void on_eviction(std::function<void(const std::string& name)> disconnect);
   // Of a volume that nobody uses.
   [[nodiscard]] Status roll_back(std::string_view name, const std::string& snapshot);
 
@@ -201,7 +216,8 @@ class Catalog final : public device::ExportTable {
   // The volumes that were not ok when they were last examined, by name. Never blocks.
   [[nodiscard]] std::vector<VolumeHealth> unhealthy() const;
   // kConflict while a client is connected or work that cannot be given up holds the volume.
-  [[nodiscard]] Status remove(std::string_view name);
+  // may_go: asked of a volume in a cluster, which stays if it is claimed after that.
+  [[nodiscard]] Status remove(std::string_view name, const std::function<Status()>& may_go = {});
   // Makes the volume larger, also while clients use it: those that ask for its size again see the
   // new one, and the new part reads as zeroes, or as what the device holds there. kInvalidArgument
   // for a smaller size, or for more than the device has.

@@ -12,6 +12,7 @@
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/image_file.h"
 #include "blockdev/volume/known_volumes.h"
+#include "blockdev/volume/rounds.h"
 #include "blockdev/volume/volume_folder.h"
 
 namespace strata::volume {
@@ -156,7 +157,8 @@ struct Catalog::Impl {
   // cluster.cc. All but the last two are for volumes that are there.
   [[nodiscard]] bool is_in_cluster(std::string_view name) const;
   [[nodiscard]] Result<VolumeInfo> add_to_cluster(Metadata metadata, const CreateOptions& wanted);
-  [[nodiscard]] Status remove_from_cluster(std::string_view name);
+  [[nodiscard]] Status remove_from_cluster(std::string_view name,
+                                           const std::function<Status()>& may_go);
   [[nodiscard]] Result<VolumeInfo> rename_in_cluster(std::string_view name,
                                                      std::string_view new_name);
   // change(volume) has the cluster change it.
@@ -165,9 +167,12 @@ struct Catalog::Impl {
   // Does the work while nobody can lease the volume; kConflict if somebody has.
   [[nodiscard]] Status with_unused(std::string_view name,
                                    const std::function<Status(const ClusterVolume& volume)>& work);
+  // Runs the change with what the cluster says now, and again if another gateway came between.
+  [[nodiscard]] Status when_current(const std::function<Status()>& attempt);
   // Takes over what the cluster says: the only way for its volumes into the tables and out.
   [[nodiscard]] Status refresh_cluster();
-  [[nodiscard]] std::vector<std::shared_ptr<Entry>> merge(const std::vector<ClusterVolume>& all);
+  [[nodiscard]] std::vector<std::shared_ptr<Entry>> merge(const std::vector<ClusterVolume>& all,
+                                                          std::vector<std::string>& evicted);
 
   io::FileSystem& files;
   const VolumeFolder folder;
@@ -185,6 +190,9 @@ struct Catalog::Impl {
   std::mutex cluster_change;           // one change of a volume there, before `refreshing`
   std::mutex refreshing;               // before a volume's device_mutex
   std::set<std::string> names_hidden;  // volumes there whose names this host uses; by refreshing
+  std::mutex evicting;
+  std::function<void(const std::string&)> disconnect;  // under evicting
+  std::unique_ptr<Rounds> catching_up;                 // null without a cluster
   std::mutex change;
   mutable std::mutex mutex;
   std::map<std::string, std::shared_ptr<Entry>, std::less<>> volumes;  // under mutex

@@ -177,8 +177,8 @@ void Catalog::Impl::end_exclusive(Entry& entry) {
   entry.changing = false;
 }
 
-Status Catalog::remove(std::string_view name) {
-  if (impl_->is_in_cluster(name)) return impl_->remove_from_cluster(name);
+Status Catalog::remove(std::string_view name, const std::function<Status()>& may_go) {
+  if (impl_->is_in_cluster(name)) return impl_->remove_from_cluster(name, may_go);
   const std::lock_guard change(impl_->change);
   std::shared_ptr<Entry> entry;
   {

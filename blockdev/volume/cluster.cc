@@ -9,6 +9,7 @@ namespace strata::volume {
 namespace {
 
 constexpr uint64_t kFillBytes = 4 * kMiB;  // of an incoming image at once: an object of RBD's
+constexpr int kChangeTriesMax = 16;
 
 std::string random_volume_id() {
   std::array<std::byte, kIdBytes / 2> bytes;
@@ -38,6 +39,8 @@ Status copy_image(io::File& from, uint64_t size_bytes, ClusterWriter& into) {
 Status Catalog::use_cluster(ClusterVolumes& cluster) {
   impl_->cluster = &cluster;
   TRY(impl_->refresh_cluster());
+  TRY_ASSIGN(impl_->catching_up,
+             Rounds::start([impl = impl_.get()] { return impl->refresh_cluster(); }));
   cluster.on_change([impl = impl_.get()] {
     const Status fresh = impl->refresh_cluster();
     if (!fresh.ok()) log::warning("volume.cluster_unread", {{"error", fresh.error().to_string()}});
@@ -47,6 +50,30 @@ Status Catalog::use_cluster(ClusterVolumes& cluster) {
 
 ClusterVolumes* Catalog::cluster() const noexcept {
   return impl_->cluster;
+}
+
+Status Catalog::catch_up(Duration patience) const {
+  if (impl_->catching_up == nullptr) return {};
+  std::optional<Status> outcome = impl_->catching_up->await(Deadline::after(patience));
+  if (outcome) return std::move(*outcome);
+  return Error(Code::kTimeout, "the Ceph cluster does not answer for its list of volumes");
+}
+
+Status Catalog::claim(std::string_view name) {
+  const auto volume = in_cluster(name);
+  if (volume.ok()) return impl_->cluster->claim(*volume);
+  return volume.error().code == Code::kUnsupported ? Status() : volume.error();
+}
+
+Status Catalog::evict(std::string_view name) {
+  const auto volume = in_cluster(name);
+  if (volume.ok()) return impl_->cluster->evict(*volume);
+  return volume.error().code == Code::kUnsupported ? Status() : volume.error();
+}
+
+void Catalog::on_eviction(std::function<void(const std::string& name)> disconnect) {
+  const std::lock_guard lock(impl_->evicting);
+  impl_->disconnect = std::move(disconnect);
 }
 
 Result<ClusterVolume> Catalog::in_cluster(std::string_view name) const {
@@ -122,8 +149,21 @@ Status Catalog::Impl::with_unused(std::string_view name,
   return done;
 }
 
-Status Catalog::Impl::remove_from_cluster(std::string_view name) {
-  TRY(with_unused(name, [this](const ClusterVolume& volume) { return cluster->remove(volume); }));
+Status Catalog::Impl::when_current(const std::function<Status()>& attempt) {
+  for (int tries = 1;; ++tries) {
+    TRY(refresh_cluster());
+    Status done = attempt();
+    if (done.ok() || done.error().reason != kChangedReason || tries == kChangeTriesMax) return done;
+  }
+}
+
+Status Catalog::Impl::remove_from_cluster(std::string_view name,
+                                          const std::function<Status()>& may_go) {
+  const auto remove = [&](const ClusterVolume& volume) -> Status {
+    if (may_go) TRY(may_go());
+    return cluster->remove(volume);
+  };
+  TRY(when_current([&] { return with_unused(name, remove); }));
   log::info("volume.removed", {{"volume", name}});
   return {};
 }
@@ -154,13 +194,14 @@ Result<VolumeInfo> Catalog::Impl::change_in_cluster(
     std::string_view name, const std::function<Status(const ClusterVolume& volume)>& change_it) {
   const std::lock_guard one_change(cluster_change);
   std::shared_ptr<Entry> entry;
-  ClusterVolume volume;
-  {
-    const std::lock_guard lock(mutex);
+  const auto attempt = [&]() -> Status {
+    std::unique_lock lock(mutex);
     TRY_ASSIGN(entry, get(name));
-    volume = entry->cluster;
-  }
-  TRY(change_it(volume));
+    const ClusterVolume volume = entry->cluster;
+    lock.unlock();
+    return change_it(volume);
+  };
+  TRY(when_current(attempt));
   TRY(refresh_cluster());
   return describe(*entry);
 }
@@ -174,7 +215,8 @@ Status Catalog::roll_back(std::string_view name, const std::string& snapshot) {
   return {};
 }
 
-std::vector<std::shared_ptr<Entry>> Catalog::Impl::merge(const std::vector<ClusterVolume>& all) {
+std::vector<std::shared_ptr<Entry>> Catalog::Impl::merge(const std::vector<ClusterVolume>& all,
+                                                         std::vector<std::string>& evicted) {
   std::vector<std::shared_ptr<Entry>> changed;
   std::set<std::string> hidden;
   const std::lock_guard lock(mutex);
@@ -206,6 +248,7 @@ std::vector<std::shared_ptr<Entry>> Catalog::Impl::merge(const std::vector<Clust
                entry->cluster.metadata.provision != volume.metadata.provision) {
       changed.push_back(entry);
     }
+    if (entry->cluster.evictions != volume.evictions) evicted.push_back(name);
     entry->metadata = volume.metadata;
     entry->cluster = volume;
     volumes.emplace(name, entry);
@@ -217,7 +260,13 @@ std::vector<std::shared_ptr<Entry>> Catalog::Impl::merge(const std::vector<Clust
 Status Catalog::Impl::refresh_cluster() {
   const std::lock_guard refresh(refreshing);
   TRY_ASSIGN(const auto all, cluster->list());
-  for (const auto& entry : merge(all)) {
+  std::vector<std::string> evicted;
+  const auto changed = merge(all, evicted);
+  for (const std::string& name : evicted) {
+    const std::lock_guard lock(evicting);
+    if (disconnect) disconnect(name);
+  }
+  for (const auto& entry : changed) {
     {
       const std::lock_guard opened(entry->device_mutex);
       uint64_t size = 0;

@@ -1,7 +1,7 @@
 // ClusterVolumes: volumes whose bytes and records are in a cluster, where other gateways use them
 // too. blockdev/rbd has them on Ceph.
 //
-// Thread rule: from any thread. Everything but `address` waits for the cluster.
+// Thread rule: from any thread. Everything but `pool` and `address` waits for the cluster.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,13 @@ struct ClusterVolume {
   std::string writer = {};       // the other gateway that writes to it, if one does
   uint64_t allocated_bytes = 0;  // as far as it is known
   bool image_missing = false;    // at the last look
+  std::string user = {};         // another gateway that has it open, if one does
+  uint64_t evictions = 0;        // counts ClusterVolumes::evict
+  std::string use_stamp = {};    // changes whenever it is opened, closed or claimed
 };
+
+// Of errors: another gateway has changed the volume since it was listed.
+inline constexpr std::string_view kChangedReason = "volume_changed";
 
 // One that the cluster keeps; not to be confused with those of blockdev/snapshot.
 struct ClusterSnapshot {
@@ -69,6 +75,7 @@ class ClusterVolumes {
   using Fill = std::function<Status(ClusterWriter& into)>;
   virtual ~ClusterVolumes() = default;
 
+  [[nodiscard]] virtual std::string pool() const = 0;
   // How programs of the cluster's name the volume: "rbd:POOL/NAME".
   [[nodiscard]] virtual std::string address(const ClusterVolume& volume) const = 0;
   // changed: called from a thread of this when a list may have news, until another one is given.
@@ -86,6 +93,10 @@ class ClusterVolumes {
   [[nodiscard]] virtual Status resize(const ClusterVolume& volume, uint64_t size_bytes) = 0;
   [[nodiscard]] virtual Status set(const ClusterVolume& volume, const Provision& provision) = 0;
   [[nodiscard]] virtual Result<std::unique_ptr<ClusterDisk>> open(const ClusterVolume& volume) = 0;
+  // No removal succeeds of the volume as it was listed before. kNotFound if one has.
+  [[nodiscard]] virtual Status claim(const ClusterVolume& volume) = 0;
+  // Asks all gateways to disconnect the volume's clients; does not wait for that.
+  [[nodiscard]] virtual Status evict(const ClusterVolume& volume) = 0;
 
   // Oldest first.
   [[nodiscard]] virtual Result<std::vector<ClusterSnapshot>> snapshots(

@@ -61,6 +61,11 @@ Status create_now(const VolumeArguments& arguments, const nlohmann::json& limits
   return create_blank(arguments, limits, *size);
 }
 
+bool store_is_ceph(const std::string& data) {
+  const Result<nlohmann::json> status = ask_server(data, "GET", "/v1/status", "");
+  return status.ok() && status->contains("/store/cluster"_json_pointer);
+}
+
 ExitCode create_volume(const VolumeArguments& arguments) {
   std::optional<uint64_t> size;
   if (!arguments.size.empty()) {
@@ -96,6 +101,9 @@ ExitCode create_volume(const VolumeArguments& arguments) {
   }
   print(lines("volume {} of {} is ready{}\n", arguments.name,
               format_size(shown->value("size_bytes", uint64_t{0})), more));
+  if (arguments.on.empty() && store_is_ceph(arguments.data)) {
+    print_note("the volume is local: only this server has it; --on ceph makes one for all servers");
+  }
   return ExitCode::kOk;
 }
 

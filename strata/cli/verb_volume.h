@@ -29,10 +29,10 @@ struct VolumeArguments {
   std::string from_snapshot;
   std::string place;  // of the snapshot; empty: the server's own
   std::string from_image;
-  std::string image;        // a raw file that the volume is to be
-  std::string device;       // of the host, that the volume is to be on
-  bool adopt = false;       // with what is on the device
-  std::string on = "host";  // where a new volume is to be: host or ceph
+  std::string image;   // a raw file that the volume is to be
+  std::string device;  // of the host, that the volume is to be on
+  bool adopt = false;  // with what is on the device
+  std::string on;      // where a new volume is to be: host or ceph; empty: host
   bool encrypted = false;
   std::string key;     // the master key of an encrypted one; empty: the usual one
   std::string action;  // on RBD's snapshots

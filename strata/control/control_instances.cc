@@ -35,16 +35,14 @@ Result<exports::Instance> add_instance(exports::Instances& instances, const std:
   return instances.add(owner, name, address);
 }
 
-Status end_instance(exports::Instances& instances, const std::vector<volume::VolumeKey>& volumes,
+Status end_instance(exports::Instances& instances, const volume::Catalog& volumes,
                     const std::string& owner, const std::string& name) {
   const std::vector<exports::Instance> all = instances.list();
   const auto found = std::ranges::find_if(all, [&](const exports::Instance& one) {
     return one.id == name || (one.name == name && one.account == owner);
   });
   if (found == all.end()) return Error(Code::kNotFound, "there is no instance " + name);
-  return instances.remove(found->id, [&](const std::string& volume) {
-    return std::ranges::find(volumes, volume, &volume::VolumeKey::id) != volumes.end();
-  });
+  return instances.remove(found->id, volumes);
 }
 
 }  // namespace
@@ -54,6 +52,8 @@ ControlRoute instances_route(exports::Instances& instances, const volume::Catalo
   return [&instances, &volumes, owner = std::move(owner)](
              const std::string& method, const std::string& path, const std::string& body) {
     const std::string rest = path.substr(std::strlen(kInstancesPath));
+    if (const Status fresh = instances.refresh(); !fresh.ok()) return control_error(fresh.error());
+    if (instances.is_shared()) (void)volumes.catch_up(volume::kClusterGlance);
     const std::vector<volume::VolumeKey> all = volumes.keys();
     if (rest.empty() && method == "GET") {
       nlohmann::json out;
@@ -69,7 +69,7 @@ ControlRoute instances_route(exports::Instances& instances, const volume::Catalo
       return ControlAnswer{201, codec::dump_json(shown_instance(*made, instances, all))};
     }
     if (!rest.empty() && method == "DELETE") {
-      const Status ended = end_instance(instances, all, owner, rest.substr(1));
+      const Status ended = end_instance(instances, volumes, owner, rest.substr(1));
       return ended.ok() ? ControlAnswer{200, "{}"} : control_error(ended.error());
     }
     return control_error(

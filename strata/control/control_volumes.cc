@@ -324,6 +324,7 @@ ControlRoute image_files_route(volume::Catalog& catalog) {
 
 ControlRoute volumes_route(const exports::VolumeService& volumes) {
   return [volumes](const std::string& method, const std::string& path, const std::string& body) {
+    (void)volumes.catalog().catch_up(volume::kClusterGlance);
     const std::string_view prefix = kVolumesPath;
     if (path.size() == prefix.size()) return answer_volumes(volumes.catalog(), method, body);
     return answer_volume(volumes, method, path.substr(prefix.size() + 1), body);

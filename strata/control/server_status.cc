@@ -90,7 +90,10 @@ nlohmann::json status_json(const ServerStatus& status) {
   nlohmann::json& drives = out["store"]["drives"] = nlohmann::json::array();
   for (const replica::DriveStatus& drive : status.store.drives) drives.push_back(drive_json(drive));
   nlohmann::json& volumes = out["volumes"] = nlohmann::json::array();
-  for (const volume::VolumeInfo& volume : status.volumes) volumes.push_back(volume_json(volume));
+  for (const volume::VolumeInfo& volume : status.volumes) {
+    volumes.push_back(volume_json(volume));
+    if (status.store.cluster) volumes.back()["local"] = !volume.in_cluster;
+  }
   out["warnings"] = status.warnings;
   nlohmann::json& listeners = out["listeners"] = nlohmann::json::object();
   for (const ListenerStatus& listener : status.listeners) {
@@ -150,10 +153,12 @@ std::string status_text(const nlohmann::json& status) {
   const nlohmann::json volumes = member(status, "volumes", nlohmann::json::array());
   out += volumes.empty() ? "volumes  none\n" : "volumes\n";
   for (const nlohmann::json& volume : volumes) {
-    out += fmt::format("  {:<11}  {}, {} allocated, clients: {}{}\n", volume.value("name", ""),
+    out += fmt::format("  {:<11}  {}, {} allocated, clients: {}{}{}\n", volume.value("name", ""),
                        format_size(volume.value("size_bytes", uint64_t{0})),
                        format_size(volume.value("allocated_bytes", uint64_t{0})),
-                       volume.value("clients", 0U), problem_suffix(volume));
+                       volume.value("clients", 0U),
+                       volume.value("local", false) ? ", local: only this server has it" : "",
+                       problem_suffix(volume));
   }
   out += events::events_status_text(status);
   out += emulation::emulation_text(status);

@@ -107,7 +107,9 @@ std::unique_ptr<exports::PowerCuts> make_power_cuts(BlockHalf& half, io::FileSys
 BlockHalf::BlockHalf(const Ground& ground, std::unique_ptr<volume::Catalog> catalog)
     : ground_(ground), catalog_(std::move(catalog)) {}
 
-BlockHalf::~BlockHalf() = default;
+BlockHalf::~BlockHalf() {
+  catalog_->on_eviction({});
+}
 
 Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
                                                    const Ground& ground,
@@ -163,7 +165,10 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
                                                         .random = random,
                                                         .memory = &ground.memory},
                                                        options.data));
-  TRY_ASSIGN(self->instances_, exports::Instances::open(files, options.data, ground.clock, random));
+  TRY_ASSIGN(auto* const own, self->snapshots_->repository(std::string(snapshot::kOwnPlace)));
+  TRY_ASSIGN(self->instances_, exports::Instances::open(files, options.data, ground.clock, random,
+                                                        {&own->store().place(),
+                                                         ground.peers.shared(), self->server_id_}));
   self->guarded_exports_ =
       std::make_unique<exports::InstanceExports>(*self->exports_, *volumes, *self->instances_);
   std::vector<exports::MemoryVolume> in_memory;
@@ -228,6 +233,7 @@ Status BlockHalf::start(const ServeOptions& options) {
   server_options.memory = &ground_.memory;
   TRY_ASSIGN(server_, nbd::Server::start(std::move(listeners), *all_exports_, ground_.registry,
                                          server_options));
+  catalog_->on_eviction(std::bind_front(&BlockHalf::disconnect, this));
   return {};
 }
 

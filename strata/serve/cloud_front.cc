@@ -52,7 +52,6 @@ std::unique_ptr<front::Dialect> CloudFront::compute_engine(front::Authenticate a
 
 void CloudFront::forget() {
   snapshots_.forget_all();
-  volumes_.forget_all();
   if (gce_ != nullptr) gce_->forget_operations();
 }
 

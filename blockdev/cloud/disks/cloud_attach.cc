@@ -1,4 +1,4 @@
-// CloudVolumes: attaching to this host, and notes.
+// CloudVolumes: attaching and detaching, and notes.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -37,8 +37,33 @@ bool works(const CloudVolume& volume) {
 
 // A client that has left is known a moment longer.
 constexpr std::chrono::seconds kLeavingTime{1};
+constexpr std::chrono::seconds kLeavingClusterTime{3};
 // Requests under way of connections that are closed.
 constexpr std::chrono::seconds kClosingTime{20};
+
+Error device_in_use(const std::string& device) {
+  return cloud::error(cloud::kDeviceInUse,
+                      fmt::format("Invalid value '{0}' for unixDevice. Attachment point {0} is "
+                                  "already in use",
+                                  device));
+}
+
+Status check_attached(const CloudVolume& volume) {
+  if (volume.attachment && volume.attachment->state != AttachmentState::kDetaching) return {};
+  return cloud::error(cloud::kIncorrectState,
+                      "Volume '" + volume.id + "' is in the 'available' state.");
+}
+
+exports::HostOrder order_for(const std::string& server, const std::string& account,
+                             const std::string& id, const AttachWish& wish) {
+  return {.id = {},
+          .server = server,
+          .account = account,
+          .volume = id,
+          .device = wish.device,
+          .link = wish.link,
+          .read_only = wish.read_only};
+}
 
 }  // namespace
 
@@ -61,8 +86,41 @@ Result<CloudVolume> CloudVolumes::attach(const std::string& account, const std::
 
 Result<CloudVolume> CloudVolumes::attach(const std::string& account, const std::string& id,
                                          const AttachWish& wish) {
+  const std::string server = hosts_.server_of(wish.instance);
+  if (server.empty()) {
+    TRY(attach_now(account, id, wish));
+  } else {
+    TRY_ASSIGN(const CloudVolume found, find(account, id));
+    if (!found.info.in_cluster && !found.creating) {
+      return cloud::error(cloud::kIncorrectState,
+                          found.id + " is local to the instance " + ground_.host_instance() + ".");
+    }
+    TRY(hosts_.send(order_for(server, account, found.id, wish)));
+  }
+  TRY_ASSIGN(CloudVolume attached, find(account, id));
+  if (attached.attachment) return attached;
+  return cloud::error(cloud::kIncorrectState, attached.id + " was detached again meanwhile.");
+}
+
+Status CloudVolumes::carry_out(const exports::HostOrder& order) {
+  if (!order.device.empty()) {
+    return attach_now(order.account, order.volume,
+                      {.device = order.device, .link = order.link, .read_only = order.read_only});
+  }
+  TRY_ASSIGN(const Lock use, lock_use(order.volume));
+  TRY_ASSIGN(const CloudVolume found, find(order.account, order.volume));
+  if (found.attached) return detach_now(found, false);
+  // It was detached here by the command line a moment ago.
+  return ground_.instances.release(found.info.id, ground_.host_instance());
+}
+
+Status CloudVolumes::attach_now(const std::string& account, const std::string& id,
+                                const AttachWish& wish) {
   const std::string& device = wish.device;
-  const std::lock_guard one_at_a_time(attaching_);
+  const std::string wanted = wish.instance.empty() ? ground_.host_instance() : wish.instance;
+  TRY_ASSIGN(const Lock use, lock_use(id));
+  std::unique_lock one_at_a_time(attaching_, std::defer_lock);
+  if (wanted == ground_.host_instance()) one_at_a_time.lock();
   TRY_ASSIGN(const auto all, list(account));
   const auto found = std::ranges::find(all, id, &CloudVolume::id);
   if (found == all.end()) return cloud::no_volume(id.substr(0, kDeviceNameMax));
@@ -73,7 +131,6 @@ Result<CloudVolume> CloudVolumes::attach(const std::string& account, const std::
   if (found->creating && !wish.at_launch) {
     return cloud::error(cloud::kIncorrectState, found->id + " is not 'available'.");
   }
-  const std::string wanted = wish.instance.empty() ? ground_.host_instance() : wish.instance;
   // One of this host that does not work is mended by attaching it again.
   if (works(*found) ||
       (found->attachment && !(found->attached && wanted == ground_.host_instance()))) {
@@ -84,17 +141,9 @@ Result<CloudVolume> CloudVolumes::attach(const std::string& account, const std::
         one.device() != device) {
       continue;
     }
-    return cloud::error(cloud::kDeviceInUse,
-                        fmt::format("Invalid value '{0}' for unixDevice. Attachment point {0} is "
-                                    "already in use",
-                                    device));
+    return device_in_use(device);
   }
-  if (wanted == ground_.host_instance()) {
-    TRY(attach_here(*found, wish));
-  } else {
-    TRY(keep_for(*found, wish));
-  }
-  return find(account, id);
+  return wanted == ground_.host_instance() ? attach_here(*found, wish) : keep_for(*found, wish);
 }
 
 Status CloudVolumes::attach_here(const CloudVolume& volume, const AttachWish& wish) {
@@ -108,42 +157,75 @@ Status CloudVolumes::attach_here(const CloudVolume& volume, const AttachWish& wi
     return Status();
   };
   TRY(notes_.change(volume.id, volume.note, note_it));
+  const bool listed = volume.info.in_cluster && ground_.instances.is_shared();
+  if (listed) TRY(reserve(volume, wish));
   const std::string link = wish.link.empty() ? ec2_device_link(volume.id) : wish.link;
   const auto real = ground_.help.attach(volume.info.name, link, wish.read_only);
   if (!real.ok()) {
     (void)notes_.change(volume.id, volume.note, forget_device);
+    if (listed) (void)ground_.instances.release(volume.info.id, ground_.host_instance());
     return real.error();
   }
   log::info("disks.attached", {{"volume", volume.id}, {"device", *real}});
   return {};
 }
 
-Status CloudVolumes::wait_for_clients(const CloudVolume& volume, std::chrono::seconds limit) const {
+Status CloudVolumes::wait_for_clients(const CloudVolume& volume, bool closing) const {
+  const bool shared = volume.info.in_cluster && ground_.peers().shared();
   std::string user;
+  Status known;
   const auto nobody = [&] {
+    if (shared) known = ground_.catalog.catch_up();
     const auto now = ground_.catalog.show(volume.info.name);
-    if (!now.ok() || now->clients == 0) return true;
-    user = now->writer.empty() ? "a client that reads" : now->writer;
+    if (!now.ok() || (now->clients == 0 && (!shared || now->user_elsewhere.empty()))) return true;
+    user = now->clients == 0 ? "a client of " + now->user_elsewhere : "a client that reads";
+    if (!now->writer.empty()) user = now->writer;
     return false;
   };
-  if (wait_until(nobody, limit)) return {};
+  const std::chrono::seconds leaving = shared ? kLeavingClusterTime : kLeavingTime;
+  if (wait_until(nobody, closing ? kClosingTime : leaving)) return known;
   return cloud::error(cloud::kVolumeInUse, volume.id + " is still used by " + user);
 }
 
-Status CloudVolumes::keep_for(const CloudVolume& volume, const AttachWish& wish) {
-  const Status kept = ground_.instances.reserve({.volume = volume.info.id,
-                                                 .instance = wish.instance,
-                                                 .device = wish.device,
-                                                 .since_ms = ground_.now_ms(),
-                                                 .ends_with_instance = wish.ends_with_instance});
-  if (!kept.ok()) {
-    return kept.error().code == Code::kConflict
-               ? cloud::error(cloud::kVolumeInUse, kept.error().message)
-               : kept;
+Status CloudVolumes::reserve(const CloudVolume& volume, const AttachWish& wish) {
+  exports::Instances& instances = ground_.instances;
+  const bool local = instances.is_shared() && !volume.info.in_cluster && !volume.note.copy;
+  const exports::Reservation wanted{
+      .volume = volume.info.id,
+      .instance = wish.instance.empty() ? ground_.host_instance() : wish.instance,
+      .device = wish.device,
+      .since_ms = ground_.now_ms(),
+      .ends_with_instance = wish.ends_with_instance,
+      .read_only =
+          wish.read_only && (wish.instance.empty() || wish.instance == ground_.host_instance()),
+      .server = local ? ground_.host : ""};
+  // What is in the way and holds no more.
+  const auto list = instances.now();
+  for (const exports::Reservation& one : list->reservations) {
+    bool holds = one.volume != wanted.volume || !instances.is_for_this_host(one);
+    if (holds && one.instance == wanted.instance && one.device == wanted.device) {
+      TRY_ASSIGN(holds, instances.has_volume(one, *list, ground_.catalog));
+    }
+    if (!holds) TRY(instances.release(one.volume, one.instance));
   }
+  if (const Status kept = instances.reserve(wanted); !kept.ok()) {
+    const Error& error = kept.error();
+    if (error.code == Code::kAlreadyExists) return device_in_use(wish.device);
+    if (error.code == Code::kNotFound) return cloud::no_instance(wanted.instance);
+    return error.code == Code::kConflict ? cloud::error(cloud::kVolumeInUse, error.message) : error;
+  }
+  // From here on `strata volume delete` on any server sees the reservation, or fails.
+  Status claimed = volume.info.in_cluster ? ground_.catalog.claim(volume.info.name) : Status();
+  if (claimed.ok()) return {};
+  (void)instances.release(wanted.volume, wanted.instance);
+  return claimed.error().code == Code::kNotFound ? cloud::no_volume(volume.id) : claimed;
+}
+
+Status CloudVolumes::keep_for(const CloudVolume& volume, const AttachWish& wish) {
+  TRY(reserve(volume, wish));
   // Asked after it is kept: whoever comes now is that machine, or let in for want of an address.
-  if (Status alone = wait_for_clients(volume, kLeavingTime); !alone.ok()) {
-    TRY(ground_.instances.release(volume.info.id));
+  if (Status alone = wait_for_clients(volume); !alone.ok()) {
+    TRY(ground_.instances.release(volume.info.id, wish.instance));
     return alone;
   }
   log::info("disks.kept", {{"volume", volume.id}, {"instance", wish.instance}});
@@ -151,24 +233,26 @@ Status CloudVolumes::keep_for(const CloudVolume& volume, const AttachWish& wish)
 }
 
 Status CloudVolumes::release(const CloudVolume& volume, bool force) {
-  Status left = wait_for_clients(volume, kLeavingTime);
+  Status left = wait_for_clients(volume);
   if (!left.ok() && force) {
     ground_.disconnect(volume.info.name);
-    left = wait_for_clients(volume, kClosingTime);
+    if (ground_.peers().shared()) TRY(ground_.catalog.evict(volume.info.name));
+    left = wait_for_clients(volume, true);
   }
   if (!left.ok()) return cloud::error(cloud::kIncorrectState, left.error().message);
-  TRY(ground_.instances.release(volume.info.id));
+  TRY(ground_.instances.release(volume.info.id, volume.attachment->instance));
   log::info("disks.released", {{"volume", volume.id}, {"force", force}});
   return {};
 }
 
 Status CloudVolumes::discard(const std::string& account, const std::string& id) {
   {
-    const std::lock_guard one_at_a_time(attaching_);
+    TRY_ASSIGN(const Lock use, lock_use(id));
     TRY_ASSIGN(const CloudVolume found, find(account, id));
     if (found.attachment && !found.attached) TRY(release(found, true));
   }
   if (remove(account, id).ok()) return {};
+  TRY_ASSIGN(const Lock use, lock_use(id));
   TRY_ASSIGN(const CloudVolume used, find(account, id));
   const bool taken = used.attachment && used.attachment->state != AttachmentState::kDetaching;
   return taken ? Status() : mark_deleted(used);
@@ -176,23 +260,62 @@ Status CloudVolumes::discard(const std::string& account, const std::string& id) 
 
 Result<CloudVolume> CloudVolumes::detach(const std::string& account, const std::string& id,
                                          bool force) {
-  const std::lock_guard one_at_a_time(attaching_);
+  TRY_ASSIGN(Lock use, lock_use(id));
   TRY_ASSIGN(CloudVolume found, find(account, id));
-  if (!found.attachment || found.attachment->state == AttachmentState::kDetaching) {
-    return cloud::error(cloud::kIncorrectState,
-                        "Volume '" + found.id + "' is in the 'available' state.");
+  TRY(check_attached(found));
+  const std::string server = hosts_.server_of(found.attachment->instance);
+  if (server.empty()) {
+    TRY(detach_now(found, force));
+  } else {
+    use.reset();
+    TRY(hosts_.send(order_for(server, account, found.id, {})));
   }
-  if (!found.attached) {
-    TRY(release(found, force));
-    show_ended(found);
-    return found;
-  }
-  // What this host has mounted is not taken from it, by force neither.
-  const std::string& link = found.note.link;
-  TRY(ground_.help.detach(found.info.name, link.empty() ? ec2_device_link(found.id) : link));
-  TRY(notes_.change(found.id, found.note, forget_device));
-  show_ended(found);
   return found;
+}
+
+Status CloudVolumes::detach_now(const CloudVolume& volume, bool force) {
+  if (volume.attached) {
+    const std::lock_guard one_at_a_time(attaching_);
+    // What this host has mounted is not taken from it, by force neither.
+    const std::string& link = volume.note.link;
+    TRY(ground_.help.detach(volume.info.name, link.empty() ? ec2_device_link(volume.id) : link));
+    TRY(ground_.instances.release(volume.info.id, ground_.host_instance()));
+  } else {
+    TRY(release(volume, force));
+  }
+  const bool shown = ground_.state_delay.count() != 0;
+  if (!volume.attached && !shown) return {};
+  const CloudAttachment& was = *volume.attachment;
+  return notes_.change(volume.id, volume.note, [&](CloudNote& note) {
+    if (shown) note.ended = {was.instance, was.device, was.since_ms, ground_.now_ms()};
+    return forget_device(note);
+  });
+}
+
+Status CloudVolumes::list_attachments() {
+  const std::unique_lock one_at_a_time(attaching_, std::try_to_lock);
+  if (!one_at_a_time) return {};
+  exports::Instances& instances = ground_.instances;
+  const auto here = host::AttachmentStore(ground_.files, ground_.data).all();
+  for (const exports::Reservation& one : instances.reservations()) {
+    if (!instances.is_for_this_host(one)) continue;
+    if (std::ranges::count(here, one.volume, &host::Attachment::volume_id) != 0) continue;
+    TRY(instances.release(one.volume, one.instance));
+  }
+  for (const host::Attachment& one : here) {
+    if (one.device.empty() || instances.reservation(one.volume_id)) continue;
+    const auto shared = ground_.catalog.in_cluster(one.volume);
+    if (!shared.ok() || shared->metadata.id != one.volume_id) continue;
+    TRY_ASSIGN(const auto note, notes_.find(cloud_id(kVolumePrefix, one.volume_id)));
+    const bool named = note && !note->device.empty();
+    // It may be refused, as when another host reads it too.
+    (void)instances.reserve({.volume = one.volume_id,
+                             .instance = ground_.host_instance(),
+                             .device = named ? note->device : one.device,
+                             .since_ms = named ? note->attached_ms : shared->metadata.created_ms,
+                             .read_only = one.read_only});
+  }
+  return {};
 }
 
 Status CloudVolumes::detach_all_here() {
@@ -206,19 +329,6 @@ Status CloudVolumes::detach_all_here() {
     if (!detached.ok()) return Error(Code::kConflict, detached.error().message);
   }
   return {};
-}
-
-void CloudVolumes::forget_all() {
-  const std::lock_guard lock(ended_mutex_);
-  ended_.clear();
-}
-
-void CloudVolumes::show_ended(const CloudVolume& volume) {
-  if (ground_.state_delay.count() == 0) return;
-  const std::lock_guard lock(ended_mutex_);
-  Ended& ended = ended_[volume.id];
-  ended = {*volume.attachment, ground_.now_ms()};
-  ended.attachment.state = AttachmentState::kDetaching;
 }
 
 Status CloudVolumes::edit(const std::string& account, const std::string& id,

@@ -1,11 +1,13 @@
-// CloudVolumes: what waits for a snapshot: copies, and volumes that were deleted during one.
+// CloudVolumes: what is finished later: volumes that wait for their data, and those that were
+// deleted while they were read.
 //
-// The note says what is left to do, so a restart finds it again.
+// The note says what is left to do, so a restart or another server finds it again.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/disks/cloud_launches.h"
 #include "blockdev/cloud/disks/cloud_volumes.h"
 #include "common/base/log.h"
 #include "common/base/wait_until.h"
@@ -13,38 +15,71 @@
 namespace strata::cloud {
 namespace {
 
-// Owns the snapshots that copies are made of, so that no client sees them. Their description is the
-// copy's id.
-constexpr const char* kCopyAccount = "copies";
 // The errand that finds the others.
 constexpr const char* kSurvey = "survey";
+constexpr std::chrono::seconds kSurveyEvery{10};  // for what other servers have left
 constexpr std::chrono::seconds kTurnWait{20};
 
 volume::Provision planned_provision(const PendingCopy& copy) {
   return {.profile = copy.profile, .iops = copy.iops, .bytes_per_second = copy.bytes_per_second};
 }
 
+bool is_being_made(const CloudNote& note) {
+  return note.copy && note.copy->problem.empty();
+}
+
+// Of making a volume in a cluster: the next attempt may succeed, by this server or another.
+bool may_pass(const Error& error) {
+  constexpr Code kPassing[] = {Code::kAlreadyExists, Code::kConflict, Code::kBusy, Code::kClosed,
+                               Code::kTimeout};
+  return std::ranges::count(kPassing, error.code) != 0 || error.reason == "cluster_fenced";
+}
+
 }  // namespace
 
 void CloudVolumes::start() {
-  started_ms_ = ground_.now_ms();
+  hosts_.start();
   errands_.add(kSurvey);
 }
 
-Result<bool> CloudVolumes::attempt(const std::string& errand) {
-  if (errand == kSurvey) {
-    TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
-    for (const auto& [id, note] : notes) {
-      const bool old_copy = note->copy && note->host == ground_.host && note->made_ms < started_ms_;
-      if (old_copy || note->deleted_by == ground_.host) errands_.add(id);
-    }
-    return true;
+void CloudVolumes::stop() {
+  // A volume that is being filled is left to the next server.
+  if (!pool().empty()) ground_.catalog.cluster()->stop();
+  hosts_.stop();
+  errands_.stop();
+}
+
+Result<bool> CloudVolumes::survey() {
+  const bool shared = ground_.peers().shared();
+  const SteadyTime now = std::chrono::steady_clock::now();
+  if (shared && now < next_survey_) return false;
+  next_survey_ = now + kSurveyEvery;
+  TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
+  for (const auto& [id, note] : notes) {
+    if (is_being_made(*note) || !note->deleted_by.empty()) errands_.add(id);
   }
+  if (shared) CloudLaunches(ground_, *this).finish_abandoned();
+  return !shared;
+}
+
+Result<bool> CloudVolumes::attempt(const std::string& errand) {
+  if (errand == kSurvey) return survey();
+  TRY_ASSIGN(const bool taken, ground_.peers().is_locked(work_lock(errand)));
+  if (taken) return false;
+  TRY_ASSIGN(const Lock work, ground_.peers().lock(work_lock(errand), {}));
   TRY_ASSIGN(const auto note, notes_.find(errand));
   if (!note) return true;
-  if (!note->deleted_by.empty()) return finish_removal(*note);
-  if (note->copy && note->copy->problem.empty()) return finish_copy(*note);
-  return true;
+  TRY(catch_up());
+  const bool deleted = !note->deleted_by.empty();
+  const bool deleted_here = note->pool.empty() && note->deleted_by == ground_.host;
+  if (!is_ours(*note) && !deleted_here && name_here(*note).empty()) return true;
+  // In a cluster also one that is deleted: only so does what a dead server made of it go.
+  if (is_being_made(*note) && !(deleted && note->pool.empty())) {
+    TRY_ASSIGN(const bool done, finish_copy(*note, *work));
+    return done && !deleted;
+  }
+  if (!deleted) return true;
+  return finish_removal(*note);
 }
 
 std::string CloudVolumes::name_here(const CloudNote& note) const {
@@ -56,6 +91,7 @@ std::string CloudVolumes::name_here(const CloudNote& note) const {
 Status CloudVolumes::mark_deleted(const CloudVolume& volume) {
   const auto mark = [&](CloudNote& note) {
     note.deleted_by = ground_.host;
+    if (!note.copy) note.pool = volume.info.in_cluster ? pool() : std::string();
     return Status();
   };
   TRY(notes_.change(volume.id, volume.note, mark));
@@ -69,12 +105,27 @@ Result<bool> CloudVolumes::finish_removal(const CloudNote& note) {
   if (note.copy) TRY(drop_snapshot_for(note));
   if (const std::string name = name_here(note); !name.empty()) {
     TRY(ground_.volumes.remove(name));
+  } else if (!note.pool.empty() && note.pool == pool()) {
+    // A local volume may hide it: then it is another server's to remove.
+    TRY_ASSIGN(const auto shared, ground_.catalog.cluster()->list());
+    const auto has_id = [&](const auto& one) { return one.metadata.id == note.whole_id; };
+    if (std::ranges::any_of(shared, has_id)) return true;
   } else if (!note.copy && !ground_.catalog.unhealthy().empty()) {
     // It may be one that cannot be read now, and must not come back without its note.
     return true;
   }
   TRY(notes_.remove(note.id));
   return true;
+}
+
+void CloudVolumes::plan(CloudNote& note, uint64_t gib, const volume::Provision& provision,
+                        const CloudEncryption::DataKey& new_key, const std::string& old_key) {
+  note.size_bytes = gib * kGiB;
+  note.key = new_key ? new_key->master : old_key;
+  note.copy = PendingCopy{.profile = provision.profile,
+                          .iops = provision.iops,
+                          .bytes_per_second = provision.bytes_per_second,
+                          .new_key = new_key.has_value()};
 }
 
 volume::VolumeInfo CloudVolumes::planned_volume(const CloudNote& note) {
@@ -109,47 +160,38 @@ Result<CloudNote> CloudVolumes::plan_copy(const std::string& account, const Clou
   TRY_ASSIGN(const auto new_key, snapshots_.encryption().decide(account, wish.encryption, old_key));
   CloudNote note = new_note(account, wish, std::nullopt);
   note.source_volume = source.id;
-  note.size_bytes = type.gib * kGiB;
-  note.key = new_key ? new_key->master : old_key;
-  note.copy = PendingCopy{.profile = provision.profile,
-                          .iops = provision.iops,
-                          .bytes_per_second = provision.bytes_per_second,
-                          .new_key = new_key.has_value()};
+  plan(note, type.gib, provision, new_key, old_key);
   return note;
 }
 
-Status CloudVolumes::begin_copy(const CloudNote& note, const CloudVolume& source) {
-  TRY_ASSIGN(const CloudSnapshot made,
-             snapshots_.create(kCopyAccount, source.info,
-                               {.description = note.id, .tags = {}, .patience = kTurnWait}));
+Status CloudVolumes::hand_over(const CloudNote& note, const Result<CloudSnapshot>& snapshot) {
   const auto name_it = [&](CloudNote& now) {
-    if (now.copy) now.copy->snapshot = made.id;
+    if (now.copy) now.copy->snapshot = snapshot->id;
     return Status();
   };
-  Status named = notes_.change(note.id, note, name_it);
-  if (!named.ok()) (void)snapshots_.remove(kCopyAccount, made.id);
+  Status named = snapshot.ok() ? notes_.change(note.id, note, name_it) : snapshot.error();
+  if (named.ok()) {
+    errands_.add(note.id);
+  } else {
+    if (snapshot.ok()) (void)snapshots_.remove(kCopyAccount, snapshot->id);
+    (void)notes_.remove(note.id);
+  }
   return named;
 }
 
 Result<CloudVolume> CloudVolumes::copy(const std::string& account, const std::string& source_id,
                                        const CloudVolumeWish& wish, std::chrono::seconds patience) {
-  std::unique_lock one_at_a_time(creating_);
-  TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
-  TRY_ASSIGN(const std::optional<CloudNote> same, find_token(account, wish, notes));
-  if (same) {
-    auto there = find(account, same->id);
-    if (there.ok() || there.error().code != Code::kNotFound) return there;
-    TRY(notes_.remove(same->id));
-  }
+  TRY_ASSIGN(Turn turn, take_turn(account, wish));
+  if (turn.made) return std::move(*turn.made);
+  if (turn.left) TRY(notes_.remove(turn.left->id));
   TRY_ASSIGN(const CloudVolume source, find(account, source_id));
   TRY_ASSIGN(const CloudNote note, plan_copy(account, source, wish));
+  TRY_ASSIGN(Lock work, ground_.peers().lock(work_lock(note.id)));
   TRY(notes_.put(note.id, note));
-  one_at_a_time.unlock();
-  if (const Status begun = begin_copy(note, source); !begun.ok()) {
-    (void)notes_.remove(note.id);
-    return begun.error();
-  }
-  errands_.add(note.id);
+  turn = {};
+  const SnapshotWish own{.description = note.id, .tags = {}, .patience = kTurnWait};
+  TRY(hand_over(note, snapshots_.create(kCopyAccount, source.info, own)));
+  work.reset();
   const auto ended = [&] {
     const auto now = notes_.find(note.id);
     return !now.ok() || !*now || !(*now)->copy || !(*now)->copy->problem.empty();
@@ -158,8 +200,18 @@ Result<CloudVolume> CloudVolumes::copy(const std::string& account, const std::st
   return find(account, note.id);
 }
 
-Status CloudVolumes::make_copy(const CloudNote& note, const CloudSnapshot& from) {
-  if (from.state == SnapshotState::kFailed) return Error(Code::kIo, from.problem);
+Result<bool> CloudVolumes::make_planned(const CloudNote& note) {
+  if (!name_here(note).empty()) return true;
+  std::optional<CloudSnapshot> from;
+  if (!note.source.empty() || !note.source_volume.empty()) {
+    const std::string& own = note.copy->snapshot;
+    auto found = snapshots_.find(kCopyAccount, own.empty() ? note.source : own);
+    if (!found.ok() && found.error().code != Code::kNotFound) return false;
+    if (!found.ok()) return Error(Code::kIo, "Its snapshot is not there.");
+    if (found->state == SnapshotState::kFailed) return Error(Code::kIo, found->problem);
+    if (!found->complete) return false;
+    from = std::move(*found);
+  }
   CloudEncryption::DataKey data_key;
   if (note.copy->new_key) {
     crypto::DataKeys* const keys = ground_.catalog.data_keys();
@@ -167,34 +219,37 @@ Status CloudVolumes::make_copy(const CloudNote& note, const CloudSnapshot& from)
     TRY_ASSIGN(data_key, keys->make(note.key));
   }
   // The source may have grown between the plan and the snapshot.
-  const uint64_t gib = gib_of(std::max(note.size_bytes, from.size_bytes));
-  TRY(make(note, gib, planned_provision(*note.copy), from, data_key));
-  return {};
+  const uint64_t gib = gib_of(std::max(note.size_bytes, from ? from->size_bytes : 0));
+  const auto made = make(note, gib, planned_provision(*note.copy), from, data_key);
+  if (made.ok() || (!note.pool.empty() && may_pass(made.error()))) return made.ok();
+  return made.error();
 }
 
-Result<bool> CloudVolumes::finish_copy(const CloudNote& note) {
-  Status made;
-  if (name_here(note).empty()) {
-    const auto from = snapshots_.find(kCopyAccount, note.copy->snapshot);
-    if (!from.ok() && from.error().code != Code::kNotFound) return from.error();
-    if (from.ok() && !from->complete && from->state == SnapshotState::kPending) return false;
-    made = from.ok() ? make_copy(note, *from) : Error(Code::kIo, "Its snapshot is not there.");
-  }
+Result<bool> CloudVolumes::finish_copy(const CloudNote& note, const worker::PeerLock& work) {
+  const Result<bool> made = make_planned(note);
+  if ((made.ok() && !*made) || !work.held()) return false;
+  TRY(end_plan(note, made.ok() ? Status() : made.error()));
+  return true;
+}
+
+Status CloudVolumes::end_plan(const CloudNote& note, const Status& made) {
   // The new volume keeps the chunks that it has not fetched yet.
   TRY(drop_snapshot_for(note));
   const auto end_it = [&](CloudNote& now) {
     if (made.ok()) {
       now.copy.reset();
     } else if (now.copy) {
-      now.copy->problem = "The copy of " + note.source_volume + " failed: " + made.error().message;
+      now.copy->problem =
+          (note.source_volume.empty() ? "Making it" : "The copy of " + note.source_volume) +
+          " failed: " + made.error().message;
     }
     return Status();
   };
-  TRY(notes_.change(note.id, note, end_it));
-  return true;
+  return notes_.change(note.id, note, end_it);
 }
 
 Status CloudVolumes::drop_snapshot_for(const CloudNote& note) {
+  if (note.source_volume.empty() && note.copy->snapshot == note.source) return {};
   TRY_ASSIGN(const auto all, snapshots_.list(kCopyAccount));
   for (const CloudSnapshot& one : all) {
     if (one.note.owner != kCopyAccount || one.note.description != note.id) continue;

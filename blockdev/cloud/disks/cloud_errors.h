@@ -46,6 +46,20 @@ inline constexpr std::string_view kZoneMismatch = "InvalidVolume.ZoneMismatch";
 [[nodiscard]] inline Error error(std::string_view reason, std::string text) {
   return {Code::kInvalidArgument, reason, std::move(text)};
 }
+// What the catalogue says of a volume that it cannot make.
+[[nodiscard]] inline Error create_error(const Error& error) {
+  switch (error.code) {
+    case Code::kNoSpace:
+      return cloud::error(cloud::kNoRoom, error.message);
+    case Code::kTooLarge:
+      return cloud::error(cloud::kVolumeLimit, error.message);
+    case Code::kInvalidArgument:
+      return error.reason.starts_with("volume_") ? cloud::error(cloud::kValue, error.message)
+                                                 : error;
+    default:
+      return error;
+  }
+}
 [[nodiscard]] inline Error no_volume(std::string_view id) {
   return {Code::kNotFound, kNoVolume, "The volume '" + std::string(id) + "' does not exist."};
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/disks/cloud_hosts.h"
 
 namespace strata::cloud {
 namespace {
@@ -23,17 +24,36 @@ CloudInstance seen(const exports::Instance& one) {
   return out;
 }
 
+std::vector<CloudInstance> host_instances(const CloudGround& ground) {
+  std::vector<exports::Host> hosts = ground.instances.now()->hosts;
+  if (std::ranges::count(hosts, ground.host, &exports::Host::server) == 0) {
+    hosts.push_back(this_host(ground));
+  }
+  std::vector<CloudInstance> out;
+  out.reserve(hosts.size());
+  for (const exports::Host& host : hosts) {
+    out.push_back({.id = host.instance(),
+                   .is_host = true,
+                   .name = host.name,
+                   .address = {},
+                   .registered_ms = host.booted_ms,
+                   .architecture = host.architecture,
+                   .is_namesake = std::ranges::count(out, host.name, &CloudInstance::name) != 0});
+  }
+  return out;
+}
+
 }  // namespace
 
 bool CloudInstance::starts_from(std::string_view device) const {
   return launch ? launch->root_device == device : std::ranges::count(kRootDevices, device) != 0;
 }
 
-std::vector<CloudInstance> cloud_instances(const CloudGround& ground, const std::string& account) {
+Result<std::vector<CloudInstance>> cloud_instances(const CloudGround& ground,
+                                                   const std::string& account) {
+  TRY(ground.instances.refresh());
   std::vector<CloudInstance> out;
-  if (account == ground.owner) {
-    out.push_back({.id = ground.host_instance(), .is_host = true, .name = {}, .address = {}});
-  }
+  if (account == ground.owner) out = host_instances(ground);
   for (const exports::Instance& one : ground.instances.list(true)) {
     if (one.account == account) out.push_back(seen(one));
   }
@@ -43,7 +63,7 @@ std::vector<CloudInstance> cloud_instances(const CloudGround& ground, const std:
 
 Result<CloudInstance> find_instance(const CloudGround& ground, const std::string& account,
                                     const std::string& id) {
-  const std::vector<CloudInstance> all = cloud_instances(ground, account);
+  TRY_ASSIGN(const auto all, cloud_instances(ground, account));
   const auto found = std::ranges::find(all, id, &CloudInstance::id);
   if (found != all.end()) return *found;
   return cloud::no_instance(id.substr(0, kIdShown));
@@ -74,10 +94,7 @@ Status deregister_instance(const CloudGround& ground, const std::string& account
   if (found.is_host) {
     return cloud::error(cloud::kUnsupported, "The server's own host cannot be removed.");
   }
-  const std::vector<volume::VolumeKey> volumes = ground.catalog.keys();
-  Status removed = ground.instances.remove(id, [&](const std::string& volume) {
-    return std::ranges::find(volumes, volume, &volume::VolumeKey::id) != volumes.end();
-  });
+  Status removed = ground.instances.remove(id, ground.catalog);
   if (removed.ok() || removed.error().code != Code::kConflict) return removed;
   return cloud::error(cloud::kIncorrectState, removed.error().message);
 }

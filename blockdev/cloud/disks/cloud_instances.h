@@ -1,7 +1,7 @@
-// Instances as the clouds' APIs see them: this host, machines that registered, and those that
-// were launched (cloud_launches.h).
+// Instances as the clouds' APIs see them: the servers' hosts, machines that registered, and those
+// that were launched (cloud_launches.h).
 //
-// An account sees those that it registered; this host belongs to the account of the server's own
+// An account sees those that it registered; hosts belong to the account of the server's own
 // keys. The reasons of errors are EC2's codes. Thread rule: from any thread that may block.
 #pragma once
 
@@ -15,12 +15,14 @@ namespace strata::cloud {
 
 struct CloudInstance {
   std::string id;
-  bool is_host = false;  // this host, of which the rest is empty
+  bool is_host = false;  // of a server
   std::string name;
   std::string address;
-  int64_t registered_ms = 0;
+  int64_t registered_ms = 0;  // of a host: when it was started
   CloudTags tags = {};
   std::optional<exports::Launch> launch = {};
+  std::string architecture = {};  // of a host
+  bool is_namesake = false;       // a host that came earlier has its name
 
   // Empty: it is in every region, and there in the first zone.
   [[nodiscard]] std::string zone() const { return launch ? launch->zone : std::string(); }
@@ -35,8 +37,8 @@ struct CloudInstance {
 };
 
 // By id, with those that were terminated in the last hour.
-[[nodiscard]] std::vector<CloudInstance> cloud_instances(const CloudGround& ground,
-                                                         const std::string& account);
+[[nodiscard]] Result<std::vector<CloudInstance>> cloud_instances(const CloudGround& ground,
+                                                                 const std::string& account);
 [[nodiscard]] Result<CloudInstance> find_instance(const CloudGround& ground,
                                                   const std::string& account,
                                                   const std::string& id);
@@ -46,7 +48,7 @@ struct CloudInstance {
                                                       const std::string& account,
                                                       const std::string& name,
                                                       const std::optional<std::string>& address);
-// This host has no tags.
+// Hosts have no tags.
 [[nodiscard]] Status edit_instance_tags(const CloudGround& ground, const std::string& account,
                                         const std::string& id,
                                         const std::function<Status(CloudTags& tags)>& change);

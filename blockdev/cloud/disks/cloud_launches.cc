@@ -8,33 +8,39 @@ namespace strata::cloud {
 
 using exports::InstanceState;
 
+namespace {
+
+// Until then the client may repeat the call, which finishes the launch.
+constexpr std::chrono::milliseconds kLaunchAbandoned = std::chrono::seconds(45);
+
+std::string launch_lock(const std::string& account, const exports::Launch& launch) {
+  return "launch/" + account + "/" + (launch.token.empty() ? launch.reservation : launch.token);
+}
+
+std::string instance_lock(const std::string& id) {
+  return "instance/" + id;
+}
+
+}  // namespace
+
 Result<std::vector<exports::Instance>> CloudLaunches::find_or_add(const std::string& account,
                                                                   const LaunchWish& wish) {
-  std::vector<exports::Instance> out = ground_.instances.list(true);
-  std::erase_if(out, [&](const exports::Instance& one) {
-    return one.account != account || !one.launch || wish.launch.token.empty() ||
-           one.launch->token != wish.launch.token || one.launch->zone != wish.launch.zone;
-  });
-  if (!out.empty()) {
-    if (out.front().launch->request != wish.launch.request) {
-      return cloud::error(cloud::kOtherParameters,
-                          "The client token was used before with other parameters.");
-    }
-    std::ranges::sort(out, {}, [](const exports::Instance& one) { return one.launch->index; });
-    return out;
-  }
+  std::vector<exports::Instance> planned;
   exports::Launch next = wish.launch;
-  next.reservation = cloud_id("r-", ground_.random_id());
   next.state = InstanceState::kPending;
   next.changed_ms = ground_.now_ms();
   for (next.index = 0; next.index < wish.count; ++next.index) {
     const std::string id = cloud_id(exports::kInstancePrefix, ground_.random_id());
-    out.push_back({id, id, account, wish.address, next.changed_ms, wish.tags, next});
+    planned.push_back({id, id, account, wish.address, next.changed_ms, wish.tags, next});
   }
-  const Status added = ground_.instances.add_launched(out);
-  if (added.ok()) return out;
-  if (added.error().code != Code::kTooLarge) return added.error();
-  return cloud::error(cloud::kInstanceLimit, added.error().message);
+  auto added = ground_.instances.add_launched(planned);
+  if (!added.ok()) {
+    if (added.error().code != Code::kTooLarge) return added;
+    return cloud::error(cloud::kInstanceLimit, added.error().message);
+  }
+  if (added->empty() || added->front().launch->request == wish.launch.request) return added;
+  return cloud::error(cloud::kOtherParameters,
+                      "The client token was used before with other parameters.");
 }
 
 Status CloudLaunches::equip(const exports::Instance& instance, const LaunchWish& wish,
@@ -56,8 +62,9 @@ Status CloudLaunches::equip(const exports::Instance& instance, const LaunchWish&
 }
 
 Result<std::vector<std::string>> CloudLaunches::launch(const std::string& account,
-                                                       const LaunchWish& wish) {
-  const std::lock_guard one_at_a_time(changing_);
+                                                       LaunchWish wish) {
+  wish.launch.reservation = cloud_id("r-", ground_.random_id());
+  TRY_ASSIGN(const auto at_work, ground_.peers().lock(launch_lock(account, wish.launch)));
   TRY_ASSIGN(const auto all, find_or_add(account, wish));
   std::vector<std::string> ids;
   std::vector<std::string> pending;
@@ -80,6 +87,9 @@ Result<std::vector<std::string>> CloudLaunches::launch(const std::string& accoun
 
 Status CloudLaunches::set_state(const std::string& id, InstanceState state) {
   return ground_.instances.change(id, [&](exports::Instance& one) {
+    // It was terminated during its launch.
+    if (one.launch->state >= InstanceState::kShuttingDown && state < one.launch->state)
+      return Status();
     one.launch->state = state;
     one.launch->changed_ms = ground_.now_ms();
     return Status();
@@ -113,11 +123,29 @@ Status CloudLaunches::check_change(const CloudInstance& instance, InstanceState 
 
 Status CloudLaunches::change_state(const std::string& account, const std::string& id,
                                    InstanceState wanted) {
-  const std::lock_guard one_at_a_time(changing_);
+  TRY_ASSIGN(const auto at_work, ground_.peers().lock(instance_lock(id)));
   TRY_ASSIGN(const CloudInstance found, find_instance(ground_, account, id));
   TRY(check_change(found, wanted));
   if (found.state() == wanted) return {};
-  if (wanted != InstanceState::kTerminated) return set_state(id, wanted);
+  return wanted == InstanceState::kTerminated ? terminate(account, id) : set_state(id, wanted);
+}
+
+void CloudLaunches::finish_abandoned() {
+  for (const exports::Instance& one : ground_.instances.list()) {
+    if (!one.launch) continue;
+    const InstanceState state = one.launch->state;
+    const bool stuck = state == InstanceState::kPending &&
+                       ground_.now_ms() - one.launch->changed_ms > kLaunchAbandoned.count();
+    if (!stuck && state != InstanceState::kShuttingDown) continue;
+    const auto launching = ground_.peers().lock(launch_lock(one.account, *one.launch), {});
+    const auto changing = ground_.peers().lock(instance_lock(one.id), {});
+    if (!launching.ok() || !changing.ok()) continue;
+    const auto now = find_instance(ground_, one.account, one.id);
+    if (now.ok() && now->state() == state) (void)terminate(one.account, one.id);
+  }
+}
+
+Status CloudLaunches::terminate(const std::string& account, const std::string& id) {
   // From here on nothing is attached to it; after a failure the next call goes on.
   TRY(set_state(id, InstanceState::kShuttingDown));
   TRY_ASSIGN(const auto all, volumes_.list(account));

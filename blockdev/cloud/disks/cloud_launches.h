@@ -4,7 +4,6 @@
 // The reasons of errors are EC2's codes. Thread rule: from any thread that may block.
 #pragma once
 
-#include <mutex>
 #include <string>
 #include <vector>
 
@@ -37,13 +36,15 @@ class CloudLaunches {
   // The ids of the instances, which run when this returns. The same token gives the same ones, and
   // finishes a launch that a crash interrupted. A failure leaves no instance and no volume.
   [[nodiscard]] Result<std::vector<std::string>> launch(const std::string& account,
-                                                        const LaunchWish& wish);
+                                                        LaunchWish wish);
   // Whether the instance may be brought to that state: running, stopped or terminated.
   [[nodiscard]] static Status check_change(const CloudInstance& instance,
                                            exports::InstanceState wanted);
   // Terminating detaches all volumes, closes their connections, and deletes those that end with it.
   [[nodiscard]] Status change_state(const std::string& account, const std::string& id,
                                     exports::InstanceState wanted);
+  // Terminates the instances that a server left half launched or half terminated when it died.
+  void finish_abandoned();
 
  private:
   [[nodiscard]] Result<std::vector<exports::Instance>> find_or_add(const std::string& account,
@@ -51,11 +52,12 @@ class CloudLaunches {
   // made: gets the ids of the volumes.
   [[nodiscard]] Status equip(const exports::Instance& instance, const LaunchWish& wish,
                              std::vector<std::string>& made);
+  // Under the instance's lock.
+  [[nodiscard]] Status terminate(const std::string& account, const std::string& id);
   [[nodiscard]] Status set_state(const std::string& id, exports::InstanceState state);
 
   const CloudGround& ground_;
   CloudVolumes& volumes_;
-  std::mutex changing_;
 };
 
 }  // namespace strata::cloud

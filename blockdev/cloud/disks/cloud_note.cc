@@ -23,6 +23,7 @@ constexpr std::pair<const char*, std::string CloudNote::*> kRareTexts[] = {
     {"kind", &CloudNote::kind},
     {"region", &CloudNote::region},
     {"zone", &CloudNote::zone},
+    {"pool", &CloudNote::pool},
     {"source_volume", &CloudNote::source_volume},
     {"deleted_by", &CloudNote::deleted_by}};
 
@@ -128,6 +129,12 @@ std::string encode_note(const CloudNote& note) {
                            {"to", values_json(note.modification->to)},
                            {"when_ms", note.modification->when_ms}};
   }
+  if (const auto& ended = note.ended) {
+    out["ended"] = {{"instance", ended->instance},
+                    {"device", ended->device},
+                    {"since_ms", ended->since_ms},
+                    {"until_ms", ended->until_ms}};
+  }
   if (note.fast_ms != 0) out["fast_ms"] = note.fast_ms;
   if (!note.fast_zones.empty()) out["fast_zones"] = note.fast_zones;
   if (note.copy) out["copy"] = copy_json(*note.copy);
@@ -174,6 +181,10 @@ Result<CloudNote> decode_note(Bytes text) {
                  number_of<int64_t>(in, "restored_until_ms")};
   if (const auto copy = in.find("copy"); copy != in.end() && copy->is_object()) {
     out.copy = copy_of(*copy);
+  }
+  if (const auto ended = in.find("ended"); ended != in.end() && ended->is_object()) {
+    out.ended = {text_of(*ended, "instance"), text_of(*ended, "device"),
+                 number_of<int64_t>(*ended, "since_ms"), number_of<int64_t>(*ended, "until_ms")};
   }
   if (const auto change = in.find("modification"); change != in.end() && change->is_object()) {
     out.modification = VolumeModification{values_of(change->value("from", json::object())),

@@ -47,7 +47,15 @@ struct ImageFacts {
   std::vector<ImageDevice> devices = {};
 };
 
-// Of a volume that is to be a copy of another, until it is one.
+// An attachment that is over, while it is shown as ending.
+struct EndedAttachment {
+  std::string instance;
+  std::string device;
+  int64_t since_ms = 0;
+  int64_t until_ms = 0;
+};
+
+// Of a volume that is to be a copy of another, or is being made in a cluster, until it is there.
 struct PendingCopy {
   std::string snapshot = {};  // of the source, made for this; empty: it has not begun
   std::string profile = {};
@@ -104,6 +112,9 @@ struct CloudNote {
   SnapshotTiering tiering;
   // Of a volume that is gone for clients: the server that removes it once nothing reads it.
   std::string deleted_by;
+  // Of a volume that all servers of the store look after: where it is. Empty: `host` has it.
+  std::string pool;
+  std::optional<EndedAttachment> ended;
 
   [[nodiscard]] bool is_in(std::string_view that_region) const noexcept {
     return region.empty() || region == that_region;

@@ -60,7 +60,7 @@ CloudSnapshot CloudSnapshots::shown(CloudSnapshot complete) const {
 
 bool CloudSnapshots::visible(const std::string& account, const CloudNote& note) const {
   const std::string& owner = ground_.owner_of(note);
-  if (account == owner) return true;
+  if (account == owner || account == kCopyAccount) return true;
   return std::ranges::any_of(note.shared_with, [&](const std::string& with) {
     return with == account || (with == "all" && sharings_.of(owner) != PublicSharing::kBlocked);
   });

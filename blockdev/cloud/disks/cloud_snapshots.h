@@ -23,6 +23,10 @@
 
 namespace strata::cloud {
 
+// Owns the snapshots that volumes are being made of, so that no client sees them, and may read all
+// others. Their description is the volume's id.
+inline constexpr const char* kCopyAccount = "copies";
+
 enum class SnapshotState : uint8_t { kPending, kCompleted, kFailed };
 
 struct CloudSnapshot {

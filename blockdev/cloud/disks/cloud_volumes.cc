@@ -11,25 +11,12 @@ namespace strata::cloud {
 namespace {
 
 constexpr std::string_view kVolumeNotes = "volume-notes/";
-// A volume that is being made has a note first.
-constexpr std::chrono::hours kNoteAloneMax{1};
-
-Error create_error(const Error& error) {
-  switch (error.code) {
-    case Code::kNoSpace:
-      return cloud::error(cloud::kNoRoom, error.message);
-    case Code::kTooLarge:
-      return cloud::error(cloud::kVolumeLimit, error.message);
-    case Code::kInvalidArgument:
-      return error.reason.starts_with("volume_") ? cloud::error(cloud::kValue, error.message)
-                                                 : error;
-    default:
-      return error;
-  }
-}
+// So that a volume that takes long to fill holds back no other.
+constexpr size_t kErrandThreads = 4;
 
 Error change_error(const Error& error) {
   if (error.code == Code::kConflict) return cloud::error(cloud::kVolumeInUse, error.message);
+  if (error.code == Code::kBusy || error.code == Code::kTimeout) return error;
   return cloud::error(error.code == Code::kNoSpace ? cloud::kNoRoom : cloud::kValue, error.message);
 }
 
@@ -40,10 +27,57 @@ CloudVolumes::CloudVolumes(const CloudGround& ground, CloudSnapshots& snapshots)
       snapshots_(snapshots),
       notes_([this] { return ground_.snapshots.repository(own_place_name()); },
              std::string(kVolumeNotes)),
-      errands_([this](const std::string& errand) {
-        const Result<bool> done = attempt(errand);
-        return done.ok() && *done;
-      }) {}
+      hosts_(ground_, {.carry_out = std::bind_front(&CloudVolumes::carry_out, this),
+                       .list_attachments = [this] { return list_attachments(); }}),
+      errands_(
+          [this](const std::string& errand) {
+            const Result<bool> done = attempt(errand);
+            return done.ok() && *done;
+          },
+          kErrandThreads) {}
+
+Result<CloudVolumes::Lock> CloudVolumes::lock_use(const std::string& id) const {
+  return ground_.peers().lock("volume-use/" + id);
+}
+
+std::string CloudVolumes::pool() const {
+  const volume::ClusterVolumes* const cluster = ground_.catalog.cluster();
+  return ground_.peers().shared() && cluster != nullptr ? cluster->pool() : std::string();
+}
+
+bool CloudVolumes::is_ours(const CloudNote& note) const {
+  return note.pool.empty() ? note.host == ground_.host : note.pool == pool();
+}
+
+Status CloudVolumes::catch_up() const {
+  if (!ground_.peers().shared()) return {};
+  TRY(ground_.catalog.catch_up());
+  return ground_.instances.refresh();
+}
+
+void CloudVolumes::add_attachment(CloudVolume& volume,
+                                  const std::vector<host::Attachment>& attachments) const {
+  const volume::VolumeInfo& info = volume.info;
+  const CloudNote& note = volume.note;
+  auto kept = ground_.instances.reservation(info.id);
+  if (kept && ground_.instances.is_for_this_host(*kept)) kept.reset();
+  const auto here = std::ranges::find(attachments, info.name, &host::Attachment::volume);
+  // All servers say the same of a volume that they share.
+  const bool overruled = kept && info.in_cluster && ground_.instances.is_shared();
+  if (here != attachments.end() && here->volume_id == info.id && !overruled) {
+    volume.attached = *here;
+    volume.attachment = {.instance = ground_.host_instance(),
+                         .device = note.device.empty() ? here->device : note.device,
+                         .since_ms = note.attached_ms != 0 ? note.attached_ms : info.created_ms,
+                         .read_only = here->read_only};
+  } else if (kept) {
+    volume.attachment = {.instance = kept->instance,
+                         .device = kept->device,
+                         .since_ms = kept->since_ms,
+                         .ends_with_instance = kept->ends_with_instance,
+                         .read_only = kept->read_only};
+  }
+}
 
 CloudVolume CloudVolumes::joined(volume::VolumeInfo info, const CloudNotes::All& notes,
                                  const std::vector<host::Attachment>& attachments) const {
@@ -52,19 +86,8 @@ CloudVolume CloudVolumes::joined(volume::VolumeInfo info, const CloudNotes::All&
   if (const auto note = notes.find(out.id); note != notes.end()) out.note = *note->second;
   out.note.id = out.id;
   out.note.whole_id = info.id;
-  const auto attached = std::ranges::find(attachments, info.name, &host::Attachment::volume);
-  if (attached != attachments.end() && attached->volume_id == info.id) {
-    out.attached = *attached;
-    out.attachment = {ground_.host_instance(),
-                      out.note.device.empty() ? attached->device : out.note.device,
-                      out.note.attached_ms != 0 ? out.note.attached_ms : info.created_ms};
-  } else if (const auto kept = ground_.instances.reservation(info.id)) {
-    out.attachment = {.instance = kept->instance,
-                      .device = kept->device,
-                      .since_ms = kept->since_ms,
-                      .ends_with_instance = kept->ends_with_instance};
-  }
   out.info = std::move(info);
+  add_attachment(out, attachments);
   if (ground_.state_delay.count() != 0) add_states(out);
   add_hydration(out);
   if (out.note.copy) out.creating = out.note.copy->problem.empty();
@@ -89,11 +112,9 @@ void CloudVolumes::add_states(CloudVolume& volume) const {
     if (ground_.is_passing(volume.attachment->since_ms)) {
       volume.attachment->state = AttachmentState::kAttaching;
     }
-  } else {
-    const std::lock_guard lock(ended_mutex_);
-    std::erase_if(ended_, [&](const auto& one) { return !ground_.is_passing(one.second.when_ms); });
-    const auto ended = ended_.find(volume.id);
-    if (ended != ended_.end()) volume.attachment = ended->second.attachment;
+  } else if (const auto& ended = volume.note.ended; ended && ground_.is_passing(ended->until_ms)) {
+    volume.attachment = {ended->instance, ended->device, ended->since_ms,
+                         AttachmentState::kDetaching};
   }
   if (!volume.note.modification) return;
   // Both states take as long as any.
@@ -111,13 +132,14 @@ void CloudVolumes::add_states(CloudVolume& volume) const {
 
 Result<std::vector<CloudVolume>> CloudVolumes::list(const std::string& account) {
   TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
+  TRY(catch_up());
   const std::vector<host::Attachment> attachments =
       host::AttachmentStore(ground_.files, ground_.data).all();
   std::vector<CloudVolume> out;
   std::vector<volume::VolumeInfo> there = ground_.catalog.list();
   for (const auto& [id, note] : notes) {
     const bool planned =
-        note->copy && note->host == ground_.host &&
+        note->copy && is_ours(*note) &&
         std::ranges::find(there, note->whole_id, &volume::VolumeInfo::id) == there.end();
     if (planned) there.push_back(planned_volume(*note));
   }
@@ -137,134 +159,8 @@ Result<CloudVolume> CloudVolumes::find(const std::string& account, const std::st
   return std::move(*found);
 }
 
-Result<std::optional<CloudNote>> CloudVolumes::find_token(const std::string& account,
-                                                          const CloudVolumeWish& wish,
-                                                          const CloudNotes::All& notes) const {
-  for (const auto& [id, note] : notes) {
-    const bool same = !wish.token.empty() && note->token == wish.token && note->owner == account &&
-                      note->host == ground_.host && note->is_in(wish.region) &&
-                      note->deleted_by.empty();
-    if (!same) continue;
-    if (note->request == wish.request) return std::optional<CloudNote>(*note);
-    return cloud::error(cloud::kOtherParameters,
-                        "The client token was used before with other parameters.");
-  }
-  return std::optional<CloudNote>();
-}
-
-void CloudVolumes::forget_gone(const CloudNotes::All& notes) {
-  const int64_t old = ground_.now_ms() - std::chrono::milliseconds(kNoteAloneMax).count();
-  const std::vector<volume::VolumeInfo> volumes = ground_.catalog.list();
-  // Any note may belong to a volume that cannot be read.
-  if (!std::ranges::all_of(volumes, &volume::Health::usable, &volume::VolumeInfo::health)) return;
-  for (const auto& [id, note] : notes) {
-    const bool ours = note->host == ground_.host && note->made_ms < old && !note->copy;
-    const auto has_id = [&](const volume::VolumeInfo& one) { return one.id == note->whole_id; };
-    if (ours && std::ranges::none_of(volumes, has_id)) (void)notes_.remove(id);
-  }
-}
-
-Result<volume::VolumeInfo> CloudVolumes::make(const CloudNote& note, uint64_t gib,
-                                              const volume::Provision& provision,
-                                              const std::optional<CloudSnapshot>& from,
-                                              const CloudEncryption::DataKey& data_key) {
-  const auto make_as = [&](const std::string& name) {
-    if (!from) {
-      return ground_.catalog.create(
-          name, gib * kGiB, {.id = note.whole_id, .provision = provision, .data_key = data_key});
-    }
-    return ground_.snapshots.restore(from->name, own_place_name(), name,
-                                     {.size_bytes = gib * kGiB,
-                                      .provision = provision,
-                                      .id = note.whole_id,
-                                      .data_key = data_key});
-  };
-  auto made = make_as(note.name.empty() ? note.id : note.name);
-  if (!made.ok() && made.error().code == Code::kAlreadyExists && !note.name.empty()) {
-    made = make_as(note.id);
-  }
-  if (from) ground_.hurry("hydration");
-  return made;
-}
-
-CloudNote CloudVolumes::new_note(const std::string& account, const CloudVolumeWish& wish,
-                                 const std::optional<CloudNote>& same) const {
-  CloudNote note = same.value_or(CloudNote());
-  if (!same) {
-    note.whole_id = ground_.random_id();
-    note.id = cloud_id(kVolumePrefix, note.whole_id);
-    note.host = ground_.host;
-    note.owner = account;
-    note.token = wish.token;
-    note.request = wish.request;
-  }
-  note.made_ms = ground_.now_ms();
-  note.tags = wish.tags;
-  note.source = wish.snapshot;
-  note.description = wish.description;
-  note.name = wish.name;
-  note.place = wish.place;
-  note.source_name = wish.source_name;
-  note.region = wish.region;
-  note.zone = wish.zone;
-  return note;
-}
-
-Result<CloudSnapshot> CloudVolumes::find_source(const std::string& account, const std::string& id,
-                                                VolumeTypeWish& type) {
-  TRY_ASSIGN(CloudSnapshot from, snapshots_.find(account, id));
-  if (from.state != SnapshotState::kCompleted) {
-    return cloud::error(
-        cloud::kIncorrectState,
-        "Snapshot is in invalid state - " +
-            std::string(from.state == SnapshotState::kPending ? "pending" : "error"));
-  }
-  TRY(snapshots_.check_not_archived(from));
-  if (type.gib == 0) type.gib = gib_of(from.size_bytes);
-  if (type.gib * kGiB >= from.size_bytes) return from;
-  return cloud::error(cloud::kValue,
-                      fmt::format("Volume of {}GiB is smaller than snapshot '{}', expect size "
-                                  ">= {}GiB",
-                                  type.gib, from.id, gib_of(from.size_bytes)));
-}
-
-Result<CloudVolume> CloudVolumes::create(const std::string& account, const CloudVolumeWish& wish) {
-  if (!wish.snapshot.empty()) snapshots_.settle({wish.snapshot});
-  const std::lock_guard one_at_a_time(creating_);
-  TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
-  forget_gone(notes);
-  TRY_ASSIGN(std::optional<CloudNote> same, find_token(account, wish, notes));
-  if (same) {
-    auto there = find(account, same->id);
-    // A note alone: the server stopped before the volume was there, or it was deleted.
-    if (there.ok() || there.error().code != Code::kNotFound) return there;
-  }
-  VolumeTypeWish type = wish.type;
-  std::optional<CloudSnapshot> from;
-  if (!wish.snapshot.empty()) {
-    TRY_ASSIGN(from, find_source(account, wish.snapshot, type));
-  }
-  TRY_ASSIGN(const volume::Provision provision, wish.rules(type));
-  if (wish.may_be_made) TRY(wish.may_be_made());
-  TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(account, wish.encryption,
-                                                                 from ? from->key : std::string()));
-  CloudNote note = new_note(account, wish, same);
-  if (from) {
-    const std::vector<std::string>& fast = from->note.fast_zones;
-    const bool here = fast.empty() || wish.zone.empty() || std::ranges::count(fast, wish.zone) != 0;
-    note.fast_ms = here ? from->note.fast_ms : 0;
-  }
-  // First, so that a client that asks again after a crash gets the same volume.
-  TRY(notes_.put(note.id, note));
-  const auto made = make(note, type.gib, provision, from, data_key);
-  if (!made.ok()) {
-    (void)notes_.remove(note.id);
-    return create_error(made.error());
-  }
-  return find(account, note.id);
-}
-
 Status CloudVolumes::remove(const std::string& account, const std::string& id) {
+  TRY_ASSIGN(const Lock use, lock_use(id));
   TRY_ASSIGN(const CloudVolume found, find(account, id));
   if (found.attachment) {
     return cloud::error(cloud::kVolumeInUse, "Volume " + found.id + " is currently attached to " +
@@ -274,10 +170,11 @@ Status CloudVolumes::remove(const std::string& account, const std::string& id) {
   if (ground_.snapshots.is_making(found.info.id)) {
     const Status unclaimed = ground_.volumes.check_unclaimed(found.info.name);
     if (!unclaimed.ok()) return change_error(unclaimed.error());
-    TRY(wait_for_clients(found, std::chrono::seconds(1)));
+    TRY(wait_for_clients(found));
     return mark_deleted(found);
   }
   const Status removed = ground_.volumes.remove(found.info.name);
+  if (!removed.ok() && removed.error().code == Code::kNotFound) return cloud::no_volume(found.id);
   if (!removed.ok()) return change_error(removed.error());
   const Status forgotten = notes_.remove(found.id);
   if (!forgotten.ok()) {

@@ -3,15 +3,19 @@
 // An account sees the volumes that it made; those without a note belong to the account of the
 // server's own keys. The reasons of errors are EC2's codes. Thread rule: from any thread that may
 // block.
+//
+// Servers that share a store make their volumes in the cluster. They take turns by locks
+// (worker::Peers), in this order: a token, a name, a volume's use (attach, detach, delete), the
+// work on it (making it, removing it later). Work whose lock is free is any server's to finish.
 #pragma once
 
-#include <map>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "blockdev/cloud/disks/cloud_ground.h"
+#include "blockdev/cloud/disks/cloud_hosts.h"
 #include "blockdev/cloud/disks/cloud_notes.h"
 #include "blockdev/cloud/disks/cloud_snapshots.h"
 #include "blockdev/cloud/disks/errands.h"
@@ -30,6 +34,7 @@ struct CloudAttachment {
   int64_t since_ms = 0;
   AttachmentState state = AttachmentState::kAttached;
   bool ends_with_instance = false;
+  bool read_only = false;
 };
 
 struct CloudVolume {
@@ -43,7 +48,9 @@ struct CloudVolume {
   ModificationState modification = ModificationState::kCompleted;
   unsigned modified_percent = 100;
 
-  [[nodiscard]] bool in_use() const { return attachment || info.clients > 0; }
+  [[nodiscard]] bool in_use() const {
+    return attachment || info.clients > 0 || !info.user_elsewhere.empty();
+  }
   // What its attachment is called.
   [[nodiscard]] std::string device() const { return attachment ? attachment->device : ""; }
 };
@@ -95,7 +102,7 @@ class CloudVolumes {
   // Takes up the deletions and copies that were under way when the server stopped. Does not wait.
   void start();
   // Before what the ground refers to stops.
-  void stop() { errands_.stop(); }
+  void stop();
   // Gives up those deletions and copies: all volumes are about to be removed.
   void end_errands() { errands_.clear(); }
 
@@ -103,6 +110,7 @@ class CloudVolumes {
   [[nodiscard]] Result<std::vector<CloudVolume>> list(const std::string& account);
   [[nodiscard]] Result<CloudVolume> find(const std::string& account, const std::string& id);
 
+  // In a cluster, one of a large snapshot is `creating` until all its data is there.
   [[nodiscard]] Result<CloudVolume> create(const std::string& account, const CloudVolumeWish& wish);
   // A new volume with what the source holds now. It is `creating` until the data is stored, for
   // which this waits up to `patience`. Without a size: the source's.
@@ -120,7 +128,7 @@ class CloudVolumes {
                                          uint64_t gib);
   [[nodiscard]] Result<CloudVolume> provide(const std::string& account, const std::string& id,
                                             const volume::Provision& wanted);
-  // To this host, by whatever means it has; or keeps it for another machine, which then
+  // To a server's host, by whatever means it has; or keeps it for another machine, which then
   // connects by itself.
   [[nodiscard]] Result<CloudVolume> attach(const std::string& account, const std::string& id,
                                            const AttachWish& wish);
@@ -136,16 +144,36 @@ class CloudVolumes {
                             const std::function<Status(CloudNote& note)>& change);
   // Every volume that is a block device of this host, whoever attached it. Fails as detach() does.
   [[nodiscard]] Status detach_all_here();
-  // Somebody else has removed all volumes: nothing of them stays in memory.
-  void forget_all();
 
  private:
+  using Lock = std::unique_ptr<worker::PeerLock>;
+  // The right to make what a wish names, or the volume that was made for it.
+  struct Turn {
+    Lock token;
+    Lock name;
+    std::optional<CloudVolume> made;
+    std::optional<CloudNote> left;  // by an attempt with the same token that made none
+  };
+
+  [[nodiscard]] Result<Lock> lock_use(const std::string& id) const;
+  [[nodiscard]] static std::string work_lock(const std::string& id) { return "volume-work/" + id; }
+  // Where new volumes are made; empty: in the data folder.
+  [[nodiscard]] std::string pool() const;
+  // Whether this server can have the note's volume.
+  [[nodiscard]] bool is_ours(const CloudNote& note) const;
+  // Learns what other servers have changed.
+  [[nodiscard]] Status catch_up() const;
   [[nodiscard]] CloudVolume joined(volume::VolumeInfo info, const CloudNotes::All& notes,
                                    const std::vector<host::Attachment>& attachments) const;
-  // Made with the token before: its note, and perhaps no volume.
-  [[nodiscard]] Result<std::optional<CloudNote>> find_token(const std::string& account,
-                                                            const CloudVolumeWish& wish,
-                                                            const CloudNotes::All& notes) const;
+  void add_attachment(CloudVolume& volume, const std::vector<host::Attachment>& attachments) const;
+  void add_hydration(CloudVolume& volume) const;
+  // What passes by itself; see CloudGround::state_delay.
+  void add_states(CloudVolume& volume) const;
+
+  // cloud_creation.cc
+  [[nodiscard]] Result<Turn> take_turn(const std::string& account, const CloudVolumeWish& wish);
+  // An error if the volume lies in the data folder of another server, which lives.
+  [[nodiscard]] Status check_not_elsewhere(const CloudNote& note) const;
   [[nodiscard]] CloudNote new_note(const std::string& account, const CloudVolumeWish& wish,
                                    const std::optional<CloudNote>& same) const;
   // The snapshot that the wish names, if a volume can be made of it; and the size that follows.
@@ -157,28 +185,38 @@ class CloudVolumes {
                                                 const volume::Provision& provision,
                                                 const std::optional<CloudSnapshot>& from,
                                                 const CloudEncryption::DataKey& data_key);
+  [[nodiscard]] Status create_in_pool(CloudNote note, const std::optional<CloudSnapshot>& from);
+
+  // cloud_attach.cc
+  [[nodiscard]] Status attach_now(const std::string& account, const std::string& id,
+                                  const AttachWish& wish);
   [[nodiscard]] Status attach_here(const CloudVolume& volume, const AttachWish& wish);
+  [[nodiscard]] Status detach_now(const CloudVolume& volume, bool force);
+  [[nodiscard]] Status reserve(const CloudVolume& volume, const AttachWish& wish);
   [[nodiscard]] Status keep_for(const CloudVolume& volume, const AttachWish& wish);
   [[nodiscard]] Status release(const CloudVolume& volume, bool force);
-  // VolumeInUse if it still has some then.
-  [[nodiscard]] Status wait_for_clients(const CloudVolume& volume,
-                                        std::chrono::seconds limit) const;
-  void show_ended(const CloudVolume& volume);
-  void add_hydration(CloudVolume& volume) const;
-  // What passes by itself; see CloudGround::state_delay.
-  void add_states(CloudVolume& volume) const;
+  // VolumeInUse if it still has some then, on whichever server.
+  [[nodiscard]] Status wait_for_clients(const CloudVolume& volume, bool closing = false) const;
+  [[nodiscard]] Status carry_out(const exports::HostOrder& order);
+  // Makes the shared list say what is attached to this host, by whatever command.
+  [[nodiscard]] Status list_attachments();
 
   // What is finished later, in cloud_errands.cc.
+  static void plan(CloudNote& note, uint64_t gib, const volume::Provision& provision,
+                   const CloudEncryption::DataKey& new_key, const std::string& old_key);
   [[nodiscard]] static volume::VolumeInfo planned_volume(const CloudNote& note);
   [[nodiscard]] Result<CloudNote> plan_copy(const std::string& account, const CloudVolume& source,
                                             const CloudVolumeWish& wish);
-  [[nodiscard]] Status begin_copy(const CloudNote& note, const CloudVolume& source);
+  // The planned volume is made of that snapshot, which is its own.
+  [[nodiscard]] Status hand_over(const CloudNote& note, const Result<CloudSnapshot>& snapshot);
   [[nodiscard]] Status mark_deleted(const CloudVolume& volume);
-  // All three: whether it is done.
+  // All five: whether it is done.
   [[nodiscard]] Result<bool> attempt(const std::string& errand);
+  [[nodiscard]] Result<bool> survey();
   [[nodiscard]] Result<bool> finish_removal(const CloudNote& note);
-  [[nodiscard]] Result<bool> finish_copy(const CloudNote& note);
-  [[nodiscard]] Status make_copy(const CloudNote& note, const CloudSnapshot& from);
+  [[nodiscard]] Result<bool> finish_copy(const CloudNote& note, const worker::PeerLock& work);
+  [[nodiscard]] Result<bool> make_planned(const CloudNote& note);
+  [[nodiscard]] Status end_plan(const CloudNote& note, const Status& made);
   [[nodiscard]] Status drop_snapshot_for(const CloudNote& note);
   // What `strata volume` calls the volume of the note; empty: there is none.
   [[nodiscard]] std::string name_here(const CloudNote& note) const;
@@ -186,17 +224,10 @@ class CloudVolumes {
   const CloudGround ground_;
   CloudSnapshots& snapshots_;
   CloudNotes notes_;
-  std::mutex creating_;
-  std::mutex attaching_;
-  // Attachments that have ended and are still shown, by volume id.
-  struct Ended {
-    CloudAttachment attachment;
-    int64_t when_ms = 0;
-  };
-  mutable std::mutex ended_mutex_;
-  mutable std::map<std::string, Ended> ended_;  // under ended_mutex_
-  int64_t started_ms_ = 0;
-  Errands errands_;  // by volume id; last, for its thread uses the others
+  std::mutex attaching_;    // to this host; after the volume's use
+  SteadyTime next_survey_;  // of whoever runs survey()
+  CloudHosts hosts_;        // the last two, for their threads use the others
+  Errands errands_;         // by volume id
 };
 
 }  // namespace strata::cloud

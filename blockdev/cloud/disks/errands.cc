@@ -17,28 +17,34 @@ constexpr std::chrono::milliseconds kErrandPauseMax{1000};
 void Errands::add(const std::string& errand) {
   const std::lock_guard lock(mutex_);
   if (stopping_) return;
-  waiting_.insert(errand);
-  added_ = true;
+  Waiting& added = waiting_[errand];
+  added.due = std::chrono::steady_clock::now();
+  added.pause = {};
   woken_.notify_all();
-  if (running_) return;
-  if (thread_.joinable()) thread_.join();
-  auto started = start_thread("finishing changes to volumes", [this] { run(); });
+  const auto idle = std::ranges::find(runners_, false, &Runner::running);
+  const auto running = std::ranges::count(runners_, true, &Runner::running);
+  if (idle == runners_.end() || std::cmp_greater_equal(running, waiting_.size())) return;
+  if (idle->thread.joinable()) idle->thread.join();
+  auto started = start_thread("finishing changes to volumes", [this, idle] { run(*idle); });
   if (!started.ok()) {
     // The next errand tries again, for all.
     log::warning("disks.errands_wait", {{"error", started.error().message}});
     return;
   }
-  thread_ = std::move(started).value();
-  running_ = true;
+  idle->thread = std::move(started).value();
+  idle->running = true;
 }
 
 void Errands::stop() {
   std::unique_lock lock(mutex_);
   stopping_ = true;
   woken_.notify_all();
-  std::thread last = std::move(thread_);
-  lock.unlock();
-  if (last.joinable()) last.join();
+  for (Runner& runner : runners_) {
+    std::thread last = std::move(runner.thread);
+    lock.unlock();
+    if (last.joinable()) last.join();
+    lock.lock();
+  }
 }
 
 void Errands::clear() {
@@ -48,22 +54,30 @@ void Errands::clear() {
   stopping_ = false;
 }
 
-void Errands::run() {
-  std::chrono::milliseconds pause = kErrandPauseMin;
+void Errands::run(Runner& runner) {
   std::unique_lock lock(mutex_);
   while (!stopping_ && !waiting_.empty()) {
-    pause = std::exchange(added_, false) ? kErrandPauseMin : std::min(2 * pause, kErrandPauseMax);
-    const std::set<std::string> round = std::exchange(waiting_, {});
-    for (const std::string& errand : round) {
-      if (stopping_) break;
-      lock.unlock();
-      const bool done = attempt_(errand);
-      lock.lock();
-      if (!done) waiting_.insert(errand);
+    const auto next = std::ranges::min_element(waiting_, {}, [](const auto& one) {
+      return std::pair(one.second.attempted, one.second.due);
+    });
+    Waiting& errand = next->second;
+    const auto now = std::chrono::steady_clock::now();
+    if (errand.attempted || errand.due > now) {
+      const auto until = errand.attempted ? now + kErrandPauseMax : errand.due;
+      woken_.wait_until(lock, until);
+      continue;
     }
-    woken_.wait_for(lock, pause, [this] { return stopping_ || added_ || waiting_.empty(); });
+    errand.attempted = true;
+    errand.pause = std::clamp(2 * errand.pause, kErrandPauseMin, kErrandPauseMax);
+    lock.unlock();
+    const bool done = attempt_(next->first);
+    lock.lock();
+    errand.attempted = false;
+    errand.due = std::chrono::steady_clock::now() + errand.pause;
+    if (done && errand.pause.count() != 0) waiting_.erase(next);
+    woken_.notify_all();
   }
-  running_ = false;
+  runner.running = false;
 }
 
 }  // namespace strata::cloud

@@ -1,5 +1,5 @@
 // Errands: what a call leaves to be finished later, such as removing a volume once its snapshot is
-// complete. Each is tried again until it is done, on a thread that exists only while there are any.
+// complete. Each is tried again until it is done, on threads that exist only while there are any.
 //
 // Nothing here is durable: who has errands finds them again after a restart. Thread rule: from any
 // thread.
@@ -8,19 +8,21 @@
 #include <chrono>
 #include <condition_variable>
 #include <functional>
+#include <map>
 #include <mutex>
-#include <set>
 #include <string>
 #include <thread>
+#include <vector>
 
 namespace strata::cloud {
 
 class Errands {
  public:
-  // Whether the errand is done. Called by one thread at a time; it may block.
+  // Whether the errand is done. Called for an errand by one thread at a time; it may block.
   using Attempt = std::function<bool(const std::string& errand)>;
 
-  explicit Errands(Attempt attempt) : attempt_(std::move(attempt)) {}
+  explicit Errands(Attempt attempt, size_t threads_max = 1)
+      : attempt_(std::move(attempt)), runners_(threads_max) {}
   ~Errands() { stop(); }
   Errands(const Errands&) = delete;
   Errands& operator=(const Errands&) = delete;
@@ -33,16 +35,23 @@ class Errands {
   void clear();
 
  private:
-  void run();
+  struct Waiting {
+    std::chrono::steady_clock::time_point due;
+    std::chrono::milliseconds pause{0};  // after the last attempt; 0: it was added since that began
+    bool attempted = false;              // now
+  };
+  struct Runner {
+    std::thread thread;
+    bool running = false;
+  };
+  void run(Runner& runner);
 
   const Attempt attempt_;
   std::mutex mutex_;
   std::condition_variable woken_;
-  std::set<std::string> waiting_;  // under mutex_, as the following
-  bool added_ = false;
-  bool running_ = false;
+  std::map<std::string, Waiting> waiting_;  // under mutex_, as the following
   bool stopping_ = false;
-  std::thread thread_;
+  std::vector<Runner> runners_;
 };
 
 }  // namespace strata::cloud

@@ -76,8 +76,8 @@ Result<std::vector<CloudSnapshot>> Ec2Call::snapshots_here() const {
   return all;
 }
 
-std::vector<CloudInstance> Ec2Call::instances_here() const {
-  std::vector<CloudInstance> all = cloud_instances(ground(), account());
+Result<std::vector<CloudInstance>> Ec2Call::instances_here() const {
+  TRY_ASSIGN(auto all, cloud_instances(ground(), account()));
   std::erase_if(all, [&](const CloudInstance& one) { return !one.is_in(connection.region); });
   return all;
 }

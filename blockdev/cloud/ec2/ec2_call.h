@@ -51,7 +51,7 @@ struct Ec2Call {
   // What the account has in the region, by id.
   [[nodiscard]] Result<std::vector<CloudVolume>> volumes_here() const;
   [[nodiscard]] Result<std::vector<CloudSnapshot>> snapshots_here() const;
-  [[nodiscard]] std::vector<CloudInstance> instances_here() const;
+  [[nodiscard]] Result<std::vector<CloudInstance>> instances_here() const;
 
   [[nodiscard]] const std::string* find(std::string_view name) const;
   // Empty if it is absent.

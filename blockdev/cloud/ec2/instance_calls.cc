@@ -1,12 +1,12 @@
-// Instances: this host, machines that registered, and those that were launched.
+// Instances: the servers' hosts, machines that registered, and those that were launched.
 #include <sys/sysinfo.h>
-#include <sys/utsname.h>
 
 #include <algorithm>
 #include <set>
 #include <thread>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
+#include "blockdev/cloud/disks/cloud_hosts.h"
 #include "blockdev/cloud/disks/cloud_instances.h"
 #include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
@@ -23,24 +23,14 @@ constexpr std::string_view kMachineType = "strata.machine";
 constexpr uint64_t kAttachmentsMax = 128;
 
 struct HostFacts {
-  std::string name;
   std::string architecture;
-  int64_t up_ms = 0;
   uint64_t memory_mib = 0;
 };
 
-HostFacts host_facts() {
-  HostFacts out;
-  utsname names{};
-  if (uname(&names) == 0) {
-    out.name = names.nodename;
-    out.architecture = names.machine == std::string_view("aarch64") ? "arm64" : names.machine;
-  }
+HostFacts host_facts(const CloudGround& ground) {
+  HostFacts out{.architecture = this_host(ground).architecture};
   struct sysinfo info{};
-  if (sysinfo(&info) == 0) {
-    out.up_ms = int64_t{info.uptime} * 1000;
-    out.memory_mib = info.totalram * info.mem_unit / kMiB;
-  }
+  if (sysinfo(&info) == 0) out.memory_mib = info.totalram * info.mem_unit / kMiB;
   return out;
 }
 
@@ -86,7 +76,7 @@ struct ShownInstance {
 // Those with these ids, or without any all of the region.
 Result<std::vector<ShownInstance>> shown_instances(const Ec2Call& call,
                                                    const std::vector<std::string>& ids) {
-  const std::vector<CloudInstance> all = call.instances_here();
+  TRY_ASSIGN(const auto all, call.instances_here());
   for (const std::string& id : ids) {
     if (std::ranges::count(all, id, &CloudInstance::id) == 0)
       return cloud::no_instance(id.substr(0, 64));
@@ -99,11 +89,8 @@ Result<std::vector<ShownInstance>> shown_instances(const Ec2Call& call,
                       std::string(kMachineType)};
     one.launched_ms = instance.registered_ms;
     if (instance.is_host) {
-      const HostFacts host = host_facts();
-      one.name = host.name;
       one.type = kHostType;
-      one.architecture = host.architecture;
-      one.launched_ms = call.ground().now_ms() - host.up_ms;
+      one.architecture = instance.architecture;
     } else if (instance.launch) {
       one.reservation = instance.launch->reservation;
       one.type = instance.launch->type;
@@ -361,7 +348,7 @@ Status describe_instance_types(Ec2Call& call) {
                         "exist: [" +
                             one.substr(0, 64) + "]");
   }
-  const HostFacts host = host_facts();
+  const HostFacts host = host_facts(call.ground());
   codec::XmlWriter& xml = call.xml;
   xml.open("instanceTypeSet");
   for (const std::string_view type : {kHostType, kMachineType}) {

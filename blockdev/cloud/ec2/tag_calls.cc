@@ -86,8 +86,8 @@ Status describe_tags(Ec2Call& call) {
   for (const CloudSnapshot& one : snapshots) add_tags(all, one.id, "snapshot", one.note.tags);
   TRY_ASSIGN(const auto images, call.images.list(call.account()));
   for (const CloudImage& one : images) add_tags(all, one.id, "image", one.note.tags);
-  for (const CloudInstance& one : call.instances_here())
-    add_tags(all, one.id, "instance", one.tags);
+  TRY_ASSIGN(const auto instances, call.instances_here());
+  for (const CloudInstance& one : instances) add_tags(all, one.id, "instance", one.tags);
   std::erase_if(all, [&](const TagItem& one) {
     const CloudTags itself = {{one.key, one.value}};
     return !filters.hold({.values = {{"key", one.key},

@@ -137,7 +137,8 @@ GceAnswer insert_disk(const GceCall& call) {
   }
   TRY(add_source(call, wish));
   TRY_ASSIGN(const CloudVolume made, call.ground.volumes.create(call.account(), wish));
-  return call.changed(call.path(zone, "disks", wish.name), google_number(made.id));
+  return call.changed(call.path(zone, "disks", wish.name), google_number(made.id),
+                      made.note.copy ? made.id : "");
 }
 
 GceAnswer get_disk(const GceCall& call) {

@@ -1,7 +1,5 @@
 #include "blockdev/cloud/gce/google_instances.h"
 
-#include <sys/utsname.h>
-
 #include <algorithm>
 
 #include "blockdev/cloud/gce/gce_errors.h"
@@ -11,10 +9,11 @@
 namespace strata::cloud {
 namespace {
 
+// With an instance's id behind them they are still a name.
+constexpr size_t kNamesakeLetters = 40;
+
 // The letters and digits of the host's name, up to its first dot.
-std::string name_of_host() {
-  utsname names{};
-  const std::string_view host = uname(&names) == 0 ? names.nodename : "";
+std::string name_of_host(std::string_view host) {
   std::string out;
   for (const char c : ascii_lower(host.substr(0, host.find('.')))) {
     out += is_google_name(std::string("a") + c) ? c : '-';
@@ -26,15 +25,16 @@ std::string name_of_host() {
 
 }  // namespace
 
-std::vector<CloudInstance> google_instances(const GceCall& call) {
-  std::vector<CloudInstance> all = cloud_instances(call.disks(), call.account());
+Result<std::vector<CloudInstance>> google_instances(const GceCall& call) {
+  TRY_ASSIGN(auto all, cloud_instances(call.disks(), call.account()));
   std::erase_if(all, [](const CloudInstance& one) { return one.launch.has_value(); });
   return all;
 }
 
 std::string google_instance_name(const CloudInstance& instance) {
-  static const std::string kHost = name_of_host();
-  return instance.is_host ? kHost : instance.name;
+  if (!instance.is_host) return instance.name;
+  const std::string name = name_of_host(instance.name);
+  return instance.is_namesake ? name.substr(0, kNamesakeLetters) + "-" + instance.id : name;
 }
 
 std::string instance_called(const GceCall& call, const std::string& id) {
@@ -44,7 +44,8 @@ std::string instance_called(const GceCall& call, const std::string& id) {
 
 Result<CloudInstance> find_google_instance(const GceCall& call, const std::string& zone,
                                            const std::string& name) {
-  for (const CloudInstance& one : google_instances(call)) {
+  TRY_ASSIGN(const auto all, google_instances(call));
+  for (const CloudInstance& one : all) {
     if (google_instance_name(one) == name) return one;
   }
   return gce_not_found(call.path(zone, "instances", name));

@@ -1,4 +1,4 @@
-// Instances by the names that Google's clients know them by: this host, and machines that
+// Instances by the names that Google's clients know them by: the servers' hosts, and machines that
 // registered. Each is in every zone. Those of EC2's RunInstances are not Google's.
 #pragma once
 
@@ -10,8 +10,8 @@
 
 namespace strata::cloud {
 
-[[nodiscard]] std::vector<CloudInstance> google_instances(const GceCall& call);
-// Of this host as Google could have given it; of others as they registered.
+[[nodiscard]] Result<std::vector<CloudInstance>> google_instances(const GceCall& call);
+// Of a host as Google could have given it; of others as they registered.
 [[nodiscard]] std::string google_instance_name(const CloudInstance& instance);
 // The name of the one with that id.
 [[nodiscard]] std::string instance_called(const GceCall& call, const std::string& id);

@@ -1,6 +1,4 @@
-// Instances: this host, and machines that registered, in every zone.
-#include <sys/sysinfo.h>
-
+// Instances: the servers' hosts, and machines that registered, in every zone.
 #include <algorithm>
 #include <set>
 
@@ -18,19 +16,13 @@ using nlohmann::json;
 
 constexpr size_t kDeviceNameMax = 63;
 
-int64_t boot_ms(int64_t now_ms) {
-  struct sysinfo info{};
-  return sysinfo(&info) == 0 ? now_ms - int64_t{info.uptime} * 1000 : now_ms;
-}
-
 json instance_json(const GceCall& call, const CloudInstance& instance, const std::string& zone,
                    const std::vector<GoogleDisk>& disks) {
   const std::string place = disk_place(call.project, zone);
   const std::string name = google_instance_name(instance);
-  const int64_t since = instance.is_host ? boot_ms(call.disks().now_ms()) : instance.registered_ms;
   json out = {{"kind", "compute#instance"},
               {"id", std::to_string(google_number(instance.id))},
-              {"creationTimestamp", gce_time(since)},
+              {"creationTimestamp", gce_time(instance.registered_ms)},
               {"name", name},
               {"status", "RUNNING"},
               {"zone", call.link(place)},
@@ -40,10 +32,9 @@ json instance_json(const GceCall& call, const CloudInstance& instance, const std
   for (const GoogleDisk& one : disks) {
     const auto& attachment = one.volume.attachment;
     if (one.zone != zone || !attachment || attachment->instance != instance.id) continue;
-    const bool read_only = one.volume.attached && one.volume.attached->read_only;
     out["disks"].push_back({{"kind", "compute#attachedDisk"},
                             {"type", "PERSISTENT"},
-                            {"mode", read_only ? "READ_ONLY" : "READ_WRITE"},
+                            {"mode", attachment->read_only ? "READ_ONLY" : "READ_WRITE"},
                             {"source", call.link(call.path(zone, "disks", one.name))},
                             {"deviceName", attachment->device},
                             {"index", out["disks"].size()},
@@ -86,8 +77,10 @@ GceAnswer get_instance(const GceCall& call) {
 
 GceAnswer list_instances(const GceCall& call) {
   TRY_ASSIGN(const auto disks, disks_in(call, call.project));
+  TRY_ASSIGN(const auto instances, google_instances(call));
   std::vector<json> out;
-  for (const CloudInstance& one : google_instances(call)) {
+  out.reserve(instances.size());
+  for (const CloudInstance& one : instances) {
     out.push_back(instance_json(call, one, call.names[0], disks));
   }
   return gce_list(call, "compute#instanceList",
@@ -96,9 +89,10 @@ GceAnswer list_instances(const GceCall& call) {
 
 GceAnswer list_all_instances(const GceCall& call) {
   TRY_ASSIGN(const auto disks, disks_in(call, call.project));
+  TRY_ASSIGN(const auto instances, google_instances(call));
   std::vector<json> out;
   for (const std::string& zone : known_zones(call, disks)) {
-    for (const CloudInstance& one : google_instances(call)) {
+    for (const CloudInstance& one : instances) {
       out.push_back(instance_json(call, one, zone, disks));
     }
   }

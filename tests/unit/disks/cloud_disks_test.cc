@@ -121,6 +121,28 @@ TEST_F(CloudDisks, what_was_answered_of_instances_survives_a_power_cut) {
   EXPECT_TRUE((*again)->lets_in("v1", device::kThisMachine));
 }
 
+TEST_F(CloudDisks, a_list_of_instances_is_shared_once_and_can_be_taken_back) {
+  const std::string old = instances_->add(kOwner, "old", {})->id;
+  const std::string node = instances_->add(kOwner, "node", {})->id;
+  ASSERT_TRUE(instances_->reserve({"v1", node, "/dev/sdf", 1}).ok());
+  const auto open = [&](io::FileSystem& files, bool shared, const char* server) {
+    return exports::Instances::open(files, "/", clock_, random_, {&place(), shared, server})
+        .value();
+  };
+  // As if the first server had died before it could rename its file.
+  const auto before = disk_.crash_copy(random_, {.survival = io::Survival::kNothing});
+  io::MemoryFileSystem second_disk;
+  const auto first = open(disk_, true, "01");
+  const auto second = open(second_disk, true, "02");
+  EXPECT_EQ(second->reservation("v1")->instance, node);
+  ASSERT_TRUE(second->remove(old, catalog()).ok());
+  EXPECT_EQ(first->reserve({"v2", old, "/dev/sdf", 1}).error().code, Code::kNotFound);
+  EXPECT_EQ(open(*before, true, "01")->list().size(), 1U);
+  io::MemoryFileSystem third_disk;
+  EXPECT_EQ(open(third_disk, false, "03")->reservation("v1")->instance, node);
+  EXPECT_EQ(open(third_disk, false, "03")->list().size(), 1U);
+}
+
 TEST(Instances, addresses_are_those_of_nbd_clients) {
   EXPECT_EQ(exports::client_at("::ffff:192.0.2.7"), "192.0.2.7");
   EXPECT_EQ(exports::client_at("127.0.0.9"), device::kThisMachine);

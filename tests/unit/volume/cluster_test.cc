@@ -53,6 +53,7 @@ class CloudDisk final : public ClusterDisk {
 class CloudVolumes final : public ClusterVolumes {
  public:
   CloudVolumes(Cloud& cloud, std::string gateway) : cloud_(cloud), gateway_(std::move(gateway)) {}
+  std::string pool() const override { return "cloud"; }
   std::string address(const ClusterVolume& volume) const override {
     return "cloud:" + volume.metadata.name;
   }
@@ -90,6 +91,11 @@ class CloudVolumes final : public ClusterVolumes {
   Result<std::unique_ptr<ClusterDisk>> open(const ClusterVolume& volume) override {
     return std::unique_ptr<ClusterDisk>(
         std::make_unique<CloudDisk>(cloud_.images.at(volume.metadata.id), gateway_));
+  }
+  Status claim(const ClusterVolume&) override { return {}; }
+  Status evict(const ClusterVolume& volume) override {
+    ++cloud_.images.at(volume.metadata.id).volume.evictions;
+    return {};
   }
   Result<std::vector<ClusterSnapshot>> snapshots(const ClusterVolume&) override { return none(); }
   Status take_snapshot(const ClusterVolume&, const std::string&) override { return none(); }
@@ -158,6 +164,18 @@ TEST_F(ClusterTest, what_one_gateway_does_the_other_has_after_the_news) {
   one_.volumes.news();
   EXPECT_TRUE(one_.catalog->show("new").ok());
   EXPECT_FALSE(one_.catalog->show("db").ok());
+}
+
+TEST_F(ClusterTest, a_gateway_that_catches_up_needs_no_news_and_evicts_once) {
+  ASSERT_TRUE(one_.catalog->create("db", kMiB, {.in_cluster = true}).ok());
+  ASSERT_TRUE(two_.catalog->catch_up().ok());
+  EXPECT_TRUE(two_.catalog->show("db").ok());
+  std::vector<std::string> evicted;
+  two_.catalog->on_eviction([&](const std::string& name) { evicted.push_back(name); });
+  ASSERT_TRUE(one_.catalog->evict("db").ok());
+  ASSERT_TRUE(two_.catalog->catch_up().ok());
+  two_.volumes.news();
+  EXPECT_EQ(evicted, std::vector<std::string>{"db"});
 }
 
 TEST_F(ClusterTest, one_gateway_writes_and_the_other_reads) {

@@ -53,6 +53,8 @@ class Controller(Attachments, Snapshots):
             raise CallError(Code.INTERNAL, f"the volume {name} ({volume['VolumeId']}) has failed: see `strata status`")
         if why := differences(volume, wanted):
             raise CallError(Code.ALREADY_EXISTS, f"there is a volume {name} with other parameters: {why}")
+        if source_id and volume["State"] == "creating":  # on Ceph; the orchestrator asks again
+            raise CallError(Code.ABORTED, f"the volume {name} ({volume['VolumeId']}) is being filled from {source_id}")
         out = described(volume)
         if wanted.filesystem:
             out.volume_context[FS_TYPE] = wanted.filesystem

@@ -1,0 +1,72 @@
+// The row of a volume's users, and what RbdVolumes does with it.
+#include "blockdev/rbd/users.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+
+#include "blockdev/rbd/volumes.h"
+#include "blockdev/rbd/writer_lock.h"
+#include "common/base/log.h"
+
+namespace strata::rbd {
+namespace {
+
+// A gateway that does not answer may only be slow. It is struck off when a row has so many.
+constexpr size_t kCrowdedRow = 16;
+
+}  // namespace
+
+std::string encode_users(const Users& users) {
+  std::string out = fmt::format("{} {}\n", users.changes, users.evictions);
+  for (const Users::Gateway& one : users.gateways) {
+    out += fmt::format("{} {}\n", one.client, one.host);
+  }
+  return out;
+}
+
+Users decode_users(const std::string& row) {
+  Users out;
+  std::istringstream in(row);
+  in >> out.changes >> out.evictions;
+  for (Users::Gateway one; in >> one.client && std::getline(in >> std::ws, one.host);) {
+    out.gateways.push_back(one);
+  }
+  return out;
+}
+
+Status RbdVolumes::enter_as_user(const Session& at, const std::string& volume_id, Image& image) {
+  const uint64_t own = at.link->pool().cluster().number();
+  Status entered = at.records->change_users(volume_id, [&](Users& users) {
+    if (users.gateways.size() >= kCrowdedRow) {
+      const std::lock_guard lock(mutex_);
+      std::erase_if(users.gateways, [&](const auto& one) { return dead_.contains(one.client); });
+    }
+    users.gateways.push_back({own, host_name()});
+  });
+  // A full pool is still read; its image tells whoever would remove the volume that it is open.
+  if (!entered.ok()) return entered.error().code == Code::kNoSpace ? Status() : entered;
+  image.after_close([records = at.records, link = at.link, volume_id, own] {
+    if (link->lost()) return;
+    const Status left = records->change_users(volume_id, [&](Users& users) {
+      const auto found = std::ranges::find(users.gateways, own, &Users::Gateway::client);
+      if (found != users.gateways.end()) users.gateways.erase(found);
+    });
+    if (left.ok() || left.error().code == Code::kNotFound) return;
+    log::warning("volume.user_left", {{"id", volume_id}, {"error", left.error().message}});
+  });
+  return {};
+}
+
+Status RbdVolumes::claim(const volume::ClusterVolume& volume) {
+  return session().records->change_users(volume.metadata.id, [](Users&) {});
+}
+
+Status RbdVolumes::evict(const volume::ClusterVolume& volume) {
+  TRY(session().records->change_users(volume.metadata.id, [](Users& users) { ++users.evictions; }));
+  tell();
+  return {};
+}
+
+}  // namespace strata::rbd

@@ -1,0 +1,48 @@
+#include "blockdev/volume/rounds.h"
+
+#include "common/base/thread.h"
+
+namespace strata::volume {
+
+Result<std::unique_ptr<Rounds>> Rounds::start(std::function<Status()> work) {
+  std::unique_ptr<Rounds> self(new Rounds(std::move(work)));
+  TRY_ASSIGN(self->thread_,
+             start_thread("reading the list of volumes", [rounds = self.get()] { rounds->run(); }));
+  return self;
+}
+
+Rounds::~Rounds() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_all();
+  if (thread_.joinable()) thread_.join();
+}
+
+std::optional<Status> Rounds::await(Deadline deadline) {
+  std::unique_lock lock(mutex_);
+  const uint64_t round = wanted_ = begun_ + 1;
+  changed_.notify_all();
+  if (!changed_.wait_until(lock, deadline.when(), [&] { return ended_ >= round; })) {
+    return std::nullopt;
+  }
+  return last_;
+}
+
+void Rounds::run() {
+  std::unique_lock lock(mutex_);
+  for (;;) {
+    changed_.wait(lock, [this] { return stopping_ || wanted_ > begun_; });
+    if (stopping_) return;
+    ++begun_;
+    lock.unlock();
+    Status outcome = work_();
+    lock.lock();
+    last_ = std::move(outcome);
+    ended_ = begun_;
+    changed_.notify_all();
+  }
+}
+
+}  // namespace strata::volume
