@@ -36,7 +36,11 @@ std::set<std::string> ClaimSet::keys() const {
 }
 
 std::string Claims::create_key(const std::string& id) const {
-  return fmt::format("{}{}-{}", kCreateClaims, server_id_, id);
+  return create_key(server_id_, id);
+}
+
+std::string Claims::create_key(const std::string& server_id, const std::string& id) {
+  return fmt::format("{}{}-{}", kCreateClaims, server_id, id);
 }
 
 std::string Claims::volume_key(const std::string& volume_id) const {
@@ -59,6 +63,7 @@ Result<std::vector<PlacedObject>> Claims::list() {
 }
 
 bool Claims::stale(const PlacedObject& claim) const {
+  if (claim.key.starts_with(kUploadClaims)) return false;
   const int64_t now = clock_.wall_now().time_since_epoch().count();
   const std::chrono::milliseconds limit =
       claim.key.starts_with(kCollectClaims) ? kCollectStale : kClaimStale;
@@ -119,7 +124,7 @@ Status Claims::enter(const std::string& key, Bytes content, Deadline deadline, D
 }
 
 Status Claims::renew(const std::string& key, Bytes content) {
-  held_->insert(key);
+  if (!key.starts_with(kUploadClaims)) held_->insert(key);
   leftovers_.erase(key);
   TRY(place_.put(key, content, false));
   reached_.store(true);

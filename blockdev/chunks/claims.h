@@ -2,6 +2,7 @@
 // objects below "claims/" of the place, so that servers that share it see each other's.
 //
 //   claims/create-SERVER-ID   a snapshot is being made: chunks without a manifest are its own
+//   claims/create-upload-NAME the same for one that a client writes through any server
 //   claims/volume-SERVER-ID   a volume that is restored lazily; holds the manifest that it needs
 //   claims/collect-SERVER-ID  a collector is at work; empty, so that a full disk accepts it
 //   claims/collect            the same for older releases, which know only this key
@@ -10,7 +11,8 @@
 // claim to collect; the collector puts its claim first and then gives up if there is a create. So
 // of two that begin at once at least one sees the other (the place is strongly consistent). Claims
 // to create and to collect whose server died are ignored once they are old: a living server renews
-// them. A claim of a volume never gets old: only its server takes it back.
+// them. A claim of a volume never gets old: only its server takes it back. Nor does that of an
+// upload, which any server ends.
 //
 // Thread rule: from any thread; every call may block.
 #pragma once
@@ -31,6 +33,7 @@ namespace strata::chunks {
 
 // What the keys of these claims begin with.
 inline constexpr std::string_view kCreateClaims = "claims/create-";
+inline constexpr std::string_view kUploadClaims = "claims/create-upload-";
 inline constexpr std::string_view kCollectClaims = "claims/collect";
 
 inline constexpr std::chrono::minutes kClaimRenewal{5};
@@ -70,6 +73,8 @@ class Claims {
 
   // The key of a claim of this server's.
   [[nodiscard]] std::string create_key(const std::string& id) const;
+  // The same of another server.
+  [[nodiscard]] static std::string create_key(const std::string& server_id, const std::string& id);
   [[nodiscard]] std::string volume_key(const std::string& volume_id) const;
 
   // Puts the claim and waits for a collector to end, asking again after `pause`; kTimeout, and no

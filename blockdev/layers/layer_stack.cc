@@ -146,6 +146,7 @@ class StackQueue final : public device::BlockQueue {
  private:
   struct Layers {
     std::shared_ptr<LayerChain> chain;
+    std::shared_ptr<PauseLayer> pause;
     std::vector<std::unique_ptr<LayerQueue>> queues;  // innermost first
   };
 
@@ -159,6 +160,11 @@ class StackQueue final : public device::BlockQueue {
     now_.queues = now_.chain->open(*throttle_, ring_);
     top_ = now_.queues.empty() ? static_cast<device::BlockQueue*>(throttle_.get())
                                : now_.queues.back().get();
+    {
+      const std::lock_guard lock(stack_.mutex_);
+      now_.pause = stack_.pause_;
+    }
+    if (now_.pause) top_ = now_.queues.emplace_back(now_.pause->open(*top_, ring_)).get();
   }
 
   void change() noexcept {
@@ -219,7 +225,20 @@ void LayerStack::set(const StackSettings& settings, std::optional<SteadyTime> si
   generation_.fetch_add(1, std::memory_order_acq_rel);
 }
 
+void LayerStack::pause(Duration time) {
+  const int64_t us = std::chrono::duration_cast<std::chrono::microseconds>(time).count();
+  const std::lock_guard lock(mutex_);
+  if (pause_ == nullptr && us <= 0) return;
+  if (pause_ != nullptr) std::exchange(pause_, nullptr)->release();
+  if (us > 0) {
+    const PauseSettings settings{.window = {.for_us = static_cast<uint64_t>(us)}};
+    pause_ = std::make_shared<PauseLayer>(settings, time_, time_.now());
+  }
+  generation_.fetch_add(1, std::memory_order_acq_rel);
+}
+
 void LayerStack::release() {
+  pause({});
   rate_.set({}, time_.now());
   latency_.set({});
   chain()->release();

@@ -26,6 +26,7 @@ namespace strata::layers {
 
 // The layers of one setting, with what they share between queues.
 class LayerChain;
+class PauseLayer;
 
 class LayerStack final : public device::BlockDevice {
  public:
@@ -39,6 +40,8 @@ class LayerStack final : public device::BlockDevice {
   // kLayersMax layers at most: the caller has checked. Their time windows count from `since`,
   // or from now. The same layers since the same time stay as they are.
   void set(const StackSettings& settings, std::optional<SteadyTime> since = {});
+  // New requests wait for so long, above all layers; zero ends that.
+  void pause(Duration time);
   // No request waits in a layer from now on, until the next set(): for the end of the server.
   void release();
 
@@ -70,6 +73,7 @@ class LayerStack final : public device::BlockDevice {
   DelayLayer delay_;
   mutable std::mutex mutex_;
   std::shared_ptr<LayerChain> chain_;  // under mutex_
+  std::shared_ptr<PauseLayer> pause_;  // null: none; under mutex_
   std::atomic<uint64_t> generation_{0};
 };
 

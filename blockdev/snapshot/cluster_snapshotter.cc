@@ -14,6 +14,7 @@ using chunks::Manifest;
 using chunks::ManifestEntry;
 
 constexpr std::chrono::minutes kClusterCollectorWaitMax{10};
+constexpr std::chrono::minutes kClusterReadyWaitMax{1};
 constexpr std::chrono::milliseconds kClusterLook{50};
 // What a gateway that died left is removed then; before, another one may be at it.
 constexpr std::chrono::milliseconds kLeftoverAge = std::chrono::hours(24);
@@ -83,10 +84,8 @@ Result<Manifest> ClusterSnapshotter::run_claimed(const Snapshotter::Request& req
     TRY_ASSIGN(base->suspects, repository_.store().suspect_chunks(base->manifest, give_up));
   }
   const std::string instant = instant_name(request.id, request.name);
-  if (request.common) {
-    return Error(Code::kUnsupported, "volumes on Ceph have no common instant with others");
-  }
-  TRY(cluster_.take_snapshot(volume_, instant));
+  TRY(request.common ? take_together(instant, *request.common)
+                     : cluster_.take_snapshot(volume_, instant));
   progress_.instant.store(true);
   const std::optional<Base> none;
   auto made = copy(request, claim, instant, request.full ? none : base);
@@ -97,6 +96,24 @@ Result<Manifest> ClusterSnapshotter::run_claimed(const Snapshotter::Request& req
                  {{"volume", request.volume_name}, {"error", gone.error().message}});
   }
   return made;
+}
+
+// A write that is in one of the snapshots was submitted before all volumes stood still. So whatever
+// was answered before it is in them, too.
+Status ClusterSnapshotter::take_together(const std::string& instant, CommonInstant& common) {
+  // A dead server is waited for now, not while clients wait.
+  TRY(pause_(false));
+  const Error late(Code::kTimeout, "the volumes could not be held still together; try again");
+  if (!common.ready.meet(Deadline::after(kClusterReadyWaitMax))) return late;
+  const Deadline end = Deadline::after(kClusterPauseMax);
+  Status taken = pause_(true);
+  if (taken.ok()) taken = common.still.meet(end) ? cluster_.take_snapshot(volume_, instant) : late;
+  const bool in_time = !end.passed(std::chrono::steady_clock::now());
+  // If this fails, the pause ends by itself.
+  (void)pause_(false);
+  if (!taken.ok() || in_time) return taken;
+  (void)cluster_.remove_snapshot(volume_, instant);
+  return late;
 }
 
 Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
@@ -146,6 +163,7 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
   if (out.chunks.size() > chunks::kManifestChunksMax) {
     return Error(Code::kTooLarge, "the volume holds more data than one snapshot can name: 1 TiB");
   }
+  TRY(worker::check_held(request.lock));
   TRY(repository_.store().put_manifest(out));
   return out;
 }

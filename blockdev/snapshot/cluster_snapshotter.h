@@ -1,7 +1,8 @@
 // ClusterSnapshotter: makes one snapshot of a volume in a cluster, also while other gateways write.
 //
 //   claim      as for a volume on this host (snapshotter.h)
-//   instant    a snapshot that the cluster takes
+//   instant    a snapshot that the cluster takes. For one moment with other volumes, all servers
+//              hold back new requests to all of them first
 //   copy       what the cluster says has changed since its snapshot of the last time; without one,
 //              all that holds data
 //   manifest   then the cluster's snapshot stays, as the base of the next time, and the old one
@@ -12,6 +13,7 @@
 // Thread rule: run by one thread, which blocks; progress and cancel from any other.
 #pragma once
 
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -23,16 +25,22 @@
 
 namespace strata::snapshot {
 
+inline constexpr std::chrono::seconds kClusterPauseMax{10};
+
 class ClusterSnapshotter {
  public:
+  // Requests to the volume wait for up to kClusterPauseMax on every server, or go on again.
+  using Pause = std::function<Status(bool on)>;
   // What is handed in by reference outlives this.
   ClusterSnapshotter(volume::ClusterVolumes& cluster, volume::ClusterVolume volume,
-                     Repository& repository, const io::Clock& clock, JobProgress& progress)
+                     Repository& repository, const io::Clock& clock, JobProgress& progress,
+                     Pause pause)
       : cluster_(cluster),
         volume_(std::move(volume)),
         repository_(repository),
         clock_(clock),
-        progress_(progress) {}
+        progress_(progress),
+        pause_(std::move(pause)) {}
 
   [[nodiscard]] Result<chunks::Manifest> run(const Snapshotter::Request& request);
 
@@ -46,6 +54,7 @@ class ClusterSnapshotter {
   [[nodiscard]] Result<std::optional<Base>> find_base();
   [[nodiscard]] Result<chunks::Manifest> run_claimed(const Snapshotter::Request& request,
                                                      const std::string& claim);
+  [[nodiscard]] Status take_together(const std::string& instant, CommonInstant& common);
   [[nodiscard]] Result<chunks::Manifest> copy(const Snapshotter::Request& request,
                                               const std::string& claim, const std::string& instant,
                                               const std::optional<Base>& base);
@@ -58,6 +67,7 @@ class ClusterSnapshotter {
   Repository& repository_;
   const io::Clock& clock_;
   JobProgress& progress_;
+  const Pause pause_;
   std::mutex mutex_;
   std::vector<chunks::ManifestEntry> entries_;  // under mutex_
   uint64_t new_bytes_ = 0;                      // under mutex_

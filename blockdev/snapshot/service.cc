@@ -16,15 +16,20 @@ namespace {
 
 constexpr std::chrono::minutes kCollectorEndMax{1};
 
+std::string making_lock(const std::string& volume_id) {
+  return "snapshot-of/" + volume_id;
+}
+
 }  // namespace
 
 class SnapshotService::Lease final : public device::ExportLease {
  public:
   // key: of an encrypted snapshot.
   Lease(SnapshotService& service, chunks::Manifest manifest, ChunkFetcher& fetcher,
-        const std::optional<crypto::Secret>& key)
+        const std::optional<crypto::Secret>& key, SharedLock reading)
       : service_(service),
         name_(manifest.name),
+        reading_(std::move(reading)),
         device_(std::make_unique<SnapshotDevice>(std::move(manifest), fetcher)) {
     if (key) device_ = std::make_unique<cipher::CipherDevice>(std::move(device_), *key);
     const std::lock_guard lock(service_.mutex_);
@@ -33,7 +38,9 @@ class SnapshotService::Lease final : public device::ExportLease {
   ~Lease() override {
     const std::lock_guard lock(service_.mutex_);
     const auto found = service_.exported_.find(name_);
-    if (--found->second == 0) service_.exported_.erase(found);
+    if (--found->second != 0) return;
+    service_.exported_.erase(found);
+    service_.read_locks_.erase(name_);
   }
   Lease(const Lease&) = delete;
   Lease& operator=(const Lease&) = delete;
@@ -42,6 +49,7 @@ class SnapshotService::Lease final : public device::ExportLease {
  private:
   SnapshotService& service_;
   const std::string name_;
+  const SharedLock reading_;
   std::unique_ptr<device::BlockDevice> device_;
 };
 
@@ -60,6 +68,7 @@ SnapshotService::~SnapshotService() {
 }
 
 Status SnapshotService::start() {
+  answer_peers(true);
   for (const volume::VolumeInfo& volume : ground_.catalog.list()) {
     if (volume.in_cluster) continue;
     const auto tracking = VolumeState::read_tracking(ground_.files, volume.folder);
@@ -91,6 +100,7 @@ void SnapshotService::stop_retries() {
 void SnapshotService::stop() {
   stop_retries();
   jobs_.stop();
+  answer_peers(false);
   hydrator_.stop();
 }
 
@@ -168,8 +178,8 @@ void SnapshotService::let_go(const std::string& volume_id) {
 }
 
 bool SnapshotService::is_making(const std::string& volume_id) {
-  const std::lock_guard lock(mutex_);
-  return busy_.contains(volume_id);
+  const Result<bool> locked = peers().is_locked(making_lock(volume_id));
+  return !locked.ok() || *locked;
 }
 
 Result<uint64_t> SnapshotService::create(const std::string& volume, const std::string& name,
@@ -192,36 +202,31 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
                                .rate = rate,
                                .common = options.common,
                                .data_key = info.data_key,
-                               .full = options.full || untracked};
+                               .full = options.full || untracked,
+                               .lock = options.ties.lock.get()};
   if (name.empty()) {
     const auto seconds = std::chrono::floor<std::chrono::seconds>(ground_.clock.wall_now());
     request.name = fmt::format("{}-{}-{}", info.name, seconds.time_since_epoch().count(),
                                request.id.substr(0, 4));
   }
   TRY(chunks::check_snapshot_name(request.name));
-  {
-    const std::lock_guard lock(mutex_);
-    if (!busy_.insert(info.id).second) {
-      return Error(Code::kConflict, fmt::format("a snapshot of '{}' is being made already; wait "
-                                                "for it",
-                                                info.name));
-    }
+  auto taken = peers().lock(making_lock(info.id), {});
+  if (!taken.ok()) {
+    if (taken.error().reason != worker::kLockTaken) return taken.error();
+    return Error(Code::kConflict,
+                 fmt::format("a snapshot of '{}' is being made already; wait for it", info.name));
   }
-  auto job = jobs_.begin(fmt::format("snapshot {} of {}", request.name, info.name),
-                         [this, request, to](JobProgress& progress) {
-                           queue_.begin_use(to->name(), request.id);
-                           auto made = make_snapshot(request, *to, progress);
-                           if (request.common) request.common->call_off();
-                           end_use(*to, request.id, !made.ok() && progress.instant.load());
-                           const std::lock_guard lock(mutex_);
-                           busy_.erase(request.volume_id);
-                           return made;
-                         });
-  if (!job.ok()) {
-    const std::lock_guard lock(mutex_);
-    busy_.erase(info.id);
-  }
-  return job;
+  auto work = [this, request, to, making = SharedLock(std::move(*taken)),
+               ties = options.ties](JobProgress& progress) mutable {
+    queue_.begin_use(to->name(), request.id);
+    auto made = make_snapshot(request, *to, progress);
+    if (request.common) request.common->call_off();
+    end_use(*to, request.id, !made.ok() && progress.instant.load());
+    making.reset();
+    ties.end(made);
+    return made;
+  };
+  return jobs_.begin(fmt::format("snapshot {} of {}", request.name, info.name), std::move(work));
 }
 
 Result<chunks::Manifest> SnapshotService::snapshot_here(const Snapshotter::Request& request,
@@ -324,7 +329,7 @@ Result<std::unique_ptr<device::ExportLease>> SnapshotService::lease(const std::s
     TRY_ASSIGN(key, open_data_key(data_keys(), *manifest.data_key));
   }
   return std::unique_ptr<device::ExportLease>(
-      std::make_unique<Lease>(*this, std::move(manifest), own->fetcher(), key));
+      std::make_unique<Lease>(*this, std::move(manifest), own->fetcher(), key, lock_to_read(name)));
 }
 
 }  // namespace strata::snapshot

@@ -45,11 +45,26 @@ struct SnapshotInfo {
   DataKey data_key = {};    // of an encrypted one
 };
 
+// What ties a job to whoever began it.
+struct JobTies {
+  // Held until the job has ended. If it is lost, the job fails: others take it for dead.
+  std::shared_ptr<worker::PeerLock> lock = {};
+  // The job's last step, on its thread; absent: none.
+  std::function<void(const Status& outcome)> ended = {};
+
+  template <typename T>
+  void end(const Result<T>& outcome) {
+    if (ended) ended(outcome.ok() ? Status() : outcome.error());
+    lock.reset();
+  }
+};
+
 // What a new snapshot may have besides its name.
 struct SnapshotOptions {
   std::string id = {};                         // 32 hexadecimal digits; empty: random
   std::shared_ptr<CommonInstant> common = {};  // with the snapshots of other volumes; or null
   bool full = false;                           // as Snapshotter::Request::full
+  JobTies ties = {};
 };
 
 // What the new volume of a snapshot has of its own.
@@ -74,7 +89,7 @@ class SnapshotService final : public volume::VolumeHooks {
     MakePlace make_place;
     MemoryAccount* memory = nullptr;  // for what snapshots in progress keep; null: no limit
     std::string queue_path = {};      // the file of the CollectQueue; empty: none
-    worker::Peers* peers = nullptr;  // the servers that share the own place; null: no others
+    worker::Peers* peers = nullptr;   // the servers that share the own place; null: no others
   };
   explicit SnapshotService(Ground ground);
   ~SnapshotService() override;
@@ -94,7 +109,7 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] Result<uint64_t> create(const std::string& volume, const std::string& name,
                                         const std::string& place, uint64_t rate,
                                         const SnapshotOptions& options = {});
-  // Whether one of the volume is being made.
+  // Whether one of the volume is being made, by any server.
   [[nodiscard]] bool is_making(const std::string& volume_id);
   [[nodiscard]] Result<uint64_t> verify(const std::string& name, const std::string& place);
   // A copy in the same place that is encrypted with another key: every chunk is read and stored.
@@ -102,16 +117,19 @@ class SnapshotService final : public volume::VolumeHooks {
     std::string name;
     std::string id;  // 32 hexadecimal digits
     crypto::SealedKey data_key;
+    JobTies ties = {};
   };
   [[nodiscard]] Result<uint64_t> copy_encrypted(const std::string& name, const std::string& place,
                                                 const CopyOptions& options);
   // forget_missing: also what is kept for restored volumes that the catalogue does not have.
   [[nodiscard]] Result<uint64_t> collect(const std::string& place, bool forget_missing = false);
+  // The job of that server for the snapshot of that id is known to be dead: its chunks are garbage.
+  [[nodiscard]] Status drop_claim(const std::string& server_id, const std::string& id);
   [[nodiscard]] Jobs& jobs() noexcept { return jobs_; }
 
   [[nodiscard]] Result<std::vector<SnapshotInfo>> list(const std::string& place);
   [[nodiscard]] Result<SnapshotInfo> show(const std::string& name, const std::string& place);
-  // kConflict while it is exported.
+  // kConflict while it is exported, by any server.
   [[nodiscard]] Status remove(const std::string& name, const std::string& place);
   // All snapshots in this server's own buckets are removed by somebody else. kConflict while one
   // is exported.
@@ -145,6 +163,12 @@ class SnapshotService final : public volume::VolumeHooks {
 
  private:
   class Lease;
+  using SharedLock = std::shared_ptr<worker::PeerLock>;
+
+  // Tells the other servers that this one exports the snapshot; null where that is not needed, or
+  // not possible.
+  [[nodiscard]] SharedLock lock_to_read(const std::string& name);
+  [[nodiscard]] Result<bool> is_read(const std::string& name);
 
   [[nodiscard]] Result<std::string> make_snapshot(const Snapshotter::Request& request,
                                                   Repository& repository, JobProgress& progress);
@@ -169,6 +193,8 @@ class SnapshotService final : public volume::VolumeHooks {
                                                               const std::string& claim,
                                                               const std::string& volume,
                                                               const RestoreOptions& wanted);
+  // Whether this server pauses volumes when the others ask for that.
+  void answer_peers(bool on);
   void hydrated(const HydrationInfo& volume);
   // The snapshot or volume of that id has left its claim. garbage: chunks may be left over.
   void end_use(Repository& repository, const std::string& id, bool garbage);
@@ -189,8 +215,8 @@ class SnapshotService final : public volume::VolumeHooks {
   bool stopping_ = false;                                            // under mutex_
   SystemRandom random_;                                              // under mutex_
   std::map<std::string, std::unique_ptr<Repository>> repositories_;  // under mutex_
-  std::set<std::string> busy_;                 // volumes that are being snapshotted; under mutex_
-  std::map<std::string, uint32_t> exported_;   // leases by snapshot; under mutex_
+  std::map<std::string, uint32_t> exported_;  // leases by snapshot; under mutex_
+  std::map<std::string, std::weak_ptr<worker::PeerLock>> read_locks_;  // of those; under mutex_
   std::map<std::string, SnapshotInfo> known_;  // by place and name; under mutex_
   Hydrator hydrator_;
   CollectWorker collector_;

@@ -5,6 +5,16 @@
 #include "common/base/log.h"
 
 namespace strata::snapshot {
+namespace {
+
+// A lock has one holder, so each server that exports a snapshot takes another of these.
+constexpr int kReadingServersMax = 4;
+
+std::string reading_lock(const std::string& name, int number) {
+  return fmt::format("snapshot-read/{}/{}", name, number);
+}
+
+}  // namespace
 
 Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::string& place) {
   TRY_ASSIGN(Repository * from, repository(place));
@@ -60,6 +70,32 @@ Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& place
   return out;
 }
 
+SnapshotService::SharedLock SnapshotService::lock_to_read(const std::string& name) {
+  if (!peers().shared()) return nullptr;
+  std::unique_lock lock(mutex_);
+  if (SharedLock known = read_locks_[name].lock(); known && known->held()) return known;
+  lock.unlock();
+  for (int number = 0; number < kReadingServersMax; ++number) {
+    auto taken = peers().lock(reading_lock(name, number), {});
+    if (!taken.ok() && taken.error().reason == worker::kLockTaken) continue;
+    if (!taken.ok()) break;
+    SharedLock mine = std::move(*taken);
+    lock.lock();
+    read_locks_[name] = mine;
+    return mine;
+  }
+  return nullptr;
+}
+
+Result<bool> SnapshotService::is_read(const std::string& name) {
+  for (int number = 0; peers().shared() && number < kReadingServersMax; ++number) {
+    TRY_ASSIGN(const bool locked, peers().is_locked(reading_lock(name, number)));
+    if (locked) return true;
+  }
+  const std::lock_guard lock(mutex_);
+  return exported_.contains(name);
+}
+
 Status SnapshotService::remove(const std::string& name, const std::string& place) {
   TRY_ASSIGN(Repository * from, repository(place));
   TRY_ASSIGN(const bool there, from->store().has_manifest(name));
@@ -67,9 +103,9 @@ Status SnapshotService::remove(const std::string& name, const std::string& place
     return Error(Code::kNotFound, fmt::format("there is no snapshot '{}' in {}", name,
                                               from->store().place().name()));
   }
-  {
-    const std::lock_guard lock(mutex_);
-    if (place == kOwnPlace && exported_.contains(name)) {
+  if (place == kOwnPlace) {
+    TRY_ASSIGN(const bool read, is_read(name));
+    if (read) {
       return Error(Code::kConflict, "snapshot_in_use",
                    fmt::format("the snapshot '{}' is being read over the network; disconnect its "
                                "clients first",

@@ -7,13 +7,38 @@
 #include "common/base/log.h"
 
 namespace strata::snapshot {
+namespace {
+
+// Its text is '+' or '-', and the name of a volume.
+constexpr const char* kPauseTopic = "pause-volume";
+
+void pause_here(volume::Catalog& catalog, std::string_view text) {
+  if (text.empty()) return;
+  catalog.pause(text.substr(1), text.front() == '+' ? kClusterPauseMax : Duration());
+}
+
+}  // namespace
+
+void SnapshotService::answer_peers(bool on) {
+  const auto pause = [this](const std::string& text) { pause_here(ground_.catalog, text); };
+  peers().answer(kPauseTopic, on ? worker::Peers::Answer(pause) : nullptr);
+}
 
 Result<chunks::Manifest> SnapshotService::snapshot_in_cluster(const Snapshotter::Request& request,
                                                               const volume::ClusterVolume& volume,
                                                               Repository& repository,
                                                               JobProgress& progress) {
+  if (request.common && !peers().shared()) {
+    return Error(Code::kUnsupported,
+                 "volumes on Ceph have a common instant with others only on a server with --store");
+  }
+  const auto pause = [&](bool on) {
+    const std::string text = (on ? "+" : "-") + request.volume_name;
+    pause_here(ground_.catalog, text);
+    return peers().call(kPauseTopic, text);
+  };
   ClusterSnapshotter snapshotter(*ground_.catalog.cluster(), volume, repository, ground_.clock,
-                                 progress);
+                                 progress, pause);
   return snapshotter.run(request);
 }
 

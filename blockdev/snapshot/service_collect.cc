@@ -91,6 +91,13 @@ void SnapshotService::end_use(Repository& repository, const std::string& id, boo
   queue_.end_use(repository.name(), id);
 }
 
+Status SnapshotService::drop_claim(const std::string& server_id, const std::string& id) {
+  TRY_ASSIGN(Repository * own, repository(std::string(kOwnPlace)));
+  TRY(own->store().place().remove(chunks::Claims::create_key(server_id, id)));
+  own->note_garbage();
+  return {};
+}
+
 void SnapshotService::hydrated(const HydrationInfo& volume) {
   const auto from = repository(volume.place);
   if (!from.ok() || !(*from)->claims().leave((*from)->claims().volume_key(volume.volume_id)).ok()) {

@@ -24,19 +24,19 @@ Result<uint64_t> SnapshotService::copy_encrypted(const std::string& name, const 
   if (!there) return Error(Code::kNotFound, fmt::format("there is no snapshot '{}'", name));
   // Nothing is begun that cannot be read, or could not be opened later.
   TRY(open_data_key(data_keys(), options.data_key));
-  return jobs_.begin(fmt::format("copy {} to {}", name, options.name),
-                     [this, name, options, from](JobProgress& progress) -> Result<std::string> {
-                       const std::string claim = from->claims().create_key(options.id);
-                       TRY(from->claims().enter(claim, as_bytes(options.name),
-                                                Deadline::after(kCopyCollectorWaitMax),
-                                                std::chrono::milliseconds(200),
-                                                [&] { return progress.cancelled.load(); }));
-                       queue_.begin_use(from->name(), options.id);
-                       auto copied = copy_now(name, *from, options, progress);
-                       (void)from->claims().leave(claim);
-                       end_use(*from, options.id, !copied.ok());
-                       return copied;
-                     });
+  auto work = [this, name, wanted = options, from](JobProgress& progress) mutable {
+    const std::string claim = from->claims().create_key(wanted.id);
+    const Status entered = from->claims().enter(
+        claim, as_bytes(wanted.name), Deadline::after(kCopyCollectorWaitMax),
+        std::chrono::milliseconds(200), [&] { return progress.cancelled.load(); });
+    queue_.begin_use(from->name(), wanted.id);
+    auto copied = entered.ok() ? copy_now(name, *from, wanted, progress) : entered.error();
+    if (entered.ok()) (void)from->claims().leave(claim);
+    end_use(*from, wanted.id, !copied.ok());
+    wanted.ties.end(copied);
+    return copied;
+  };
+  return jobs_.begin(fmt::format("copy {} to {}", name, options.name), std::move(work));
 }
 
 Result<std::string> SnapshotService::copy_now(const std::string& name, Repository& repository,
@@ -72,6 +72,7 @@ Result<std::string> SnapshotService::copy_now(const std::string& name, Repositor
   TRY(run_chunk_crew(out.chunks.size(), make_copy,
                      [&] { return repository.claims().renew(claim, as_bytes(options.name)); }));
   out.new_bytes = stored.load();
+  TRY(worker::check_held(options.ties.lock.get()));
   TRY(repository.store().put_manifest(out));
   log::info("snapshot.copied", {{"snapshot", out.name}, {"from", name}});
   return fmt::format("snapshot {}: a copy of {}, encrypted with another key: {}", out.name, name,

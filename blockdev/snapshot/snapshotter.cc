@@ -83,6 +83,7 @@ Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::str
       done = Error(Code::kTooLarge, "the volume holds more data than one snapshot can name: 1 TiB");
     }
   }
+  if (done.ok()) done = worker::check_held(request.lock);
   if (done.ok()) done = repository_.store().put_manifest(manifest);
   if (done.ok()) {
     const Status based = volume.finish_snapshot({manifest.id, manifest.name, repository_.name()});

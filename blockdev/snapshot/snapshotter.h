@@ -26,6 +26,7 @@
 
 #include "blockdev/snapshot/repository.h"
 #include "blockdev/snapshot/slow_path.h"
+#include "common/worker/peers.h"
 #include "common/worker/token_bucket.h"
 
 namespace strata::snapshot {
@@ -60,6 +61,7 @@ class Snapshotter {
     std::shared_ptr<CommonInstant> common = {};  // with the snapshots of other volumes; or null
     DataKey data_key = {};                       // of the volume: its chunks are copied as they are
     bool full = false;                           // without a base: every chunk is checked
+    const worker::PeerLock* lock = nullptr;      // no manifest is stored once it is lost
   };
   // All outlive this.
   Snapshotter(TrackedDevice& device, Repository& repository, const io::Clock& clock,

@@ -1,23 +1,24 @@
-// UploadJournal: what a client has stored so far of a snapshot that it writes block by block. A
-// file, so that a restart of the server costs the client nothing. The format is
+// UploadJournal: what clients have stored so far of the snapshots that they write block by block.
+// Objects in the place of the snapshots, so that any server goes on with an upload. The format is
 // docs/internals/snapshot-format.md.
 //
-// Thread rule: add() from any number of threads, which share flushes; the rest by one thread while
-// nobody adds.
+// An upload exists as long as its head, which is also its claim on the chunks (chunks/claims.h).
+//
+// Thread rule: from any thread; calls block.
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
+#include <functional>
 #include <map>
-#include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "blockdev/chunks/chunk.h"
+#include "blockdev/chunks/manifest.h"
+#include "blockdev/chunks/object_place.h"
 #include "common/crypto/sealed_key.h"
-#include "common/io/file_system.h"
 
 namespace strata::snapshot {
 
@@ -30,6 +31,19 @@ struct UploadWish {
   std::chrono::minutes patience{60};  // how long it waits for its client
   int64_t created_ms = 0;
   std::optional<crypto::SealedKey> data_key = {};  // its chunks are encrypted with it
+
+  // The time of the last block is stored only when it has moved on by so much.
+  [[nodiscard]] int64_t use_step_ms() const {
+    return std::chrono::milliseconds(patience).count() / 60;
+  }
+};
+
+struct UploadHead {
+  UploadWish wish;
+  int64_t used_ms = 0;    // about when the last block came
+  uint64_t percent = 0;   // the most that the client has said of its progress
+  bool closing = false;   // somebody has begun to complete it: a block may come too late
+  bool taken_up = false;  // from a file: it was without a claim, and may have lost chunks
 };
 
 // What is known of a block: the stored chunk and, of an encrypted one, the SHA-256 of its plain
@@ -39,44 +53,49 @@ struct UploadedBlock {
   chunks::ChunkId hidden;  // zeroes in the clear
   friend bool operator==(const UploadedBlock&, const UploadedBlock&) = default;
 };
+using UploadedBlocks = std::map<uint32_t, UploadedBlock>;
+
+[[nodiscard]] std::string encode_upload_head(const UploadHead& head);
+
+// The file in which older releases kept an upload. What a crash cut off at its end was told to
+// nobody, and is left out. kCorrupt for what is no such file.
+struct UploadFile {
+  static constexpr size_t kBytesMax = 320 * kMiB;
+  UploadWish wish;
+  UploadedBlocks blocks;
+};
+[[nodiscard]] Result<UploadFile> decode_upload_file(Bytes file);
 
 class UploadJournal {
  public:
-  // Blocks that may be written, those that replace others included.
-  static constexpr uint64_t kRecordsMax = 4 * kMiB;
-  using Blocks = std::map<uint32_t, UploadedBlock>;
+  // The place outlives this.
+  explicit UploadJournal(chunks::ObjectPlace& place) : place_(place) {}
 
-  // Durable when it returns. files outlives it.
-  [[nodiscard]] static Result<std::unique_ptr<UploadJournal>> create(io::FileSystem& files,
-                                                                     const std::string& path,
-                                                                     const UploadWish& wish);
-  // What a crash cut off at the end was told to nobody, and is left out. kCorrupt for what is no
-  // journal.
-  [[nodiscard]] static Result<std::unique_ptr<UploadJournal>> open(io::FileSystem& files,
-                                                                   const std::string& path);
+  [[nodiscard]] static std::string head_key(const std::string& name);
+  // Of all uploads.
+  [[nodiscard]] Result<std::vector<std::string>> names();
+  // Both: kNotFound if there is no such upload.
+  [[nodiscard]] Result<UploadHead> head(const std::string& name);
+  // By compare-and-swap; what it is afterwards.
+  [[nodiscard]] Result<UploadHead> change(const std::string& name,
+                                          const std::function<void(UploadHead& head)>& edit);
 
-  // The block is this chunk from now on; durable when it returns.
-  [[nodiscard]] Status add(uint32_t index, const UploadedBlock& block);
-  [[nodiscard]] const UploadWish& wish() const noexcept { return wish_; }
-  [[nodiscard]] const Blocks& blocks() const noexcept { return blocks_; }
+  // The blocks are these chunks from now on; durable when it returns.
+  [[nodiscard]] Status add(const UploadWish& wish, const UploadedBlocks& blocks);
+  [[nodiscard]] Result<UploadedBlocks> blocks(const UploadWish& wish);
+  // Its own copy: the parent may be deleted before the upload ends.
+  [[nodiscard]] Status keep_parent(const UploadWish& wish, const chunks::Manifest& parent);
+  [[nodiscard]] Result<chunks::Manifest> parent(const UploadWish& wish);
+
+  // The names and ids of the uploads that have blocks or a parent here, with a head or without.
+  [[nodiscard]] Result<std::vector<UploadWish>> owners();
+  // Removes some hundred of those objects. Whether there are more.
+  [[nodiscard]] Result<bool> remove_some(const UploadWish& wish);
 
  private:
-  UploadJournal(std::unique_ptr<io::File> file, UploadWish wish)
-      : file_(std::move(file)), wish_(std::move(wish)) {}
-  [[nodiscard]] Status load();
-  // Encrypted uploads have longer ones.
-  [[nodiscard]] size_t record_bytes() const noexcept;
+  [[nodiscard]] Result<std::vector<std::string>> keys(const std::string& prefix, size_t most);
 
-  const std::unique_ptr<io::File> file_;
-  const UploadWish wish_;
-  uint64_t begin_ = 0;  // of the records
-  std::mutex mutex_;
-  std::condition_variable flushed_;
-  Blocks blocks_;          // under mutex_, as are:
-  uint64_t written_ = 0;   // records
-  uint64_t durable_ = 0;   // records
-  bool flushing_ = false;  // a thread flushes for all that wait
-  Status failed_;          // a flush did: nothing of the file is certain any more
+  chunks::ObjectPlace& place_;
 };
 
 }  // namespace strata::snapshot

@@ -1,24 +1,24 @@
-// SnapshotUploads: snapshots that clients write block by block, without a volume.
+// SnapshotUploads: snapshots that clients write block by block, without a volume. Every step may
+// come to another server.
 //
-//   begin      a claim, so that the collector leaves the chunks alone; a journal
-//   put        the chunk is stored, then the journal says where it belongs
-//   complete   the manifest: from here on it is a snapshot as any other
+//   begin      the journal's head, which keeps the collector away from the chunks
+//   put        the chunk is stored, the journal says where it belongs, and then the head is read:
+//              if it is not closing, whoever completes the upload will see the block
+//   complete   the head is marked as closing, the blocks are read, the manifest is stored: from
+//              here on it is a snapshot as any other
 //
-// What put() has answered survives a restart of the server. An upload that its client forgot ends
-// by itself: this is the worker that looks after them.
+// All but put() hold the upload's lock. An upload that its client forgot ends by itself: this is
+// the worker that looks after them.
 //
 // Thread rule: start() once, before anything else; then from any thread; calls block.
 #pragma once
 
-#include <functional>
-#include <map>
+#include <atomic>
 #include <memory>
-#include <mutex>
 #include <optional>
-#include <shared_mutex>
 #include <string>
 
-#include "blockdev/snapshot/repository.h"
+#include "blockdev/snapshot/service.h"
 #include "blockdev/snapshot/upload_journal.h"
 #include "common/io/clock.h"
 #include "common/worker/worker.h"
@@ -40,31 +40,32 @@ struct UploadClaim {
 
 class SnapshotUploads final : public worker::Worker {
  public:
+  // All outlive this.
   struct Ground {
     io::FileSystem& files;
     const io::Clock& clock;
-    std::string folder;  // made if missing
-    std::function<Result<Repository*>()> repository;
-    crypto::DataKeys* data_keys = nullptr;  // of encrypted ones; outlives this; null: none
+    std::string folder;  // in which older releases kept uploads
+    SnapshotService& snapshots;
   };
   explicit SnapshotUploads(Ground ground) : ground_(std::move(ground)) {}
 
-  // Takes up what the server before left. The collector must not run yet.
+  // Moves the uploads of the folder into the journal. The collector must not run yet.
   [[nodiscard]] Status start();
 
   // parent: the name of the snapshot that it begins as, and is encrypted as; empty: zeroes.
   // kNotFound if there is none, kBusy past kUploadsMax.
   [[nodiscard]] Status begin(UploadWish wish, const std::string& parent);
-  // bytes: a chunk in the clear, of that id. kNotFound if there is no such upload (any more),
-  // kOutOfRange for a block past its end.
+  // bytes: a chunk in the clear, of that id. percent: how far the client says it is. kNotFound if
+  // there is no such upload (any more), kOutOfRange for a block past its end.
   [[nodiscard]] Status put(const std::string& name, uint64_t index, const chunks::ChunkId& id,
-                           Bytes bytes);
+                           Bytes bytes, unsigned percent = 0);
   // kInvalidArgument with kUploadDiffers: it goes on.
   [[nodiscard]] Status complete(const std::string& name, const UploadClaim& claim);
-  // It was never there.
+  // It was never there. Succeeds if there is none.
   [[nodiscard]] Status abandon(const std::string& name);
   [[nodiscard]] Status abandon_all();
-  [[nodiscard]] bool has(const std::string& name) const;
+  // As its client has said; nothing if there is no such upload.
+  [[nodiscard]] Result<std::optional<unsigned>> percent_of(const std::string& name);
 
   [[nodiscard]] std::string_view name() const noexcept override { return "snapshot-uploads"; }
   [[nodiscard]] std::string_view purpose() const noexcept override {
@@ -75,37 +76,36 @@ class SnapshotUploads final : public worker::Worker {
   [[nodiscard]] worker::Progress progress() const override;
 
  private:
-  struct Upload {
-    std::unique_ptr<UploadJournal> journal;
-    std::optional<Error> key_error;     // why its key could not be opened after a restart
-    std::optional<crypto::Secret> key;  // of an encrypted one
-    std::shared_mutex writing;          // shared by who puts; alone by who ends it
-    bool ended = false;                 // under writing
-    bool taken_up = false;  // after a restart: others may have collected chunks meanwhile
-    std::atomic<int64_t> used_ms{0};
-    std::atomic<int64_t> claimed_ms{0};
-  };
-  using Entry = std::shared_ptr<Upload>;
-  [[nodiscard]] Result<Entry> find(const std::string& name) const;
+  using Lock = std::unique_ptr<worker::PeerLock>;
+  [[nodiscard]] Result<Lock> lock(const std::string& name,
+                                  Duration patience = worker::kLockPatience);
+  [[nodiscard]] Result<Repository*> repository();
   [[nodiscard]] int64_t now_ms() const;
-  [[nodiscard]] std::string path(const std::string& name) const;
-  [[nodiscard]] std::string parent_path(const std::string& name) const;
   // Nothing for one in the clear.
   [[nodiscard]] Result<std::optional<crypto::Secret>> key_of(const UploadWish& wish) const;
-  [[nodiscard]] Status take_up(const std::string& name, Repository& repository);
-  [[nodiscard]] Status keep_parent(const UploadWish& wish, const chunks::Manifest& parent);
-  [[nodiscard]] Result<chunks::Manifest> manifest_of(const Upload& upload);
-  [[nodiscard]] Result<chunks::Manifest> read_parent(const std::string& name) const;
+  // After a block: kNotFound unless it will be in the snapshot.
+  [[nodiscard]] Status confirm(Repository& own, const UploadWish& wish, unsigned percent);
   // Reads the chunks that may be missing or damaged; kCorrupt if one is.
-  [[nodiscard]] Status check_chunks(const chunks::Manifest& manifest, const Upload& upload,
-                                    Repository& repository);
-  // Its files and claim are gone; under `writing`.
-  [[nodiscard]] Status forget(Upload& upload, Repository& repository);
+  [[nodiscard]] Status check_chunks(Repository& own, const UploadHead& head,
+                                    const UploadedBlocks& written, const chunks::Manifest& parent,
+                                    const chunks::Manifest& manifest);
+  // These two under the upload's lock. The head of one that goes on: a server may have died between
+  // the manifest and the end.
+  [[nodiscard]] Result<UploadHead> unfinished(Repository& own, const std::string& name);
+  [[nodiscard]] Status forget(Repository& own, const UploadWish& wish);
+
+  // The worker's parts (uploads_upkeep.cc).
+  [[nodiscard]] Status take_up_files();
+  [[nodiscard]] Status take_up(Repository& own, const std::string& name);
+  [[nodiscard]] Status end_if_forgotten(Repository& own, const std::string& name);
+  // What ended uploads have left in the journal. Whether there is more.
+  [[nodiscard]] Result<bool> sweep(Repository& own);
 
   const Ground ground_;
-  mutable std::mutex mutex_;
-  std::map<std::string, Entry> uploads_;  // by name; under mutex_
-  uint64_t given_up_ = 0;                 // under mutex_
+  int64_t started_ms_ = 0;
+  bool files_left_ = false;  // for the worker to try again
+  std::atomic<uint64_t> under_way_{0};
+  std::atomic<uint64_t> given_up_{0};
 };
 
 }  // namespace strata::snapshot

@@ -243,6 +243,8 @@ class Catalog final : public device::ExportTable {
   // kInvalidArgument without the layer `volatile-cache`.
   [[nodiscard]] Result<PowerHold> hold_for_cut(std::string_view name);
 
+  // New requests of this server's clients to the volume wait for so long; zero ends that.
+  void pause(std::string_view name, Duration time);
   // No request waits for a limit or a delay any more: the server is about to stop.
   void release_layers();
 

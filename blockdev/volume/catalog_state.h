@@ -58,6 +58,7 @@ struct Entry {
   std::shared_ptr<layers::VolatileCache> cache;
   std::vector<layers::LayerSpec> layers;
   std::optional<SteadyTime> layers_since;
+  SteadyTime paused_until{};  // under device_mutex
 };
 
 // Two mutexes, so that a client's lease never waits for the disk that a create or remove is busy

@@ -177,6 +177,7 @@ Result<std::unique_ptr<OpenDevice>> Catalog::Impl::open_device(Entry& entry) {
   open->stack = std::make_unique<layers::LayerStack>(*open->disk, time, options.registry,
                                                      metadata.name, seed, entry.cache);
   open->stack->set(stack_settings(metadata.provision, metadata.size_bytes), entry.layers_since);
+  if (entry.paused_until > time.now()) open->stack->pause(entry.paused_until - time.now());
   open->read_only = std::make_unique<layers::ReadOnlyDevice>(*open->stack);
   return open;
 }
@@ -298,6 +299,18 @@ void Catalog::Impl::apply_limits(Entry& entry, bool restart) {
   const Metadata now = follow_layers(entry);
   if (entry.device == nullptr) return;
   entry.device->stack->set(stack_settings(now.provision, now.size_bytes), entry.layers_since);
+}
+
+void Catalog::pause(std::string_view name, Duration time) {
+  for (const auto& entry : impl_->entries()) {
+    {
+      const std::lock_guard tables(impl_->mutex);
+      if (entry->metadata.name != name) continue;
+    }
+    const std::lock_guard opened(entry->device_mutex);
+    entry->paused_until = impl_->time.now() + time;
+    if (entry->device != nullptr) entry->device->stack->pause(time);
+  }
 }
 
 void Catalog::release_layers() {

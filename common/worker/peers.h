@@ -33,6 +33,12 @@ class PeerLock {
   [[nodiscard]] virtual bool held() const = 0;
 };
 
+// Before the last step of work that the lock stands for. Null: the work has none.
+[[nodiscard]] inline Status check_held(const PeerLock* lock) {
+  if (lock == nullptr || lock->held()) return {};
+  return Error(Code::kBusy, "the server stood still or was cut off for too long; try again");
+}
+
 class Peers {
  public:
   Peers() = default;

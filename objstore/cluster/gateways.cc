@@ -25,7 +25,8 @@ constexpr Duration kLeaseSure = std::chrono::seconds(20);
 constexpr std::chrono::seconds kKeepEvery{1};
 constexpr Duration kRenewEvery = std::chrono::seconds(5);
 constexpr const char* kLockName = "strata";
-constexpr uint8_t kMayRenew = 1;
+// Not "may renew": a lease that has run out may have been another one's meanwhile.
+constexpr uint8_t kMustRenew = 2;
 constexpr uint64_t kRegisteredMax = 10'000;
 
 }  // namespace
@@ -281,10 +282,10 @@ void Line::hear_everything() {
 }
 
 void Line::renew(Held& held) {
-  const int answer = held.lock(kMayRenew);
+  const int answer = held.lock(kMustRenew);
   if (answer >= 0) {
     held.now_renewed();
-  } else if (answer == -EBUSY || answer == kAnswerCutOff) {
+  } else if (answer == -EBUSY || answer == -ENOENT || answer == kAnswerCutOff) {
     held.lost = true;
   }
 }

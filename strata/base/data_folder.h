@@ -6,10 +6,10 @@
 //   volumes/        the volume catalogue
 //   volumes.known/  a copy of each volume's metadata (blockdev/volume/known_volumes.h)
 //   keys            master keys of encrypted objects, unless --kms-key-file names another file
-//   snapshot-uploads/ snapshots that clients are writing (blockdev/snapshot/uploads.h)
+//   snapshot-uploads/ of older releases; moved into the store (blockdev/snapshot/uploads.h)
 //   vhost-user.json volumes that are virtual machines' disks (vhost_exports.h)
 //   instances.json  other machines that volumes are attached to (exports/instances.h)
-//   image-tasks.json imports and exports of disk images (images/image_tasks.h)
+//   image-tasks.json of older releases; moved into the store (images/image_tasks.h)
 //   workers         what people asked of the workers (common/worker/settings.h)
 //   testing         the folder was made with --testing, and only ever used so (serve/house.h)
 //   reset.begun     a reset has not ended; the next start finishes it

@@ -144,18 +144,14 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
                                         .make_place = std::move(make_place),
                                         .memory = &ground.memory,
                                         .queue_path = io::join_path(options.data, "snapshot-gc"),
- .peers = &ground.peers});
+                                        .peers = &ground.peers});
   volumes->set_hooks(self->snapshots_.get());
   TRY(self->snapshots_->start());
-  self->uploads_ = std::make_unique<snapshot::SnapshotUploads>(snapshot::SnapshotUploads::Ground{
-      .files = files,
-      .clock = ground.clock,
-      .folder = io::join_path(options.data, "snapshot-uploads"),
-      .repository =
-          [snapshots = self->snapshots_.get()] {
-            return snapshots->repository(std::string(snapshot::kOwnPlace));
-          },
-      .data_keys = &ground.data_keys});
+  self->uploads_ = std::make_unique<snapshot::SnapshotUploads>(
+      snapshot::SnapshotUploads::Ground{.files = files,
+                                        .clock = ground.clock,
+                                        .folder = io::join_path(options.data, "snapshot-uploads"),
+                                        .snapshots = *self->snapshots_});
   TRY(self->uploads_->start());
   self->exports_ = std::make_unique<exports::SnapshotExports>(*volumes, *self->snapshots_);
   TRY_ASSIGN(self->vhost_, exports::VhostExports::open({.files = files,

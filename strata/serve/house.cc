@@ -122,7 +122,8 @@ Status House::open_rooms() {
   volume_keys_ = std::make_unique<encryption::VolumeKeys>(objects_->keys(), random_);
   TRY_ASSIGN(blocks_,
              BlockHalf::open(options_,
-                             {*files_, clock_, random_, registry_, memory_, *ledger, *volume_keys_, objects_->peers()},
+                             {*files_, clock_, random_, registry_, memory_, *ledger, *volume_keys_,
+                              objects_->peers()},
                              snapshot_places(*objects_, *loops_, clock_, options_.region)));
   for (const worker::Job& job : blocks_->snapshots().workers()) {
     crew_->add(*job.worker, job.default_rate);

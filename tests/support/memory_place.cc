@@ -67,7 +67,8 @@ Result<std::vector<PlacedObject>> MemoryPlace::list(const std::string& prefix,
   for (; at != objects_.end() && at->first.starts_with(prefix); ++at) {
     if (out.size() == kListedKeysMax) break;
     const size_t hash = std::hash<std::string_view>()(as_text(at->second.bytes));
-    out.push_back({at->first, at->second.bytes.size(), at->second.modified_ms, std::to_string(hash)});
+    out.push_back(
+        {at->first, at->second.bytes.size(), at->second.modified_ms, std::to_string(hash)});
   }
   return out;
 }

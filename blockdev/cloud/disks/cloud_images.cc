@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "blockdev/cloud/disks/volume_types.h"
@@ -32,6 +33,10 @@ Status check_image_name(const std::string& name) {
                       "AMI names must be between 3 and 128 characters long, and may contain "
                       "letters, numbers, '(', ')', '[', ']', '.', '/', '-', ''', '@', '_' and "
                       "spaces");
+}
+
+std::string use_lock(const std::string& snapshot) {
+  return "snapshot-use/" + snapshot;
 }
 
 bool sees(const std::string& account, const std::string& owner, const CloudNote& note) {
@@ -93,6 +98,14 @@ Result<CloudImage> CloudImages::create(const std::string& account, CloudImageWis
     return cloud::error(cloud::kValue,
                         fmt::format("An image has from 1 to {} devices.", kImageDevicesMax));
   }
+  TRY_ASSIGN(const auto name, ground_.peers().lock("image-name/" + account + "/" + wish.place +
+                                                   "/" + wish.facts.name));
+  // In the same order on every server.
+  std::map<std::string, std::unique_ptr<worker::PeerLock>> used;
+  for (const ImageDevice& device : wish.facts.devices) used.try_emplace(device.snapshot);
+  for (auto& [snapshot, lock] : used) {
+    TRY_ASSIGN(lock, ground_.peers().lock(use_lock(snapshot)));
+  }
   for (ImageDevice& device : wish.facts.devices) {
     TRY_ASSIGN(const CloudSnapshot of, snapshots_.find(account, device.snapshot));
     const uint64_t least = gib_of(of.size_bytes);
@@ -102,7 +115,6 @@ Result<CloudImage> CloudImages::create(const std::string& account, CloudImageWis
                           fmt::format("The snapshot '{}' needs {} GiB.", device.snapshot, least));
     }
   }
-  const std::lock_guard one_at_a_time(creating_);
   TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
   for (const auto& [id, note] : notes) {
     const bool taken = note->image && note->image->name == wish.facts.name &&
@@ -136,17 +148,26 @@ Status CloudImages::remove(const std::string& account, const std::string& id) {
 Status CloudImages::edit(const std::string& account, const std::string& id,
                          const std::function<Status(CloudNote& note)>& change) {
   TRY_ASSIGN(const CloudImage found, find_own(account, id));
-  return notes_.change(found.id, found.note, change);
+  Status changed = notes_.change(found.id, found.note, change);
+  return !changed.ok() && changed.error().code == Code::kNotFound ? no_image(id) : changed;
 }
 
-Result<std::string> CloudImages::user_of(const std::string& snapshot) {
+Result<std::unique_ptr<worker::PeerLock>> CloudImages::hold_unused(const std::string& snapshot) {
+  TRY_ASSIGN(auto lock, ground_.peers().lock(use_lock(snapshot)));
   TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
   for (const auto& [id, note] : notes) {
     if (!note->image) continue;
     const auto& devices = note->image->devices;
-    if (std::ranges::find(devices, snapshot, &ImageDevice::snapshot) != devices.end()) return id;
+    if (std::ranges::find(devices, snapshot, &ImageDevice::snapshot) == devices.end()) continue;
+    return cloud::error(cloud::kSnapshotInUse,
+                        fmt::format("The snapshot {} is currently in use by {}", snapshot, id));
   }
-  return std::string();
+  return lock;
+}
+
+Status CloudImages::remove_snapshot(const std::string& account, const std::string& snapshot) {
+  TRY_ASSIGN(const auto unused, hold_unused(snapshot));
+  return snapshots_.remove(account, snapshot);
 }
 
 }  // namespace strata::cloud

@@ -5,7 +5,7 @@
 // codes. Thread rule: from any thread that may block.
 #pragma once
 
-#include <mutex>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -54,8 +54,10 @@ class CloudImages {
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
                             const std::function<Status(CloudNote& note)>& change);
-  // The id of an image that needs the snapshot; empty: none does.
-  [[nodiscard]] Result<std::string> user_of(const std::string& snapshot);
+  // kSnapshotInUse if an image needs the snapshot. No new one will while the lock is held.
+  [[nodiscard]] Result<std::unique_ptr<worker::PeerLock>> hold_unused(const std::string& snapshot);
+  // Of a snapshot that no image needs.
+  [[nodiscard]] Status remove_snapshot(const std::string& account, const std::string& snapshot);
 
  private:
   [[nodiscard]] CloudImage joined(const CloudNote& note,
@@ -63,7 +65,6 @@ class CloudImages {
   const CloudGround ground_;
   CloudSnapshots& snapshots_;
   CloudNotes notes_;
-  std::mutex creating_;
 };
 
 }  // namespace strata::cloud

@@ -20,6 +20,7 @@ constexpr size_t kTagValueMax = 256;
 constexpr std::pair<const char*, std::string CloudNote::*> kRareTexts[] = {
     {"link", &CloudNote::link},
     {"source_name", &CloudNote::source_name},
+    {"problem", &CloudNote::problem},
     {"kind", &CloudNote::kind},
     {"region", &CloudNote::region},
     {"zone", &CloudNote::zone},
@@ -135,6 +136,7 @@ std::string encode_note(const CloudNote& note) {
                     {"since_ms", ended->since_ms},
                     {"until_ms", ended->until_ms}};
   }
+  if (note.percent != 0) out["percent"] = note.percent;
   if (note.fast_ms != 0) out["fast_ms"] = note.fast_ms;
   if (!note.fast_zones.empty()) out["fast_zones"] = note.fast_zones;
   if (note.copy) out["copy"] = copy_json(*note.copy);
@@ -167,6 +169,7 @@ Result<CloudNote> decode_note(Bytes text) {
   out.description = text_of(in, "description");
   out.source = text_of(in, "source");
   out.size_bytes = number_of(in, "size_bytes");
+  out.percent = number_of<unsigned>(in, "percent");
   out.device = text_of(in, "device");
   out.key = text_of(in, "key");
   out.attached_ms = number_of<int64_t>(in, "attached_ms");

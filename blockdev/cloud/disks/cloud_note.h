@@ -110,7 +110,11 @@ struct CloudNote {
   std::string source_volume;  // of a volume that is a copy: "vol-..."
   std::optional<PendingCopy> copy;
   SnapshotTiering tiering;
+  // Of a snapshot that is not complete: how far its job is, and why it failed; empty: it has not.
+  unsigned percent = 0;
+  std::string problem;
   // Of a volume that is gone for clients: the server that removes it once nothing reads it.
+  // Of such a snapshot: the server that was asked to delete it.
   std::string deleted_by;
   // Of a volume that all servers of the store look after: where it is. Empty: `host` has it.
   std::string pool;

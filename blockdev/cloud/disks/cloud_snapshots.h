@@ -5,6 +5,7 @@
 // the account of the server's own keys. Thread rule: from any thread that may block.
 #pragma once
 
+#include <condition_variable>
 #include <functional>
 #include <list>
 #include <map>
@@ -18,6 +19,7 @@
 #include "blockdev/cloud/disks/cloud_encryption.h"
 #include "blockdev/cloud/disks/cloud_ground.h"
 #include "blockdev/cloud/disks/cloud_notes.h"
+#include "blockdev/cloud/disks/errands.h"
 #include "blockdev/cloud/disks/public_sharing.h"
 #include "common/base/deadline.h"
 
@@ -27,6 +29,9 @@ namespace strata::cloud {
 // others. Their description is the volume's id.
 inline constexpr const char* kCopyAccount = "copies";
 
+// The volume of a snapshot that has none.
+inline constexpr std::string_view kVolumeOfUploads = "vol-ffffffff";
+
 enum class SnapshotState : uint8_t { kPending, kCompleted, kFailed };
 
 struct CloudSnapshot {
@@ -34,6 +39,7 @@ struct CloudSnapshot {
   std::string name;  // of `strata snapshot`
   SnapshotState state = SnapshotState::kCompleted;
   bool complete = false;   // also while it is shown as pending; see CloudGround::state_delay
+  bool uploading = false;  // a client is writing it
   std::string problem;     // of one that failed
   unsigned percent = 100;  // done
   uint64_t size_bytes = 0;
@@ -77,6 +83,10 @@ struct OpenSnapshot {
 class CloudSnapshots {
  public:
   explicit CloudSnapshots(const CloudGround& ground);
+  // Cancels the snapshots that it is making, and waits for them.
+  ~CloudSnapshots();
+  CloudSnapshots(const CloudSnapshots&) = delete;
+  CloudSnapshots& operator=(const CloudSnapshots&) = delete;
 
   // By id.
   [[nodiscard]] Result<std::vector<CloudSnapshot>> list(const std::string& account);
@@ -86,7 +96,7 @@ class CloudSnapshots {
 
   // Waits a moment for those of them that are nearly complete: whoever is told "pending" asks again
   // after 15 seconds.
-  void settle(const std::vector<std::string>& ids) const;
+  void settle(const std::vector<std::string>& ids);
 
   // Of what the volume holds when this returns, or a little before; the copying goes on.
   [[nodiscard]] Result<CloudSnapshot> create(const std::string& account,
@@ -113,16 +123,14 @@ class CloudSnapshots {
                                                    const std::string& parent,
                                                    std::chrono::minutes patience,
                                                    const SnapshotWish& wish);
-  // A complete one, or one that is being written. Kept open for some seconds: whoever asks for one
-  // block asks for others.
+  // A complete one, or one that is being written. Kept open: whoever asks for one block asks for
+  // others.
   [[nodiscard]] Result<std::shared_ptr<const OpenSnapshot>> open(const std::string& account,
                                                                  const std::string& id,
                                                                  bool to_write = false);
   // The plain bytes of a block that the snapshot has, a chunk's, verified; and their SHA-256.
   [[nodiscard]] Result<chunks::ChunkId> read_block(const OpenSnapshot& snapshot, uint32_t index,
                                                    MutableBytes to);
-  // What the client of an upload says of itself.
-  void note_progress(const std::string& name, unsigned percent);
   [[nodiscard]] Status complete_upload(const CloudSnapshot& snapshot,
                                        const snapshot::UploadClaim& claim);
   // Whether both come from one volume, or one from the other.
@@ -137,42 +145,67 @@ class CloudSnapshots {
     std::shared_ptr<const OpenSnapshot> snapshot;
     SteadyTime looked{};
   };
+  using Lock = std::unique_ptr<worker::PeerLock>;
+  using Sharings = std::map<std::string, PublicSharing>;  // by owner, as read during one call
+
   void keep_open(const std::string& id, Opened opened);
+  void close(const std::string& id);
   // Whether what was opened before is still there, and who may see it now.
   [[nodiscard]] Result<CloudNote> look_again(const OpenSnapshot& before);
-  // What is complete, as it is shown.
-  [[nodiscard]] CloudSnapshot shown(CloudSnapshot complete) const;
+  // As it is shown.
+  [[nodiscard]] CloudSnapshot completed(const snapshot::SnapshotInfo& info,
+                                        const CloudNote* note) const;
   // Of a volume, up to where its moment is awaited.
   [[nodiscard]] Result<CloudSnapshot> begin_named(const std::string& account,
                                                   const volume::VolumeInfo& volume,
                                                   const SnapshotWish& wish, bool& is_new);
-  [[nodiscard]] bool visible(const std::string& account, const CloudNote& note) const;
+  [[nodiscard]] bool visible(const std::string& account, const CloudNote& note,
+                             Sharings* read = nullptr) const;
   [[nodiscard]] CloudNote new_note(const std::string& account, const SnapshotWish& wish) const;
-  // Of one that has no manifest.
-  [[nodiscard]] CloudSnapshot unfinished(const std::string& name, const CloudNote& note);
   [[nodiscard]] Result<CloudSnapshot> begin_job(const volume::VolumeInfo& volume, CloudNote note,
                                                 std::shared_ptr<snapshot::CommonInstant> common);
-  // Its moment is past.
-  [[nodiscard]] Status wait_for_instant(const CloudSnapshot& made);
-  void take_back(const CloudSnapshot& made);
-  [[nodiscard]] std::optional<uint64_t> job_of(const std::string& name) const;
+  // What was made with the wish's token before. `alone` is held until the new one has its note.
   [[nodiscard]] Result<std::optional<CloudSnapshot>> find_token(const std::string& account,
-                                                                const SnapshotWish& wish);
-
+                                                                const SnapshotWish& wish,
+                                                                Lock& alone);
   [[nodiscard]] Result<CloudSnapshot> copy_encrypted(const std::string& account,
                                                      const CloudSnapshot& from,
                                                      const SnapshotWish& wish);
-  void note_job(const std::string& name, uint64_t job);
+
+  // Those without a manifest (cloud_pending.cc).
+  using BeginJob = std::function<Result<uint64_t>(const snapshot::JobTies& ties)>;
+  // Stores the note, and begins the job.
+  [[nodiscard]] Result<CloudSnapshot> run_job(const CloudNote& note, const BeginJob& begin);
+  void end_job(const std::string& name, const Status& outcome);
+  // Of this server.
+  [[nodiscard]] std::optional<snapshot::JobStatus> job_of(const std::string& name) const;
+  // Tells the other servers how far a job is, and learns if one has deleted it. True at its end.
+  [[nodiscard]] bool report(const std::string& name);
+  [[nodiscard]] static CloudSnapshot pending(const std::string& name, const CloudNote& note);
+  // Fills in how far it is.
+  [[nodiscard]] Result<bool> goes_on(CloudSnapshot& snapshot);
+  // Of one whose manifest the caller has not found. Nothing: it is gone.
+  [[nodiscard]] Result<std::optional<CloudSnapshot>> unfinished(const std::string& name,
+                                                                const CloudNote& note);
+  // Its moment is past.
+  [[nodiscard]] Status wait_for_instant(const CloudSnapshot& made);
+  [[nodiscard]] Status take_back(const CloudSnapshot& made);
+  // These two do what a dead server has left undone.
+  void bury(const std::string& name, const CloudNote& note, const std::string& problem);
+  void finish_deleting(const std::string& name, const CloudNote& note);
+  // Removes all that there is of it; under the lock of its job.
+  [[nodiscard]] Status purge(const std::string& name);
 
   const CloudGround ground_;
   CloudEncryption encryption_;
   CloudNotes notes_;
   PublicSharings sharings_;
-  std::mutex creating_;  // one that has a token at a time
   mutable std::mutex mutex_;
+  std::condition_variable job_ended_;
+  size_t jobs_running_ = 0;                           // under mutex_
   std::map<std::string, uint64_t> jobs_;              // by name; under mutex_
-  std::map<std::string, unsigned> progress_;          // of uploads, by name; under mutex_
   std::list<std::pair<std::string, Opened>> opened_;  // by id, last used first; under mutex_
+  Errands reports_;
 };
 
 }  // namespace strata::cloud

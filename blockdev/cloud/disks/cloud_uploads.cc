@@ -9,13 +9,17 @@
 namespace strata::cloud {
 namespace {
 
-// How old what is known of an open snapshot may be: whether it is there, and who may see it.
+// How old what is known of an open snapshot may be, where no other server can change it: whether it
+// is there, and who may see it.
 constexpr std::chrono::seconds kOpenFor{2};
+// A copy is an upload without blocks. If its server dies, it ends after this.
+constexpr std::chrono::minutes kCopyPatience{1};
 constexpr size_t kOpenMax = 8;
 constexpr size_t kOpenEntriesMax = 2 * kMiB;  // of their manifests together: 72 MiB
 
 Error upload_error(const Error& error) {
-  if (error.code == Code::kBusy) return cloud::error(cloud::kSnapshotLimit, error.message);
+  if (error.code == Code::kBusy && error.reason.empty())
+    return cloud::error(cloud::kSnapshotLimit, error.message);
   if (error.code == Code::kInvalidArgument) return cloud::error(cloud::kValue, error.message);
   return error;
 }
@@ -23,8 +27,10 @@ Error upload_error(const Error& error) {
 }  // namespace
 
 Result<std::optional<CloudSnapshot>> CloudSnapshots::find_token(const std::string& account,
-                                                                const SnapshotWish& wish) {
+                                                                const SnapshotWish& wish,
+                                                                Lock& alone) {
   if (wish.token.empty()) return std::optional<CloudSnapshot>();
+  TRY_ASSIGN(alone, ground_.peers().lock("snapshot-token/" + account + "/" + wish.token));
   TRY_ASSIGN(const auto all, list(account));
   for (const CloudSnapshot& one : all) {
     if (one.note.token != wish.token || one.note.owner != account) continue;
@@ -39,8 +45,8 @@ Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, u
                                                    const std::string& parent,
                                                    std::chrono::minutes patience,
                                                    const SnapshotWish& wish) {
-  const std::lock_guard one_at_a_time(creating_);
-  TRY_ASSIGN(auto same, find_token(account, wish));
+  Lock token;
+  TRY_ASSIGN(auto same, find_token(account, wish, token));
   if (same) return std::move(*same);
   std::string parent_name;
   std::string parent_key;
@@ -56,16 +62,18 @@ Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, u
   CloudNote note = new_note(account, wish);
   note.size_bytes = size_bytes;
   note.key = wish.data_key ? wish.data_key->master : parent_key;
-  TRY(notes_.put(note.id, note));
+  // First: a note without its upload is that of one that failed.
   const Status begun = ground_.uploads.begin({.name = note.id,
                                               .id = note.whole_id,
                                               .size_bytes = size_bytes,
                                               .patience = patience,
                                               .data_key = wish.data_key},
                                              parent_name);
-  if (begun.ok()) return unfinished(note.id, note);
-  (void)notes_.remove(note.id);
-  return upload_error(begun.error());
+  if (!begun.ok()) return upload_error(begun.error());
+  const Status noted = notes_.put(note.id, note);
+  if (noted.ok()) return pending(note.id, note);
+  (void)purge(note.id);
+  return noted.error();
 }
 
 Result<CloudSnapshot> CloudSnapshots::copy(const std::string& account, const std::string& id,
@@ -75,10 +83,9 @@ Result<CloudSnapshot> CloudSnapshots::copy(const std::string& account, const std
   TRY(check_not_archived(from));
   if (wish.data_key) return copy_encrypted(account, from, wish);
   TRY_ASSIGN(const CloudSnapshot begun,
-             begin_upload(account, from.size_bytes, id, std::chrono::minutes(10), wish));
+             begin_upload(account, from.size_bytes, id, kCopyPatience, wish));
   if (const Status done = ground_.uploads.complete(begun.name, {}); !done.ok()) {
-    (void)ground_.uploads.abandon(begun.name);
-    (void)notes_.remove(begun.name);
+    (void)purge(begun.name);
     return upload_error(done.error());
   }
   return find(account, begun.id);
@@ -94,26 +101,29 @@ Result<CloudSnapshot> CloudSnapshots::copy_encrypted(const std::string& account,
   CloudNote note = new_note(account, wish);
   note.size_bytes = from.size_bytes;
   note.key = wish.data_key->master;
-  TRY(notes_.put(note.id, note));
-  const auto job = ground_.snapshots.copy_encrypted(
-      from.name, own_place_name(),
-      {.name = note.id, .id = note.whole_id, .data_key = *wish.data_key});
-  if (!job.ok()) {
-    (void)notes_.remove(note.id);
-    return upload_error(job.error());
-  }
-  note_job(note.id, *job);
-  return unfinished(note.id, note);
+  return run_job(note, [&](const snapshot::JobTies& ties) -> Result<uint64_t> {
+    const auto job = ground_.snapshots.copy_encrypted(
+        from.name, own_place_name(),
+        {.name = note.id, .id = note.whole_id, .data_key = *wish.data_key, .ties = ties});
+    return job.ok() ? job : upload_error(job.error());
+  });
 }
 
 Result<CloudNote> CloudSnapshots::look_again(const OpenSnapshot& before) {
   const CloudSnapshot& known = before.snapshot;
   TRY_ASSIGN(const auto note, notes_.find(known.name));
-  // What is known of manifests is kept: none is read for this.
-  TRY_ASSIGN(const auto all, ground_.snapshots.list(own_place_name()));
-  const bool there = std::ranges::any_of(all, [&](const snapshot::SnapshotInfo& one) {
-    return one.name == known.name && one.id == known.note.whole_id;
-  });
+  bool there = false;
+  if (known.name == known.id) {
+    // No other snapshot ever has that name.
+    TRY_ASSIGN(snapshot::Repository * own, ground_.snapshots.repository(own_place_name()));
+    TRY_ASSIGN(there, own->store().has_manifest(known.name));
+  } else {
+    // What is known of manifests is kept: none is read for this.
+    TRY_ASSIGN(const auto all, ground_.snapshots.list(own_place_name()));
+    there = std::ranges::any_of(all, [&](const snapshot::SnapshotInfo& one) {
+      return one.name == known.name && one.id == known.note.whole_id;
+    });
+  }
   if (!there) return cloud::no_snapshot(known.id);
   CloudNote out = note ? *note : CloudNote();
   out.id = known.id;
@@ -126,41 +136,42 @@ Result<std::shared_ptr<const OpenSnapshot>> CloudSnapshots::open(const std::stri
                                                                  bool to_write) {
   const SteadyTime now = std::chrono::steady_clock::now();
   std::shared_ptr<const OpenSnapshot> before;
+  bool fresh = false;
   {
     const std::lock_guard lock(mutex_);
     const auto found =
         std::ranges::find_if(opened_, [&](const auto& one) { return one.first == id; });
-    if (found != opened_.end() && (found->second.snapshot->manifest == nullptr) == to_write &&
-        visible(account, found->second.snapshot->snapshot.note)) {
+    if (found != opened_.end() && (found->second.snapshot->manifest == nullptr) == to_write) {
       opened_.splice(opened_.begin(), opened_, found);
       before = found->second.snapshot;
-      if (now - found->second.looked < kOpenFor) return before;
-      // One looks again; the others go on meanwhile.
-      found->second.looked = now;
+      fresh = !ground_.peers().shared() && now - found->second.looked < kOpenFor;
     }
+  }
+  if (fresh && (to_write ? account == ground_.owner_of(before->snapshot.note)
+                         : visible(account, before->snapshot.note))) {
+    return before;
   }
   auto opened = std::make_shared<OpenSnapshot>();
   if (before && !to_write) {
     *opened = *before;
     const auto note = look_again(*before);
-    if (!note.ok() || !visible(account, *note)) {
-      const std::lock_guard lock(mutex_);
-      opened_.remove_if([&](const auto& one) { return one.first == id; });
-      return note.ok() ? cloud::no_snapshot(id) : note.error();
+    if (!note.ok()) {
+      close(id);
+      return note.error();
     }
+    if (!visible(account, *note)) return cloud::no_snapshot(id);
     opened->snapshot.note = *note;
   } else {
     TRY_ASSIGN(opened->snapshot, to_write ? find_own(account, id) : find(account, id));
-    const bool complete = opened->snapshot.state == SnapshotState::kCompleted;
-    if (complete == to_write || (to_write && !ground_.uploads.has(opened->snapshot.name))) {
+    const CloudSnapshot& found = opened->snapshot;
+    if (to_write ? !found.uploading : found.state != SnapshotState::kCompleted) {
       return cloud::error(cloud::kIncorrectState, to_write
                                                       ? "The snapshot is not one that is written."
                                                       : "The snapshot is not complete.");
     }
   }
   if (const Status readable = check_not_archived(opened->snapshot); !readable.ok()) {
-    const std::lock_guard lock(mutex_);
-    opened_.remove_if([&](const auto& one) { return one.first == id; });
+    close(id);
     return readable.error();
   }
   if (!to_write && !opened->manifest) {
@@ -170,6 +181,11 @@ Result<std::shared_ptr<const OpenSnapshot>> CloudSnapshots::open(const std::stri
   }
   keep_open(id, {opened, now});
   return std::shared_ptr<const OpenSnapshot>(std::move(opened));
+}
+
+void CloudSnapshots::close(const std::string& id) {
+  const std::lock_guard lock(mutex_);
+  opened_.remove_if([&](const auto& one) { return one.first == id; });
 }
 
 void CloudSnapshots::keep_open(const std::string& id, Opened opened) {
@@ -200,20 +216,13 @@ Result<chunks::ChunkId> CloudSnapshots::read_block(const OpenSnapshot& snapshot,
   return chunks::chunk_id(to);
 }
 
-void CloudSnapshots::note_progress(const std::string& name, unsigned percent) {
-  const std::lock_guard lock(mutex_);
-  if (progress_.size() < 2 * snapshot::kUploadsMax || progress_.contains(name)) {
-    progress_[name] = percent;
-  }
-}
-
 Status CloudSnapshots::complete_upload(const CloudSnapshot& snapshot,
                                        const snapshot::UploadClaim& claim) {
-  TRY(ground_.uploads.complete(snapshot.name, claim));
-  const std::lock_guard lock(mutex_);
-  progress_.erase(snapshot.name);
-  opened_.remove_if([&](const auto& one) { return one.first == snapshot.id; });
-  return {};
+  Status done = ground_.uploads.complete(snapshot.name, claim);
+  close(snapshot.id);
+  if (done.ok() || done.error().code != Code::kNotFound) return done;
+  // The same request may have come to another server, too.
+  return ground_.snapshots.show(snapshot.name, own_place_name()).ok() ? Status() : done;
 }
 
 Result<bool> CloudSnapshots::related(const chunks::Manifest& a, const chunks::Manifest& b) {
@@ -235,10 +244,8 @@ Result<bool> CloudSnapshots::related(const chunks::Manifest& a, const chunks::Ma
 }
 
 void CloudSnapshots::forget_all() {
-  sharings_.forget();
   const std::lock_guard lock(mutex_);
   jobs_.clear();
-  progress_.clear();
   opened_.clear();
 }
 

@@ -5,12 +5,9 @@
 #pragma once
 
 #include <functional>
-#include <map>
-#include <mutex>
 #include <string>
 
 #include "blockdev/snapshot/repository.h"
-#include "common/base/deadline.h"
 
 namespace strata::cloud {
 
@@ -25,24 +22,13 @@ class PublicSharings {
   using FindRepository = std::function<Result<snapshot::Repository*>()>;
   explicit PublicSharings(FindRepository repository) : repository_(std::move(repository)) {}
 
-  // What another server sets is known after some seconds. kBlocked while it cannot be read.
+  // kBlocked while it cannot be read.
   [[nodiscard]] PublicSharing of(const std::string& account) const;
   // Durable when it returns.
   [[nodiscard]] Status set(const std::string& account, PublicSharing sharing);
-  // Everything is read anew.
-  void forget() {
-    const std::lock_guard lock(mutex_);
-    known_.clear();
-  }
 
  private:
-  struct Known {
-    PublicSharing sharing = PublicSharing::kBlocked;
-    SteadyTime looked{};
-  };
   const FindRepository repository_;
-  mutable std::mutex mutex_;
-  mutable std::map<std::string, Known> known_;  // by account; under mutex_
 };
 
 }  // namespace strata::cloud

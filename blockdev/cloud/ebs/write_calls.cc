@@ -183,14 +183,11 @@ Result<front::Answer> put_snapshot_block(const EbsCall& call) {
   if (as_text(id.hash) != claimed) {
     return ebs_error(ebs::kBlock, "The checksum is not that of the block.");
   }
-  if (const std::string* const progress = fields.find("x-amz-progress")) {
-    const auto percent = parse_u64(*progress);
-    if (!percent || *percent > 100) {
-      return ebs_error(ebs::kValue, "x-amz-Progress is from 0 to 100.");
-    }
-    call.snapshots.note_progress(open->snapshot.name, static_cast<unsigned>(*percent));
-  }
-  TRY(call.snapshots.ground().uploads.put(open->snapshot.name, index, id, as_bytes(body)));
+  const std::string* const progress = fields.find("x-amz-progress");
+  const std::optional<uint64_t> percent = progress != nullptr ? parse_u64(*progress) : 0;
+  if (!percent || *percent > 100) return ebs_error(ebs::kValue, "x-amz-Progress is from 0 to 100.");
+  TRY(call.snapshots.ground().uploads.put(open->snapshot.name, index, id, as_bytes(body),
+                                          static_cast<unsigned>(*percent)));
   front::Answer out = front::empty_answer(201);
   out.head.fields.add("x-amz-checksum", codec::to_base64(claimed));
   out.head.fields.add("x-amz-checksum-algorithm", "SHA256");
@@ -213,8 +210,10 @@ Result<front::Answer> complete_snapshot(const EbsCall& call) {
   TRY(call.allow("ebs:CompleteSnapshot", &found));
   const bool uploaded = found.note.source.empty() && !found.note.request.empty();
   if (!found.complete || !uploaded) {
-    TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot, true));
-    TRY(call.snapshots.complete_upload(open->snapshot, claim));
+    if (!found.uploading) {
+      return cloud::error(cloud::kIncorrectState, "The snapshot is not one that is written.");
+    }
+    TRY(call.snapshots.complete_upload(found, claim));
   }
   return ebs_answer(202, R"({"Status":"completed"})");
 }

@@ -232,9 +232,9 @@ Status deregister_image(Ec2Call& call) {
   call.xml.open("deleteSnapshotResultSet");
   for (const ImageDevice& one : image.facts().devices) {
     // One that another image needs stays.
-    const auto user = call.images.user_of(one.snapshot);
-    const bool needed = !user.ok() || !user->empty();
-    const bool gone = !needed && call.snapshots.remove(call.account(), one.snapshot).ok();
+    const Status removed = call.images.remove_snapshot(call.account(), one.snapshot);
+    const bool gone = removed.ok();
+    const bool needed = !gone && removed.error().reason == cloud::kSnapshotInUse;
     call.xml.open("item").element("snapshotId", one.snapshot);
     call.xml.element("returnCode", gone ? "success" : needed ? "skipped" : "internal-error");
     call.xml.close();

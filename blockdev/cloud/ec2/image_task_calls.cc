@@ -89,7 +89,7 @@ void write_export(const Ec2Call& call, const ImageTask& task) {
 // Those that the call names, or all.
 Status describe_tasks(Ec2Call& call, bool import, const char* ids_parameter, const char* set) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kTaskFilters));
-  std::vector<ImageTask> all = call.tasks.list(call.account(), import);
+  TRY_ASSIGN(std::vector<ImageTask> all, call.tasks.list(call.account(), import));
   const std::vector<std::string> wanted = call.list(ids_parameter);
   for (const std::string& id : wanted) {
     if (std::ranges::find(all, id, &ImageTask::id) != all.end()) continue;

@@ -172,12 +172,7 @@ Status copy_snapshot(Ec2Call& call) {
 
 Status delete_snapshot(Ec2Call& call) {
   TRY_ASSIGN(const std::string id, call.need("SnapshotId"));
-  TRY_ASSIGN(const std::string image, call.images.user_of(id));
-  if (!image.empty()) {
-    return cloud::error(cloud::kSnapshotInUse,
-                        "The snapshot " + id + " is currently in use by " + image);
-  }
-  TRY(call.snapshots.remove(call.account(), id));
+  TRY(call.images.remove_snapshot(call.account(), id));
   call.xml.element("return", true);
   return {};
 }

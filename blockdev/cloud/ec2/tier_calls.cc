@@ -53,11 +53,7 @@ Status modify_snapshot_tier(Ec2Call& call) {
   if (found.state != SnapshotState::kCompleted) {
     return cloud::error(cloud::kIncorrectState, "The snapshot '" + id + "' is not complete.");
   }
-  TRY_ASSIGN(const std::string image, call.images.user_of(id));
-  if (!image.empty()) {
-    return cloud::error(cloud::kSnapshotInUse,
-                        "The snapshot " + id + " is currently in use by " + image);
-  }
+  TRY_ASSIGN(const auto unused, call.images.hold_unused(id));
   const int64_t now = call.ground().now_ms();
   const auto archive = [&](CloudNote& note) -> Status {
     if (!note.shared_with.empty() || note.tiering.is_archived(now)) {

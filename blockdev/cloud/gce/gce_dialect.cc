@@ -39,17 +39,18 @@ bool is_uuid(std::string_view text) {
          text.find_first_not_of("0-") != std::string_view::npos;
 }
 
-// What a request that came before with the same id was answered; nothing if it is the first.
-Result<std::optional<json>> answered_before(const GceCall& call) {
+// A request that comes again with the same id, to whichever server, gets the first one's operation.
+Result<json> run_once(const GceCall& call) {
   const std::string id(call.query.get("requestId"));
-  if (id.empty() || call.method.verb == "GET") return std::optional<json>();
+  if (id.empty() || call.method.verb == "GET") return call.method.run(call);
   if (!is_uuid(id)) return gce_invalid("requestId", id, "A UUID is expected.");
-  const auto before = call.ground.operations.find_request(call.account(), id);
-  if (!before) return std::optional<json>();
+  TRY_ASSIGN(const auto alone, call.disks().peers().lock("request/" + call.account() + "/" + id));
+  TRY_ASSIGN(const auto before, call.ground.operations.find_request(call.account(), id));
+  if (!before) return call.method.run(call);
   if (before->digest != call.digest()) {
     return gce_invalid("requestId", id, "It was used before for another request.");
   }
-  return std::optional<json>(operation_json(call, *before));
+  return operation_json(call, awaited(call, *before, {}));
 }
 
 }  // namespace
@@ -109,9 +110,7 @@ class GceDialect::Steps final : public CloudSteps {
     const GceCall call{ground_, method, address,         route_.project, route_.names,
                        body,    query,  request_.caller, connection_};
     if (method.action.find(":Describe") != std::string_view::npos) TRY(call.may("*", "*"));
-    TRY_ASSIGN(auto before, answered_before(call));
-    if (before) return std::move(*before);
-    return method.run(call);
+    return run_once(call);
   }
 
   Result<front::Answer> work() override {
@@ -135,7 +134,7 @@ class GceDialect::Steps final : public CloudSteps {
 
 GceDialect::GceDialect(CloudVolumes& volumes, CloudSnapshots& snapshots, CloudImages& images,
                        const std::string& region, Wiring wiring)
-    : operations_(snapshots.ground().random),
+    : operations_(snapshots.ground()),
       ground_{volumes, snapshots, images, operations_, region, google_region(region) + "-b"},
       wiring_(std::move(wiring)) {}
 

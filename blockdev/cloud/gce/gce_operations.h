@@ -1,9 +1,10 @@
 // GceOperations: what Google calls operations: each change has one, by which clients ask how far it
 // is, and find the answer of a request that they send again.
 //
-// The last ones are kept, until the server stops. Thread rule: any thread.
+// The last ones are kept in the store, for all its servers. Thread rule: any thread that may block.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <mutex>
@@ -12,7 +13,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/random.h"
+#include "blockdev/cloud/disks/cloud_ground.h"
+#include "blockdev/cloud/disks/cloud_records.h"
 
 namespace strata::cloud {
 
@@ -39,27 +41,40 @@ struct GceOperation {
 
 class GceOperations {
  public:
-  explicit GceOperations(RandomSource& random) : random_(random) {}
+  // The ground outlives this.
+  explicit GceOperations(const CloudGround& ground);
 
+  // Never fails, since its change has happened: one that cannot be stored, as on a full disk, is
+  // known to this server only.
   GceOperation add(GceOperation operation);
   // Of the account in the project; the newest last.
-  [[nodiscard]] std::vector<GceOperation> list(const std::string& account,
-                                               const std::string& project) const;
-  // The newest of the account that came with this requestId.
-  [[nodiscard]] std::optional<GceOperation> find_request(const std::string& account,
-                                                         const std::string& request) const;
-  // How it stands now.
-  void update(const GceOperation& operation);
-  bool remove(const std::string& name);
+  [[nodiscard]] Result<std::vector<GceOperation>> list(const std::string& account,
+                                                       const std::string& project);
+  [[nodiscard]] Result<std::optional<GceOperation>> find_name(const std::string& account,
+                                                              const std::string& name);
+  // The one that came with this requestId.
+  [[nodiscard]] Result<std::optional<GceOperation>> find_request(const std::string& account,
+                                                                 const std::string& request);
+  // It has ended so, unless another call has said otherwise first; how it has.
+  [[nodiscard]] GceOperation end(GceOperation operation);
+  [[nodiscard]] Status remove(const std::string& name);
+  // Somebody else has emptied the store.
   void clear() {
     const std::lock_guard lock(mutex_);
-    operations_.clear();
+    unstored_.clear();
   }
 
  private:
-  RandomSource& random_;
-  mutable std::mutex mutex_;
-  std::deque<GceOperation> operations_;  // under mutex_
+  [[nodiscard]] Result<std::optional<GceOperation>> find(const std::string& account,
+                                                         const std::string& digits);
+  // Removes the oldest.
+  [[nodiscard]] Status trim();
+
+  const CloudGround& ground_;
+  CloudRecords<GceOperation> stored_;
+  std::atomic<uint64_t> added_{0};
+  std::mutex mutex_;
+  std::deque<GceOperation> unstored_;  // under mutex_
 };
 
 }  // namespace strata::cloud

@@ -5,6 +5,7 @@
 #include "blockdev/cloud/gce/gce_lists.h"
 #include "blockdev/cloud/gce/gce_methods.h"
 #include "blockdev/cloud/gce/operation_resource.h"
+#include "common/base/parse.h"
 #include "common/base/wait_until.h"
 
 namespace strata::cloud {
@@ -19,10 +20,17 @@ std::string operation_zone(const GceCall& call) {
   return call.method.path.starts_with("zones/") ? call.names.front() : std::string();
 }
 
+// The store does not answer now: that says nothing of the operation.
+bool may_pass(const Error& error) {
+  return error.code == Code::kBusy || error.code == Code::kClosed || error.code == Code::kTimeout ||
+         error.code == Code::kIo;
+}
+
 // Both: whether it has ended. They note in the operation how far it is, or why it failed.
 bool snapshot_ended(const GceCall& call, GceOperation& operation) {
   const auto snapshot = call.ground.snapshots.find(call.account(), operation.snapshot);
   if (!snapshot.ok()) {
+    if (may_pass(snapshot.error())) return false;
     operation.problem = "The snapshot was deleted, or cannot be read: " + snapshot.error().message;
   } else if (snapshot->state == SnapshotState::kPending) {
     operation.percent = snapshot->percent;
@@ -39,6 +47,7 @@ bool snapshot_ended(const GceCall& call, GceOperation& operation) {
 bool clone_ended(const GceCall& call, GceOperation& operation) {
   const auto clone = call.ground.volumes.find(call.account(), operation.snapshot);
   if (!clone.ok()) {
+    if (may_pass(clone.error())) return false;
     operation.problem = "The disk was deleted, or cannot be read: " + clone.error().message;
     return true;
   }
@@ -54,18 +63,20 @@ GceOperation looked_at(const GceCall& call, GceOperation operation) {
     return operation;
   operation.percent = 100;
   operation.ended_ms = call.disks().now_ms();
-  call.ground.operations.update(operation);
-  return operation;
+  return call.ground.operations.end(std::move(operation));
 }
 
 Result<GceOperation> named_operation(const GceCall& call) {
   const std::string zone = operation_zone(call);
   const std::string& name = call.names.back();
-  for (const GceOperation& one : call.ground.operations.list(call.account(), call.project)) {
-    if (one.zone == zone && (one.name == name || std::to_string(one.id) == name)) {
-      return looked_at(call, one);
-    }
+  TRY_ASSIGN(auto found, call.ground.operations.find_name(call.account(), name));
+  if (const auto id = parse_u64(name)) {
+    TRY_ASSIGN(const auto all, call.ground.operations.list(call.account(), call.project));
+    const auto numbered = std::ranges::find(all, *id, &GceOperation::id);
+    if (numbered != all.end()) found = *numbered;
   }
+  if (found && found->project == call.project && found->zone == zone)
+    return looked_at(call, *found);
   return gce_not_found(call.path(zone, "operations", name));
 }
 
@@ -122,7 +133,8 @@ GceAnswer wait_for_operation(const GceCall& call) {
 GceAnswer list_operations(const GceCall& call) {
   const std::string zone = operation_zone(call);
   std::vector<json> out;
-  for (const GceOperation& one : call.ground.operations.list(call.account(), call.project)) {
+  TRY_ASSIGN(const auto all, call.ground.operations.list(call.account(), call.project));
+  for (const GceOperation& one : all) {
     if (one.zone == zone) out.push_back(operation_json(call, looked_at(call, one)));
   }
   const std::string place = zone.empty() ? "global" : "zones/" + zone;
@@ -132,7 +144,8 @@ GceAnswer list_operations(const GceCall& call) {
 
 GceAnswer list_all_operations(const GceCall& call) {
   std::vector<json> out;
-  for (const GceOperation& one : call.ground.operations.list(call.account(), call.project)) {
+  TRY_ASSIGN(const auto all, call.ground.operations.list(call.account(), call.project));
+  for (const GceOperation& one : all) {
     out.push_back(operation_json(call, looked_at(call, one)));
   }
   return gce_list_of_all(call, "compute#operationAggregatedList", "operations", std::move(out));
@@ -140,7 +153,7 @@ GceAnswer list_all_operations(const GceCall& call) {
 
 GceAnswer delete_operation(const GceCall& call) {
   TRY_ASSIGN(const GceOperation found, named_operation(call));
-  (void)call.ground.operations.remove(found.name);
+  TRY(call.ground.operations.remove(found.name));
   return json();  // 204
 }
 

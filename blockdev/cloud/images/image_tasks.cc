@@ -1,33 +1,49 @@
 #include "blockdev/cloud/images/image_tasks.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "blockdev/cloud/images/task_record.h"
 #include "common/base/log.h"
 #include "common/base/parse.h"
-#include "common/codec/json.h"
 #include "common/io/set_aside.h"
 
 namespace strata::cloud {
 namespace {
 
+constexpr std::string_view kTasksPrefix = "image-tasks/";
 constexpr std::string_view kTasksFile = "image-tasks.json";
 constexpr size_t kTasksBytesMax = 4 * kMiB;
 constexpr unsigned kAll = 100;
+// For tasks whose server has died.
+constexpr std::chrono::seconds kTaskLookEvery{5};
+// The errand that is no task's.
+constexpr const char* kLookErrand = "look";
 
 Error unknown_task(const std::string& id) {
   return {Code::kNotFound, cloud::kNoImportTask,
           "The task '" + id.substr(0, 64) + "' does not exist."};
 }
 
+std::string task_lock(const std::string& id) {
+  return "image-task/" + id;
+}
+
 }  // namespace
+
+ImageTasks::ImageTasks(CloudSnapshots& snapshots, const BucketFiles& files)
+    : snapshots_(snapshots),
+      files_(files),
+      path_(io::join_path(snapshots.ground().data, std::string(kTasksFile))),
+      stored_([this] { return snapshots_.ground().snapshots.repository(own_place_name()); },
+              std::string(kTasksPrefix), {encode_task, decode_task}),
+      errands_([this](const std::string& errand) {
+        return errand == kLookErrand ? look() : report(errand);
+      }) {}
 
 Result<std::unique_ptr<ImageTasks>> ImageTasks::open(CloudSnapshots& snapshots,
                                                      const BucketFiles& files) {
-  std::unique_ptr<ImageTasks> self(new ImageTasks(
-      snapshots, files, io::join_path(snapshots.ground().data, std::string(kTasksFile))));
+  std::unique_ptr<ImageTasks> self(new ImageTasks(snapshots, files));
   if (const Status loaded = self->load(); !loaded.ok()) {
     TRY(io::set_aside(snapshots.ground().files, self->path_, loaded.error()));
   }
@@ -37,150 +53,213 @@ Result<std::unique_ptr<ImageTasks>> ImageTasks::open(CloudSnapshots& snapshots,
 Status ImageTasks::load() {
   const auto bytes = io::read_file(snapshots_.ground().files, path_, kTasksBytesMax);
   if (!bytes.ok()) return bytes.error().code == Code::kNotFound ? Status() : bytes.error();
-  TRY_ASSIGN(const std::vector<ImageTask> all, decode_tasks(*bytes));
-  for (const ImageTask& one : all) tasks_.emplace(one.id, one);
+  TRY_ASSIGN(const std::vector<ImageTask> all, decode_task_list(*bytes));
+  for (const ImageTask& one : all) unstored_.emplace(one.id, one);
+  has_file_ = true;
   return {};
-}
-
-Status ImageTasks::change_to(Tasks next) {
-  std::vector<const ImageTask*> ended;
-  for (const auto& [id, task] : next) {
-    if (task.state != TaskState::kActive) ended.push_back(&task);
-  }
-  std::ranges::sort(ended, {}, [](const ImageTask* one) { return one->made_ms; });
-  for (size_t i = 0; i + kEndedTasksKept < ended.size(); ++i) next.erase(std::string(ended[i]->id));
-  std::vector<ImageTask> all;
-  all.reserve(next.size());
-  for (const auto& [id, task] : next) all.push_back(task);
-  const std::string text = encode_tasks(all);
-  TRY(io::write_file_atomic(snapshots_.ground().files, path_, as_bytes(text)));
-  tasks_ = std::move(next);
-  return {};
-}
-
-Status ImageTasks::edit(const std::string& id, const std::function<void(ImageTask&)>& change) {
-  const std::lock_guard lock(mutex_);
-  Tasks next = tasks_;
-  const auto found = next.find(id);
-  if (found == next.end()) return unknown_task(id);
-  change(found->second);
-  return change_to(std::move(next));
-}
-
-void ImageTasks::end(const std::string& id, const std::function<void(ImageTask&)>& change) {
-  const std::lock_guard lock(mutex_);
-  const auto found = tasks_.find(id);
-  if (found == tasks_.end()) return;
-  change(found->second);
-  if (const Status noted = change_to(tasks_); !noted.ok()) {
-    log::error("images.task_not_noted", {{"task", id}, {"error", noted.error().message}});
-  }
 }
 
 void ImageTasks::start() {
-  std::vector<std::string> left;
-  {
-    const std::lock_guard lock(mutex_);
-    for (const auto& [id, task] : tasks_) {
-      if (task.state == TaskState::kActive) left.push_back(id);
-    }
-  }
-  for (const std::string& id : left) {
-    const Status runs = run(id);
-    if (runs.ok()) continue;
-    log::warning("images.task_not_resumed", {{"task", id}, {"error", runs.error().message}});
-    end(id, [&](ImageTask& task) {
-      task.state = TaskState::kFailed;
-      task.problem = runs.error().message;
-    });
-  }
+  errands_.add(kLookErrand);
 }
 
 void ImageTasks::stop() {
   stopping_.store(true);
+  errands_.stop();
   running_.stop();
 }
 
 Status ImageTasks::clear() {
+  errands_.clear();
   running_.clear();
   const std::lock_guard lock(mutex_);
   jobs_.clear();
-  return tasks_.empty() ? Status() : change_to({});
+  unstored_.clear();
+  return std::exchange(has_file_, false) ? snapshots_.ground().files.remove_file(path_) : Status();
 }
 
-Status ImageTasks::run(const std::string& id) {
-  // The job waits for the lock, so that it is known before it ends.
-  const std::lock_guard lock(mutex_);
-  const auto job = running_.begin(
-      id, [this, id](snapshot::JobProgress& progress) { return work(id, progress); });
-  if (!job.ok()) return job.error();
-  jobs_[id] = *job;
+Result<ImageTasks::Tasks> ImageTasks::all() {
+  std::unique_lock lock(mutex_);
+  Tasks out = unstored_;
+  lock.unlock();
+  TRY_ASSIGN(const auto stored, stored_.all());
+  for (const auto& [id, task] : stored) {
+    const auto [at, added] = out.emplace(id, *task);
+    if (!added && task->state != TaskState::kActive) at->second = *task;
+  }
+  return out;
+}
+
+void ImageTasks::keep(const ImageTask& task) {
+  {
+    const std::lock_guard lock(mutex_);
+    unstored_[task.id] = task;
+  }
+  errands_.add(kLookErrand);
+}
+
+Status ImageTasks::store_kept() {
+  std::unique_lock lock(mutex_);
+  const Tasks kept = unstored_;
+  lock.unlock();
+  for (const auto& one : kept) {
+    const auto first_end_stays = [&one](ImageTask& task) {
+      if (task.state == TaskState::kActive && one.second.state != task.state) task = one.second;
+      return Status();
+    };
+    TRY(stored_.update(one.first, first_end_stays, &one.second));
+  }
+  lock.lock();
+  for (const auto& [id, task] : kept) unstored_.erase(id);
+  if (!has_file_) return {};
+  TRY(snapshots_.ground().files.remove_file(path_));
+  has_file_ = false;
   return {};
 }
 
-Result<ImageTask> ImageTasks::begin(ImageTask wanted, bool import) {
-  {
-    const std::lock_guard lock(mutex_);
-    for (const auto& [id, task] : tasks_) {
-      const bool same = !wanted.token.empty() && task.token == wanted.token &&
-                        task.account == wanted.account && task.is_import() == import;
-      if (!same) continue;
-      if (task.request == wanted.request) return task;
-      return cloud::error(cloud::kOtherParameters,
-                          "The client token was used before with other parameters.");
-    }
-    wanted.id = cloud_id(import ? kImportPrefix : kExportPrefix, snapshots_.ground().random_id());
-    wanted.made_ms = snapshots_.ground().now_ms();
-    if (!import) {
-      wanted.file.key =
-          wanted.prefix + wanted.id + "." + ascii_lower(image::format_name(wanted.format));
-    }
-    Tasks next = tasks_;
-    next.emplace(wanted.id, wanted);
-    TRY(change_to(std::move(next)));
+bool ImageTasks::look() {
+  const SteadyTime now = std::chrono::steady_clock::now();
+  if (now < next_look_) return false;
+  if (store_kept().ok() && resume().ok() && !snapshots_.ground().peers().shared()) return true;
+  next_look_ = now + kTaskLookEvery;
+  return false;
+}
+
+Status ImageTasks::resume() {
+  worker::Peers& peers = snapshots_.ground().peers();
+  TRY_ASSIGN(const Tasks tasks, all());
+  for (const auto& [id, task] : tasks) {
+    if (task.state != TaskState::kActive) continue;
+    TRY_ASSIGN(const bool goes_on, peers.is_locked(task_lock(id)));
+    if (goes_on) continue;
+    TRY_ASSIGN(auto mine, peers.lock(task_lock(id), {}));
+    TRY(run(id, std::move(mine)));
   }
-  if (const Status runs = run(wanted.id); !runs.ok()) {
-    const std::lock_guard lock(mutex_);
-    Tasks next = tasks_;
-    next.erase(wanted.id);
-    TRY(change_to(std::move(next)));
+  return {};
+}
+
+Status ImageTasks::run(const std::string& id, std::shared_ptr<worker::PeerLock> mine) {
+  std::unique_lock lock(mutex_);
+  TRY_ASSIGN(const uint64_t job,
+             running_.begin(id, [this, id, mine](snapshot::JobProgress& progress) {
+               auto done = work(id, *mine, progress);
+               const std::lock_guard known(mutex_);
+               jobs_.erase(id);
+               return done;
+             }));
+  jobs_[id] = job;
+  lock.unlock();
+  if (snapshots_.ground().peers().shared()) errands_.add(id);
+  return {};
+}
+
+std::optional<unsigned> ImageTasks::percent_here(const std::string& id) const {
+  const std::lock_guard lock(mutex_);
+  const auto job = jobs_.find(id);
+  if (job == jobs_.end()) return std::nullopt;
+  const auto status = running_.show(job->second);
+  if (!status.ok() || status->total_bytes == 0) return 0;
+  return static_cast<unsigned>(
+      std::min<uint64_t>(status->done_bytes * kAll / status->total_bytes, kAll - 1));
+}
+
+void ImageTasks::cancel_here(const std::string& id) {
+  const std::lock_guard lock(mutex_);
+  const auto job = jobs_.find(id);
+  if (job != jobs_.end()) (void)running_.cancel(job->second);
+}
+
+bool ImageTasks::report(const std::string& id) {
+  const std::optional<unsigned> percent = percent_here(id);
+  if (!percent) return true;
+  const auto task = stored_.find(id);
+  if (!task.ok()) return false;
+  if (*task == nullptr || (*task)->state != TaskState::kActive) {
+    cancel_here(id);
+    return true;
+  }
+  if (*percent <= (*task)->percent) return false;
+  (void)stored_.update(id, [&percent](ImageTask& going) {
+    going.percent = *percent;
+    return Status();
+  });
+  return false;
+}
+
+void ImageTasks::trim(const Tasks& tasks) {
+  std::vector<const ImageTask*> ended;
+  for (const auto& [id, task] : tasks) {
+    if (task.state != TaskState::kActive) ended.push_back(&task);
+  }
+  std::ranges::sort(ended, {}, &ImageTask::made_ms);
+  for (size_t i = 0; i + kEndedTasksKept < ended.size(); ++i) (void)stored_.remove(ended[i]->id);
+}
+
+Result<ImageTask> ImageTasks::begin(ImageTask wanted, bool import) {
+  const CloudGround& ground = snapshots_.ground();
+  std::unique_ptr<worker::PeerLock> token;
+  if (!wanted.token.empty()) {
+    TRY_ASSIGN(token, ground.peers().lock("task-token/" + wanted.account + "/" + wanted.token));
+  }
+  TRY_ASSIGN(const Tasks tasks, all());
+  for (const auto& [id, task] : tasks) {
+    const bool same = token && task.token == wanted.token && task.account == wanted.account &&
+                      task.is_import() == import;
+    if (!same) continue;
+    if (task.request == wanted.request) return task;
+    return cloud::error(cloud::kOtherParameters,
+                        "The client token was used before with other parameters.");
+  }
+  trim(tasks);
+  wanted.id = cloud_id(import ? kImportPrefix : kExportPrefix, ground.random_id());
+  wanted.made_ms = ground.now_ms();
+  if (!import) {
+    wanted.file.key =
+        wanted.prefix + wanted.id + "." + ascii_lower(image::format_name(wanted.format));
+  }
+  TRY_ASSIGN(const std::shared_ptr<worker::PeerLock> mine,
+             ground.peers().lock(task_lock(wanted.id)));
+  TRY(stored_.put(wanted.id, wanted));
+  if (const Status runs = run(wanted.id, mine); !runs.ok()) {
+    TRY(stored_.remove(wanted.id));
     return cloud::error(cloud::kTaskLimit, runs.error().message);
   }
   return wanted;
 }
 
-std::vector<ImageTask> ImageTasks::list(const std::string& account, bool import) const {
-  const std::lock_guard lock(mutex_);
+Result<std::vector<ImageTask>> ImageTasks::list(const std::string& account, bool import) {
+  TRY_ASSIGN(Tasks tasks, all());
   std::vector<ImageTask> out;
-  for (const auto& [id, task] : tasks_) {
+  for (auto& [id, task] : tasks) {
     if (task.account != account || task.is_import() != import) continue;
-    out.push_back(task);
-    const auto job = jobs_.find(id);
-    if (task.state != TaskState::kActive || job == jobs_.end()) continue;
-    const auto status = running_.show(job->second);
-    if (!status.ok() || status->total_bytes == 0) continue;
-    out.back().percent = static_cast<unsigned>(
-        std::min<uint64_t>(status->done_bytes * kAll / status->total_bytes, kAll - 1));
+    // With other servers all show what is stored, so that progress never goes back.
+    if (!snapshots_.ground().peers().shared()) task.percent = percent_here(id).value_or(0);
+    out.push_back(std::move(task));
   }
   std::ranges::sort(out, {}, [](const ImageTask& one) { return std::pair(one.made_ms, one.id); });
   return out;
 }
 
 Result<ImageTask> ImageTasks::cancel(const std::string& account, const std::string& id) {
+  if (!is_cloud_id(kImportPrefix, id) && !is_cloud_id(kExportPrefix, id)) return unknown_task(id);
+  TRY(store_kept());
   ImageTask before;
-  {
-    const std::lock_guard lock(mutex_);
-    const auto found = tasks_.find(id);
-    if (found == tasks_.end() || found->second.account != account) return unknown_task(id);
-    before = found->second;
+  const Status marked = stored_.update(id, [&](ImageTask& task) -> Status {
+    if (task.account != account) return unknown_task(id);
+    if (task.state != TaskState::kActive) {
+      return cloud::error(cloud::kIncorrectState, "The task " + id + " has ended.");
+    }
+    before = task;
+    task.state = TaskState::kCancelled;
+    return {};
+  });
+  if (!marked.ok())
+    return marked.error().code == Code::kNotFound ? unknown_task(id) : marked.error();
+  cancel_here(id);
+  // Its server may be dead.
+  if (before.is_import() && !before.snapshot.empty()) {
+    (void)snapshots_.remove(account, before.snapshot);
   }
-  if (before.state != TaskState::kActive) {
-    return cloud::error(cloud::kIncorrectState, "The task " + id + " has ended.");
-  }
-  TRY(edit(id, [](ImageTask& task) { task.state = TaskState::kCancelled; }));
-  const std::lock_guard lock(mutex_);
-  const auto job = jobs_.find(id);
-  if (job != jobs_.end()) (void)running_.cancel(job->second);
   return before;
 }
 

@@ -1,9 +1,10 @@
 // ImageTasks: snapshots that are made of images in buckets, and images that are made of snapshots.
 //
-// What is under way goes on, from its beginning, when the server starts again. The list of tasks is
-// DATA/image-tasks.json, replaced as a whole and durable when a method returns; the last
-// kEndedTasksKept that have ended stay on it. The reasons of errors are EC2's codes. Thread rule:
-// opened, started and stopped by one thread; then from any thread that may block.
+// Tasks are records in the store; the last kEndedTasksKept that have ended stay. The server that
+// works on one holds its lock. One whose server has stopped or died begins again: on another server
+// of the store, or at the next start. The reasons of errors are EC2's codes.
+//
+// Thread rule: opened, started and stopped by one thread; then from any thread that may block.
 #pragma once
 
 #include <map>
@@ -51,55 +52,70 @@ struct ImageTask {
 
 class ImageTasks {
  public:
-  // What is handed in outlives this. A list that cannot be read is set aside.
+  // What is handed in outlives this. The list that older releases kept in the data folder is
+  // taken over, or set aside if it cannot be read.
   [[nodiscard]] static Result<std::unique_ptr<ImageTasks>> open(CloudSnapshots& snapshots,
                                                                 const BucketFiles& files);
   ~ImageTasks() { stop(); }
   ImageTasks(const ImageTasks&) = delete;
   ImageTasks& operator=(const ImageTasks&) = delete;
 
-  // Goes on with what the server before left.
+  // Goes on with what other servers, or the one before, have left.
   void start();
   // Ends what is under way; the next start() begins it again.
   void stop();
-  // Ends what is under way, and forgets every task.
+  // Ends what is under way, before somebody else empties the store.
   [[nodiscard]] Status clear();
 
   // The caller may read or write the file; what is missing of the task is filled in. kBusy when too
   // many are under way.
   [[nodiscard]] Result<ImageTask> begin(ImageTask wanted, bool import);
   // Newest last.
-  [[nodiscard]] std::vector<ImageTask> list(const std::string& account, bool import) const;
+  [[nodiscard]] Result<std::vector<ImageTask>> list(const std::string& account, bool import);
   // What it was before. kIncorrectState for one that has ended.
   [[nodiscard]] Result<ImageTask> cancel(const std::string& account, const std::string& id);
 
   [[nodiscard]] const BucketFiles& files() const noexcept { return files_; }
 
  private:
-  ImageTasks(CloudSnapshots& snapshots, const BucketFiles& files, std::string path)
-      : snapshots_(snapshots), files_(files), path_(std::move(path)) {}
+  ImageTasks(CloudSnapshots& snapshots, const BucketFiles& files);
   using Tasks = std::map<std::string, ImageTask>;  // by id
 
   [[nodiscard]] Status load();
-  [[nodiscard]] Status change_to(Tasks next);  // under mutex_
-  [[nodiscard]] Status edit(const std::string& id, const std::function<void(ImageTask&)>& change);
-  // As edit(), but clients see the change even if it cannot be stored, as on a full disk.
-  void end(const std::string& id, const std::function<void(ImageTask&)>& change);
-  [[nodiscard]] Status run(const std::string& id);
-  // On the job's thread.
-  [[nodiscard]] Result<std::string> work(const std::string& id, snapshot::JobProgress& progress);
-  [[nodiscard]] Status import_disk(const ImageTask& task, snapshot::JobProgress& progress);
+  [[nodiscard]] Result<Tasks> all();
+  // Clients of this server see it so until it can be stored, as on a full disk.
+  void keep(const ImageTask& task);
+  [[nodiscard]] Status store_kept();
+  void trim(const Tasks& tasks);
+  // The errands; whether they are done. The first finds tasks that nobody works on. The second
+  // tells the other servers how far one is, and learns if it was cancelled there.
+  [[nodiscard]] bool look();
+  [[nodiscard]] bool report(const std::string& id);
+  [[nodiscard]] Status resume();
+  [[nodiscard]] Status run(const std::string& id, std::shared_ptr<worker::PeerLock> mine);
+  // Nothing: this server does not work on it.
+  [[nodiscard]] std::optional<unsigned> percent_here(const std::string& id) const;
+  void cancel_here(const std::string& id);
+
+  // On the job's thread (task_work.cc).
+  [[nodiscard]] Result<std::string> work(const std::string& id, const worker::PeerLock& mine,
+                                         snapshot::JobProgress& progress);
+  [[nodiscard]] Status import_disk(ImageTask& task, snapshot::JobProgress& progress);
   [[nodiscard]] Status copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
                                  snapshot::JobProgress& progress);
-  [[nodiscard]] Status export_disk(const ImageTask& task, snapshot::JobProgress& progress);
+  [[nodiscard]] Status export_disk(ImageTask& task, snapshot::JobProgress& progress);
 
   CloudSnapshots& snapshots_;
   const BucketFiles& files_;
   const std::string path_;
+  CloudRecords<ImageTask> stored_;
   mutable std::mutex mutex_;
-  Tasks tasks_;                           // under mutex_
+  Tasks unstored_;                        // under mutex_
+  bool has_file_ = false;                 // of an older release; under mutex_
   std::map<std::string, uint64_t> jobs_;  // of those under way, by task; under mutex_
   std::atomic<bool> stopping_{false};
+  SteadyTime next_look_{};  // of the errands' thread
+  Errands errands_;
   snapshot::Jobs running_;  // last: its threads use all of the above
 };
 

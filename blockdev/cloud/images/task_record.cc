@@ -60,24 +60,29 @@ Result<ImageTask> task_from(const nlohmann::json& in) {
 
 }  // namespace
 
-std::string encode_tasks(const std::vector<ImageTask>& tasks) {
-  nlohmann::json out = {{"version", kTasksVersion}, {"tasks", nlohmann::json::array()}};
-  for (const ImageTask& one : tasks) {
-    nlohmann::json task = {{"bucket", one.file.bucket},
-                           {"key", one.file.key},
-                           {"format", image::format_name(one.format)},
-                           {"state", kStates.at(static_cast<size_t>(one.state))},
-                           {"made_ms", one.made_ms},
-                           {"file_bytes", one.file_bytes},
-                           {"master", one.master},
-                           {"tags", one.tags}};
-    for (const auto& [name, member] : kTexts) task[name] = one.*member;
-    out["tasks"].push_back(std::move(task));
-  }
-  return codec::dump_json(out, 2) + "\n";
+std::string encode_task(const ImageTask& task) {
+  nlohmann::json out = {{"bucket", task.file.bucket},
+                        {"key", task.file.key},
+                        {"format", image::format_name(task.format)},
+                        {"state", kStates.at(static_cast<size_t>(task.state))},
+                        {"made_ms", task.made_ms},
+                        {"file_bytes", task.file_bytes},
+                        {"percent", task.percent},
+                        {"master", task.master},
+                        {"tags", task.tags}};
+  for (const auto& [name, member] : kTexts) out[name] = task.*member;
+  return codec::dump_json(out);
 }
 
-Result<std::vector<ImageTask>> decode_tasks(Bytes text) {
+Result<ImageTask> decode_task(Bytes text) {
+  TRY_ASSIGN(const nlohmann::json in, codec::parse_json(as_text(text), kTaskListBytesMax));
+  TRY_ASSIGN(ImageTask out, task_from(in));
+  TRY_ASSIGN(const uint64_t percent, codec::json_u64(in, "percent"));
+  out.percent = static_cast<unsigned>(percent);
+  return out;
+}
+
+Result<std::vector<ImageTask>> decode_task_list(Bytes text) {
   TRY_ASSIGN(const nlohmann::json all, codec::parse_json(as_text(text), kTaskListBytesMax));
   TRY_ASSIGN(const uint64_t version, codec::json_u64(all, "version"));
   if (version != kTasksVersion) {

@@ -1,6 +1,5 @@
-// The list of image tasks as it is kept:
-//
-//   {"version": 1, "tasks": [{"id": "import-snap-0123...", "state": "active", ...}]}
+// An image task as it is kept, {"id": "import-snap-0123...", "state": "active", ...}, and the list
+// of older releases: {"version": 1, "tasks": [...]}.
 //
 // Thread rule: pure functions.
 #pragma once
@@ -12,8 +11,9 @@
 
 namespace strata::cloud {
 
-[[nodiscard]] std::string encode_tasks(const std::vector<ImageTask>& tasks);
+[[nodiscard]] std::string encode_task(const ImageTask& task);
+[[nodiscard]] Result<ImageTask> decode_task(Bytes text);
 // kUnsupported for a newer version.
-[[nodiscard]] Result<std::vector<ImageTask>> decode_tasks(Bytes text);
+[[nodiscard]] Result<std::vector<ImageTask>> decode_task_list(Bytes text);
 
 }  // namespace strata::cloud

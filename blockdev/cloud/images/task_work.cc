@@ -43,32 +43,36 @@ bool is_zero(Bytes bytes) {
 
 }  // namespace
 
-Result<std::string> ImageTasks::work(const std::string& id, snapshot::JobProgress& progress) {
-  ImageTask task;
-  {
-    const std::lock_guard lock(mutex_);
-    task = tasks_.at(id);
-  }
+Result<std::string> ImageTasks::work(const std::string& id, const worker::PeerLock& mine,
+                                     snapshot::JobProgress& progress) {
+  // Read under the lock: its last server may have ended it a moment ago.
+  TRY_ASSIGN(const Tasks tasks, all());
+  const auto found = tasks.find(id);
+  if (found == tasks.end() || found->second.state != TaskState::kActive) return id + " has ended";
+  ImageTask task = found->second;
   const Status done = task.is_import() ? import_disk(task, progress) : export_disk(task, progress);
-  // One that a stop of the server ended begins again at the next start.
+  // In these cases it begins again, here or elsewhere.
+  TRY(worker::check_held(&mine));
   if (!done.ok() && stopping_.load()) return done.error();
-  std::string unwanted;
-  end(id, [&](ImageTask& now) {
-    if (now.state != TaskState::kActive) {
-      // Cancelled when it was nearly done.
-      if (done.ok() && now.is_import()) unwanted = now.snapshot;
-      return;
-    }
-    now.state = done.ok() ? TaskState::kCompleted : TaskState::kFailed;
-    if (!done.ok()) now.problem = done.error().message;
+  task.state = done.ok() ? TaskState::kCompleted : TaskState::kFailed;
+  if (!done.ok()) task.problem = done.error().message;
+  bool cancelled = false;
+  const Status noted = stored_.update(id, [&](ImageTask& now) {
+    cancelled = now.state == TaskState::kCancelled;
+    if (now.state == TaskState::kActive) now = task;
+    return Status();
   });
-  if (!unwanted.empty()) (void)snapshots_.remove(task.account, unwanted);
+  if (!noted.ok()) {
+    log::error("images.task_not_noted", {{"task", id}, {"error", noted.error().message}});
+    keep(task);
+  }
   if (!done.ok()) return done.error();
+  if (cancelled && task.is_import()) (void)snapshots_.remove(task.account, task.snapshot);
   log::info("images.task_done", {{"task", id}, {"snapshot", task.snapshot}});
   return id + " is done";
 }
 
-Status ImageTasks::import_disk(const ImageTask& task, snapshot::JobProgress& progress) {
+Status ImageTasks::import_disk(ImageTask& task, snapshot::JobProgress& progress) {
   // What a server before this one began.
   if (!task.snapshot.empty()) {
     const auto before = snapshots_.find_own(task.account, task.snapshot);
@@ -82,14 +86,19 @@ Status ImageTasks::import_disk(const ImageTask& task, snapshot::JobProgress& pro
   // Where none was chosen, the account may have set one since.
   const EncryptionWish encryption{.encrypted = !task.master.empty(), .key = task.master};
   TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(task.account, encryption, ""));
+  // The token finds the snapshot of a server that died before the task named it.
   TRY_ASSIGN(
       const CloudSnapshot into,
-      snapshots_.begin_upload(task.account, size, "", kPiecePatience,
-                              {.description = task.description, .tags = {}, .data_key = data_key}));
-  Status done = edit(task.id, [&](ImageTask& now) {
-    now.snapshot = into.id;
-    now.master = into.key;
-    now.file_bytes = file->size_bytes();
+      snapshots_.begin_upload(
+          task.account, size, "", kPiecePatience,
+          {.description = task.description, .tags = {}, .token = task.id, .data_key = data_key}));
+  task.snapshot = into.id;
+  task.master = into.key;
+  task.file_bytes = file->size_bytes();
+  Status done = stored_.update(task.id, [&task](ImageTask& now) -> Status {
+    if (now.state != TaskState::kActive) return Error(Code::kClosed, "it was cancelled");
+    now = task;
+    return {};
   });
   if (done.ok()) done = copy_disk(into, *disk, progress);
   if (!done.ok()) (void)snapshots_.remove(task.account, into.id);
@@ -111,21 +120,21 @@ Status ImageTasks::copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
     std::ranges::fill(MutableBytes(piece).subspan(there), std::byte{0});
     if (is_zero(piece)) continue;
     TRY(snapshots_.ground().uploads.put(into.name, offset / piece.size(), chunks::chunk_id(piece),
-                                        piece));
+                                        piece, static_cast<unsigned>(offset * 100 / end)));
     ++claim.blocks;
-    snapshots_.note_progress(into.name, static_cast<unsigned>(offset * 100 / end));
   }
   return snapshots_.complete_upload(into, claim);
 }
 
-Status ImageTasks::export_disk(const ImageTask& task, snapshot::JobProgress& progress) {
+Status ImageTasks::export_disk(ImageTask& task, snapshot::JobProgress& progress) {
   TRY_ASSIGN(const auto open, snapshots_.open(task.account, task.snapshot));
   progress.total_bytes.store(open->manifest->chunks.size() * image::kPieceBytes);
   SnapshotContent disk(open, snapshots_, progress);
   TRY_ASSIGN(const auto image, image::write_image(task.format, disk, snapshots_.ground().random));
   std::atomic<uint64_t> written{0};
   TRY(files_.write(task.account, task.file, *image, progress.cancelled, written));
-  return edit(task.id, [&](ImageTask& now) { now.file_bytes = written.load(); });
+  task.file_bytes = written.load();
+  return {};
 }
 
 }  // namespace strata::cloud

@@ -19,8 +19,7 @@ class CloudDisks : public ::testing::Test, protected testing::SnapshotFixture {
  protected:
   explicit CloudDisks(std::chrono::milliseconds state_delay = {})
       : crew_(files_, folder_ / "workers", clock_),
-        uploads_(
-            {files_, clock_, folder_ / "uploads", [this] { return service().repository("own"); }}),
+        uploads_({files_, clock_, folder_ / "uploads", service()}),
         snapshots_({catalog(), service(), uploads_, crew_, files_, clock_, random_,
                     folder_ / "data", "0123456789abcdef", kOwner, exports::VolumeService(catalog()),
                     CloudHelp(), *instances_, [](const std::string&) {}, state_delay}),

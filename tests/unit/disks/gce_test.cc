@@ -51,7 +51,7 @@ class GoogleDisks : public CloudDisks {
   }
 
   CloudImages images_{snapshots_.ground(), snapshots_};
-  GceOperations operations_{random_};
+  GceOperations operations_{snapshots_.ground()};
   const GceGround ground_{volumes_, snapshots_, images_, operations_, "us-east-1", "us-east1-b"};
   access::Caller caller_ = access::Caller::root(kOwner);
   access::RequestFacts facts_;
@@ -89,7 +89,7 @@ TEST_F(GoogleDisks, the_same_request_gives_the_same_disk_after_a_restart) {
   const json first = insert("data", {}, kZonePath, once);
   ASSERT_EQ(first["status"], "DONE") << first;
   // Nothing is remembered of the operation.
-  ASSERT_TRUE(operations_.remove(first["name"]));
+  ASSERT_TRUE(operations_.remove(first["name"]).ok());
   EXPECT_EQ(insert("data", {}, kZonePath, once)["targetId"], first["targetId"]);
   EXPECT_EQ(insert("data", {{"sizeGb", "20"}}, kZonePath, once)["reason"], cloud::kOtherParameters);
 }

@@ -171,8 +171,7 @@ TEST_F(EncryptedSnapshot, is_neither_read_nor_restored_without_its_key) {
 TEST_F(EncryptedSnapshot, is_written_by_a_client_and_survives_a_restart_meanwhile) {
   const auto start = [this] {
     auto uploads = std::make_unique<SnapshotUploads>(
-        SnapshotUploads::Ground{files_, clock_, path("uploads"),
-                                [this] { return service().repository("own"); }, &data_keys()});
+        SnapshotUploads::Ground{files_, clock_, path("uploads"), service()});
     EXPECT_TRUE(uploads->start().ok());
     return uploads;
   };

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "blockdev/chunks/collector.h"
+#include "blockdev/volume/record_text.h"
 #include "common/digest/checksum.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/snapshot_fixture.h"
@@ -17,13 +18,31 @@ using chunks::kChunkBytes;
 
 constexpr uint64_t kUploadSize = 8 * kChunkBytes;
 
+// As older releases wrote it.
+std::string upload_file(const std::string& name, const std::string& parent_id, uint64_t size_bytes,
+                        const std::map<uint32_t, chunks::ChunkId>& blocks) {
+  std::string out = "strata-upload 1\nname " + name + "\nid " + std::string(32, 'c') + "\nsize " +
+                    std::to_string(size_bytes) + "\nparent " + parent_id +
+                    "\npatience 60\ncreated 5\n";
+  out += "xxh3 " + volume::checksum_text(out) + "\n";
+  uint64_t number = 0;
+  for (const auto& [index, id] : blocks) {
+    std::array<std::byte, 44> record;
+    store_little<uint32_t>(record.data(), index);
+    std::memcpy(&record[4], id.hash.data(), chunks::kHashBytes);
+    store_little<uint64_t>(&record[36], digest::xxh3(Bytes(record).first(36), ++number));
+    out += as_text(record);
+  }
+  return out;
+}
+
 class UploadTest : public ::testing::Test, protected testing::SnapshotFixture {
  protected:
   UploadTest() { restart(); }
 
   void restart() {
-    uploads_ = std::make_unique<SnapshotUploads>(SnapshotUploads::Ground{
-        files_, clock_, folder_ / "uploads", [this] { return service().repository("own"); }});
+    uploads_ = std::make_unique<SnapshotUploads>(
+        SnapshotUploads::Ground{files_, clock_, folder_ / "uploads", service()});
     EXPECT_TRUE(uploads_->start().ok());
   }
   Status begin(const std::string& name, const std::string& parent = "") {
@@ -38,6 +57,7 @@ class UploadTest : public ::testing::Test, protected testing::SnapshotFixture {
     const ByteVector bytes(kChunkBytes, std::byte(value));
     return uploads_->put(name, index, chunks::chunk_id(bytes), bytes);
   }
+  bool has(const std::string& name) { return uploads_->percent_of(name).value().has_value(); }
   // What the snapshot holds, a byte for each chunk.
   std::vector<int> content(const std::string& name) {
     const ByteVector all = snapshot_bytes(name);
@@ -106,19 +126,91 @@ TEST_F(UploadTest, begins_as_its_parent_even_if_that_is_deleted) {
 TEST_F(UploadTest, what_was_answered_survives_a_restart) {
   ASSERT_TRUE(begin("up1").ok());
   ASSERT_TRUE(put("up1", 3, 7).ok());
-  // The last record is cut in the middle.
-  const std::string path = folder_ / "uploads/up1";
-  const uint64_t good = files_.info(path)->size_bytes;
-  ASSERT_TRUE(put("up1", 5, 8).ok());
-  uploads_.reset();
-  ASSERT_TRUE(files_.open(path, {.write = true}).value()->truncate(good + 20).ok());
   restart();
-  ASSERT_TRUE(uploads_->has("up1"));
+  ASSERT_TRUE(has("up1"));
   ASSERT_TRUE(put("up1", 6, 9).ok());
   ASSERT_TRUE(uploads_->complete("up1", {.blocks = 2, .checksum = {}}).ok());
   EXPECT_EQ(content("up1"), (std::vector<int>{0, 0, 0, 7, 0, 0, 9, 0}));
   restart();
-  EXPECT_FALSE(uploads_->has("up1"));
+  EXPECT_FALSE(has("up1"));
+}
+
+// Each call to the place in turn is the last one of a server; the client then asks the next server.
+TEST_F(UploadTest, goes_on_after_a_server_died_at_any_step) {
+  for (int last = 0;; ++last) {
+    const std::string name = "up" + std::to_string(last) + "-1";
+    ASSERT_TRUE(begin(name).ok());
+    ASSERT_TRUE(put(name, 0, 1).ok());
+    std::atomic<int> calls{0};
+    place().set_refuse([&](auto, const std::string&) {
+      return calls++ < last ? Status() : Error(Code::kIo, "dead");
+    });
+    const bool written = put(name, 1, 2).ok();
+    const bool done = written && uploads_->complete(name, {.blocks = 2, .checksum = {}}).ok();
+    place().set_refuse({});
+    restart();
+    if (!written) {
+      ASSERT_TRUE(put(name, 1, 2).ok());
+    }
+    if (service().show(name, "own").ok()) {
+      EXPECT_EQ(put(name, 2, 3).error().code, Code::kNotFound) << "it would not be in the snapshot";
+    } else {
+      ASSERT_FALSE(done);
+      ASSERT_TRUE(put(name, 1, 2).ok());
+      ASSERT_TRUE(uploads_->complete(name, {.blocks = 2, .checksum = {}}).ok());
+    }
+    EXPECT_EQ(content(name), (std::vector<int>{1, 2, 0, 0, 0, 0, 0, 0})) << last;
+    ASSERT_TRUE(uploads_->step().ok());
+    ASSERT_EQ(place().count("claims/") + place().count("uploads/"), 0U) << last;
+    if (calls <= last) break;
+  }
+}
+
+TEST_F(UploadTest, keeps_the_collector_away_however_long_it_takes) {
+  ASSERT_TRUE(begin("up1").ok());
+  io::ManualClock later;
+  later.advance(std::chrono::years(100));
+  chunks::Claims of_another_server(place(), "0123", later);
+  EXPECT_EQ(of_another_server.enter_collect().error().code, Code::kBusy);
+}
+
+TEST_F(UploadTest, one_that_an_older_release_left_in_its_folder_is_completed) {
+  ASSERT_TRUE(begin("up1").ok());
+  ASSERT_TRUE(put("up1", 0, 5).ok());
+  ASSERT_TRUE(uploads_->complete("up1", {.blocks = 1, .checksum = {}}).ok());
+  chunks::ChunkStore& store = service().repository("own").value()->store();
+  const chunks::Manifest parent = store.manifest("up1").value();
+  const ByteVector block(kChunkBytes, std::byte{7});
+  ASSERT_TRUE(store.put_chunk(chunks::chunk_id(block), block).ok());
+  const std::string file =
+      upload_file("old", parent.id, kUploadSize, {{3, chunks::chunk_id(block)}});
+  ASSERT_TRUE(io::create_directories(files_, folder_ / "uploads").ok());
+  ASSERT_TRUE(io::write_file_atomic(files_, folder_ / "uploads/old", as_bytes(file)).ok());
+  ASSERT_TRUE(io::write_file_atomic(files_, folder_ / "uploads/.old.parent",
+                                    chunks::encode_manifest(parent))
+                  .ok());
+  restart();
+  EXPECT_TRUE(files_.list(folder_ / "uploads")->empty());
+  ASSERT_TRUE(put("old", 6, 9).ok());
+  ASSERT_TRUE(uploads_->complete("old", {.blocks = 2, .checksum = {}}).ok());
+  EXPECT_EQ(content("old"), (std::vector<int>{5, 0, 0, 7, 0, 0, 9, 0}));
+}
+
+TEST(UploadFile, ends_at_its_first_bad_record_and_is_refused_with_a_bad_head) {
+  const chunks::ChunkId id = chunks::chunk_id(as_bytes("block"));
+  const std::string good = upload_file("up", "-", kGiB, {{1, id}, {2, id}, {3, id}});
+  const size_t head = upload_file("up", "-", kGiB, {}).size();
+  EXPECT_EQ(decode_upload_file(as_bytes(good))->blocks.size(), 3U);
+  for (size_t at = 0; at < good.size(); ++at) {
+    std::string bad = good;
+    bad[at] = static_cast<char>(bad[at] ^ 1);
+    for (const std::string& text : {bad, good.substr(0, at)}) {
+      const auto file = decode_upload_file(as_bytes(text));
+      ASSERT_EQ(file.ok(), at >= head) << "byte " << at;
+      if (!file.ok()) continue;
+      EXPECT_EQ(file->blocks.size(), (at - head) / 44) << "byte " << at;
+    }
+  }
 }
 
 TEST_F(UploadTest, after_a_restart_missing_chunks_are_noticed) {
@@ -150,10 +242,10 @@ TEST_F(UploadTest, ends_when_its_client_forgets_it) {
   ASSERT_TRUE(put("up1", 3, 7).ok());
   clock_.advance(std::chrono::minutes(9));
   ASSERT_TRUE(uploads_->step().ok());
-  EXPECT_TRUE(uploads_->has("up1"));
+  EXPECT_TRUE(has("up1"));
   clock_.advance(std::chrono::minutes(2));
   ASSERT_TRUE(uploads_->step().ok());
-  EXPECT_FALSE(uploads_->has("up1"));
+  EXPECT_FALSE(has("up1"));
   EXPECT_EQ(uploads_->progress().findings, 1U);
   EXPECT_EQ(place().count("claims/"), 0U);
   EXPECT_EQ(put("up1", 3, 7).error().code, Code::kNotFound);

@@ -1,0 +1,139 @@
+// CloudRecords: small records of one kind, as objects in the place where snapshots are kept: as
+// durable as those, and the same for all servers that share the place. Every call asks the place.
+//
+// Thread rule: from any thread that may block.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "blockdev/snapshot/repository.h"
+#include "common/base/log.h"
+
+namespace strata::cloud {
+
+template <typename Record>
+class CloudRecords {
+ public:
+  using FindRepository = std::function<Result<snapshot::Repository*>()>;
+  using One = std::shared_ptr<const Record>;
+  using All = std::map<std::string, One, std::less<>>;
+  struct Format {
+    std::string (*encode)(const Record& record);
+    Result<Record> (*decode)(Bytes text);
+  };
+
+  // prefix: of their keys.
+  CloudRecords(FindRepository repository, std::string prefix, Format format)
+      : repository_(std::move(repository)), prefix_(std::move(prefix)), format_(format) {}
+
+  // What there is, without reading it; the keys are the names.
+  [[nodiscard]] Result<std::vector<chunks::PlacedObject>> listing() {
+    TRY_ASSIGN(snapshot::Repository * repository, repository_());
+    std::vector<chunks::PlacedObject> out;
+    for (std::string after;;) {
+      TRY_ASSIGN(auto page, repository->store().place().list(prefix_, after));
+      if (page.empty()) return out;
+      if (out.size() + page.size() > kRecordsMax) {
+        return Error(Code::kTooLarge, "there are too many volumes and snapshots; delete some");
+      }
+      after = page.back().key;
+      for (chunks::PlacedObject& one : page) {
+        one.key.erase(0, prefix_.size());
+        out.push_back(std::move(one));
+      }
+    }
+  }
+
+  // By name.
+  [[nodiscard]] Result<All> all() {
+    std::unique_lock lock(mutex_);
+    const std::shared_ptr<const Known> known = known_;
+    lock.unlock();
+    TRY_ASSIGN(const auto listed, listing());
+    All out;
+    auto seen = std::make_shared<Known>();
+    for (const chunks::PlacedObject& object : listed) {
+      const auto found = known->find(object.key);
+      const bool same = found != known->end() && found->second.first == object;
+      const Result<One> one = same ? found->second.second : find(object.key);
+      if (!one.ok()) {
+        // A damaged record harms only itself. One that cannot be reached now is not absent.
+        const Code why = one.error().code;
+        if (why == Code::kIo || why == Code::kBusy || why == Code::kClosed ||
+            why == Code::kTimeout) {
+          return one.error();
+        }
+        log::warning("disks.note_unreadable",
+                     {{"name", object.key}, {"error", one.error().message}});
+      } else if (*one != nullptr) {
+        out.emplace(object.key, *one);
+        seen->emplace(object.key, std::pair(object, *one));
+      }
+    }
+    lock.lock();
+    known_ = std::move(seen);
+    return out;
+  }
+
+  // Null if there is none.
+  [[nodiscard]] Result<One> find(const std::string& name) {
+    TRY_ASSIGN(snapshot::Repository * repository, repository_());
+    const auto bytes = repository->store().place().get(prefix_ + name, kRecordBytesMax);
+    if (!bytes.ok()) {
+      if (bytes.error().code != Code::kNotFound) return bytes.error();
+      return One();
+    }
+    TRY_ASSIGN(Record record, format_.decode(*bytes));
+    return One(std::make_shared<Record>(std::move(record)));
+  }
+
+  // Whatever was there. Durable when it returns, as the following.
+  [[nodiscard]] Status put(const std::string& name, const Record& record) {
+    TRY_ASSIGN(snapshot::Repository * repository, repository_());
+    return repository->store().place().put(prefix_ + name, as_bytes(format_.encode(record)), false);
+  }
+
+  // Changes one by compare-and-swap: `edit` runs again if another server came between, and its
+  // error changes nothing. first: what it begins as if there is none; null: that is kNotFound.
+  using Edit = std::function<Status(Record& record)>;
+  [[nodiscard]] Status update(const std::string& name, const Edit& edit,
+                              const Record* first = nullptr) {
+    TRY_ASSIGN(snapshot::Repository * repository, repository_());
+    const auto edited = [&](const ByteVector* before) -> Result<std::string> {
+      if (before == nullptr && first == nullptr) {
+        return Error(Code::kNotFound, name + " was deleted meanwhile");
+      }
+      TRY_ASSIGN(Record record, before != nullptr ? format_.decode(*before) : *first);
+      TRY(edit(record));
+      return format_.encode(record);
+    };
+    // Spares the threads of one server the retries.
+    const std::lock_guard lock(changing_);
+    return repository->store().place().update(prefix_ + name, kRecordBytesMax, edited);
+  }
+
+  [[nodiscard]] Status remove(const std::string& name) {
+    TRY_ASSIGN(snapshot::Repository * repository, repository_());
+    return repository->store().place().remove(prefix_ + name);
+  }
+
+ private:
+  static constexpr uint64_t kRecordBytesMax = 256 * kKiB;
+  static constexpr size_t kRecordsMax = 200'000;
+  using Known = std::map<std::string, std::pair<chunks::PlacedObject, One>>;
+
+  const FindRepository repository_;
+  const std::string prefix_;
+  const Format format_;
+  std::mutex changing_;
+  std::mutex mutex_;
+  // Spares reading again what a listing shows unchanged. Under mutex_.
+  std::shared_ptr<const Known> known_ = std::make_shared<Known>();
+};
+
+}  // namespace strata::cloud
