@@ -1,8 +1,6 @@
 """`./dev bench ceph`: one cluster on loopback, and on it by turns Strata and what Ceph has for the same job."""
 
 import argparse
-import importlib
-import importlib.util
 import json
 import os
 import pathlib
@@ -11,7 +9,7 @@ import subprocess
 import sys
 import tempfile
 
-from bench.ceph import objects
+from bench.ceph import objects, volumes
 from bench.ceph.measured import Row, table
 from bench.common.processes import BenchError
 
@@ -52,18 +50,17 @@ def main() -> int:
         os.environ["CEPH_CONF"] = str(folder / "ceph.conf")
         if options.only != "volumes":
             rows += objects.run(folder, POOL, options.strata, options.runs, options.seconds)
-        if options.only != "objects" and importlib.util.find_spec("bench.ceph.volumes"):
-            importlib.import_module("bench.ceph.volumes").run(os.environ["CEPH_CONF"], POOL)
+        if options.only != "objects":
+            rows += volumes.run(folder / "ceph.conf", POOL, options.strata, options.runs, options.seconds)
     except (BenchError, subprocess.SubprocessError) as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
     finally:
         cluster("stop", folder, options.store)
         shutil.rmtree(folder, ignore_errors=True)
-    if rows:
-        options.out.mkdir(parents=True, exist_ok=True)
-        (options.out / "report.json").write_text(json.dumps([row.report() for row in rows], indent=2) + "\n")
-        print(table(rows))
+    options.out.mkdir(parents=True, exist_ok=True)
+    (options.out / "report.json").write_text(json.dumps([row.report() for row in rows], indent=2) + "\n")
+    print(table(rows))
     return 0
 
 

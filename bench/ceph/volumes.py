@@ -3,12 +3,12 @@ turn. `python3 -m bench.ceph.volumes CEPH_CONF POOL` runs it alone."""
 
 import argparse
 import contextlib
+import dataclasses
 import json
 import os
 import pathlib
 import secrets
 import shutil
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -17,6 +17,7 @@ from collections.abc import Iterator
 
 from bench.block.fio import parse
 from bench.block.servers import answers
+from bench.ceph.measured import Costs, Row, Run, table
 from bench.common.processes import BenchError, Child, cpu_seconds, run_tool
 
 BINARY = os.environ.get("STRATA_BINARY", "build/release/strata")
@@ -30,13 +31,13 @@ LOADS = [("randread", 32), ("randwrite", 32), ("randread", 1), ("randwrite", 1)]
 class Gateway:
     """A Strata server with one volume on the cluster."""
 
-    def __init__(self, folder: pathlib.Path, ceph_conf: str, pool: str) -> None:
-        self.folder, self.pool = folder, pool
+    def __init__(self, folder: pathlib.Path, ceph_conf: str, pool: str, binary: str) -> None:
+        self.folder, self.pool, self.binary = folder, pool, binary
         self.socket = folder / "s"
         self.environment = {key: value for key, value in os.environ.items() if not key.startswith("STRATA_")}
         self.environment.update(CEPH_CONF=ceph_conf, STRATA_ROOT_USER="benchkey",
                                 STRATA_ROOT_PASSWORD=secrets.token_hex(16))
-        self.child = Child([BINARY, "serve", "--data", folder / "data", "--s3", "off", "--admin", "off", "--nbd", "off",
+        self.child = Child([binary, "serve", "--data", folder / "data", "--s3", "off", "--admin", "off", "--nbd", "off",
                             "--nbd-socket", self.socket, "--rbd-pool", pool, "--log-level", "warning"],
                            folder / "server.log", self.environment)
 
@@ -48,7 +49,7 @@ class Gateway:
             time.sleep(0.02)
 
     def volume(self, *arguments: str) -> str:
-        run = subprocess.run([BINARY, "volume", *arguments, "--data", str(self.folder / "data")], env=self.environment,
+        run = subprocess.run([self.binary, "volume", *arguments, "--data", self.folder / "data"], env=self.environment,
                              capture_output=True, text=True, timeout=READY_SECONDS, check=False)
         if run.returncode != 0:
             raise BenchError(f"strata volume {arguments[0]}: {run.stderr}")
@@ -79,9 +80,9 @@ class Gateway:
 
 
 @contextlib.contextmanager
-def gateway(ceph_conf: str, pool: str) -> Iterator[Gateway]:
+def gateway(ceph_conf: str, pool: str, binary: str) -> Iterator[Gateway]:
     folder = pathlib.Path(tempfile.mkdtemp(prefix="bench-ceph-"))
-    server = Gateway(folder, ceph_conf, pool)
+    server = Gateway(folder, ceph_conf, pool, binary)
     try:
         server.wait()
         server.volume("create", VOLUME, f"{SIZE_MIB}M", "--on", "ceph")
@@ -94,48 +95,34 @@ def gateway(ceph_conf: str, pool: str) -> Iterator[Gateway]:
         shutil.rmtree(folder, ignore_errors=True)
 
 
-def measure(server: Gateway, rw: str, depth: int, seconds: int, runs: int) -> dict[str, object]:
-    """Both sides in turn, the first one changing; the medians, and that of the pairs' ratios."""
-    rates: dict[str, list[float]] = {"strata": [], "librbd": []}
-    costs: dict[str, list[float]] = {"strata": [], "librbd": []}
-    for run_number in range(runs):
-        for side in sorted(rates, reverse=run_number % 2 == 0):
-            output, used = server.fio(side, f"--rw={rw}", "--bs=4k", f"--iodepth={depth}", "--time_based",
-                                      f"--runtime={seconds}", "--norandommap", "--randrepeat=0", seconds=seconds)
-            rate, operations, _, _ = parse(output, rw == "randwrite")
-            rates[side].append(rate)
-            costs[side].append(used * 1e6 / operations)
-    ratios = [ours / theirs for ours, theirs in zip(rates["strata"], rates["librbd"])]
-    return {"name": f"{rw} 4 KiB, {depth} deep",
-            "strata_iops": statistics.median(rates["strata"]), "librbd_iops": statistics.median(rates["librbd"]),
-            "ratio": statistics.median(ratios),
-            "strata_cpu_us": statistics.median(costs["strata"]), "librbd_cpu_us": statistics.median(costs["librbd"])}
+def measure(server: Gateway, cluster: pathlib.Path, rw: str, depth: int, seconds: int, runs: int) -> Row:
+    def once(engine: str) -> Run:
+        costs = Costs(cluster)
+        output, used = server.fio(engine, f"--rw={rw}", "--bs=4k", f"--iodepth={depth}", "--time_based",
+                                  f"--runtime={seconds}", "--norandommap", "--randrepeat=0", seconds=seconds)
+        rate, operations, _, _ = parse(output, rw == "randwrite")
+        return dataclasses.replace(costs.run(rate, operations), server_us=used * 1e6 / operations)
+
+    row = Row(f"volume, random 4 KiB {rw.removeprefix('rand')}, {depth} deep", "librbd", "a second", 0.9)
+    return row.measure(runs, lambda _: once("strata"), lambda _: once("librbd"))
 
 
-def run(ceph_conf: str, pool: str, seconds: int = 5, runs: int = 3) -> list[dict[str, object]]:
-    """One row for each load. cpu_us: of the client and, for Strata, its server, for each operation."""
-    with gateway(ceph_conf, pool) as server:
+def run(ceph_conf: pathlib.Path, pool: str, binary: str, runs: int, seconds: int) -> list[Row]:
+    """One row for each load. The gateway's processor time includes fio's, for librbd runs inside fio."""
+    with gateway(str(ceph_conf), pool, binary) as server:
         server.fio("strata", "--rw=write", "--bs=1m", "--iodepth=8", "--refill_buffers", seconds=GRACE_SECONDS)
-        return [measure(server, rw, depth, seconds, runs) for rw, depth in LOADS]
-
-
-def table(rows: list[dict[str, object]]) -> str:
-    lines = [f"{'':<26}{'Strata':>10}{'librbd':>10}{'ratio':>8}{'CPU us':>10}{'librbd':>10}"]
-    for row in rows:
-        lines.append(f"{row['name']:<26}{row['strata_iops']:>10.0f}{row['librbd_iops']:>10.0f}{row['ratio']:>8.2f}"
-                     f"{row['strata_cpu_us']:>10.1f}{row['librbd_cpu_us']:>10.1f}")
-    return "\n".join(lines)
+        return [measure(server, ceph_conf.parent, rw, depth, seconds, runs) for rw, depth in LOADS]
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("ceph_conf")
+    parser.add_argument("ceph_conf", type=pathlib.Path)
     parser.add_argument("pool")
     parser.add_argument("--seconds", type=int, default=5, help="of each run")
     parser.add_argument("--runs", type=int, default=3, help="of each load on each side")
     arguments = parser.parse_args()
     try:
-        print(table(run(arguments.ceph_conf, arguments.pool, arguments.seconds, arguments.runs)))
+        print(table(run(arguments.ceph_conf, arguments.pool, BINARY, arguments.runs, arguments.seconds)))
     except BenchError as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
