@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "common/base/check.h"
-#include "common/digest/md5_lanes.h"
 #include "common/digest/openssl_hashers.h"
 
 // Why not through EVP: openssl_hashers.cc. And only so can others advance the state.
@@ -31,7 +30,23 @@ struct Md5::Impl {
 Md5::Md5() : impl_(std::make_unique<Impl>()) {
   CHECK(MD5_Init(&impl_->context) == 1);
 }
+Md5::Md5(const Midway& from) : Md5() {
+  CHECK(from.bytes % kMd5BlockBytes == 0);
+  if (from.bytes == 0) return;
+  MD5_CTX& context = impl_->context;
+  context.A = from.words[0];
+  context.B = from.words[1];
+  context.C = from.words[2];
+  context.D = from.words[3];
+  impl_->count(from.bytes);
+}
 Md5::~Md5() = default;
+
+Md5::Midway Md5::midway() const noexcept {
+  const MD5_CTX& context = impl_->context;
+  const uint64_t bytes = (uint64_t{context.Nh} << 32 | context.Nl) / 8;
+  return {bytes - context.num, {context.A, context.B, context.C, context.D}};
+}
 
 void Md5::update(Bytes bytes) {
   CHECK(MD5_Update(&impl_->context, bytes.data(), bytes.size()) == 1);

@@ -1,19 +1,31 @@
 // Md5: by itself, or several at once in less time than one after the other (md5_lanes.h).
 #pragma once
 
+#include <array>
+#include <cstdint>
 #include <memory>
 #include <span>
 
 #include "common/digest/checksum.h"
+#include "common/digest/md5_lanes.h"
 
 namespace strata::digest {
 
 class Md5 final : public Hasher {
  public:
+  // An MD5 that has seen whole blocks, to be kept and continued. It has none of their bytes.
+  struct Midway {
+    uint64_t bytes = 0;               // a multiple of kMd5BlockBytes
+    std::array<uint32_t, 4> words{};  // A to D of RFC 1321; they mean nothing without bytes
+  };
+
   Md5();
+  explicit Md5(const Midway& from);
   ~Md5() override;
   void update(Bytes bytes) override;
   [[nodiscard]] std::string finish() override;
+  // As far as the last whole block. Before finish().
+  [[nodiscard]] Midway midway() const noexcept;
 
   // What is still to be added to an MD5.
   struct Rest {

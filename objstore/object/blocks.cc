@@ -269,7 +269,11 @@ async::Task<Result<ObjectInfo>> BlockSteps::commit(const CommitBlocksRequest& re
   record.extras = request.extras;
   CO_TRY(check_replacement(request.conditions, current, request.key, record.extras));
   Choice choice{request, loose, current};
-  CO_TRY(choice.into(record));
+  const Status chosen = choice.into(record);
+  if (!chosen.ok()) {
+    CO_TRY(co_await impl.check_seen(mutation));
+    co_return chosen.error();
+  }
   record.extras.encryption = loose.encryption;
   if (choice.reuses) {
     if (impl.needs_restore(request.bucket, *current)) co_return offline_error(current->attributes);
@@ -311,7 +315,8 @@ async::Task<Result<PartInfo>> ComposedObjects::put_block(PutBlockRequest request
   CO_TRY(co_await impl_.buckets.find(request.bucket));
   CO_TRY(co_await impl_.check_conditions_early(request.bucket, request.key, request.conditions));
   BlockSteps steps{impl_};
-  CO_TRY_ASSIGN(const std::string encryption, co_await steps.encryption_of(request));
+  const auto agree = [&] { return steps.encryption_of(request); };
+  CO_TRY_ASSIGN(const std::string encryption, co_await until_not_raced(agree));
   IntakePlan plan;
   plan.placement = rows::placement(request.bucket, request.key);
   plan.size_bytes = request.size_bytes;

@@ -65,9 +65,13 @@ Status check_stated(const CompleteRequest& request, const ObjectRecord& record) 
 }  // namespace
 
 async::Task<Result<ObjectInfo>> ObjectStore::complete_upload(CompleteRequest request) {
+  return impl_->complete_upload(std::move(request));
+}
+
+async::Task<Result<ObjectInfo>> ObjectStore::Impl::complete_upload(CompleteRequest request) {
   CO_TRY(check_names(request.bucket, request.key));
   CO_TRY(check_part_order(request.parts));
-  const auto attempt = [&] { return impl_->try_complete_upload(request); };
+  const auto attempt = [&] { return try_complete_upload(request); };
   Result<ObjectInfo> completed = co_await until_not_raced(attempt);
   co_return std::move(completed);
 }
@@ -88,6 +92,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
         already_done(*current, *ended, request.parts)) {
       co_return current->take_info(request.key);
     }
+    CO_TRY(co_await check_seen(mutation));
     co_return std::move(upload).error();
   }
   const UploadId id = *UploadId::parse(request.upload_id);
@@ -106,7 +111,9 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
   }
   CO_TRY_ASSIGN(std::vector<replica::Row> found,
                 co_await read_part_rows(request.bucket, request.key, id, 0, kPartNumberMax));
-  CO_TRY_ASSIGN(Assembly assembly, assemble(*upload, request.parts, found, request.any_part_size));
+  Result<Assembly> assembled = assemble(*upload, request.parts, found, request.any_part_size);
+  if (!assembled.ok()) CO_TRY(co_await check_seen(mutation));
+  CO_TRY_ASSIGN(Assembly assembly, std::move(assembled));
   ObjectRecord& record = assembly.record;
   CO_TRY(check_checksums(request.known));
   for (const StoredChecksum& known : request.known) record.checksums.push_back(known);

@@ -97,6 +97,9 @@ struct ByteSteps {
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
     CO_TRY_ASSIGN(const Buckets::Visit visit, co_await impl.buckets.visit(request.bucket));
+    // The key's lock does not keep another process from dropping the bytes that are joined.
+    const std::unique_ptr<replica::ReadPin> pin =
+        impl.store.gateways() != nullptr ? impl.store.pin() : nullptr;
     CO_TRY_ASSIGN(const MaybeRecord current,
                   co_await impl.read_current(request.bucket, request.key, &mutation));
     if (!is_object(current)) co_return no_such_key(request.key);

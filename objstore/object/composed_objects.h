@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "objstore/object/extents.h"
+#include "objstore/object/growing_upload.h"
 #include "objstore/object/object_store.h"
 #include "objstore/object/ranges.h"
 
@@ -108,6 +109,9 @@ class ComposedObjects {
   [[nodiscard]] async::Task<Result<BlockLists>> list_blocks(VersionName name);
   // The blocks that belong to no object yet go; success if there are none.
   [[nodiscard]] async::Task<Status> discard_blocks(std::string bucket, std::string key);
+
+  // An upload that ObjectStore::create_upload began, to be continued at its end.
+  [[nodiscard]] GrowingUpload growing(UploadName name);
 
   // An object whose bytes can be changed.
   [[nodiscard]] async::Task<Result<ObjectInfo>> create_sparse(CreateSparseRequest request);

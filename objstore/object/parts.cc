@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "common/codec/text.h"
 #include "objstore/object/again.h"
@@ -98,15 +99,28 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
   // Again: it may have been completed or aborted while the body came in, or have gone with its
   // bucket, which is not deleted from here on.
   CO_TRY_ASSIGN(const Buckets::Visit visit, co_await buckets.visit(target.bucket));
-  CO_TRY(co_await read_upload(target.bucket, target.key, target.upload_id, &mutation));
+  CO_TRY_ASSIGN(UploadRecord upload,
+                co_await read_upload(target.bucket, target.key, target.upload_id, &mutation));
   const UploadId id = *UploadId::parse(target.upload_id);
   std::string row_key = rows::part(target.bucket, target.key, id, target.number);
   std::string placement = mutation.placement;
   CO_TRY_ASSIGN(const std::optional<replica::Row> before,
                 co_await read_row(std::move(placement), row_key, &mutation));
+  std::optional<uint64_t> replaced_bytes;
   if (before) {
     CO_TRY_ASSIGN(const PartRecord replaced, decode_part(before->value));
     if (replaced.blob) mutation.drops.push_back(*replaced.blob);
+    replaced_bytes = replaced.size_bytes;
+  }
+  // After a part that its client numbered, the progress is not known any more.
+  const std::optional<UploadProgress> progress = std::exchange(upload.progress, std::nullopt);
+  if (target.growth) {
+    Result<UploadProgress> grown = target.growth(progress, replaced_bytes, record.size_bytes);
+    if (!grown.ok()) CO_TRY(co_await check_seen(mutation));
+    CO_TRY_ASSIGN(upload.progress, std::move(grown));
+  }
+  if (progress || upload.progress) {
+    mutation.puts.push_back({rows::upload(target.bucket, target.key, id), encode(upload)});
   }
   record.modified = clock.wall_now();
   mutation.puts.push_back({std::move(row_key), encode(record)});
@@ -166,20 +180,25 @@ PartRecord part_record(TakenBody& taken, std::vector<StoredChecksum> checksums, 
 
 async::Task<Result<PartInfo>> ObjectStore::upload_part(UploadPartRequest request,
                                                        async::ByteSource& body) {
-  Impl& impl = *impl_;
+  return impl_->upload_part(std::move(request), body, {});
+}
+
+async::Task<Result<PartInfo>> ObjectStore::Impl::upload_part(UploadPartRequest request,
+                                                             async::ByteSource& body,
+                                                             Growth growth) {
   CO_TRY(check_part_number(request.part_number));
   CO_TRY_ASSIGN(const UploadRecord upload,
-                co_await impl.read_upload(request.bucket, request.key, request.upload_id));
+                co_await read_upload(request.bucket, request.key, request.upload_id));
 
   IntakePlan plan;
   plan.placement = rows::placement(request.bucket, request.key);
   plan.size_bytes = request.size_bytes;
   plan.bytes_max = kPartBytesMax;
   plan.algorithms = algorithms_of_part(upload);
-  CO_TRY_ASSIGN(plan.sealing, co_await part_sealing(impl.vault, upload, request.customer_key,
+  CO_TRY_ASSIGN(plan.sealing, co_await part_sealing(vault, upload, request.customer_key,
                                                     request.bucket, request.key));
   const bool sealed = plan.sealing.has_value();
-  CO_TRY_ASSIGN(TakenBody taken, co_await take_body(impl.store, impl.md5s, std::move(plan), body));
+  CO_TRY_ASSIGN(TakenBody taken, co_await take_body(store, md5s, std::move(plan), body));
   std::vector<StoredChecksum> sent;
   if (request.checksums) {
     CO_TRY_ASSIGN(sent, request.checksums());
@@ -187,10 +206,10 @@ async::Task<Result<PartInfo>> ObjectStore::upload_part(UploadPartRequest request
   CO_TRY_ASSIGN(std::vector<StoredChecksum> checksums,
                 part_checksums(upload, std::move(sent), std::move(taken.computed)));
   PartRecord record = part_record(taken, std::move(checksums), sealed);
-  Impl::PartTarget target{std::move(request.bucket), std::move(request.key),
-                          std::move(request.upload_id), request.part_number};
+  PartTarget target{std::move(request.bucket), std::move(request.key), std::move(request.upload_id),
+                    request.part_number, std::move(growth)};
   Result<PartInfo> done =
-      co_await impl.store_part(std::move(target), std::move(record), std::move(taken.writer));
+      co_await store_part(std::move(target), std::move(record), std::move(taken.writer));
   if (done.ok()) done->extras.encryption = upload.extras.encryption;
   co_return std::move(done);
 }
@@ -216,46 +235,49 @@ Result<Extent> copied_extent(const CopyPartRequest& request, uint64_t size_bytes
 }  // namespace
 
 async::Task<Result<CopyPartResult>> ObjectStore::copy_part(CopyPartRequest request) {
-  Impl& impl = *impl_;
+  return impl_->copy_part(std::move(request), {});
+}
+
+async::Task<Result<CopyPartResult>> ObjectStore::Impl::copy_part(CopyPartRequest request,
+                                                                 Growth growth) {
   CO_TRY(check_part_number(request.part_number));
   CO_TRY_ASSIGN(const UploadRecord upload,
-                co_await impl.read_upload(request.bucket, request.key, request.upload_id));
+                co_await read_upload(request.bucket, request.key, request.upload_id));
   GetRequest source_request;
   source_request.bucket = request.source_bucket;
   source_request.key = request.source_key;
   source_request.version_id = request.source_version_id;
   source_request.conditions = request.source_conditions;
-  std::unique_ptr<replica::ReadPin> pin = impl.store.pin();
-  Result<MaybeRecord> read = co_await impl.read_version(source_request);
+  std::unique_ptr<replica::ReadPin> pin = store.pin();
+  Result<MaybeRecord> read = co_await read_version(source_request);
   if (!read.ok()) co_return as_source_error(std::move(read).error());
   MaybeRecord& source = *read;
-  if (impl.needs_restore(request.source_bucket, *source)) {
+  if (needs_restore(request.source_bucket, *source)) {
     co_return as_source_error(offline_error(source->attributes));
   }
   CO_TRY_ASSIGN(const Extent extent, copied_extent(request, source->size_bytes));
   CO_TRY_ASSIGN(std::optional<crypto::Secret> source_key,
-                co_await impl.vault.unlock(source->extras.encryption, request.source_customer_key,
-                                           request.source_bucket, request.source_key));
+                co_await vault.unlock(source->extras.encryption, request.source_customer_key,
+                                      request.source_bucket, request.source_key));
 
   IntakePlan plan;
   plan.placement = rows::placement(request.bucket, request.key);
   plan.size_bytes = extent.length;
   plan.bytes_max = kPartBytesMax;
-  CO_TRY_ASSIGN(plan.sealing, co_await part_sealing(impl.vault, upload, request.customer_key,
+  CO_TRY_ASSIGN(plan.sealing, co_await part_sealing(vault, upload, request.customer_key,
                                                     request.bucket, request.key));
   const bool sealed = plan.sealing.has_value();
   if (upload.checksum_algorithm) plan.algorithms.push_back(*upload.checksum_algorithm);
-  BodyStream body(impl.store, std::move(pin),
-                  rows::placement(request.source_bucket, request.source_key), *source, extent,
-                  std::move(source_key));
-  CO_TRY_ASSIGN(TakenBody taken, co_await take_body(impl.store, impl.md5s, std::move(plan), body));
+  BodyStream body(store, std::move(pin), rows::placement(request.source_bucket, request.source_key),
+                  *source, extent, std::move(source_key));
+  CO_TRY_ASSIGN(TakenBody taken, co_await take_body(store, md5s, std::move(plan), body));
   PartRecord record = part_record(taken, std::move(taken.computed), sealed);
-  Impl::PartTarget target{std::move(request.bucket), std::move(request.key),
-                          std::move(request.upload_id), request.part_number};
+  PartTarget target{std::move(request.bucket), std::move(request.key), std::move(request.upload_id),
+                    request.part_number, std::move(growth)};
   CopyPartResult result;
   result.source_version_id = std::move(source->version_id);
-  CO_TRY_ASSIGN(result.part, co_await impl.store_part(std::move(target), std::move(record),
-                                                      std::move(taken.writer)));
+  CO_TRY_ASSIGN(result.part,
+                co_await store_part(std::move(target), std::move(record), std::move(taken.writer)));
   result.part.extras.encryption = upload.extras.encryption;
   co_return std::move(result);
 }

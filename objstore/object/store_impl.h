@@ -54,6 +54,9 @@ struct ObjectStore::Impl {
   // A row. What a change decides by is noted in its mutation, for a store that others change too.
   [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> read_row(
       std::string placement, std::string row_key, replica::Mutation* change);
+  // kReasonRaced if another process has changed what the mutation has seen. Before an answer
+  // without a commit that follows from several reads, which may not be of one moment.
+  [[nodiscard]] async::Task<Status> check_seen(const replica::Mutation& change);
   // What stands in the place of the current version: a record, that of a delete marker too, or
   // nothing.
   [[nodiscard]] async::Task<Result<MaybeRecord>> read_current(std::string bucket, std::string key,
@@ -115,6 +118,7 @@ struct ObjectStore::Impl {
                                                             const MaybeRecord& current,
                                                             replica::Mutation mutation);
   [[nodiscard]] async::Task<Result<Removal>> try_remove(const RemoveRequest& request);
+  [[nodiscard]] async::Task<Result<ObjectInfo>> complete_upload(CompleteRequest request);
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_complete_upload(const CompleteRequest& request);
   [[nodiscard]] async::Task<Status> try_abort_upload(const std::string& bucket,
                                                      const std::string& key,
@@ -140,11 +144,21 @@ struct ObjectStore::Impl {
   std::atomic<uint64_t> promotions_started{0};
   std::atomic<uint64_t> promotions_ended{0};
 
+  // Of a GrowingUpload: its progress with a part of so many bytes, or why that does not count.
+  // Asked under the key's lock, of the progress and the size of the part that are there now.
+  using Growth = std::function<Result<UploadProgress>(
+      const std::optional<UploadProgress>& now, std::optional<uint64_t> replaced, uint64_t bytes)>;
+  // As ObjectStore's. growth: empty for a part that its client numbers.
+  [[nodiscard]] async::Task<Result<PartInfo>> upload_part(UploadPartRequest request,
+                                                          async::ByteSource& body, Growth growth);
+  [[nodiscard]] async::Task<Result<CopyPartResult>> copy_part(CopyPartRequest request,
+                                                              Growth growth);
   struct PartTarget {
     std::string bucket;
     std::string key;
     std::string upload_id;
     uint32_t number = 0;
+    Growth growth;
   };
   // Puts a part in the place of the one before. Takes the key's lock. `writer`: as in add_version.
   [[nodiscard]] async::Task<Result<PartInfo>> store_part(

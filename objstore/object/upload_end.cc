@@ -35,55 +35,42 @@ async::Task<Result<std::vector<NamedUpload>>> some_uploads(replica::Store& store
 
 }  // namespace
 
-namespace {
-
-// There may be more of them than one commit can remove, and nothing depends on them.
-async::Task<Status> end_blocks(replica::Store& store, const std::string& bucket,
-                               const std::string& key) {
-  for (bool more = true; more;) {
-    replica::ScanRequest request;
-    request.from = rows::blocks_head(bucket, key);
-    request.to = rows::prefix_end(request.from);
-    request.rows_max = replica::kScanRowsMax;
-    request.placement = rows::placement(bucket, key);
+async::Task<Result<replica::Mutation>> end_of_upload(replica::Store& store, std::string bucket,
+                                                     std::string key, UploadId id,
+                                                     std::vector<replica::Mutation::Seen> seen) {
+  const bool of_blocks = id == UploadId::of_blocks();
+  const bool shared = store.gateways() != nullptr;
+  const std::string mark = rows::upload_parts_mark(bucket, key, id);
+  replica::ScanRequest request;
+  request.from = of_blocks ? rows::blocks_head(bucket, key) : rows::parts_head(bucket, key, id);
+  request.to = rows::prefix_end(request.from);
+  request.rows_max = replica::kScanRowsMax;
+  request.placement = rows::placement(bucket, key);
+  for (;;) {
     replica::Mutation mutation;
     mutation.placement = request.placement;
-    CO_TRY_ASSIGN(std::vector<replica::Row> blocks, co_await store.scan(std::move(request)));
-    more = blocks.size() == replica::kScanRowsMax;
-    for (replica::Row& row : blocks) {
-      CO_TRY_ASSIGN(const PartRecord block, decode_part(row.value));
-      if (block.blob) mutation.drops.push_back(*block.blob);
+    mutation.seen = seen;
+    if (shared) {
+      // Before the parts, so that one that comes later is noticed.
+      CO_TRY_ASSIGN(std::optional<replica::Row> row, co_await store.get(request.placement, mark));
+      mutation.seen.push_back({mark, std::move(row)});
+    }
+    CO_TRY_ASSIGN(std::vector<replica::Row> parts, co_await store.scan(request));
+    for (replica::Row& row : parts) {
+      CO_TRY_ASSIGN(const PartRecord part, decode_part(row.value));
+      if (part.blob) mutation.drops.push_back(*part.blob);
       mutation.deletes.push_back(std::move(row.key));
     }
-    if (!mutation.deletes.empty())
-      CO_TRY(co_await commit_without_event(store, std::move(mutation)));
+    if (!of_blocks || parts.size() < request.rows_max) {
+      mutation.deletes.push_back(rows::upload(bucket, key, id));
+      if (shared) mutation.deletes.push_back(mark);
+      co_return std::move(mutation);
+    }
+    // There may be more blocks than one commit can remove. Whoever is making an object of them
+    // learns by the mark that some are gone.
+    if (shared) mutation.puts.push_back({mark, std::to_string(store.next_stamp().value())});
+    CO_TRY(co_await commit_without_event(store, std::move(mutation)));
   }
-  co_return Status();
-}
-
-}  // namespace
-
-async::Task<Result<replica::Mutation>> end_of_upload(replica::Store& store, std::string bucket,
-                                                     std::string key, UploadId id) {
-  if (id == UploadId::of_blocks()) CO_TRY(co_await end_blocks(store, bucket, key));
-  replica::Mutation mutation;
-  mutation.placement = rows::placement(bucket, key);
-  mutation.deletes.push_back(rows::upload(bucket, key, id));
-  if (store.gateways() != nullptr) {
-    mutation.deletes.push_back(rows::upload_parts_mark(bucket, key, id));
-  }
-  replica::ScanRequest request;
-  request.from = rows::parts_head(bucket, key, id);
-  request.to = rows::prefix_end(request.from);
-  request.rows_max = kPartNumberMax;
-  request.placement = mutation.placement;
-  CO_TRY_ASSIGN(std::vector<replica::Row> parts, co_await store.scan(std::move(request)));
-  for (replica::Row& row : parts) {
-    CO_TRY_ASSIGN(const PartRecord part, decode_part(row.value));
-    if (part.blob) mutation.drops.push_back(*part.blob);
-    mutation.deletes.push_back(std::move(row.key));
-  }
-  co_return std::move(mutation);
 }
 
 async::Task<Status> end_all_uploads(replica::Store& store, std::string bucket) {
@@ -91,8 +78,10 @@ async::Task<Status> end_all_uploads(replica::Store& store, std::string bucket) {
     CO_TRY_ASSIGN(std::vector<NamedUpload> uploads, co_await some_uploads(store, bucket));
     if (uploads.empty()) co_return Status();
     for (NamedUpload& upload : uploads) {
+      std::vector<replica::Mutation::Seen> nothing;
       CO_TRY_ASSIGN(replica::Mutation mutation,
-                    co_await end_of_upload(store, bucket, std::move(upload.key), upload.id));
+                    co_await end_of_upload(store, bucket, std::move(upload.key), upload.id,
+                                           std::move(nothing)));
       CO_TRY(co_await commit_without_event(store, std::move(mutation)));
     }
   }

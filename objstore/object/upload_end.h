@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "common/async/task.h"
 #include "objstore/object/records/row_keys.h"
@@ -9,10 +10,11 @@
 
 namespace strata::object {
 
-// What removes the upload. The caller keeps others from changing it until that is committed.
-[[nodiscard]] async::Task<Result<replica::Mutation>> end_of_upload(replica::Store& store,
-                                                                   std::string bucket,
-                                                                   std::string key, UploadId id);
+// What removes the upload, if it is still as `seen`. The caller keeps this process from changing it
+// until that is committed. kReasonRaced where another process has changed it.
+[[nodiscard]] async::Task<Result<replica::Mutation>> end_of_upload(
+    replica::Store& store, std::string bucket, std::string key, UploadId id,
+    std::vector<replica::Mutation::Seen> seen);
 
 // Removes all uploads of a bucket, each in a commit of its own. The caller is alone in the bucket.
 [[nodiscard]] async::Task<Status> end_all_uploads(replica::Store& store, std::string bucket);

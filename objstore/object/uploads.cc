@@ -137,11 +137,8 @@ async::Task<Status> ObjectStore::Impl::try_abort_upload(const std::string& bucke
   replica::Mutation read;
   CO_TRY(co_await read_upload(bucket, key, upload_id, &read));
   const UploadId id = *UploadId::parse(upload_id);
-  if (store.gateways() != nullptr) {
-    CO_TRY(co_await read_row(placement, rows::upload_parts_mark(bucket, key, id), &read));
-  }
-  CO_TRY_ASSIGN(replica::Mutation mutation, co_await end_of_upload(store, bucket, key, id));
-  mutation.seen = std::move(read.seen);
+  CO_TRY_ASSIGN(replica::Mutation mutation,
+                co_await end_of_upload(store, bucket, key, id, std::move(read.seen)));
   CO_TRY(co_await buckets.commit(visit, std::move(mutation), kNoChange));
   co_return Status();
 }
@@ -187,14 +184,18 @@ async::Task<Result<ListPartsPage>> ObjectStore::list_parts(std::string bucket, s
                                                            uint32_t after_number,
                                                            size_t parts_max) {
   Impl& impl = *impl_;
-  CO_TRY_ASSIGN(UploadRecord record, co_await impl.read_upload(bucket, key, upload_id));
-  const UploadId id = *UploadId::parse(upload_id);
+  CO_TRY(check_names(bucket, key));
+  const std::optional<UploadId> id = UploadId::parse(upload_id);
   parts_max = std::min(parts_max, kListPartsMax);
+  std::vector<replica::Row> found;
+  if (id && parts_max > 0) {
+    CO_TRY_ASSIGN(found,
+                  co_await impl.read_part_rows(bucket, key, *id, after_number, parts_max + 1));
+  }
+  // The upload last: if it is still there, its parts were too.
+  CO_TRY_ASSIGN(UploadRecord record, co_await impl.read_upload(bucket, key, upload_id));
   ListPartsPage page;
-  page.upload = upload_info(key, id, std::move(record));
-  if (parts_max == 0) co_return std::move(page);
-  CO_TRY_ASSIGN(const std::vector<replica::Row> found,
-                co_await impl.read_part_rows(bucket, key, id, after_number, parts_max + 1));
+  page.upload = upload_info(key, *id, std::move(record));
   for (const replica::Row& row : found) {
     if (page.parts.size() == parts_max) {
       page.truncated = true;

@@ -70,6 +70,20 @@ async::Task<Result<std::optional<replica::Row>>> ObjectStore::Impl::read_row(
   co_return std::move(row);
 }
 
+async::Task<Status> ObjectStore::Impl::check_seen(const replica::Mutation& change) {
+  if (store.gateways() == nullptr) co_return Status();
+  for (const replica::Mutation::Seen& seen : change.seen) {
+    CO_TRY_ASSIGN(const std::optional<replica::Row> row,
+                  co_await store.get(change.placement, seen.key));
+    const bool same = row && seen.row
+                          ? row->sequence == seen.row->sequence && row->value == seen.row->value
+                          : !row && !seen.row;
+    if (!same)
+      co_return Error(Code::kBusy, replica::kReasonRaced, "another server has changed the key");
+  }
+  co_return Status();
+}
+
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_current(std::string bucket,
                                                                  std::string key,
                                                                  replica::Mutation* change) {
@@ -103,6 +117,8 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::find_version(std::string buc
   std::string placement = rows::placement(bucket, key);
   CO_TRY_ASSIGN(std::optional<replica::Row> row,
                 co_await read_row(std::move(placement), std::move(row_key), change));
+  // Another process may have made it the current one since that was read.
+  if (!row && change != nullptr) CO_TRY(co_await check_seen(*change));
   if (!row) co_return MaybeRecord();
   CO_TRY_ASSIGN(ObjectRecord record, decode_object(row->value));
   // Another's random bytes may happen to hide the same stamp.

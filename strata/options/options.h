@@ -82,9 +82,11 @@ struct ServeOptions {
   std::optional<HostPort> gcs_plain;  // the same without TLS, for `strata fake-gcs-server`
   bool gcs_given = false;             // else its port may be taken: then it is not served
   LocalClients gcs_clients = LocalClients::kAuto;
+  std::string google_accounts;    // a folder; empty: the one in the data folder, if there is one
   std::optional<HostPort> azure;  // Azure Blob Storage
   bool azure_given = false;       // as for Google
   LocalClients azure_clients = LocalClients::kAuto;
+  std::string azure_token_key;  // a file; empty: likewise
   std::optional<HostPort> gce;  // Google Compute Engine's disks; its clients are those of gcs
   bool gce_given = false;       // as for Cloud Storage
   std::optional<HostPort> nbd;
@@ -178,7 +180,7 @@ struct OptionSpec {
 // Position in the table, or nullopt. `key` is the TOML key.
 [[nodiscard]] std::optional<size_t> find_option_by_key(std::string_view key) noexcept;
 
-inline constexpr size_t kOptionCount = 71;
+inline constexpr size_t kOptionCount = 73;
 
 // Values as text, each from the highest layer that gave one.
 class OptionValues {

@@ -198,6 +198,10 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .help = "Google's clients on this machine, for storage and disks, are the owner without "
              "credentials (local), or need a key like everybody else (keys)",
      .apply = apply_gcs_clients},
+    {.name = "google-accounts", .value_name = "PATH", .default_value = "",
+     .default_note = "`DIR/google-accounts`, if it is there",
+     .help = "Folder with the key files of service accounts whose signatures are checked",
+     .apply = apply_text<&ServeOptions::google_accounts>},
     {.name = "azure", .value_name = "HOST:PORT", .default_value = "",
      .default_note = "`127.0.0.1:10000`, if that port is free",
      .help = "Where Azure Blob Storage's API is served; `off` serves none",
@@ -207,6 +211,10 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .help = "Azure's development account is the owner for clients on this machine (local), or there "
              "are only accounts with an access key's name (keys)",
      .apply = apply_azure_clients},
+    {.name = "azure-token-key", .value_name = "PATH", .default_value = "",
+     .default_note = "`DIR/azure-token-key.pem`, if it is there",
+     .help = "File with the public key that signs tokens of Microsoft Entra",
+     .apply = apply_text<&ServeOptions::azure_token_key>},
     {.name = "gce", .value_name = "HOST:PORT", .default_value = "",
      .default_note = "`127.0.0.1:4445`, if that port is free",
      .help = "Where Compute Engine's API for disks is served; `off` serves none",

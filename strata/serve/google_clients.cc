@@ -1,7 +1,6 @@
 #include "strata/serve/google_clients.h"
 
 #include "common/base/parse.h"
-#include "common/io/text_file.h"
 
 namespace strata::roof {
 namespace {
@@ -19,32 +18,6 @@ gcs::AuthenticatorOptions gcs_clients(const ServeOptions& options, const Credent
   return clients;
 }
 
-constexpr std::string_view kAccountsFolder = "google-accounts";
-constexpr size_t kAccountsMax = 100;
-constexpr size_t kKeyFileBytesMax = 64 * kKiB;
-
-// The key files in a folder of the data folder; there need not be any.
-Result<gcs::ServiceAccounts> read_accounts(io::FileSystem& files, const std::string& data) {
-  gcs::ServiceAccounts accounts;
-  const std::string folder = io::join_path(data, kAccountsFolder);
-  const Result<std::vector<std::string>> names = files.list(folder);
-  if (!names.ok()) {
-    if (names.error().code == Code::kNotFound) return accounts;
-    return names.error();
-  }
-  for (const std::string& name : *names) {
-    if (!name.ends_with(".json")) continue;
-    const std::string path = io::join_path(folder, name);
-    if (accounts.size() == kAccountsMax) {
-      return Error(Code::kTooLarge, folder + " has more than 100 accounts");
-    }
-    TRY_ASSIGN(const std::string text, io::read_text_file(files, path, kKeyFileBytesMax));
-    const Status added = gcs::add_service_account(text, accounts);
-    if (!added.ok()) return added.error().with_context(path);
-  }
-  return accounts;
-}
-
 }  // namespace
 
 Result<gcs::AuthenticatorOptions> google_clients(const ServeOptions& options,
@@ -52,7 +25,11 @@ Result<gcs::AuthenticatorOptions> google_clients(const ServeOptions& options,
                                                  io::FileSystem& files) {
   gcs::AuthenticatorOptions clients = gcs_clients(options, credentials);
   clients.owner_key = credentials.user;
-  TRY_ASSIGN(clients.service_accounts, read_accounts(files, options.data));
+  const bool named = !options.google_accounts.empty();
+  Result<gcs::ServiceAccounts> accounts = gcs::read_service_accounts(
+      files, named ? options.google_accounts : io::join_path(options.data, "google-accounts"));
+  if (!named && !accounts.ok() && accounts.error().code == Code::kNotFound) return clients;
+  TRY_ASSIGN(clients.service_accounts, std::move(accounts));
   return clients;
 }
 

@@ -8,7 +8,7 @@
 
 namespace strata::roof {
 
-// By --gcs-clients, and the key files of service accounts in the data folder.
+// By --gcs-clients and --google-accounts.
 [[nodiscard]] Result<gcs::AuthenticatorOptions> google_clients(const ServeOptions& options,
                                                                const Credentials& credentials,
                                                                io::FileSystem& files);

@@ -18,10 +18,12 @@ Result<azure::Config> azure_config(const ServeOptions& options, const Credential
   if (credentials.trusts(options.azure_clients)) config.clients.local.key = credentials.user;
   config.clients.local.anywhere = options.weak_credentials_anywhere;
   config.clients.local.domains = options.domains;
-  // The key that signs tokens; there need not be one.
-  const std::string path = io::join_path(options.data, kTokenKeyFile);
+  // The key that signs tokens; there need not be one, unless it is named.
+  const bool named = !options.azure_token_key.empty();
+  const std::string path =
+      named ? options.azure_token_key : io::join_path(options.data, kTokenKeyFile);
   const Result<std::string> pem = io::read_text_file(files, path, crypto::kPemBytesMax);
-  if (!pem.ok() && pem.error().code == Code::kNotFound) return config;
+  if (!named && !pem.ok() && pem.error().code == Code::kNotFound) return config;
   if (!pem.ok()) return pem.error();
   Result<crypto::RsaKey> key = crypto::RsaKey::parse(*pem);
   if (!key.ok()) return std::move(key).error().with_context(path);

@@ -238,7 +238,8 @@ class SignedUrls(unittest.TestCase):
         account = {"client_email": "signer@test.iam.gserviceaccount.com", "private_key": pem,
                    "token_uri": "http://127.0.0.1:1/token", "type": "service_account"}
         cls.server = StrataServer(arguments=["--gcs", "127.0.0.1:0"])
-        accounts = cls.server.data / "google-accounts"
+        accounts = cls.server.folder / "accounts"
+        cls.server.arguments += ["--google-accounts", str(accounts)]
         accounts.mkdir(parents=True)
         (accounts / "signer.json").write_text(json.dumps(account))
         cls.server.start()

@@ -62,7 +62,8 @@ async::Task<Status> serve_website(const Call& call, const StaticWebsite& website
     create.name = name;
     create.region = call.service.region;
     create.owner = call.service.owner_in_record(call.identity.caller.account);
-    CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
+    const Status made = co_await call.service.store.create_bucket(std::move(create));
+    if (!made.ok() && made.error().reason != object::reason::kBucketExists) co_return made;
   }
   Status done = co_await call.service.store.set_bucket_setting(
       name, object::BucketSetting::kWebsite, std::move(document));

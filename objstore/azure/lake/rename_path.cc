@@ -8,6 +8,7 @@
 #include "objstore/azure/call/permission.h"
 #include "objstore/azure/lake/directory.h"
 #include "objstore/azure/request/errors.h"
+#include "objstore/object/rename.h"
 
 namespace strata::azure {
 
@@ -80,14 +81,15 @@ async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string 
   copy.extras.owner = owner_of_new(call);
   copy.extras.azure = info.extras.azure;
   CO_TRY_ASSIGN(copy.encryption, encryption_of_new(call));
-  CO_TRY_ASSIGN(object::CopyResult copied, co_await call.service.store.copy(std::move(copy)));
   object::RemoveRequest remove;
   remove.cause = call.cause;
   remove.bucket = call.bucket.name;
   remove.key = std::move(from);
   remove.conditions.if_generation = info.generation;
-  CO_TRY(co_await call.service.store.remove(std::move(remove)));
-  co_return std::move(copied.info);
+  remove.conditions.if_metageneration = info.metageneration;  // an append changes only this
+  Result<object::ObjectInfo> renamed =
+      co_await object::rename_object(call.service.store, std::move(copy), std::move(remove));
+  co_return std::move(renamed);
 }
 
 async::Task<Status> move_below(const Call& call, const std::string& from, const std::string& to) {

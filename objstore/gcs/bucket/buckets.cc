@@ -99,9 +99,8 @@ AnswerTask change_bucket(const Call& call, BucketSaying saying) {
     TRY(apply_bucket_json(document, saying, call.service.clock.wall_now(), settings));
     return apply_bucket_lists(call, call.rules.owner, document, settings);
   };
-  CO_TRY(co_await call.service.store.edit_bucket(call.bucket_name, std::move(edit)));
-  Result<Answer> answer = co_await bucket_now(call, call.bucket_name);
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
+  co_return bucket_answer(call, edited, names_lists(call.query));
 }
 
 }  // namespace
@@ -203,9 +202,8 @@ AnswerTask lock_retention(const Call& call) {
     count_change(settings);
     return {};
   };
-  CO_TRY(co_await call.service.store.edit_bucket(call.bucket_name, std::move(edit)));
-  Result<Answer> answer = co_await bucket_now(call, call.bucket_name);
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
+  co_return bucket_answer(call, edited, names_lists(call.query));
 }
 
 AnswerTask get_storage_layout(const Call& call) {

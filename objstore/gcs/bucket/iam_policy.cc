@@ -422,10 +422,8 @@ AnswerTask set_iam_policy(const Call& call) {
     }
     return apply_bindings(bindings, bucket, settings);
   };
-  CO_TRY(co_await call.service.store.edit_bucket(call.bucket_name, std::move(edit)));
-  CO_TRY_ASSIGN(const object::BucketInfo bucket,
-                co_await call.service.store.bucket(call.bucket_name));
-  co_return json_answer(iam_json(bucket));
+  CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
+  co_return json_answer(iam_json(edited));
 }
 
 AnswerTask test_iam_permissions(const Call& call) {

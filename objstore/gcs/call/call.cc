@@ -14,4 +14,17 @@ Answer json_answer(std::string document, int status) {
   return front::text_answer(status, kJsonType, std::move(document));
 }
 
+async::Task<Result<object::BucketInfo>> edited_bucket(const Call& call, object::BucketEdit edit) {
+  object::BucketInfo edited;
+  object::BucketEdit noting = [&](const object::BucketInfo& bucket,
+                                  object::BucketSettings& settings) -> Status {
+    TRY(edit(bucket, settings));
+    edited = bucket;
+    edited.settings = std::make_shared<const object::BucketSettings>(settings);
+    return {};
+  };
+  CO_TRY(co_await call.service.store.edit_bucket(call.bucket_name, std::move(noting)));
+  co_return std::move(edited);
+}
+
 }  // namespace strata::gcs

@@ -66,4 +66,8 @@ inline constexpr std::string_view kJsonType = "application/json; charset=UTF-8";
 
 [[nodiscard]] Answer json_answer(std::string document, int status = 200);
 
+// The call's bucket as the edit left it, whatever other requests have done since.
+[[nodiscard]] async::Task<Result<object::BucketInfo>> edited_bucket(const Call& call,
+                                                                    object::BucketEdit edit);
+
 }  // namespace strata::gcs

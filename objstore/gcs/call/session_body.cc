@@ -6,22 +6,22 @@
 namespace strata::gcs {
 
 async::Task<Result<bool>> SessionBody::more() {
-  while (piece_.empty() && !ended_) {
+  for (;;) {
+    const uint64_t skipped = std::min<uint64_t>(skip_, piece_.size());
+    piece_ = piece_.subspan(skipped);
+    skip_ -= skipped;
+    if (!piece_.empty() || ended_) co_return !piece_.empty();
     Result<Bytes> read = co_await raw_.next();
     if (!read.ok()) {
       const Code why = read.error().code;
       ended_ = true;
       if (why != Code::kClosed && why != Code::kTimeout) co_return std::move(read).error();
       broken_ = std::move(read).error();
-      break;
+      co_return false;
     }
     piece_ = *read;
-    if (piece_.empty()) ended_ = true;
-    const uint64_t skipped = std::min<uint64_t>(skip_, piece_.size());
-    piece_ = piece_.subspan(skipped);
-    skip_ -= skipped;
+    ended_ = piece_.empty();
   }
-  co_return !piece_.empty();
 }
 
 async::Task<Result<Bytes>> SessionBody::next() {
@@ -31,8 +31,7 @@ async::Task<Result<Bytes>> SessionBody::next() {
   const Bytes given = piece_.first(std::min<uint64_t>(piece_.size(), part_left_));
   piece_ = piece_.subspan(given.size());
   part_left_ -= given.size();
-  part_bytes_ += given.size();
-  if (md5_) md5_->update(given);
+  position_ += given.size();
   co_return given;
 }
 

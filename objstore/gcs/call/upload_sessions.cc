@@ -6,6 +6,7 @@
 
 #include "common/codec/text.h"
 #include "common/crypto/aes_gcm.h"
+#include "common/digest/checksum.h"
 #include "common/front/parameters.h"
 #include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/request/errors.h"
@@ -126,39 +127,6 @@ Result<UploadSession> UploadSessions::open(std::string_view token, std::string b
   if (part[9].size() > 1) TRY(session.size_range.narrow(part[9].substr(1)));
   session.customer_key = find_key(session.upload_id, codec::from_hex(part[10]).value_or(""));
   return session;
-}
-
-std::optional<UploadSessions::Turn> UploadSessions::begin(const std::string& upload_id) {
-  const std::lock_guard lock(mutex_);
-  if (entries_.size() >= kEntriesMax && !entries_.contains(upload_id)) {
-    std::erase_if(entries_, [](const auto& entry) { return !entry.second.storing; });
-  }
-  Entry& entry = entries_[upload_id];
-  if (entry.storing) return std::nullopt;
-  entry.turn = ++turns_;
-  return Turn{entry.turn, std::exchange(entry.progress, std::nullopt)};
-}
-
-bool UploadSessions::may_store(const std::string& upload_id, uint64_t turn) {
-  const std::lock_guard lock(mutex_);
-  const auto found = entries_.find(upload_id);
-  if (found == entries_.end() || found->second.turn != turn) return false;
-  found->second.storing = true;
-  return true;
-}
-
-void UploadSessions::stored(const std::string& upload_id, uint64_t turn,
-                            std::optional<UploadProgress> progress) {
-  const std::lock_guard lock(mutex_);
-  const auto found = entries_.find(upload_id);
-  if (found == entries_.end() || found->second.turn != turn) return;
-  found->second.storing = false;
-  found->second.progress = std::move(progress);
-}
-
-void UploadSessions::forget(const std::string& upload_id) {
-  const std::lock_guard lock(mutex_);
-  entries_.erase(upload_id);
 }
 
 }  // namespace strata::gcs

@@ -76,6 +76,10 @@ AnswerTask remove_named(const Call& call, object::Conditions conditions) {
   remove.key = call.object_name;
   remove.owner = call.service.owner_in_record(call.caller.account);
   remove.conditions = std::move(conditions);
+  remove.conditions.decide = [&call](const object::ObjectInfo* current, object::Extras&) -> Status {
+    if (current != nullptr) return {};
+    return missing_error(call, call.object_name, Error(Code::kNotFound, "just deleted"));
+  };
   if (names_generation(call.query)) {
     remove.version_id = named.version_id;
     if (!remove.conditions.if_generation) remove.conditions.if_generation = named.generation;

@@ -15,6 +15,7 @@
 #include "objstore/gcs/object/named_version.h"
 #include "objstore/gcs/object/uploading.h"
 #include "objstore/gcs/request/errors.h"
+#include "objstore/object/rename.h"
 
 namespace strata::gcs {
 
@@ -76,6 +77,29 @@ async::Task<Result<Copying>> plan_copy(const Call& call, const Call& to) {
   co_return std::move(copying);
 }
 
+async::Task<Result<object::CopyRequest>> copy_request(const Call& from, const Call& to,
+                                                      const object::ObjectInfo& source,
+                                                      bool by_generation, NewObject target) {
+  object::CopyRequest copy;
+  copy.cause = to.cause;
+  copy.source_bucket = from.bucket_name;
+  copy.source_key = from.object_name;
+  copy.bucket = to.bucket_name;
+  copy.key = to.object_name;
+  if (by_generation) copy.source_version_id = source.version_id;
+  const wire::Asker asker = asker_of(to);
+  copy.may_copy_tags = co_await wire::may_copy_tags(asker, to.rules, copy, from.rules);
+  copy.source_version_id = source.version_id;
+  CO_TRY_ASSIGN(copy.source_conditions, conditions_on(to, source));
+  copy.conditions = std::move(target.conditions);
+  copy.extras = std::move(target.extras);
+  copy.attributes = std::move(target.attributes);
+  copy.checksum_algorithm = digest::ChecksumAlgorithm::kCrc32c;
+  CO_TRY_ASSIGN(copy.source_customer_key, customer_key(to.head.fields, KeyOf::kCopySource));
+  CO_TRY_ASSIGN(copy.encryption, encryption_of_new(to, target.kms_key));
+  co_return std::move(copy);
+}
+
 async::Task<Result<object::ObjectInfo>> copy_at_once(const Call& call, const Call& to,
                                                      Copying copying) {
   co_return co_await copy_found(call, to, copying.source, copying.by_generation,
@@ -88,6 +112,10 @@ struct Rewriting {
   std::optional<object::ObjectInfo> done;
 };
 
+Error source_changed() {
+  return {Code::kPreconditionFailed, "the source changed since the rewrite began"};
+}
+
 // The session of a rewrite that goes on, or of one that begins.
 async::Task<Result<UploadSession>> rewrite_session(const Call& to, Copying& copying) {
   const std::string_view token = to.query.get("rewriteToken");
@@ -95,7 +123,7 @@ async::Task<Result<UploadSession>> rewrite_session(const Call& to, Copying& copy
     CO_TRY_ASSIGN(UploadSession begun,
                   to.service.sessions.open(token, to.bucket_name, to.object_name));
     if (begun.source_generation == copying.source.generation) co_return std::move(begun);
-    co_return Error(Code::kPreconditionFailed, "the source changed since the rewrite began");
+    co_return source_changed();
   }
   UploadSession session;
   session.bucket = to.bucket_name;
@@ -109,51 +137,53 @@ async::Task<Result<UploadSession>> rewrite_session(const Call& to, Copying& copy
   co_return std::move(session);
 }
 
-async::Task<Status> copy_piece(const Call& call, const UploadSession& session,
-                               const Copying& copying, const StoredParts& stored, uint64_t bytes) {
+async::Task<Status> copy_piece(const Call& call, const Copying& copying,
+                               object::GrowingUpload& upload, uint64_t bytes) {
   object::CopyPartRequest part;
   part.source_bucket = call.bucket_name;
   part.source_key = call.object_name;
   part.source_version_id = copying.source.version_id;
   CO_TRY_ASSIGN(part.source_conditions, conditions_on(call, copying.source));
   part.range.emplace();
-  part.range->first = stored.bytes;
-  part.range->last = stored.bytes + bytes - 1;
-  part.bucket = session.bucket;
-  part.key = session.object;
-  part.upload_id = session.upload_id;
-  part.customer_key = session.customer_key;
+  part.range->first = upload.bytes();
+  part.range->last = upload.bytes() + bytes - 1;
   CO_TRY_ASSIGN(part.source_customer_key, customer_key(call.head.fields, KeyOf::kCopySource));
-  part.part_number = static_cast<uint32_t>(stored.parts.size()) + 1;
-  CO_TRY(co_await call.service.store.copy_part(std::move(part)));
-  co_return Status();
+  const Status copied = co_await upload.append_copy(std::move(part));
+  if (copied.ok() || copied.error().reason != object::kReasonOvertaken) co_return copied;
+  // Another call with this token has done it.
+  co_return co_await upload.look();
+}
+
+async::Task<Result<Rewriting>> continue_rewrite(const Call& call, const UploadSession& session,
+                                                const Copying& copying, uint64_t most) {
+  object::GrowingUpload upload = upload_of(call, session);
+  CO_TRY(co_await upload.look());
+  const uint64_t size = copying.source.size_bytes;
+  const uint64_t piece = std::min(most, size - std::min(size, upload.bytes()));
+  if (piece > 0) CO_TRY(co_await copy_piece(call, copying, upload, piece));
+  Rewriting out;
+  out.rewritten = upload.bytes();
+  if (out.rewritten < size) {
+    out.token = call.service.sessions.token_of(session);
+    co_return std::move(out);
+  }
+  if (out.rewritten > size) co_return source_changed();
+  object::CompleteRequest complete;
+  complete.cause = call.cause;
+  complete.conditions = session.conditions;
+  CO_TRY_ASSIGN(out.done, co_await upload.complete(std::move(complete)));
+  co_return std::move(out);
 }
 
 async::Task<Result<Rewriting>> rewrite_some(const Call& call, const Call& to, Copying copying,
                                             uint64_t most) {
   CO_TRY_ASSIGN(const UploadSession session, co_await rewrite_session(to, copying));
-  CO_TRY_ASSIGN(const StoredParts before, co_await stored_parts(to, session));
-  const uint64_t size = copying.source.size_bytes;
-  const uint64_t piece = std::min(most, size - std::min(size, before.bytes));
-  if (piece > 0) CO_TRY(co_await copy_piece(call, session, copying, before, piece));
+  Result<Rewriting> some = co_await continue_rewrite(call, session, copying, most);
+  if (some.ok()) co_return std::move(some);
+  Error why = std::move(some).error();
   Rewriting out;
-  out.rewritten = before.bytes + piece;
-  if (out.rewritten < size) {
-    out.token = to.service.sessions.token_of(session);
-    co_return std::move(out);
-  }
-  CO_TRY_ASSIGN(StoredParts stored, co_await stored_parts(to, session));
-  object::CompleteRequest complete;
-  complete.cause = call.cause;
-  complete.bucket = session.bucket;
-  complete.key = session.object;
-  complete.upload_id = session.upload_id;
-  complete.conditions = session.conditions;
-  complete.any_part_size = true;
-  complete.size_bytes = size;
-  complete.customer_key = session.customer_key;
-  complete.parts = std::move(stored.parts);
-  CO_TRY_ASSIGN(out.done, co_await to.service.store.complete_upload(std::move(complete)));
+  out.rewritten = copying.source.size_bytes;
+  CO_TRY_ASSIGN(out.done, co_await outcome_of_failed(to, session, std::move(why)));
   co_return std::move(out);
 }
 
@@ -190,23 +220,8 @@ async::Task<Result<Rewriting>> rewrite(const Call& call, const Call& to, Copying
 async::Task<Result<object::ObjectInfo>> copy_found(const Call& from, const Call& to,
                                                    const object::ObjectInfo& source,
                                                    bool by_generation, NewObject target) {
-  object::CopyRequest copy;
-  copy.cause = to.cause;
-  copy.source_bucket = from.bucket_name;
-  copy.source_key = from.object_name;
-  copy.bucket = to.bucket_name;
-  copy.key = to.object_name;
-  if (by_generation) copy.source_version_id = source.version_id;
-  const wire::Asker asker = asker_of(to);
-  copy.may_copy_tags = co_await wire::may_copy_tags(asker, to.rules, copy, from.rules);
-  copy.source_version_id = source.version_id;
-  CO_TRY_ASSIGN(copy.source_conditions, conditions_on(to, source));
-  copy.conditions = std::move(target.conditions);
-  copy.extras = std::move(target.extras);
-  copy.attributes = std::move(target.attributes);
-  copy.checksum_algorithm = digest::ChecksumAlgorithm::kCrc32c;
-  CO_TRY_ASSIGN(copy.source_customer_key, customer_key(to.head.fields, KeyOf::kCopySource));
-  CO_TRY_ASSIGN(copy.encryption, encryption_of_new(to, target.kms_key));
+  CO_TRY_ASSIGN(object::CopyRequest copy,
+                co_await copy_request(from, to, source, by_generation, std::move(target)));
   CO_TRY_ASSIGN(object::CopyResult done, co_await to.service.store.copy(std::move(copy)));
   co_return std::move(done.info);
 }
@@ -227,27 +242,18 @@ AnswerTask move_object(const Call& call) {
   const Call to = call.at(same, call.third_name);
   if (call.third_name == call.object_name) co_return invalid("An object moves to another name.");
   CO_TRY_ASSIGN(Copying copying, co_await plan_copy(call, to));
-  const uint64_t generation = copying.source.generation;
-  CO_TRY_ASSIGN(const object::ObjectInfo info, co_await copy_at_once(call, to, std::move(copying)));
+  CO_TRY_ASSIGN(object::CopyRequest copy,
+                co_await copy_request(call, to, copying.source, copying.by_generation,
+                                      std::move(copying.target)));
   object::RemoveRequest remove;
   remove.cause = call.cause;
   remove.bucket = call.bucket_name;
   remove.key = call.object_name;
-  remove.conditions.if_generation = generation;
+  remove.conditions.if_generation = copying.source.generation;
   remove.owner = call.service.owner_in_record(call.caller.account);
-  const Result<object::Removal> removed = co_await call.service.store.remove(std::move(remove));
-  if (!removed.ok()) {
-    // What may not leave its name has not moved.
-    object::RemoveRequest undo;
-    undo.cause = call.cause;
-    undo.bucket = call.bucket_name;
-    undo.key = call.third_name;
-    undo.version_id = info.version_id;
-    undo.conditions.if_generation = info.generation;
-    const Result<object::Removal> undone = co_await call.service.store.remove(std::move(undo));
-    (void)undone;
-    co_return removed.error();
-  }
+  CO_TRY_ASSIGN(
+      const object::ObjectInfo info,
+      co_await object::rename_object(call.service.store, std::move(copy), std::move(remove)));
   co_return object_answer(call, info);
 }
 

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "common/base/result.h"
 #include "objstore/gcs/call/call.h"
 #include "objstore/gcs/call/writing.h"
 #include "objstore/gcs/request/json.h"
+#include "objstore/object/growing_upload.h"
 
 namespace strata::gcs {
 
@@ -40,14 +40,12 @@ struct NewObject {
                                                                    async::ByteSource& raw,
                                                                    std::optional<uint64_t> size);
 
-// What the store has of an upload.
-struct StoredParts {
-  std::vector<object::CompletePart> parts;
-  uint64_t bytes = 0;
-  bool encrypted = false;
-};
-// All that is passed outlives the task.
-[[nodiscard]] async::Task<Result<StoredParts>> stored_parts(const Call& call,
-                                                            const UploadSession& session);
+// The session's upload in the store; nothing is read yet.
+[[nodiscard]] object::GrowingUpload upload_of(const Call& call, const UploadSession& session);
+
+// Of a request of the session that failed so. An upload that is not there any more may have become
+// the object, by another request or by one whose answer was lost: then that. Both outlive the task.
+[[nodiscard]] async::Task<Result<object::ObjectInfo>> outcome_of_failed(
+    const Call& call, const UploadSession& session, Error error);
 
 }  // namespace strata::gcs

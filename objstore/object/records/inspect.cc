@@ -125,6 +125,7 @@ void describe_upload(const UploadRecord& record, Description& out) {
     out.add("checksum_algorithm", digest::checksum_name(*record.checksum_algorithm));
     out.add("checksum_of", record.checksum_full_object ? "the whole object" : "the parts");
   }
+  if (record.progress) out.add_number("received", record.progress->bytes);
   add_extras(out, record.extras);
 }
 

@@ -21,6 +21,7 @@ constexpr uint8_t kWithExtras = 2;
 constexpr uint8_t kSealedPart = 2;
 constexpr uint8_t kWithLaterExtras = 3;
 constexpr uint8_t kWithMicroseconds = 4;
+constexpr uint8_t kWithProgress = 5;
 // What versions before the third hold.
 constexpr size_t kPlainMetadataBytesMax = 2 * kKiB;
 
@@ -377,6 +378,10 @@ Result<ListedObject> decode_listed(std::string_view key, std::string_view value)
 std::string encode(const UploadRecord& record) {
   const uint8_t version = version_to_write(record.attributes, record.extras, {});
   RecordWriter out;
+  if (record.progress) {
+    out.u8(kWithProgress);
+    write_progress(out, *record.progress);
+  }
   out.u8(version);
   write_time(out, record.started);
   write_attributes(out, record.attributes);
@@ -388,8 +393,12 @@ std::string encode(const UploadRecord& record) {
 
 Result<UploadRecord> decode_upload(std::string_view value) {
   RecordReader in(value);
-  TRY_ASSIGN(const uint8_t version, read_record_version(in, kRecordVersion, "an upload"));
+  TRY_ASSIGN(uint8_t version, read_record_version(in, kWithProgress, "an upload"));
   UploadRecord record;
+  if (version == kWithProgress) {
+    record.progress = read_progress(in);
+    TRY_ASSIGN(version, read_record_version(in, kRecordVersion, "an upload"));
+  }
   record.started = read_time(in);
   record.attributes = read_attributes(in);
   record.checksum_algorithm = read_optional_algorithm(in);

@@ -16,6 +16,7 @@
 #include "objstore/object/records/record_extras.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/types.h"
+#include "objstore/object/records/upload_progress.h"
 #include "objstore/object/records/versioning.h"
 #include "objstore/replica/store.h"
 
@@ -24,7 +25,8 @@ namespace strata::object {
 // Records are written in the oldest version that can say what they hold: each has one encoding.
 // The second adds a list of extras, to objects and uploads; a part of the second is an encrypted
 // one. The third is an object or upload with extras of later kinds, or with more
-// metadata than S3 takes. The fourth has microseconds in its custom time.
+// metadata than S3 takes. The fourth has microseconds in its custom time. An upload of the
+// fifth is its progress, and then its record in one of the others.
 inline constexpr uint8_t kRecordVersion = 4;
 
 // What one object may carry, and kChecksumsMax; more does not decode.
@@ -84,6 +86,7 @@ struct UploadRecord {
   std::optional<digest::ChecksumAlgorithm> checksum_algorithm;
   bool checksum_full_object = false;
   Extras extras{};
+  std::optional<UploadProgress> progress{};  // of a GrowingUpload that has parts
 };
 
 struct PartRecord {

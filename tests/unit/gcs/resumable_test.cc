@@ -1,4 +1,6 @@
 // Resumable uploads: interrupted, continued, asked about, of a known and an unknown length.
+#include <fmt/format.h>
+
 #include "tests/unit/gcs/gcs_fixture.h"
 
 namespace strata::gcs {
@@ -86,8 +88,37 @@ TEST_F(Resumable, a_restart_in_between_loses_nothing) {
   ASSERT_EQ(piece(session, "bytes 0-4/*", "01234").status, 308);
   serve({});
   EXPECT_EQ(piece(session, "bytes */*", "").fields.get("range"), "bytes=0-4");
-  ASSERT_EQ(piece(session, "bytes 5-9/10", "56789").status, 200);
+  const Reply last = piece(session, "bytes 5-9/10", "56789");
+  ASSERT_EQ(last.status, 200);
+  EXPECT_EQ(json(last)["md5Hash"], "eB5eJF1ptWaXm4bijSPyxw==");
   EXPECT_EQ(media("k").body, "0123456789");
+}
+
+TEST_F(Resumable, the_md5_goes_on_from_any_byte_of_what_is_encrypted) {
+  serve_with_keys();
+  std::string all;
+  for (int i = 0; all.size() < 600; ++i) all += std::to_string(i);
+  const std::string session =
+      begin("k", {}, "{}", "&kmsKeyName=projects/p/locations/l/keyRings/r/cryptoKeys/k");
+  size_t at = 0;
+  for (const size_t bytes : {1u, 62u, 1u, 128u, 3u, 200u}) {
+    const std::string range = fmt::format("bytes {}-{}/*", at, at + bytes - 1);
+    ASSERT_EQ(piece(session, range, all.substr(at, bytes)).status, 308);
+    at += bytes;
+  }
+  const Reply last = piece(session, fmt::format("bytes {}-*/*", at), all.substr(at));
+  EXPECT_EQ(json(last)["md5Hash"], codec::to_base64(digest::md5(as_bytes(all))));
+}
+
+// As all parts were before records had a progress, and as S3's clients can send them.
+TEST_F(Resumable, parts_that_left_no_progress_are_counted_and_read) {
+  const std::string session = begin("k");
+  ASSERT_EQ(piece(session, "bytes 0-99/*", std::string(100, 'x')).status, 308);
+  const std::string uploads = get("/bucket", "uploads").body;
+  const std::string id = uploads.substr(uploads.find("<UploadId>") + 10, 32);
+  ASSERT_EQ(ask("PUT", "/bucket/k?partNumber=1&uploadId=" + id, "01234").status, 200);
+  EXPECT_EQ(piece(session, "bytes */*", "").fields.get("range"), "bytes=0-4");
+  EXPECT_EQ(json(piece(session, "bytes 5-9/10", "56789"))["md5Hash"], "eB5eJF1ptWaXm4bijSPyxw==");
 }
 
 TEST_F(Resumable, conditions_and_checksums_of_the_beginning_count_at_the_end) {

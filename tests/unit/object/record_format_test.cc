@@ -194,6 +194,12 @@ TEST(RecordFormat, uploads_parts_and_buckets_come_back_as_they_were) {
   upload.checksum_algorithm = digest::ChecksumAlgorithm::kCrc64Nvme;
   upload.checksum_full_object = true;
   EXPECT_EQ(encode(decode_upload(encode(upload)).value()), encode(upload));
+  const std::string without_progress = encode(upload);
+  upload.progress = UploadProgress{2, 70, {64, {1, 2, 3, 4}}};
+  EXPECT_EQ(encode(upload), "\x05\x02\x46\x01\x01\x02\x03\x04" + without_progress);
+  EXPECT_EQ(encode(decode_upload(encode(upload)).value()), encode(upload));
+  upload.progress->bytes = 63;
+  EXPECT_FALSE(decode_upload(encode(upload)).ok()) << "more is hashed than there is";
   PartRecord part{9, WallTime(std::chrono::milliseconds(2)), std::string(16, 'm'), {}, blob(3, 9)};
   EXPECT_EQ(encode(decode_part(encode(part)).value()), encode(part));
   BucketRecord bucket;

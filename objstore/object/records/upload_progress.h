@@ -1,0 +1,20 @@
+// How far an upload is whose bytes come in order. Its record says so, in the commit of each part.
+#pragma once
+
+#include <cstdint>
+
+#include "common/digest/md5.h"
+#include "objstore/object/records/record_io.h"
+
+namespace strata::object {
+
+struct UploadProgress {
+  uint32_t parts = 0;  // the number of the last one
+  uint64_t bytes = 0;
+  digest::Md5::Midway md5{};  // of some of those bytes, from the first on
+};
+
+void write_progress(RecordWriter& out, const UploadProgress& progress);
+[[nodiscard]] UploadProgress read_progress(RecordReader& in);
+
+}  // namespace strata::object
