@@ -16,6 +16,7 @@ GUIDE = pathlib.Path(__file__).parents[2] / "docs/guides/ceph.md"
 PROGRAM = shutil.which("haproxy") or "/usr/sbin/haproxy"
 SEATS = ("first", "second")
 WITH_TLS = ("s3", "gcs", "azure", "gce")  # the admin port answers in the clear too
+SPELT = ("x-ms-meta-Case", "x-ms-meta-Team")  # Azure keeps the case of metadata; haproxy only of names it is told
 
 # Each request waits until the test's process has closed a connection to its gate.
 GATE = """core.register_action("gate", {"http-req"}, function()
@@ -51,6 +52,8 @@ class Haproxy:
         rules += "  source 0.0.0.0 usesrc clientip\n"
         text += f"\nglobal\n  nbthread 1\n  maxconn 2000\n  stats socket {self.folder}/orders level admin\n"
         text += f"  lua-load {self.folder}/gate.lua\n"
+        text += "".join(f"  h1-case-adjust {name.lower()} {name}\n" for name in SPELT)
+        rules += "  option h1-case-adjust-bogus-client\n  option h1-case-adjust-bogus-server\n"
         for wire, port in ports.items():
             tls = identity and wire in WITH_TLS
             text += f"listen {wire}\n  http-request lua.gate\n{rules}  bind fd@{port.fileno()}"

@@ -205,7 +205,8 @@ class ConsoleLink(Console):
             return None
         wish = {"method": action.method(), "bucket": action.bucket, "key": action.key, **action.by_id("version")}
         url = json.loads(self.post("/console/presign", json.dumps(wish)).body)["url"]
-        return self.s3.send(Request.to(action.method(), url, body=action.body()))
+        signed_for = {"Host": urllib.parse.urlsplit(url).netloc}  # behind a balancer, the server that made the link
+        return self.s3.send(Request.to(action.method(), url, headers=signed_for, body=action.body()))
 
 
 class ConsoleZip(Console):
