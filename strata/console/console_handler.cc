@@ -197,6 +197,7 @@ class ConsoleHandler::Steps final : public ControlSteps {
     return json_answer(200, {{"version", facts_.version},
                              {"secure", is_safe_enough()},
                              {"region", facts_.region},
+                             {"ceph", console_.ground_.board->is_shared()},
                              {"s3_url", s3_url()}});
   }
 

@@ -8,6 +8,7 @@
 #include "blockdev/host/command.h"
 #include "common/codec/json.h"
 #include "strata/base/comparison_package.h"
+#include "strata/control/control_volumes.h"
 
 namespace strata::roof {
 namespace {
@@ -63,6 +64,7 @@ Result<ImageWish> read_image_wish(std::string_view json) {
   if (request.contains("size_bytes")) {
     TRY_ASSIGN(wish.size_bytes, codec::json_u64(request, "size_bytes"));
   }
+  TRY_ASSIGN(wish.on_ceph, wants_ceph(request));
   TRY_ASSIGN(wish.while_in_use, codec::json_flag(request, "while_in_use"));
   return wish;
 }
@@ -72,6 +74,7 @@ std::vector<std::string> ImageJobs::command(const ImageWish& wish) const {
                                     wish.volume,   wish.place, "--format",
                                     wish.format,   "--data",   data_};
   if (wish.is_export && wish.while_in_use) words.emplace_back("--while-in-use");
+  if (!wish.is_export && wish.on_ceph) words.emplace_back("--on=ceph");
   if (!wish.is_export && wish.size_bytes > 0) {
     words.emplace_back("--size");
     words.push_back(std::to_string(wish.size_bytes));

@@ -22,11 +22,12 @@ struct ImageWish {
   std::string place;  // a file of the server's, absolute; an import may also come from a URL
   std::string format = "auto";
   bool while_in_use = false;
+  bool on_ceph = false;      // an imported volume
   uint64_t size_bytes = 0;   // of an imported volume; 0: as the image's
   uint64_t total_bytes = 0;  // that will be copied, as far as known
 };
-// {"action": "import", "volume", "source", "format"} or {"action": "export", "volume", "file",
-// "format", "while_in_use"}; kInvalidArgument says what is wrong.
+// {"action": "import", "volume", "source", "format", "on"} or {"action": "export", "volume",
+// "file", "format", "while_in_use"}; kInvalidArgument says what is wrong.
 [[nodiscard]] Result<ImageWish> read_image_wish(std::string_view json);
 
 struct ImageJob {

@@ -125,6 +125,7 @@ front::AnswerTask import_body(const front::Request& request, const ImageGround& 
   if (query.starts_with(kSize)) {
     wish.size_bytes = parse_u64(query.substr(0, query.find('&')).substr(kSize.size())).value_or(0);
   }
+  wish.on_ceph = query.find("on=ceph") != std::string_view::npos;
   // Only its name tells a fixed VHD that is cut short from a raw image.
   if (query.ends_with("format=vhd")) wish.format = "vhd";
   auto work = [&ground, &wish] { return ground.jobs.import_now(wish); };

@@ -2,7 +2,7 @@
 //
 //   GET  /console/volumes/NAME/image[?while_in_use=1]   the volume's bytes as a download
 //   PUT  /console/volumes/NAME/image[?size_bytes=N]     a volume of the image in the body: 201
-//        a last parameter format=vhd says that it must be a VHD
+//        then on=ceph says where it is to be, and a last parameter format=vhd that it is a VHD
 //   GET  /console/images                                the jobs, newest first
 //   POST /console/images                                starts one: image_jobs.h
 #pragma once

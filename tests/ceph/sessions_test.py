@@ -132,11 +132,15 @@ class Console(unittest.TestCase):
         image = pathlib.Path(self.one.folder, "image.raw")
         image.write_bytes(os.urandom(1 << 20))
         for server, volume in ((self.one, "first"), (self.two, "second")):
-            wish = {"action": "import", "volume": volume, "source": str(image)}
+            wish = {"action": "import", "volume": volume, "source": str(image), "on": "ceph"}
             self.assertEqual(page.call(server, "POST", "images", wish), 202, page.body)
         wait_for(lambda: all(job["ended"] for job in page.jobs(self.two)), 60, "the jobs to end")
         self.assertEqual([(job["job"], job["volume"], job["failed"]) for job in page.jobs(self.one)],
                          [(2, "second", False), (1, "first", False)])
+        self.assertEqual(page.call(self.one, "PUT", "volumes/sent/image?size_bytes=0&on=ceph", "x" * 4094), 201)
+        for volume in ("first", "sent"):
+            self.assertEqual(page.call(self.two, "GET", f"volumes/{volume}/image"), 200, page.body)
+        self.assertEqual(page.body[:4096], json.dumps("x" * 4094).encode())
 
 
 if __name__ == "__main__":

@@ -94,8 +94,8 @@ export const control = {
 
   volumes: async () => (await get<{ volumes: Volume[] }>("/volumes")).volumes,
   volume: (name: string) => get<Volume>("/volumes/" + part(name)),
-  createVolume: (name: string, size: number, limits: Limits) =>
-    post<Volume>("/volumes", { name, size_bytes: size, ...limits }),
+  createVolume: (name: string, size: number, more: Limits & { on?: "ceph" }) =>
+    post<Volume>("/volumes", { name, size_bytes: size, ...more }),
   volumeOfDevice: (name: string, device: string, adopt: boolean, limits: Limits) =>
     post<Volume>("/volumes", { name, device, adopt, ...limits }),
   actOnVolume: (name: string, action: "set" | "resize" | "rename", body: object) =>

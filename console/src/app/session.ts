@@ -13,6 +13,7 @@ export interface Info {
   secure: boolean;
   region: string;
   s3_url: string;
+  ceph: boolean;
 }
 
 // Undefined until the server was asked.

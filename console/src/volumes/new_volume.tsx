@@ -6,6 +6,7 @@ import { send } from "../objects/request";
 import { useAction, useLoad } from "../app/load";
 import { address, go } from "../app/route";
 import { LimitFields, limitsOf, noWish } from "./limits";
+import { usePlace } from "./place";
 import { Meter } from "../ui/parts";
 import { SelectField, SwitchField, TextField } from "../ui/fields";
 import { bytes, parseSize } from "../ui/format";
@@ -13,9 +14,10 @@ import { FormDialog } from "../ui/form_dialog";
 
 type From = "empty" | "snapshot" | "file" | "source" | "device";
 
-async function sendImage(volume: string, image: File, size: number | undefined, signal: AbortSignal,
-                         sent: (bytes: number) => void): Promise<void> {
-  const query = `?size_bytes=${size ?? 0}${/\.vhd$/i.test(image.name) ? "&format=vhd" : ""}`;
+async function sendImage(volume: string, image: File, size: number | undefined, on: string | undefined,
+                         signal: AbortSignal, sent: (bytes: number) => void): Promise<void> {
+  const format = /\.vhd$/i.test(image.name) ? "&format=vhd" : "";
+  const query = `?size_bytes=${size ?? 0}${on ? `&on=${on}` : ""}${format}`;
   await send({
     address: `/console/volumes/${encodeURIComponent(volume)}/image${query}`, method: "PUT", body: image,
     headers: { "Content-Type": "application/octet-stream" }, signal, sent,
@@ -35,6 +37,7 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
   const [sent, setSent] = useState(0);
   const stop = useRef(new AbortController());
   const { data: snapshots } = useLoad(control.snapshots, []);
+  const { place, field } = usePlace();
   const { busy, error, run } = useAction();
 
   const make = () => run(async () => {
@@ -45,17 +48,18 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
     }
     const chosen = snapshot || snapshots?.[0]?.name;
     if (from === "snapshot") {
-      await control.snapshot<Volume>("restore", { name: chosen, volume: name, size_bytes: wanted, ...limits });
+      await control.snapshot<Volume>("restore",
+        { name: chosen, volume: name, size_bytes: wanted, ...limits, ...place });
     } else if (from === "device") {
       await control.volumeOfDevice(name, device, adopt, limits);
     } else if (from === "file" && file) {
-      await sendImage(name, file, wanted, stop.current.signal, setSent);
+      await sendImage(name, file, wanted, place.on, stop.current.signal, setSent);
     } else if (from === "source") {
-      await postJson("/console/images", { action: "import", volume: name, source, size_bytes: wanted });
+      await postJson("/console/images", { action: "import", volume: name, source, size_bytes: wanted, ...place });
       onClose();
       return;
     } else {
-      await control.createVolume(name, wanted ?? 0, limits);
+      await control.createVolume(name, wanted ?? 0, { ...limits, ...place });
     }
     onClose();
     go(address(["volumes", name]));
@@ -99,6 +103,7 @@ export function NewVolume({ onClose }: { onClose: () => void }) {
       </> : <TextField label="Size" value={size} onChange={setSize} required={from === "empty"}
                        placeholder="as large as its content"
                          help="Takes only the space of what is written. It can grow later." />}
+      {from !== "device" && field}
       {from !== "file" && from !== "source" &&
         <details><summary>Limits</summary><LimitFields wish={wish} onChange={setWish} /></details>}
     </FormDialog>

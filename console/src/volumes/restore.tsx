@@ -6,16 +6,19 @@ import { address, go } from "../app/route";
 import { Name } from "../ui/parts";
 import { TextField } from "../ui/fields";
 import { bytes, parseSize } from "../ui/format";
+import { usePlace } from "./place";
 import { FormDialog } from "../ui/form_dialog";
 
 export function Restore({ snapshot, onClose }: { snapshot: Snapshot; onClose: () => void }) {
   const [name, setName] = useState(`${snapshot.volume}-copy`);
   const [size, setSize] = useState("");
+  const { place, field } = usePlace();
   const { busy, error, run } = useAction();
   const make = () => run(async () => {
     const size_bytes = size ? parseSize(size) : undefined;
     if (size_bytes === null) throw new Error("The size is a number with a unit, such as 10G.");
-    const made = await control.snapshot<Volume>("restore", { name: snapshot.name, volume: name, size_bytes });
+    const made = await control.snapshot<Volume>("restore",
+      { name: snapshot.name, volume: name, size_bytes, ...place });
     go(address(["volumes", made.name]));
   });
   return (
@@ -25,6 +28,7 @@ export function Restore({ snapshot, onClose }: { snapshot: Snapshot; onClose: ()
       <TextField label="Name of the new volume" value={name} onChange={setName} required focus />
       <TextField label="Size" value={size} onChange={setSize} placeholder={bytes(snapshot.size_bytes)}
                  help="Larger than the snapshot, or empty for the same." />
+      {field}
     </FormDialog>
   );
 }
