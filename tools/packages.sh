@@ -18,7 +18,7 @@ packages_test=(
   python3-libnbd  # nbdsh
   protobuf-compiler python3-grpcio python3-protobuf  # the CSI driver
 )
-packages_ceph=(ceph-mon ceph-osd ceph-mgr ceph-common librbd1 python3-rados fio haproxy)  # a cluster on loopback
+packages_ceph=(ceph-mon ceph-osd ceph-mgr ceph-common librbd1 python3-rados fio haproxy nftables)  # a cluster on loopback
 packages_bench_ceph=(radosgw wrk)  # beside it
 packages_npm=(npm)
 packages_maven=(maven default-jdk-headless)

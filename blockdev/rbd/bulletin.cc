@@ -5,14 +5,13 @@
 #include <string_view>
 
 #include "blockdev/rbd/records.h"
+#include "common/ceph/silences.h"
 
 namespace strata::rbd {
 namespace {
 
 constexpr std::string_view kNews = "changed";
 constexpr std::string_view kQuestion = "alive";
-// After so long without a sign of it the cluster forgets a gateway that watches.
-constexpr uint32_t kWatchSeconds = 15;
 // A gateway that is slow to hear of news looks at the list anyway.
 constexpr uint64_t kTellMs = 1000;
 
@@ -51,7 +50,7 @@ Result<std::unique_ptr<Bulletin>> Bulletin::open(std::shared_ptr<Link> link,
   Link& to = *self->link_;
   const int result =
       to.pool().api().watch3(to.handle(), kRecordsObject, &self->watch_, &Bulletin::notified,
-                             &Bulletin::ended, kWatchSeconds, self.get());
+                             &Bulletin::ended, ceph::kWatchSeconds, self.get());
   if (result < 0) return to.error(result, "watching the list of volumes in the cluster");
   return self;
 }

@@ -17,7 +17,7 @@ namespace strata::rbd {
 
 class Bulletin {
  public:
-  // How long a gateway that is asked may take to answer before it counts as dead.
+  // How long a gateway that is asked may take to answer before it counts as silent.
   static constexpr std::chrono::milliseconds kAnswerMax{3000};
 
   [[nodiscard]] static Result<std::unique_ptr<Bulletin>> open(std::shared_ptr<Link> link,

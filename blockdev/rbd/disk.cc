@@ -11,34 +11,26 @@ namespace strata::rbd {
 Result<std::unique_ptr<volume::ClusterDisk>> RbdDisk::open(std::unique_ptr<Image> image,
                                                            std::shared_ptr<Records> records,
                                                            const volume::Metadata& volume,
-                                                           WriterLock::Living living) {
+                                                           Peers peers) {
   TRY_ASSIGN(const uint64_t size, image->size());
   if (size < volume.size_bytes) {
-    return Error(Code::kCorrupt, "volume_image",
-                 fmt::format("the RBD image of the volume '{}' has {} bytes and should have {}; "
-                             "make it larger with `rbd resize`",
-                             volume.name, size, volume.size_bytes));
+    return Error(
+        Code::kCorrupt, "volume_image",
+        fmt::format(
+            "the RBD image of the volume '{}' has {} bytes and should have {}; "
+            "if a rollback was interrupted repeat it, else make the image larger with `rbd resize`",
+            volume.name, size, volume.size_bytes));
   }
   TRY_ASSIGN(const bool has_cache, image->has_cache());
   std::unique_ptr<RbdDisk> disk(new RbdDisk(std::move(image), volume.size_bytes, has_cache));
   disk->lock_ =
-      std::make_unique<WriterLock>(*disk->image_, std::move(records), volume, std::move(living));
+      std::make_unique<WriterLock>(*disk->image_, std::move(records), volume, std::move(peers));
   return std::unique_ptr<volume::ClusterDisk>(std::move(disk));
 }
 
 Result<std::unique_ptr<device::BlockDevice>> RbdDisk::open_snapshot(std::unique_ptr<Image> image) {
   TRY_ASSIGN(const uint64_t size, image->size());
   return std::unique_ptr<device::BlockDevice>(new RbdDisk(std::move(image), size, false));
-}
-
-Status RbdDisk::begin_writing() {
-  TRY(lock_->enter());
-  // Until it has seen a flush librbd waits for each write, for the sake of guests that know none.
-  // Clients of ours are told that flushes count.
-  const int flushed = image_->api().flush(image_->handle());
-  if (flushed >= 0) return {};
-  lock_->leave();
-  return image_->link().error(flushed, "flushing the image of a volume");
 }
 
 device::Capabilities RbdDisk::capabilities() const noexcept {

@@ -16,6 +16,7 @@
 #include <memory>
 
 #include "blockdev/rbd/extent_teller.h"
+#include "blockdev/rbd/first_writes.h"
 #include "blockdev/rbd/image.h"
 #include "blockdev/rbd/writer_lock.h"
 #include "blockdev/volume/cluster_volumes.h"
@@ -24,10 +25,10 @@ namespace strata::rbd {
 
 class RbdDisk final : public volume::ClusterDisk {
  public:
-  // Of a volume; `records` and `living` are for its lock. kCorrupt if the image is too small.
+  // Of a volume; `records` and `peers` are for its lock. kCorrupt if the image is too small.
   [[nodiscard]] static Result<std::unique_ptr<volume::ClusterDisk>> open(
       std::unique_ptr<Image> image, std::shared_ptr<Records> records,
-      const volume::Metadata& volume, WriterLock::Living living);
+      const volume::Metadata& volume, Peers peers);
   // Of a snapshot.
   [[nodiscard]] static Result<std::unique_ptr<device::BlockDevice>> open_snapshot(
       std::unique_ptr<Image> image);
@@ -38,13 +39,18 @@ class RbdDisk final : public volume::ClusterDisk {
   [[nodiscard]] device::Capabilities capabilities() const noexcept override;
   [[nodiscard]] Result<std::unique_ptr<device::BlockQueue>> open_queue(ring::Ring& ring) override;
 
-  [[nodiscard]] Status begin_writing() override;
+  [[nodiscard]] Status begin_writing() override { return lock_->enter(); }
+  [[nodiscard]] Status offer_writing() override { return lock_->enter_or_put_off(); }
   void end_writing() noexcept override { lock_->leave(); }
   void set_size(uint64_t size_bytes) noexcept override;
   [[nodiscard]] bool lost() const noexcept override { return image_->link().lost(); }
 
   [[nodiscard]] Image& image() noexcept { return *image_; }
   [[nodiscard]] ExtentTeller& extents() noexcept { return extents_; }
+  // Null: a snapshot.
+  [[nodiscard]] WriterLock* lock() noexcept { return lock_.get(); }
+  [[nodiscard]] bool lock_put_off() const noexcept { return lock_ != nullptr && lock_->put_off(); }
+  [[nodiscard]] FirstWrites& first_writes() noexcept { return first_writes_; }
   [[nodiscard]] bool has_cache() const noexcept { return has_cache_; }
   // librbd reports a cached write that failed to one flush only. After that every change and flush
   // fails with -EIO until the disk is opened again.
@@ -53,7 +59,11 @@ class RbdDisk final : public volume::ClusterDisk {
 
  private:
   RbdDisk(std::unique_ptr<Image> image, uint64_t size_bytes, bool has_cache)
-      : image_(std::move(image)), has_cache_(has_cache), size_(size_bytes), extents_(*image_) {}
+      : image_(std::move(image)),
+        has_cache_(has_cache),
+        size_(size_bytes),
+        extents_(*this),
+        first_writes_(*this) {}
 
   const std::unique_ptr<Image> image_;
   const bool has_cache_;
@@ -61,6 +71,7 @@ class RbdDisk final : public volume::ClusterDisk {
   std::atomic<bool> flush_failed_{false};
   std::unique_ptr<WriterLock> lock_;  // null: a snapshot
   ExtentTeller extents_;
+  FirstWrites first_writes_;
 };
 
 }  // namespace strata::rbd

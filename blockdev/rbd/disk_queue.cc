@@ -18,7 +18,7 @@ using device::IoRequest;
 using device::Op;
 
 // DeviceState::step
-enum Step : uint8_t { kLast, kFlushFollows, kFlushing };
+enum Step : uint8_t { kLast, kFlushFollows, kFlushing, kAwaitsLock };
 
 }  // namespace
 
@@ -48,7 +48,9 @@ DiskQueue::~DiskQueue() {
 void DiskQueue::submit(IoRequest& request) noexcept {
   request.state = {};
   request.state.queue = this;
-  if (request.op == Op::kFlush && !disk_.has_cache()) return request.complete(request, 0);
+  const bool put_off = disk_.lock_put_off();
+  if (request.op == Op::kFlush && (put_off || !disk_.has_cache()))
+    return request.complete(request, 0);
   const bool keeps_room = request.op == Op::kWriteZeroes && !request.may_punch;
   if (request.op == Op::kCache || request.registered.exists() ||
       (keeps_room && request.fast_only)) {
@@ -59,6 +61,10 @@ void DiskQueue::submit(IoRequest& request) noexcept {
   ++in_flight_;
   listen();
   if (request.op == Op::kBlockStatus) return disk_.extents().ask(request);
+  if (put_off && !reads) {
+    request.state.step = kAwaitsLock;
+    return disk_.first_writes().hold(request);
+  }
   if (request.fua && disk_.has_cache()) request.state.step = kFlushFollows;
   start(request, request.op == Op::kFlush);
 }
@@ -142,6 +148,10 @@ void DiskQueue::take_served() noexcept {
       continue;
     }
     --in_flight_;
+    if (request.state.step == kAwaitsLock && request.state.error == 0) {
+      submit(request);
+      continue;
+    }
     request.complete(request, request.state.error);
   }
 }

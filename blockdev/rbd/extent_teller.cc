@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "blockdev/rbd/disk.h"
 #include "blockdev/rbd/disk_queue.h"
 #include "common/base/thread.h"
 
@@ -75,7 +76,15 @@ void ExtentTeller::run() noexcept {
 
 int32_t ExtentTeller::answer(device::IoRequest& request) noexcept {
   const uint64_t length = std::min(request.length, kAnswerBytesMax);
-  const auto data = image_.changes("", request.offset, length, false);
+  // For this librbd takes the lock of an image that is open for writing, by force from a silent
+  // owner.
+  std::unique_ptr<Image> to_read;
+  if (disk_.lock() != nullptr && !disk_.lock()->held()) {
+    auto opened = disk_.image().open_again_to_read();
+    if (!opened.ok()) return -EIO;
+    to_read = std::move(opened).value();
+  }
+  const auto data = (to_read ? *to_read : disk_.image()).changes("", request.offset, length, false);
   if (!data.ok()) return -EIO;
   request.extent_count = describe_extents(request.offset, length, *data, request.extents);
   return 0;

@@ -15,9 +15,11 @@
 
 namespace strata::rbd {
 
+class RbdDisk;
+
 class ExtentTeller {
  public:
-  explicit ExtentTeller(Image& image) noexcept : image_(image) {}
+  explicit ExtentTeller(RbdDisk& disk) noexcept : disk_(disk) {}
   // Every request has been answered.
   ~ExtentTeller();
   ExtentTeller(const ExtentTeller&) = delete;
@@ -29,7 +31,7 @@ class ExtentTeller {
   void run() noexcept;
   [[nodiscard]] int32_t answer(device::IoRequest& request) noexcept;
 
-  Image& image_;
+  RbdDisk& disk_;
   std::mutex mutex_;
   std::condition_variable changed_;
   device::IoRequest* first_ = nullptr;  // by state.next_queued; the last one asked first

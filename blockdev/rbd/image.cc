@@ -63,6 +63,11 @@ Image::~Image() {
   if (after_close_) after_close_();
 }
 
+Result<std::unique_ptr<Image>> Image::open_again_to_read() {
+  TRY_ASSIGN(const std::string own, id());
+  return open_to_read(link_, own);
+}
+
 Result<std::string> Image::id() {
   std::array<char, kImageTextBytes> text{};
   TRY(check(api().get_id(handle_, text.data(), text.size()), "asking for an image's id"));

@@ -35,6 +35,7 @@ class Image {
   [[nodiscard]] Link& link() const noexcept { return *link_; }
   [[nodiscard]] const RbdFunctions& api() const noexcept { return link_->api(); }
 
+  [[nodiscard]] Result<std::unique_ptr<Image>> open_again_to_read();
   [[nodiscard]] Result<std::string> id();
   [[nodiscard]] Result<std::string> name();
   [[nodiscard]] Result<uint64_t> size();

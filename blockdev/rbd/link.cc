@@ -1,6 +1,8 @@
 #include "blockdev/rbd/link.h"
 
+#include <algorithm>
 #include <cerrno>
+#include <utility>
 
 namespace strata::rbd {
 namespace {
@@ -29,9 +31,38 @@ Error Link::error(int64_t result, std::string_view what) noexcept {
   if (result == kFencedError) {
     return Error(Code::kIo, "cluster_fenced",
                  "the Ceph cluster takes nothing more from this connection: another gateway has "
-                 "taken its volumes over, because this one did not answer in time");
+                 "taken a volume over, because this one did not answer in time");
   }
   return errno_error(static_cast<int>(-result), what);
+}
+
+Result<std::shared_ptr<Link>> DiskLinks::take() {
+  {
+    const std::lock_guard lock(mutex_);
+    const std::shared_ptr<Link>* best = nullptr;
+    size_t sound = 0;
+    for (const std::shared_ptr<Link>& link : links_) {
+      if (link->lost()) continue;
+      ++sound;
+      if (best == nullptr || link.use_count() < best->use_count()) best = &link;
+    }
+    if (best != nullptr && (best->use_count() == 1 || sound >= kLinksMax)) return *best;
+  }
+  TRY_ASSIGN(std::shared_ptr<Link> link, Link::open(pool_, nullptr));
+  const std::lock_guard lock(mutex_);
+  links_.push_back(link);
+  return link;
+}
+
+void DiskLinks::end_spare() {
+  std::vector<std::shared_ptr<Link>> ending;  // after the lock
+  const std::lock_guard lock(mutex_);
+  bool has_spare = false;
+  for (std::shared_ptr<Link>& link : links_) {
+    if (link.use_count() > 1) continue;
+    if (link->lost() || std::exchange(has_spare, true)) ending.push_back(std::move(link));
+  }
+  std::erase(links_, nullptr);
 }
 
 }  // namespace strata::rbd

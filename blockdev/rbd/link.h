@@ -1,6 +1,6 @@
-// Link: this gateway's connection to the pool that holds the volumes.
+// Link: one of this gateway's connections to the pool that holds the volumes.
 //
-// When another gateway has fenced this one (writer_lock.h), nothing that goes over the link is
+// When another gateway has fenced it (writer_lock.h), nothing that goes over the link is
 // carried out any more: it is lost, and stays so. Volumes that are opened later get a new one.
 //
 // Thread rule: from any thread.
@@ -8,8 +8,10 @@
 
 #include <atomic>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "blockdev/rbd/rbd_functions.h"
 #include "common/ceph/cluster.h"
@@ -38,6 +40,25 @@ class Link {
   const RbdFunctions& api_;
   const std::unique_ptr<ceph::Pool> pool_;
   std::atomic<bool> lost_{false};
+};
+
+// The links of open volumes. Ceph fences a connection, not an image, so each volume gets its own as
+// far as there are enough: taking one volume from a gateway leaves it the others.
+class DiskLinks {
+ public:
+  // Each costs a dozen threads.
+  static constexpr size_t kLinksMax = 16;
+
+  explicit DiskLinks(std::string pool) : pool_(std::move(pool)) {}
+  // One that no volume uses, or else the one that the fewest do.
+  [[nodiscard]] Result<std::shared_ptr<Link>> take();
+  // Ends those that are lost, and all but one of those that nobody uses.
+  void end_spare();
+
+ private:
+  const std::string pool_;
+  std::mutex mutex_;
+  std::vector<std::shared_ptr<Link>> links_;  // under mutex_
 };
 
 }  // namespace strata::rbd

@@ -89,8 +89,12 @@ Result<ClusterVolume> decode(const std::string& row) {
 
 WriterRecord decode_writer(const std::string& row) {
   WriterRecord out;
-  std::istringstream(row) >> out.address >> out.client >> out.host;
+  std::istringstream(row) >> out.address >> out.client >> out.host >> out.life_sign;
   return out;
+}
+
+std::string encode_writer(const WriterRecord& writer) {
+  return fmt::format("{} {} {} {}", writer.address, writer.client, writer.host, writer.life_sign);
 }
 
 Error changed_meanwhile(const ClusterVolume& volume) {
@@ -270,10 +274,17 @@ Result<std::optional<WriterRecord>> Records::writer(const std::string& volume_id
 }
 
 Status Records::set_writer(const std::string& volume_id, const WriterRecord& writer) {
-  const std::string text = fmt::format("{} {} {}", writer.address, writer.client, writer.host);
-  const int result = write({}, {{kWriterRow + volume_id, text}}, {});
+  const int result = write({}, {{kWriterRow + volume_id, encode_writer(writer)}}, {});
   if (result < 0) return link_->error(result, "saying who writes to a volume");
   return {};
+}
+
+void Records::note_ended(const std::string& volume_id, const WriterRecord& writer) {
+  WriterRecord ended = writer;
+  ended.life_sign = ceph::LifeSign::kEnded;
+  const std::string row = kWriterRow + volume_id;
+  // If it fails they wait a little longer.
+  (void)write({{row, encode_writer(writer)}}, {{row, encode_writer(ended)}}, {});
 }
 
 Status Records::clear_writer(const std::string& volume_id) {

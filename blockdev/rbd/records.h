@@ -2,7 +2,7 @@
 //
 //   volume.ID   "image IMAGE-ID\n", then the text of docs/internals/volume-format.md
 //   name.NAME   ID: no two volumes have one name, whichever gateways make them
-//   writer.ID   "ADDRESS CLIENT HOST": the gateway that writes to it, or did when it died
+//   writer.ID   "ADDRESS CLIENT HOST [LIFE-SIGN]": the gateway that writes to it, or did last
 //   users.ID    the gateways that have it open (users.h)
 //
 // Every change is one operation of the cluster's on all the rows that it needs, and is refused if
@@ -29,8 +29,9 @@ inline constexpr const char* kRecordsObject = "strata.volumes";
 
 struct WriterRecord {
   std::string address;  // as locks name it
-  uint64_t client = 0;  // Cluster::number()
+  uint64_t client = 0;  // Cluster::number() of the connection over which its gateway answers
   std::string host;
+  std::string life_sign = {};  // ceph::LifeSign's text, or its kEnded
 };
 
 class Records {
@@ -61,6 +62,8 @@ class Records {
 
   [[nodiscard]] Result<std::optional<WriterRecord>> writer(const std::string& volume_id);
   [[nodiscard]] Status set_writer(const std::string& volume_id, const WriterRecord& writer);
+  // Tells gateways on other machines that its process is gone, if it still is the writer.
+  void note_ended(const std::string& volume_id, const WriterRecord& writer);
   [[nodiscard]] Status clear_writer(const std::string& volume_id);
 
  private:

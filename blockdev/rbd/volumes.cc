@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 
 #include "blockdev/rbd/disk.h"
@@ -279,7 +280,7 @@ Status RbdVolumes::rename(const ClusterVolume& volume, const std::string& name) 
 
 Status RbdVolumes::resize(const ClusterVolume& volume, uint64_t size_bytes) {
   const Session at = session();
-  TRY_ASSIGN(const auto image, Image::open(at.link, volume.image));
+  TRY_ASSIGN(const auto image, open_to_change(volume, true));
   TRY_ASSIGN(const uint64_t size, image->size());
   if (size < size_bytes) TRY(image->grow(size_bytes));
   Metadata grown = volume.metadata;
@@ -298,11 +299,25 @@ Status RbdVolumes::set(const ClusterVolume& volume, const volume::Provision& pro
 }
 
 Result<std::unique_ptr<volume::ClusterDisk>> RbdVolumes::open(const ClusterVolume& volume) {
+  TRY_ASSIGN(std::shared_ptr<Link> link, disk_links_.take());
+  Result<std::unique_ptr<Image>> opened = Image::open(link, volume.image);
+  // It had been fenced, and nothing has used it since.
+  for (size_t tries = 0; link->lost() && tries < DiskLinks::kLinksMax; ++tries) {
+    TRY_ASSIGN(link, disk_links_.take());
+    opened = Image::open(link, volume.image);
+  }
+  TRY_ASSIGN(std::unique_ptr<Image> image, std::move(opened));
+  TRY(enter_as_user(session(), volume.metadata.id, *image));
+  // Over the same link: once that is fenced, the row of the next writer is safe from it.
+  return RbdDisk::open(std::move(image), std::make_shared<Records>(link), volume.metadata, peers());
+}
+
+Result<std::unique_ptr<Image>> RbdVolumes::open_to_change(const ClusterVolume& volume,
+                                                          bool may_fence) {
   const Session at = session();
   TRY_ASSIGN(auto image, Image::open(at.link, volume.image));
-  TRY(enter_as_user(at, volume.metadata.id, *image));
-  return RbdDisk::open(std::move(image), at.records, volume.metadata,
-                       [this] { return session().bulletin->living(); });
+  TRY(WriterLock(*image, at.records, volume.metadata, peers()).reach_owner(may_fence));
+  return image;
 }
 
 Result<std::vector<volume::ClusterSnapshot>> RbdVolumes::snapshots(const ClusterVolume& volume) {
@@ -311,20 +326,35 @@ Result<std::vector<volume::ClusterSnapshot>> RbdVolumes::snapshots(const Cluster
 }
 
 Status RbdVolumes::take_snapshot(const ClusterVolume& volume, const std::string& name) {
-  TRY_ASSIGN(const auto image, Image::open(session().link, volume.image));
+  TRY_ASSIGN(const auto image, open_to_change(volume, false));
   return image->take_snapshot(name);
 }
 
 Status RbdVolumes::remove_snapshot(const ClusterVolume& volume, const std::string& name) {
-  TRY_ASSIGN(const auto image, Image::open(session().link, volume.image));
+  TRY_ASSIGN(const auto image, open_to_change(volume, false));
   return image->remove_snapshot(name);
 }
 
 Status RbdVolumes::roll_back(const ClusterVolume& volume, const std::string& name) {
-  TRY_ASSIGN(const auto image, Image::open(session().link, volume.image));
+  TRY_ASSIGN(const auto image, open_to_change(volume, true));
   TRY_ASSIGN(const size_t users, image->users());
   if (users > 1) return used_elsewhere(volume);
-  return image->roll_back(name);
+  TRY_ASSIGN(const auto kept, image->snapshots());
+  if (std::ranges::find(kept, name, &volume::ClusterSnapshot::name) == kept.end()) {
+    return Error(Code::kNotFound, fmt::format("the image has no snapshot '{}'", name));
+  }
+  // RBD's map of what has changed goes back too, and would hide the rollback from the next
+  // incremental snapshot. Without a base that one reads everything.
+  for (const volume::ClusterSnapshot& one : kept) {
+    if (one.name != name && one.name.starts_with(volume::kOwnClusterSnapshot))
+      TRY(image->remove_snapshot(one.name));
+  }
+  TRY_ASSIGN(const uint64_t before, image->size());
+  TRY(image->roll_back(name));
+  // The image has the snapshot's size now, but a volume never shrinks.
+  const uint64_t wanted = std::max(before, volume.metadata.size_bytes);
+  TRY_ASSIGN(const uint64_t size, image->size());
+  return size < wanted ? image->grow(wanted) : Status();
 }
 
 Result<std::unique_ptr<device::BlockDevice>> RbdVolumes::open_snapshot(const ClusterVolume& volume,

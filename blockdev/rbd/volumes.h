@@ -22,6 +22,7 @@
 #include "blockdev/rbd/bulletin.h"
 #include "blockdev/rbd/image.h"
 #include "blockdev/rbd/records.h"
+#include "blockdev/rbd/writer_lock.h"
 #include "blockdev/volume/cluster_volumes.h"
 
 namespace strata::rbd {
@@ -76,11 +77,17 @@ class RbdVolumes final : public volume::ClusterVolumes {
     std::shared_ptr<Bulletin> bulletin;
   };
 
-  explicit RbdVolumes(std::string pool) : pool_(std::move(pool)) {}
+  explicit RbdVolumes(std::string pool) : pool_(std::move(pool)), disk_links_(pool_) {}
   [[nodiscard]] Result<Session> connect(std::shared_ptr<ceph::Cluster> cluster);
   [[nodiscard]] Session session() const;
   void tell() noexcept;
   void on_news() noexcept;
+  [[nodiscard]] Peers peers();
+  // Asks all, and notes it for these clients.
+  [[nodiscard]] Result<std::map<uint64_t, Heard>> ask(const std::set<uint64_t>& clients);
+  // See WriterLock::reach_owner.
+  [[nodiscard]] Result<std::unique_ptr<Image>> open_to_change(const volume::ClusterVolume& volume,
+                                                              bool may_fence);
 
   [[nodiscard]] Status make_image(const Session& at, const volume::Metadata& metadata);
   [[nodiscard]] Status make_room_for(const Session& at, const volume::Metadata& wanted);
@@ -99,6 +106,8 @@ class RbdVolumes final : public volume::ClusterVolumes {
   void remove_images(const Session& at);
 
   const std::string pool_;
+  DiskLinks disk_links_;
+  ceph::Silences silences_;
   std::atomic<bool> stopping_{false};  // whoever fills a volume gives up
   mutable std::mutex mutex_;
   std::condition_variable wanted_;

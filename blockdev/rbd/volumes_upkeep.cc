@@ -9,6 +9,8 @@ namespace {
 
 // How often it looks when nobody calls it.
 constexpr std::chrono::seconds kLook{5};
+// And while another gateway is silent: only a silence that was watched throughout counts.
+constexpr std::chrono::seconds kLookInDoubt{1};
 // How often the room of volumes is measured, and of how many at once.
 constexpr std::chrono::seconds kMeasure{30};
 constexpr size_t kMeasuredAtOnce = 16;
@@ -39,8 +41,11 @@ void RbdVolumes::run() {
         measure_some(at, std::move(known->volumes));
       }
     }
+    disk_links_.end_spare();
+    const bool in_doubt = silences_.in_doubt(std::chrono::steady_clock::now());
     lock.lock();
-    wanted_.wait_for(lock, kLook, [this] { return ends_ || news_ || tell_; });
+    wanted_.wait_for(lock, in_doubt ? kLookInDoubt : kLook,
+                     [this] { return ends_ || news_ || tell_; });
   }
 }
 
@@ -50,9 +55,7 @@ void RbdVolumes::renew_session() {
   if (now.link->lost()) {
     log::error("ceph.fenced",
                {{"pool", pool_},
-                {"note",
-                 "another gateway took over, as this one did not answer in time; clients "
-                 "of volumes on Ceph get errors until they connect again"}});
+                {"note", "this gateway was cut off from the cluster, and connects again"}});
     auto made = connect(nullptr);
     if (!made.ok()) {
       return log::warning("ceph.not_connected", {{"error", made.error().to_string()}});
@@ -66,6 +69,7 @@ void RbdVolumes::renew_session() {
     }
     now.bulletin = std::move(bulletin).value();
   }
+  silences_.returned(std::chrono::steady_clock::now());
   // The old one ends after the lock does: its end waits for calls that take the lock.
   const std::lock_guard lock(mutex_);
   std::swap(session_, now);
@@ -77,6 +81,8 @@ void RbdVolumes::look_for_writers(const Session& at, const Records::List& known)
   std::set<uint64_t> others;
   for (const auto& [id, writer] : known.writers) {
     if (writer.client != own) others.insert(writer.client);
+    const bool ended = at.link->pool().cluster().life_sign().has_ended(writer.life_sign);
+    if (ended && writer.life_sign != ceph::LifeSign::kEnded) at.records->note_ended(id, writer);
   }
   for (const auto& [id, users] : known.users) {
     for (const Users::Gateway& one : users.gateways) {
@@ -84,12 +90,44 @@ void RbdVolumes::look_for_writers(const Session& at, const Records::List& known)
     }
   }
   if (!others.empty()) {
-    const auto living = at.bulletin->living();
-    if (!living.ok()) return;
-    std::erase_if(others, [&](uint64_t client) { return living->contains(client); });
+    const auto heard = ask(others);
+    if (!heard.ok()) return;
+    std::erase_if(others, [&](uint64_t client) { return heard->at(client) == Heard::kAnswers; });
   }
   const std::lock_guard lock(mutex_);
   dead_ = std::move(others);
+}
+
+Result<std::map<uint64_t, Heard>> RbdVolumes::ask(const std::set<uint64_t>& clients) {
+  if (stopping_.load()) return Error(Code::kClosed, "the server stops");
+  const SteadyTime asked = std::chrono::steady_clock::now();
+  const Result<std::set<uint64_t>> living = session().bulletin->living();
+  const SteadyTime now = std::chrono::steady_clock::now();
+  if (!living.ok()) {
+    silences_.unheard();
+    return living.error();
+  }
+  std::map<uint64_t, Heard> heard;
+  for (const uint64_t client : clients) {
+    if (living->contains(client)) {
+      silences_.answered(client, now);
+      heard[client] = Heard::kAnswers;
+    } else {
+      heard[client] = silences_.missed(client, asked, now) ? Heard::kOverdue : Heard::kSilent;
+    }
+  }
+  return heard;
+}
+
+Peers RbdVolumes::peers() {
+  const auto ask_one = [this](uint64_t client) -> Result<Heard> {
+    const auto heard = ask({client});
+    if (heard.ok()) return heard->at(client);
+    // Nothing is known yet.
+    if (heard.error().code == Code::kTimeout) return Heard::kSilent;
+    return heard.error();
+  };
+  return {session().link->pool().cluster().number(), ask_one, silences_};
 }
 
 void RbdVolumes::measure_some(const Session& at, std::vector<volume::ClusterVolume> volumes) {

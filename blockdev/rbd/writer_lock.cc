@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <thread>
 
 #include "blockdev/volume/catalog.h"
 #include "common/base/log.h"
@@ -13,6 +14,9 @@ namespace {
 
 // Others may take the lock between two looks at it.
 constexpr int kEnterTries = 5;
+// A question that nobody is waited for ends at once.
+constexpr std::chrono::milliseconds kAskEvery{250};
+constexpr std::chrono::seconds kWaitMax{60};
 
 }  // namespace
 
@@ -23,37 +27,62 @@ std::string host_name() {
   return name.data();
 }
 
-Result<bool> WriterLock::may_ask() {
-  TRY_ASSIGN(const std::string owner, image_.lock_owner());
-  if (owner.empty()) return true;
-  TRY_ASSIGN(const auto writer, records_->writer(volume_.id));
-  const uint64_t own = image_.link().pool().cluster().number();
-  if (!writer || writer->address != owner || writer->client == own) return true;
-  TRY_ASSIGN(const auto living, living_());
-  if (living.contains(writer->client)) {
-    return Error(Code::kConflict, volume::kInUseReason,
-                 fmt::format("the volume '{}' is in use for writing through the gateway on {}",
-                             volume_.name, writer->host));
-  }
-  log::warning("volume.gateway_fenced",
-               {{"volume", volume_.name}, {"gateway", writer->host}, {"address", owner}});
-  TRY(image_.break_lock(owner));
-  return false;
+Error WriterLock::in_use(const WriterRecord& owner) const {
+  return Error(Code::kConflict, volume::kInUseReason,
+               fmt::format("the volume '{}' is in use for writing through the gateway on {}",
+                           volume_.name, owner.host));
 }
 
-Status WriterLock::enter() {
+Result<std::optional<WriterRecord>> WriterLock::other_owner() {
+  TRY_ASSIGN(const std::string address, image_.lock_owner());
+  if (address.empty()) return std::optional<WriterRecord>();
+  TRY_ASSIGN(std::optional<WriterRecord> writer, records_->writer(volume_.id));
+  if (writer && (writer->address != address || writer->client == peers_.own)) writer.reset();
+  return writer;
+}
+
+bool WriterLock::has_ended(const WriterRecord& owner) const {
+  return image_.link().pool().cluster().life_sign().has_ended(owner.life_sign);
+}
+
+Result<Heard> WriterLock::wait_for(const WriterRecord& owner) {
+  const SteadyTime began = std::chrono::steady_clock::now();
+  while (!has_ended(owner)) {
+    const SteadyTime asked = std::chrono::steady_clock::now();
+    TRY_ASSIGN(const Heard heard, peers_.ask(owner.client));
+    if (heard != Heard::kSilent) return heard;
+    if (asked - began > kWaitMax) {
+      return Error(Code::kTimeout, "the cluster is too slow to tell which gateways live");
+    }
+    std::this_thread::sleep_until(asked + kAskEvery);
+  }
+  return Heard::kOverdue;
+}
+
+Status WriterLock::fence(const WriterRecord& owner) {
+  // It may have let go in good order meanwhile.
+  TRY_ASSIGN(const std::string address, image_.lock_owner());
+  if (address != owner.address) return {};
+  log::warning("volume.gateway_fenced",
+               {{"volume", volume_.name}, {"gateway", owner.host}, {"address", owner.address}});
+  return image_.break_lock(owner.address);
+}
+
+Status WriterLock::take() {
   for (int tries = 0; tries < kEnterTries; ++tries) {
-    TRY_ASSIGN(const bool ask, may_ask());
-    if (!ask) continue;
+    TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
+    if (owner) {
+      TRY_ASSIGN(const Heard heard, wait_for(*owner));
+      if (heard == Heard::kAnswers) return in_use(*owner);
+      TRY(fence(*owner));
+      continue;
+    }
     const Status taken = image_.acquire_lock();
     if (!taken.ok() && taken.error().code == Code::kConflict) continue;
     TRY(taken);
-    entered_ = true;
-    // Before the first write, so that who takes over knows whom to fence.
-    TRY_ASSIGN(const std::string address, image_.lock_owner());
-    return records_->set_writer(volume_.id, {.address = address,
-                                             .client = image_.link().pool().cluster().number(),
-                                             .host = host_name()});
+    Status begun = begin_as_owner();
+    if (!begun.ok()) give_back();
+    return begun;
   }
   return Error(Code::kConflict, volume::kInUseReason,
                fmt::format("the volume '{}' is in use for writing by another client of Ceph's; "
@@ -61,9 +90,74 @@ Status WriterLock::enter() {
                            volume_.name));
 }
 
+Status WriterLock::begin_as_owner() {
+  // Before the first write, so that who takes over knows whom to fence.
+  TRY_ASSIGN(const std::string address, image_.lock_owner());
+  TRY(records_->set_writer(volume_.id,
+                           {.address = address,
+                            .client = peers_.own,
+                            .host = host_name(),
+                            .life_sign = image_.link().pool().cluster().life_sign().text()}));
+  // Until it has seen a flush librbd waits for each write, for the sake of guests that know none.
+  // Clients of ours are told that flushes count.
+  const int flushed = image_.api().flush(image_.handle());
+  if (flushed < 0) return image_.link().error(flushed, "flushing the image of a volume");
+  held_ = true;
+  put_off_ = false;
+  return {};
+}
+
+Status WriterLock::enter() {
+  const std::lock_guard lock(mutex_);
+  return held_ ? Status() : take();
+}
+
+Status WriterLock::enter_or_put_off() {
+  // A first write is waiting for the owner: this client's writes share its fate.
+  const std::unique_lock lock(mutex_, std::try_to_lock);
+  if (!lock.owns_lock() || held_) return {};
+  TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
+  if (!owner || has_ended(*owner)) return take();
+  TRY_ASSIGN(const Heard heard, peers_.ask(owner->client));
+  if (heard == Heard::kAnswers) return in_use(*owner);
+  silent_owner_ = *owner;
+  put_off_at_ = std::chrono::steady_clock::now();
+  put_off_ = true;
+  return {};
+}
+
+Status WriterLock::enter_late() {
+  const std::lock_guard lock(mutex_);
+  if (held_) return {};
+  TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
+  if (!owner || owner->address != silent_owner_.address) return in_use(silent_owner_);
+  if (peers_.silences.answered_since(owner->client, put_off_at_)) return in_use(*owner);
+  TRY_ASSIGN(const Heard heard, wait_for(*owner));
+  if (heard == Heard::kAnswers) return in_use(*owner);
+  TRY(fence(*owner));
+  return take();
+}
+
+Status WriterLock::reach_owner(bool may_fence) {
+  TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
+  if (!owner) return {};
+  TRY_ASSIGN(const Heard heard, wait_for(*owner));
+  if (heard == Heard::kAnswers) return {};
+  if (may_fence || has_ended(*owner)) return fence(*owner);
+  return Error(
+      Code::kBusy,
+      fmt::format("the gateway on {} writes to the volume '{}' and does not answer; try "
+                  "again when it is back, or when a client has written through another one",
+                  owner->host, volume_.name));
+}
+
 void WriterLock::leave() noexcept {
-  if (!entered_) return;
-  entered_ = false;
+  const std::lock_guard lock(mutex_);
+  put_off_ = false;
+  if (held_.exchange(false)) give_back();
+}
+
+void WriterLock::give_back() noexcept {
   if (image_.link().lost()) return;
   const Status cleared = records_->clear_writer(volume_.id);
   if (!cleared.ok()) {

@@ -54,6 +54,10 @@ class ClusterDisk : public device::BlockDevice {
   // any more is fenced first, so that nothing of it arrives later. kConflict, naming it, if it
   // lives.
   [[nodiscard]] virtual Status begin_writing() = 0;
+  // For a client that may never write. The same, but a gateway that does not answer is left alone
+  // until the first write. That waits for it, and fails with -EPERM if it comes back.
+  [[nodiscard]] virtual Status offer_writing() { return begin_writing(); }
+  // Once for any number of those two.
   virtual void end_writing() noexcept = 0;
   // The volume has grown, perhaps through another gateway.
   virtual void set_size(uint64_t size_bytes) noexcept = 0;

@@ -91,19 +91,15 @@ class Catalog::Impl::Lease final : public device::ExportLease {
                                known_as_));
     }
     if (use_ != Use::kWrite && !must_write_) return {};
-    if (entry_->device_writers == 0) {
-      Status alone = disk.begin_writing();
-      if (!alone.ok() && (alone.error().code != Code::kConflict || must_write_)) {
-        return alone;
-      }
-      if (!alone.ok()) {
-        log::warning("volume.read_only_lease",
-                     {{"volume", known_as_}, {"reason", alone.error().message}});
-        const std::lock_guard tables(catalog_.mutex);
-        --entry_->writers;
-        use_ = Use::kRead;
-        return {};
-      }
+    Status alone = must_write_ ? disk.begin_writing() : disk.offer_writing();
+    if (!alone.ok() && (alone.error().code != Code::kConflict || must_write_)) return alone;
+    if (!alone.ok()) {
+      log::warning("volume.read_only_lease",
+                   {{"volume", known_as_}, {"reason", alone.error().message}});
+      const std::lock_guard tables(catalog_.mutex);
+      --entry_->writers;
+      use_ = Use::kRead;
+      return {};
     }
     ++entry_->device_writers;
     writes_ = true;

@@ -116,6 +116,8 @@ Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds patience)
   }
   error = api->connect(handle);
   if (error < 0) return not_connected(error, user);
+  TRY_ASSIGN(const std::string address, cluster->address());
+  cluster->life_sign_ = LifeSign(address);
   return cluster;
 }
 
@@ -145,6 +147,12 @@ Result<std::string> Cluster::address() const {
   std::string address(text);
   std::free(text);  // NOLINT(cppcoreguidelines-no-malloc): the library allocated it so
   return address;
+}
+
+uint64_t Cluster::setting(const char* option) const {
+  char text[32] = {};
+  return api_.conf_get(handle_, option, text, sizeof(text)) < 0 ? 0
+                                                                : std::strtoull(text, nullptr, 10);
 }
 
 Status Cluster::fence(const std::string& address) {

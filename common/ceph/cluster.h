@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "common/base/result.h"
+#include "common/ceph/life_sign.h"
 #include "common/ceph/rados_functions.h"
 
 namespace strata::ceph {
@@ -90,6 +91,11 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
   // When this has succeeded, nothing that the client at this address still sends is carried out.
   [[nodiscard]] Status fence(const std::string& address);
 
+  // Lasts as long as this connection.
+  [[nodiscard]] const LifeSign& life_sign() const noexcept { return life_sign_; }
+  // A number of Ceph's configuration, as this client has it; 0 if there is no such option.
+  [[nodiscard]] uint64_t setting(const char* option) const;
+
   // A monitor's answer, in JSON. command: JSON as `ceph` sends it, {"prefix": "status"}.
   [[nodiscard]] Result<std::string> ask_monitor(const std::string& command);
 
@@ -97,6 +103,7 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
   Cluster(const RadosFunctions& api, rados_t handle) : api_(api), handle_(handle) {}
   const RadosFunctions& api_;
   rados_t handle_;
+  LifeSign life_sign_;
 };
 
 // The user that Ceph's programs would take from the text of CEPH_ARGS, without "client."; "admin"

@@ -58,9 +58,14 @@ async::Task<Status> send(http::Exchange& exchange, Answer& answer) {
   return exchange.respond_stream(std::move(answer.head), *answer.length, *answer.stream);
 }
 
-// Both outlive the task.
-AnswerTask carry(Request& request, Steps& steps) {
+bool is_for_operators(std::string_view api) {
+  return api == "admin" || api == "control" || api == "console";
+}
+
+// All outlive the task.
+AnswerTask carry(Request& request, Steps& steps, const Admit& admit) {
   CO_TRY(co_await steps.identify());
+  if (admit && !is_for_operators(request.summary.api)) CO_TRY(co_await admit());
   if (!request.is_public) {
     CO_TRY(steps.authenticate());
     request.summary.caller = request.caller.principal->arn;
@@ -88,7 +93,7 @@ async::Task<void> Pipeline::handle(http::Exchange& exchange) {
                   treatment.get()};
   Dialect* const dialect = co_await dialect_.choose(request.head);
   const std::unique_ptr<Steps> steps = dialect->begin(request);
-  Result<Answer> done = co_await carry(request, *steps);
+  Result<Answer> done = co_await carry(request, *steps, admit_);
   Answer answer = co_await conclude(request, *steps, done);
   if (treatment && exchange.responded()) co_return;  // it was reset
   const Status sent = co_await send(exchange, answer);
@@ -108,7 +113,7 @@ async::Task<Answer> Pipeline::answer_within(const Request& outer, const http::Re
   Request request{*this, head, body, outer.id, summary, outer.exchange, treatment.get()};
   Dialect* const dialect = co_await dialect_.choose(head);
   const std::unique_ptr<Steps> steps = dialect->begin(request);
-  Result<Answer> done = co_await carry(request, *steps);
+  Result<Answer> done = co_await carry(request, *steps, outer.pipeline.admit_);
   Answer answer = co_await conclude(request, *steps, done);
   co_return std::move(answer);
 }

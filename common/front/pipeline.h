@@ -1,22 +1,30 @@
 // Pipeline: the way of every request of every API.
 //
-//   identify -> authenticate -> rules -> authorize -> run -> send -> record
+//   identify -> admit -> authenticate -> rules -> authorize -> run -> send -> record
 //
-// The API's Steps do the work of the first five. What they found goes into the exchange's summary,
-// from which the listener's Traffic makes the one record.
+// The API's Steps identify, authenticate, authorize and run. What they found goes into the
+// exchange's summary, from which the listener's Traffic makes the one record.
 //
 // Thread rule: as http::Handler, on any number of loops at once.
 #pragma once
+
+#include <functional>
+#include <utility>
 
 #include "common/front/dialect.h"
 #include "common/front/rules.h"
 
 namespace strata::front {
 
+// Holds a request back, or refuses it, while the keys and rules that this server knows may be out
+// of date. Not asked for requests that watch or control the server. Empty: they never are.
+using Admit = std::function<async::Task<Status>()>;
+
 class Pipeline final : public http::Handler {
  public:
   // Both outlive this; the rules may be null.
-  explicit Pipeline(Dialect& dialect, Rules* rules = nullptr) : dialect_(dialect), rules_(rules) {}
+  explicit Pipeline(Dialect& dialect, Rules* rules = nullptr, Admit admit = {})
+      : dialect_(dialect), rules_(rules), admit_(std::move(admit)) {}
 
   [[nodiscard]] async::Task<void> handle(http::Exchange& exchange) override;
   [[nodiscard]] std::string refusal(int status, std::string_view why, std::string_view request_id,
@@ -33,6 +41,7 @@ class Pipeline final : public http::Handler {
  private:
   Dialect& dialect_;
   Rules* const rules_;
+  const Admit admit_;
 };
 
 }  // namespace strata::front

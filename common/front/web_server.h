@@ -21,6 +21,7 @@ class WebServer {
     http::Site site{};
     Gate* gate = nullptr;    // null: its requests are never held
     Rules* rules = nullptr;  // null: no fault or profile reaches its requests
+    Admit admit{};
   };
 
   // wire: the listener's name, as "s3" or "admin". What watches and controls the server would drown
@@ -32,7 +33,7 @@ class WebServer {
                  wire == "admin" || wire == "control" || wire == "website" ? log::Level::kDebug
                                                                            : log::Level::kInfo,
                  more.journal),
-        pipeline_(dialect, more.rules),
+        pipeline_(dialect, more.rules, std::move(more.admit)),
         entrance_(more.gate, pipeline_),
         server_(loops.all(), std::move(listener), entrance_.handler(), &traffic_, limits, more.tls,
                 more.clear_too, std::move(more.site)) {}

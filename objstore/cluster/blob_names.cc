@@ -27,7 +27,7 @@ async::Task<Status> BlobNames::open() {
   {
     const std::lock_guard lock(mutex_);
     gateway_ = line_.number();
-    address_ = std::move(address);
+    said_ = {.address = std::move(address), .life_sign = pool_.cluster().life_sign().text()};
     stated_ = next_;
     open_.clear();
   }
@@ -36,12 +36,18 @@ async::Task<Status> BlobNames::open() {
 }
 
 async::Task<void> BlobNames::close() {
+  WriteOp op(pool_);
   {
     const std::lock_guard lock(mutex_);
-    if (!open_.empty()) co_return;
+    if (open_.empty()) {
+      op.erase(registration_name(gateway_));
+    } else {
+      // Nobody is to wait for an answer.
+      const Registration left{said_.address, *open_.begin(), stated_,
+                              std::string(ceph::LifeSign::kEnded)};
+      op.set(registration_name(gateway_), render_registration(left));
+    }
   }
-  WriteOp op(pool_);
-  op.erase(registration_name(line_.number()));
   const int answer = co_await op.run(Line::kObject);
   if (answer < 0) log::warning("cluster.leave", {{"errno", -answer}});
 }
@@ -54,7 +60,7 @@ async::Task<Status> BlobNames::state_more() {
     const std::lock_guard lock(mutex_);
     if (next_ < stated_) co_return Status();
     gateway = gateway_;
-    registration.address = address_;
+    registration = said_;
     registration.first_blob = open_.empty() ? next_ : *open_.begin();
     registration.last_blob = next_ + kStatedAtOnce;
   }

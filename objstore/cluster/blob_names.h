@@ -47,7 +47,7 @@ class BlobNames {
   async::KeyMutex stating_;
   std::mutex mutex_;
   uint64_t gateway_ = 0;  // guarded by mutex_, and below
-  std::string address_;
+  Registration said_;     // but for the numbers
   uint64_t next_ = 1;
   uint64_t stated_ = 1;  // numbers below it may be used
   std::set<uint64_t> open_;

@@ -150,6 +150,10 @@ replica::Gateways* ClusterStore::gateways() noexcept {
   return &core_->line;
 }
 
+Task<Status> ClusterStore::admit() {
+  return core_->line.admit();
+}
+
 replica::Sequence ClusterStore::next_stamp() {
   return replica::Sequence(core_->next_sequence());
 }

@@ -29,7 +29,7 @@ class StatusWatch;
 struct ClusterStoreOptions {
   std::string pool;
   MemoryAccount* memory = nullptr;  // for what requests hold; null: without a limit
-  // A shard with more entries than this is divided.
+  // A shard with more entries than this is divided; sooner where Ceph is set to warn sooner.
   uint64_t shard_entries_max = 60'000;
 };
 
@@ -60,6 +60,8 @@ class ClusterStore final : public replica::Store, public replica::Guesses {
   void learn(bool was_new) noexcept override;
 
   [[nodiscard]] replica::Neighbours& neighbours() noexcept { return *neighbours_; }
+  // Before a request is judged by what this process remembers: see Line::admit.
+  [[nodiscard]] async::Task<Status> admit();
   [[nodiscard]] bool commits_under_way() const noexcept { return commits_.any(); }
   // What works in the background, for whoever runs it: they live as long as this.
   [[nodiscard]] std::vector<worker::Job> workers();

@@ -9,17 +9,21 @@
 
 #include "common/base/log.h"
 #include "common/base/thread.h"
-#include "objstore/cluster/notify.h"
 #include "objstore/cluster/operations.h"
 
 namespace strata::cluster {
 namespace {
 
-constexpr uint32_t kWatchSeconds = 15;  // after which a dead process is no longer waited for
 // A process that lives but is not done yet says so before it counts as silent.
-constexpr Duration kAnswerMax = std::chrono::seconds(8);
-constexpr std::string_view kNotYet = "not yet";
-constexpr int kCallsMax = 4;
+constexpr Duration kAnswerMax = std::chrono::seconds(4);
+static_assert(kAnswerMax < ceph::Silences::kQuestionMax);
+// How long a confirmation of the watch counts. A call that came just before it may still be lost
+// with its answer.
+constexpr Duration kConfirmedFor = std::chrono::seconds(10);
+static_assert(kAnswerMax + kConfirmedFor < ceph::kSilenceMax);
+// Ceph replaces a drive that is down in some 25 seconds.
+constexpr Duration kAdmitMax = std::chrono::seconds(30);
+constexpr Duration kAdmitLook = std::chrono::milliseconds(20);
 constexpr timeval kLeaseTime{30, 0};
 constexpr Duration kLeaseSure = std::chrono::seconds(20);
 constexpr std::chrono::seconds kKeepEvery{1};
@@ -27,7 +31,6 @@ constexpr Duration kRenewEvery = std::chrono::seconds(5);
 constexpr const char* kLockName = "strata";
 // Not "may renew": a lease that has run out may have been another one's meanwhile.
 constexpr uint8_t kMustRenew = 2;
-constexpr uint64_t kRegisteredMax = 10'000;
 
 }  // namespace
 
@@ -122,8 +125,9 @@ class Line::Notified final : public async::Timer {
 };
 
 std::string render_registration(const Registration& registration) {
-  return fmt::format("{} {} {}", registration.first_blob, registration.last_blob,
-                     registration.address);
+  return fmt::format("{} {} {}{}{}", registration.first_blob, registration.last_blob,
+                     registration.address, registration.life_sign.empty() ? "" : " ",
+                     registration.life_sign);
 }
 
 std::string registration_name(uint64_t gateway) {
@@ -140,6 +144,9 @@ Status Line::join() {
   TRY(watch(pool_.now()));
   number_ = pool_.cluster().number();
   TRY(ground_.register_here());
+  note_listening();
+  const Status cleared = run_on(ground_.loop, cut_off_ended());
+  if (!cleared.ok()) log::warning("cluster.cut_off", {{"error", cleared.error().to_string()}});
   TRY_ASSIGN(keeper_, start_thread("gateways", [this] { keep(); }));
   return {};
 }
@@ -161,7 +168,7 @@ Status Line::watch(std::shared_ptr<ceph::PoolConnection> connection) {
   auto next = std::make_unique<Watch>(Watch{*this, std::move(connection)});
   const ceph::PoolConnection& over = *next->connection;
   const int answer = over.api.watch3(over.handle, kObject.c_str(), &next->cookie, &Line::notified,
-                                     &Line::lost, kWatchSeconds, next.get());
+                                     &Line::lost, ceph::kWatchSeconds, next.get());
   if (answer < 0) return cluster_error(answer, "listening to the other gateways");
   const std::lock_guard lock(mutex_);
   watch_ = std::move(next);
@@ -187,7 +194,35 @@ void Line::lost(void* watch, uint64_t, int error) {
   if (error == kAnswerCutOff) lost.connection->fenced = true;
   const std::lock_guard lock(lost.line.mutex_);
   lost.line.watch_lost_ = true;
-  lost.line.changed_.notify_all();
+  lost.line.listening_ = false;
+  lost.line.hears_until_ = SteadyTime();
+}
+
+void Line::note_listening() {
+  const std::lock_guard lock(mutex_);
+  listening_ = !watch_lost_;
+}
+
+bool Line::hears() {
+  const SteadyTime now = std::chrono::steady_clock::now();
+  if (now < hears_until_.load()) return true;
+  const std::lock_guard lock(mutex_);
+  if (!listening_ || !watch_) return false;
+  const ceph::PoolConnection& over = *watch_->connection;
+  const int age_ms = over.api.watch_check(over.handle, watch_->cookie);
+  if (age_ms < 0 || over.fenced) return false;
+  hears_until_ = now - std::chrono::milliseconds(age_ms) + kConfirmedFor;
+  return now < hears_until_.load();
+}
+
+async::Task<Status> Line::admit() {
+  if (hears()) co_return Status();
+  const Deadline end = Deadline::after(kAdmitMax);
+  while (!end.passed(std::chrono::steady_clock::now())) {
+    co_await async::sleep_until(Deadline::after(kAdmitLook));
+    if (hears()) co_return Status();
+  }
+  co_return cluster_error(-ETIMEDOUT, {});
 }
 
 void Line::keep() {
@@ -208,6 +243,11 @@ void Line::keep() {
       continue;
     }
     if (lost) watch_again();
+    if (!tells_news_ && owes_news_.exchange(false)) {
+      tells_news_ = true;
+      ground_.background.enter();
+      ground_.loop.post([this] { tell_news(); });
+    }
     const SteadyTime now = std::chrono::steady_clock::now();
     if (now - renewed < kRenewEvery) continue;
     renewed = now;
@@ -231,7 +271,12 @@ void Line::watch_again() {
                 {"now", watching.ok() ? "it is back" : watching.error().to_string()}});
   // Whoever called meanwhile has cut this process off, so what it knows is right. This is for the
   // call that was under way.
-  if (watching.ok()) hear_everything();
+  if (!watching.ok()) return;
+  watch_returned_ = std::chrono::steady_clock::now();
+  hear_everything();
+  note_listening();
+  // A commit that got no answer may have been carried out.
+  owes_news_ = true;
 }
 
 Status Line::come_back() {
@@ -243,6 +288,8 @@ Status Line::come_back() {
   {
     const std::lock_guard lock(mutex_);
     for (const std::shared_ptr<Held>& held : leases_) held->lost = true;
+    listening_ = false;
+    hears_until_ = SteadyTime();
   }
   // What was decided by what this process knew ends; its operations are refused.
   hear_everything();
@@ -261,12 +308,14 @@ Status Line::come_back() {
   TRY(ground_.register_here());
   hear_everything();
   away_ = pool_.now()->fenced.load();
-  if (!away_) log::info("cluster.return", {{"what", "this server is back among the others"}});
+  if (away_) return {};
+  watch_returned_ = std::chrono::steady_clock::now();
+  note_listening();
+  log::info("cluster.return", {{"what", "this server is back among the others"}});
   return {};
 }
 
-void Line::hear_everything() {
-  std::unique_lock lock(mutex_);
+void Line::begin_to_hear_everything() {
   for (auto& [name, topic] : topics_) {
     if (!topic.answer) continue;
     ++topic.running;
@@ -275,6 +324,11 @@ void Line::hear_everything() {
       answer_it(answer, topic_name, std::string(), nullptr);
     });
   }
+}
+
+void Line::hear_everything() {
+  std::unique_lock lock(mutex_);
+  begin_to_hear_everything();
   changed_.wait(lock, [this] {
     return leaving_ || std::ranges::all_of(
                            topics_, [](const auto& topic) { return topic.second.running == 0; });
@@ -354,6 +408,7 @@ void Line::take(const Watch& watch, uint64_t notify, uint64_t from, std::string 
   Answer answer;
   {
     const std::lock_guard lock(mutex_);
+    if (topic == kEverything) begin_to_hear_everything();
     const auto prompt = replies_.find(topic);
     if (prompt != replies_.end()) reply = prompt->second;
     const auto slow = topics_.find(topic);
@@ -390,67 +445,6 @@ async::detail::Detached Line::answer_it(Answer answer, std::string topic, std::s
     changed_.notify_all();
   }
   ground_.background.leave();
-}
-
-async::Task<Status> Line::call(std::string topic, std::string text) {
-  for (int attempt = 0; attempt < kCallsMax; ++attempt) {
-    CO_TRY_ASSIGN(const auto answers, co_await ask(topic, text));
-    bool all = true;
-    for (const auto& [gateway, said] : answers) all = all && said != kNotYet;
-    if (all) co_return Status();
-  }
-  co_return Error(Code::kBusy, "another gateway is not done with what it has under way; try again");
-}
-
-async::Task<Result<Line::Registered>> Line::registered() {
-  ReadOp op(pool_);
-  op.read_after(std::string(), std::string(), kRegisteredMax);
-  const int answer = co_await op.run(kObject);
-  if (answer < 0) co_return cluster_error(answer, "looking for the other gateways");
-  Registered found;
-  for (const Entry& entry : op.after) {
-    CO_TRY_ASSIGN(Registration registration, parse_registration(entry.value));
-    found[gateway_of(entry.name)] = std::move(registration.address);
-  }
-  co_return std::move(found);
-}
-
-async::Task<Result<std::map<uint64_t, std::string>>> Line::ask(std::string topic,
-                                                               std::string text) {
-  // Who is registered has listened since before. Who comes later knows nothing from before.
-  CO_TRY_ASSIGN(const Registered before, co_await registered());
-  std::string object = kObject;
-  std::string message = topic + '\0' + text;
-  CO_TRY_ASSIGN(const Replies replies,
-                co_await notify(pool_.now(), std::move(object), std::move(message)));
-  std::map<uint64_t, std::string> silent;
-  for (const auto& [gateway, address] : before) {
-    if (gateway != number_ && !replies.answers.contains(gateway)) silent[gateway] = address;
-  }
-  if (!silent.empty()) {
-    // Some may have left meanwhile.
-    CO_TRY_ASSIGN(const Registered now, co_await registered());
-    for (auto& [gateway, address] : silent) {
-      if (now.contains(gateway)) CO_TRY(co_await cut_off(gateway, std::move(address)));
-    }
-  }
-  co_return replies.answers;
-}
-
-async::Task<Status> Line::cut_off(uint64_t gateway, std::string address) {
-  {
-    const std::lock_guard lock(mutex_);
-    if (cut_off_.contains(gateway)) co_return Status();
-  }
-  log::warning("cluster.cut_off",
-               {{"gateway", gateway},
-                {"address", address},
-                {"why", "it did not answer; nothing that it still sends is carried out"}});
-  const auto fence = [this, &address] { return pool_.cluster().fence(address); };
-  CO_TRY(co_await ground_.blocking.run(fence));
-  const std::lock_guard lock(mutex_);
-  cut_off_.insert(gateway);
-  co_return Status();
 }
 
 }  // namespace strata::cluster

@@ -1,8 +1,9 @@
 // Line: how the processes that serve one pool reach each other, through the cluster alone.
 //
 // Each watches one object; a call is a notification that all watchers acknowledge. Who is
-// registered and does not is cut off from the cluster before the call ends. Leases are Ceph's locks
-// on objects, renewed while their owner lives.
+// registered and does not is asked again until ceph::kSilenceMax has passed, and is cut off from
+// the cluster before the call ends. Leases are Ceph's locks on objects, renewed while their owner
+// lives.
 //
 // Who was cut off, because it stood still for a while, comes back as another gateway: what it had
 // under way fails, it forgets what it knew, and only then it uses a new connection.
@@ -24,16 +25,20 @@
 #include "common/async/blocking_pool.h"
 #include "common/async/event_loop.h"
 #include "common/ceph/cluster.h"
+#include "common/ceph/silences.h"
 #include "objstore/replica/background.h"
 #include "objstore/replica/store.h"
 
 namespace strata::cluster {
 
-// What a gateway says in the cluster, under its number in the object that all watch.
+// What a gateway says in the cluster, under its number in the object that all watch:
+//
+//   FIRST-BLOB " " LAST-BLOB " " ADDRESS [" " LIFE-SIGN]
 struct Registration {
   std::string address;  // for cutting it off
   uint64_t first_blob = 0;
-  uint64_t last_blob = 0;  // numbers of bodies that it may be writing: [first, last)
+  uint64_t last_blob = 0;      // numbers of bodies that it may be writing: [first, last)
+  std::string life_sign = {};  // ceph::LifeSign's text, or its kEnded
 };
 [[nodiscard]] std::string render_registration(const Registration& registration);
 [[nodiscard]] Result<Registration> parse_registration(std::string_view text);
@@ -67,6 +72,12 @@ class Line final : public replica::Gateways {
   // Only the loop of the ground may use the store then.
   [[nodiscard]] bool serves() const noexcept { return !away_; }
 
+  // Ends when this process is sure that no call has ended without it. The cluster confirms its
+  // watch every few seconds, and a confirmation counts for less time than the others wait before
+  // they cut a gateway off. So one that a broken network keeps from hearing of a revoked key stops
+  // serving before the revocation is answered. kBusy if that lasts.
+  [[nodiscard]] async::Task<Status> admit();
+
   void answer(std::string topic, Answer answer) override;
   [[nodiscard]] async::Task<Status> call(std::string topic, std::string text) override;
   [[nodiscard]] async::Task<Result<std::unique_ptr<replica::Lease>>> lease(
@@ -76,10 +87,16 @@ class Line final : public replica::Gateways {
   using Reply = std::function<std::string(const std::string& text)>;
   void reply(std::string topic, Reply reply);
   // By the number of the gateway. Who is silent has been cut off, and is not among them.
-  [[nodiscard]] async::Task<Result<std::map<uint64_t, std::string>>> ask(std::string topic,
-                                                                         std::string text);
+  // A gateway may get the question more than once.
+  using Answers = std::map<uint64_t, std::string>;
+  [[nodiscard]] async::Task<Result<Answers>> ask(std::string topic, std::string text);
 
  private:
+  // The answer of one that lives but is not done.
+  static constexpr std::string_view kNotYet = "not yet";
+  // Stands for every topic, with an empty text. Nobody waits until that has been done.
+  static constexpr std::string_view kEverything = "everything";
+
   struct Topic {
     Answer answer;
     size_t running = 0;
@@ -99,20 +116,39 @@ class Line final : public replica::Gateways {
   static void unwatch(std::unique_ptr<Watch> watch);
   // As if others had called every topic; returns when that has been done.
   void hear_everything();
+  // The same without the wait. Under mutex_.
+  void begin_to_hear_everything();
+  // The watch is there, and nothing from before it is remembered.
+  void note_listening();
+  [[nodiscard]] bool hears();
   // Renews leases, and the watch when it was lost.
   void keep();
   void watch_again();
   [[nodiscard]] Status come_back();
   static void renew(Held& held);
   void release(const std::shared_ptr<Held>& held);
-  using Registered = std::map<uint64_t, std::string>;  // addresses, by number
+
+  // gateways_calls.cc
+  using Registered = std::map<uint64_t, Registration>;  // by number
   [[nodiscard]] async::Task<Result<Registered>> registered();
-  [[nodiscard]] async::Task<Status> cut_off(uint64_t gateway, std::string address);
+  // Cuts off those that are known to have ended, and gives the rest.
+  [[nodiscard]] async::Task<Result<Registered>> others_alive();
+  [[nodiscard]] async::Task<Status> cut_off(uint64_t gateway, const char* why);
+  // Has all gateways read again what they remember.
+  async::detail::Detached tell_news();
+  // Before this process says that it has started: so that gateways on other machines need not wait
+  // for the one whose place it takes.
+  [[nodiscard]] async::Task<Status> cut_off_ended();
 
   const Ground ground_;
   ceph::Pool& pool_;
   std::atomic<uint64_t> number_{0};
   std::atomic<bool> away_{false};
+  std::atomic<SteadyTime> hears_until_{};
+  std::atomic<SteadyTime> watch_returned_{};  // zero: it was never lost
+  // Something may have been changed that the others were not told of.
+  std::atomic<bool> owes_news_{false};
+  std::atomic<bool> tells_news_{false};
   std::thread keeper_;
 
   mutable std::mutex mutex_;  // guards all below
@@ -124,6 +160,7 @@ class Line final : public replica::Gateways {
   uint64_t last_cookie_ = 0;
   std::unique_ptr<Watch> watch_;
   bool watch_lost_ = false;
+  bool listening_ = false;
   bool leaving_ = false;
 };
 

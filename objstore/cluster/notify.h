@@ -7,12 +7,13 @@
 
 #include "common/async/task.h"
 #include "common/ceph/cluster.h"
+#include "common/ceph/silences.h"
 #include "objstore/cluster/replies.h"
 
 namespace strata::cluster {
 
 struct NotifyPatience {
-  std::chrono::milliseconds watchers{20'000};  // Ceph counts whole seconds
+  std::chrono::milliseconds watchers{ceph::Silences::kQuestionMax};  // Ceph counts whole seconds
   std::chrono::milliseconds cluster{50'000};
 };
 

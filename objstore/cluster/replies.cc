@@ -70,7 +70,9 @@ Result<Registration> parse_registration(std::string_view text) {
   Registration registration;
   registration.first_blob = parse_u64(text.substr(0, first)).value_or(0);
   registration.last_blob = parse_u64(text.substr(first + 1, second - first - 1)).value_or(0);
-  registration.address = text.substr(second + 1);
+  const size_t third = text.find(' ', second + 1);
+  registration.address = text.substr(second + 1, third - second - 1);
+  if (third != std::string_view::npos) registration.life_sign = text.substr(third + 1);
   return registration;
 }
 

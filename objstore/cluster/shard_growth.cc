@@ -102,6 +102,15 @@ class Halves {
 
 }  // namespace
 
+// Well below the number of entries at which the cluster warns, which is 200,000 unless it is set.
+ShardGrowth::ShardGrowth(Core& core, uint64_t entries_max)
+    : core_(core), entries_max_(entries_max) {
+  constexpr uint64_t kEntriesLeast = 100;
+  const uint64_t warns =
+      core.pool->cluster().setting("osd_deep_scrub_large_omap_object_key_threshold");
+  if (warns != 0) entries_max_ = std::min(entries_max, std::max(warns / 3, kEntriesLeast));
+}
+
 Result<worker::Step> ShardGrowth::step() {
   more_ = false;
   TRY(core_.run(work()));
@@ -134,7 +143,12 @@ async::Task<Status> ShardGrowth::work() {
     const uint64_t next = end_of(*list, *chosen);
     next_counted_ = next == 0 ? kAllCounted : next;
   }
-  if (chosen == nullptr) co_return Status();
+  if (chosen == nullptr) {
+    // A gateway that gets no requests must learn of divisions too: it may be the one that reclaims,
+    // or the only one left to finish them.
+    Status read = co_await core_.shards.open();
+    co_return read;
+  }
   more_ = true;
   uint64_t entries = 0;
   if (chosen->lower == 0 && chosen->state == kOpen) {
@@ -205,6 +219,7 @@ async::Task<Result<std::optional<ShardGrowth::Division>>> ShardGrowth::announce(
 async::Task<Status> ShardGrowth::divide(uint64_t id) {
   CO_TRY_ASSIGN(const std::optional<Division> division, co_await announce(id));
   if (!division) co_return Status();
+  log::info("cluster.shard", {{"dividing", id}});
   const Status copied = co_await copy(*division);
   if (!copied.ok()) {
     if (copied.error().code == Code::kConflict) {

@@ -19,7 +19,7 @@ namespace strata::cluster {
 
 class ShardGrowth final : public worker::Worker {
  public:
-  ShardGrowth(Core& core, uint64_t entries_max) : core_(core), entries_max_(entries_max) {}
+  ShardGrowth(Core& core, uint64_t entries_max);
   [[nodiscard]] std::string_view name() const noexcept override { return "shards"; }
   [[nodiscard]] std::string_view purpose() const noexcept override {
     return "divide parts of the index in the Ceph cluster before they grow too large";
@@ -51,7 +51,7 @@ class ShardGrowth final : public worker::Worker {
                                                std::vector<std::string> names);
 
   Core& core_;
-  const uint64_t entries_max_;
+  uint64_t entries_max_;
   // Every shard is counted once, a step each, and then again after many new entries.
   std::atomic<uint64_t> next_counted_{0};  // the first hash of the shard; kAllCounted: none is left
   bool more_ = false;

@@ -24,6 +24,7 @@ Directory::Directory(replica::Store& store, OwnerKey owner)
 }
 
 Directory::~Directory() {
+  ending_ = true;
   if (replica::Gateways* const others = store_.gateways()) {
     others->answer(std::string(kTopic), nullptr);
   }
@@ -108,7 +109,9 @@ async::Task<void> Directory::read_again(std::string edition) {
     log::error("directory.load", {{"error", loaded.error().to_string()}});
     // kClosed: cut off from the store, and told again when that is over.
     if (loaded.error().code == Code::kClosed) co_return;
-    if (end.passed(std::chrono::steady_clock::now())) co_return;
+    // Where the store is only out of reach, giving up would leave a revoked key in use for good.
+    const bool out_of_reach = loaded.error().code == Code::kBusy;
+    if (ending_ || (!out_of_reach && end.passed(std::chrono::steady_clock::now()))) co_return;
     co_await async::sleep_until(Deadline::after(kReadAgainAfter));
   }
 }

@@ -9,6 +9,7 @@
 // event loop.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -95,6 +96,7 @@ class Directory final : public access::CredentialSource {
   replica::Store& store_;
   const OwnerKey owner_;
   async::KeyMutex changing_;
+  std::atomic<bool> ending_{false};
   bool uncertain_ = false;  // held by changing_: a commit failed, so the rows have to be read again
   std::string edition_;     // held by changing_: of what is shown
   mutable std::mutex mutex_;

@@ -174,6 +174,7 @@ Status House::open_apis(bool by_default) {
   };
   for (Listeners::Row row : rows) {
     if (testing_folder_) row.more.gate = &gate_;
+    row.more.admit = objects_->admission();
     if (row.by_default == by_default) TRY(web_->open(std::move(row)));
   }
   return {};

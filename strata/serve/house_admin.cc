@@ -46,6 +46,7 @@ Status House::open_admin(const AccessGround& access) {
                       owner_secrets(credentials_, any_key)},
         std::move(facts));
     row.dialect = console_.get();
+    row.more.admit = objects_->admission();
     if (certificate_) row.more.tls = &certificate_->current();
   }
   // Health and metrics stay as they are for those who ask in the clear.

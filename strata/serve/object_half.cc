@@ -339,6 +339,11 @@ replica::ReplicaSet* ObjectHalf::drives() noexcept {
   return impl_->replicas.get();
 }
 
+std::function<async::Task<Status>()> ObjectHalf::admission() const {
+  if (!impl_->cluster) return {};
+  return [&store = *impl_->cluster] { return store.admit(); };
+}
+
 replica::StoreStatus ObjectHalf::status() const {
   return impl_->store().status();
 }

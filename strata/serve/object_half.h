@@ -90,6 +90,7 @@ class ObjectHalf {
   // The master keys of encrypted objects.
   [[nodiscard]] encryption::KeyRing& keys() noexcept;
   [[nodiscard]] replica::StoreStatus status() const;
+  [[nodiscard]] std::function<async::Task<Status>()> admission() const;  // a front::Admit
   // What works in the background; lives as long as this.
   [[nodiscard]] std::vector<worker::Job> workers();
   // Dates objects and accounts; Ground's clock is the real one.

@@ -65,6 +65,10 @@ class CephCluster:
             raise RuntimeError(f"ceph {' '.join(arguments)}: {run.stderr}")
         return run.stdout
 
+    def fenced(self):
+        """The addresses of the clients that were cut off."""
+        return [line.split()[0] for line in self.ceph("osd", "blocklist", "ls").splitlines()]
+
     def _run(self, *arguments):
         verb, *rest = arguments
         run = subprocess.run(["bash", SCRIPT, verb, self.folder, *rest], env={**os.environ, **self.settings},

@@ -1,6 +1,7 @@
 """Several servers whose objects lie in one Ceph cluster, for one test."""
 
 import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
@@ -41,9 +42,12 @@ class Gateways:
             server.__exit__()
         self.cluster.__exit__()
 
-    def add(self):
+    def add(self, launcher=()):
+        """launcher: the words before the server's command."""
         server = StrataServer(arguments=["--store", "ceph:" + POOL],
                               environment={**self.cluster.environment, "STRATA_BUCKETS": self.buckets, **self.more})
+        command = server.command
+        server.command = lambda: [*launcher, *command()]
         self.servers.append(server)
         server.start()
         return server
@@ -78,6 +82,28 @@ class Gateways:
 
 def wire(server):
     return Wire(server.s3_address, ACCESS_KEY, SECRET_KEY, timeout_s=90)
+
+
+class Refusable(Wire):
+    """A client of a server that may be cut off. A 503 counts as a broken connection: the request may have been
+    carried out. It pauses before each request, so that a long test does not fill the cluster."""
+
+    def __init__(self, server, pause_s=0.03):
+        super().__init__(server.s3_address, ACCESS_KEY, SECRET_KEY, timeout_s=90)
+        self.pause_s = pause_s
+
+    def request(self, *arguments, **named):
+        threading.Event().wait(self.pause_s)
+        answer = super().request(*arguments, **named)
+        if answer.status == 503:
+            raise ConnectionError(answer.text())
+        return answer
+
+
+def serves(server):
+    """Whether it reads from all shards."""
+    with contextlib.closing(wire(server)) as client:
+        return client.request("GET", "/" + BUCKET, {"max-keys": 1}).status == 200
 
 
 def at_once(*calls):
@@ -124,10 +150,12 @@ class Load(State):
         super().__init__(gateways.servers[0])
         self.gateways, self.next = gateways, 0
 
+    connect = staticmethod(wire)
+
     def wire(self):
         alive = [s for s in self.gateways.servers if s.process.poll() is None]
         self.next += 1
-        return wire(alive[self.next % len(alive)])
+        return self.connect(alive[self.next % len(alive)])
 
     def run(self, seconds, during=lambda: None, clients=8, seed=None):
         """`during` is called in the middle. How many operations ended."""
@@ -150,3 +178,9 @@ class Load(State):
             if worker.wrong:
                 raise worker.wrong
         return sum(worker.done for worker in workers)
+
+
+class BrokenLoad(Load):
+    """The same where a server may be cut off: its clients end at their first 503."""
+
+    connect = Refusable

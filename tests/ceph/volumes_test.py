@@ -7,53 +7,20 @@ import pathlib
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
-import threading
 import time
 import unittest
 
 from ceph_cluster import POOL, CephCluster, missing_programs
+from nbd_ledger import FLUSH, FUA, MIB, READ, TRIM, WRITE, Ledger, RequestFailed, Wire
 from strata_server import StrataServer, wait_for
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
-from bench.common.nbd_wire import FLUSH, FUA, READ, TRIM, WRITE, RequestFailed, Wire  # noqa: E402
-from bench.common.processes import BenchError  # noqa: E402
-
-MIB = 1024 * 1024
-TAKEOVER_SECONDS = 12  # asked of it; it takes about 4
+TAKEOVER_SECONDS = 12  # asked of it; it takes about 1
 
 
 def absent_tools():
     missing = [tool for tool in ("qemu-io", "qemu-img", "fio") if shutil.which(tool) is None]
     return missing_programs() or ("missing: " + ", ".join(missing) if missing else "")
-
-
-class Ledger(threading.Thread):
-    """Writes numbers to a volume until the server is gone; `durable` has, by offset, the last one that was flushed."""
-
-    def __init__(self, server, volume, part):
-        super().__init__()
-        self.wire = Wire(server.nbd_socket, volume)
-        self.part = part
-        self.durable = {}
-        self.start()
-
-    def run(self):
-        number = 0
-        try:
-            while True:
-                number += 1
-                offset = self.part * 8 * MIB + number % 64 * 37 * 4096
-                data = number.to_bytes(8, "big") * 512
-                if number % 2:
-                    self.wire.request(WRITE, FUA, offset, data)
-                else:
-                    self.wire.request(WRITE, 0, offset, data)
-                    self.wire.request(FLUSH)
-                self.durable[offset] = number
-        except (OSError, BenchError):
-            self.wire.close()
 
 
 @unittest.skipIf(absent_tools(), absent_tools())
@@ -300,6 +267,23 @@ class VolumesOnCeph(unittest.TestCase):
         self.assertIn("RBD snapshot 'before'", self.refusal(server, "volume", "delete", "roll"))
         server.run_verb("volume", "rbd-snapshot", "delete", "roll", "before")
         server.run_verb("volume", "delete", "roll")
+
+    def test_a_rollback_keeps_the_size_and_the_next_snapshot_sees_it(self):
+        server = self.gateway()
+        server.run_verb("volume", "create", "undo", "8M", "--on", "ceph")
+        self.io(server, "undo", "write -P 1 0 1M", "flush")
+        # In the second one the data counts as unchanged.
+        for name in ("earlier", "small"):
+            server.run_verb("volume", "rbd-snapshot", "create", "undo", name)
+        server.run_verb("volume", "resize", "undo", "16M")
+        self.io(server, "undo", "write -P 2 0 1M", "write -P 3 12M 1M", "flush")
+        server.run_verb("snapshot", "create", "undo", "--name", "changed")
+        wait_for(lambda: self.volume(server, "undo")["clients"] == 0, 10, "the client to be gone")
+        server.run_verb("volume", "rbd-snapshot", "rollback", "undo", "small")
+        server.run_verb("snapshot", "create", "undo", "--name", "undone")
+        server.run_verb("volume", "create", "undone", "--from-snapshot", "undone")
+        for name in ("undo", "undone"):
+            self.io(server, name, "read -P 1 0 1M", "read -P 0 1M 15M")
 
     def test_images_in_and_out(self):
         server = self.gateway()

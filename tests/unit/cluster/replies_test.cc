@@ -65,6 +65,10 @@ TEST(Registrations, come_back_as_they_were) {
   EXPECT_EQ(read.address, registration.address);
   EXPECT_EQ(read.first_blob, 17U);
   EXPECT_EQ(read.last_blob, 2000U);
+  EXPECT_EQ(read.life_sign, "");
+  const Registration ended = parse_registration("17 2000 127.0.0.1:0/1234 ended").value();
+  EXPECT_EQ(ended.address, registration.address);
+  EXPECT_EQ(ended.life_sign, "ended");
   for (const char* const bad : {"", "17", "17 2000"}) {
     EXPECT_FALSE(parse_registration(bad).ok()) << bad;
   }

@@ -1,0 +1,40 @@
+#include "blockdev/rbd/first_writes.h"
+
+#include <cerrno>
+#include <utility>
+
+#include "blockdev/rbd/disk.h"
+#include "blockdev/rbd/disk_queue.h"
+#include "common/base/log.h"
+#include "common/base/thread.h"
+
+namespace strata::rbd {
+
+FirstWrites::~FirstWrites() {
+  if (thread_.joinable()) thread_.join();
+}
+
+void FirstWrites::hold(device::IoRequest& request) noexcept {
+  const std::lock_guard lock(mutex_);
+  if (waiting_.empty()) {
+    // The one before has nothing left to wait for.
+    if (thread_.joinable()) thread_.join();
+    auto thread = start_thread("taking a volume over", [this] { run(); });
+    if (!thread.ok()) return DiskQueue::served(request, -EAGAIN);
+    thread_ = std::move(thread).value();
+  }
+  waiting_.push_back(&request);
+}
+
+void FirstWrites::run() noexcept {
+  const Status entered = disk_.lock()->enter_late();
+  int32_t error = 0;
+  if (!entered.ok()) {
+    log::warning("volume.write_refused", {{"reason", entered.error().message}});
+    error = entered.error().code == Code::kConflict ? -EPERM : -EIO;
+  }
+  const std::lock_guard lock(mutex_);
+  for (device::IoRequest* request : std::exchange(waiting_, {})) DiskQueue::served(*request, error);
+}
+
+}  // namespace strata::rbd
