@@ -12,7 +12,7 @@ import unittest
 from botocore.exceptions import ClientError
 from ceph_cluster import POOL, CephCluster
 from ec2_instances_test import Machine, own_call
-from ec2_test import BLOCK, ZONE, Refusals, client, upload
+from ec2_test import BLOCK, ZONE, Refusals, client, own_host, upload
 from gateways import at_once
 from gce_test import ARGUMENTS, Client
 from google.api_core.exceptions import Conflict
@@ -57,10 +57,6 @@ def delete(server, volume):
 def instances(server):
     return {one["InstanceId"] for found in server.ec2.describe_instances()["Reservations"]
             for one in found["Instances"]}
-
-
-def host_of(server):
-    return "i-0" + pathlib.Path(server.data, "server.id").read_text()
 
 
 def first_block(server, volume, index=0):
@@ -187,8 +183,8 @@ class CloudVolumes(Refusals):
         self.assertEqual(delete(self.b, volume), "ok")
 
     def test_a_volume_is_attached_to_one_servers_host_through_the_other(self):
-        volume, host = create(self.a), host_of(self.a)
-        self.assertLessEqual({host, host_of(self.b)}, instances(self.b))
+        volume, host = create(self.a), own_host(self.a)
+        self.assertLessEqual({host, own_host(self.b)}, instances(self.b))
         attached = attach(self.b, volume, host)
         self.addCleanup(self.a.run_verb, "volume", "detach", volume, check=False)
         if attached != "ok":  # this user may not make devices: then both servers say that
@@ -196,7 +192,7 @@ class CloudVolumes(Refusals):
             self.assertEqual(users(self.b, volume), [])
             return
         self.assertEqual((users(self.a, volume), users(self.b, volume)), ([host], [host]))
-        self.assertEqual(attach(self.b, volume, host_of(self.b)), "VolumeInUse")
+        self.assertEqual(attach(self.b, volume, own_host(self.b)), "VolumeInUse")
         self.assertEqual(attach(self.b, create(self.b), host), "InvalidParameterValue")
         self.b.ec2.detach_volume(VolumeId=volume)
         self.assertEqual(users(self.a, volume), [])
@@ -240,7 +236,7 @@ class CloudVolumes(Refusals):
         doomed = self.server(self.addCleanup)
         data = os.urandom(BLOCK)
         snapshot = upload(client(self.a, "ebs"), {index: data for index in range(160)})
-        held, read, host = create(doomed), create(doomed), host_of(doomed)
+        held, read, host = create(doomed), create(doomed), own_host(doomed)
         if attach(doomed, held, host) == "ok":
             self.addCleanup(doomed.run_verb, "volume", "detach", held, check=False)
         self.connect(doomed, read + ":ro")

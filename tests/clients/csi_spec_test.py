@@ -71,7 +71,7 @@ class Controller(Requests):
                          capacity_range=self.driver.size(gib)).capacity_bytes
 
     def test_sizes_are_true_and_within_the_range_of_the_type(self):
-        self.server.run_verb("volume", "create", "odd", "1536M")
+        self.server.create_volume("odd", "1536M")
         odd = self.call("Controller.ListVolumes").entries[0].volume.volume_id
         self.fails("OUT_OF_RANGE", self.create, "small", parameters={"type": "st1"})
         self.fails("OUT_OF_RANGE", self.expand, self.create("large", parameters={"type": "standard"}), 1025)

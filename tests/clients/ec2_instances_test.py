@@ -8,7 +8,7 @@ import unittest
 import urllib.error
 import urllib.request
 
-from ec2_test import ZONE, Refusals, client
+from ec2_test import ZONE, Refusals, client, guests
 from strata_server import ACCESS_KEY, SECRET_KEY, StrataServer
 
 OPTION_MAGIC = 0x49484156454F5054
@@ -100,8 +100,7 @@ class Instances(Refusals):
         self.assertEqual(own_call(self.server, "RegisterInstance", Name="n", PrivateIpAddress="300.0.0.1"),
                          "InvalidParameterValue")
         self.restart()
-        shown = [i for r in self.ec2.describe_instances()["Reservations"] for i in r["Instances"]]
-        self.assertEqual(len(shown), 2, "this host and the machine")
+        self.assertEqual(guests(self.ec2), [node])
         one = self.ec2.describe_instances(InstanceIds=[node])["Reservations"][0]["Instances"][0]
         self.assertEqual((one["PrivateDnsName"], one["PrivateIpAddress"], one["State"]["Name"]),
                          ("node1", "192.0.2.8", "running"))
@@ -159,7 +158,7 @@ class Instances(Refusals):
         self.assertTrue(self.machine(volume).served)
 
     def test_a_volume_is_had_by_its_id_whatever_its_name(self):
-        self.server.run_verb("volume", "create", "mine", "16M")
+        self.server.create_volume("mine", "16M")
         volume = self.ec2.describe_volumes()["Volumes"][0]["VolumeId"]
         for name in (volume, volume + ":ro", "mine"):
             self.assertTrue(self.machine(name).served, name)

@@ -4,7 +4,7 @@ import json
 import unittest
 
 from ec2_instances_test import Machine
-from ec2_test import BLOCK, client, upload
+from ec2_test import BLOCK, client, guests, own_host, upload
 from ec2_volumes_test import SOON, OwnServer, tagged, where
 from strata_server import ACCESS_KEY, SECRET_KEY
 
@@ -92,7 +92,7 @@ class Launches(OwnServer):
                              ("InstanceLimitExceeded", {"MinCount": 500, "MaxCount": 500}),
                              ("InvalidParameterValue", {"Placement": {"AvailabilityZone": "eu-west-1a"}})):
             self.fails(code, self.launch, **wishes)
-        self.assertEqual(len(self.ec2.describe_instances()["Reservations"]), 1, "this host")
+        self.assertEqual(guests(self.ec2), [])
         self.stored()
 
     def test_an_own_image_brings_its_data(self):
@@ -124,9 +124,9 @@ class Launches(OwnServer):
         self.ec2.modify_instance_attribute(**attribute, Value="False")
         self.ec2.terminate_instances(InstanceIds=[other, instance])
         self.assertEqual(self.volumes(), [root])
-        host, = self.ec2.describe_instances(**where("instance-type", "strata.host"))["Reservations"]
-        self.fails("UnsupportedOperation", self.ec2.terminate_instances,
-                   InstanceIds=[host["Instances"][0]["InstanceId"]])
+        hosts = self.ec2.describe_instances(**where("instance-type", "strata.host"))["Reservations"]
+        self.assertIn(own_host(self.server), [one["Instances"][0]["InstanceId"] for one in hosts])
+        self.fails("UnsupportedOperation", self.ec2.terminate_instances, InstanceIds=[own_host(self.server)])
 
     def test_snapshots_of_an_instance(self):
         made, = self.launch(BlockDeviceMappings=[disk("/dev/sdf", VolumeSize=1)],

@@ -26,6 +26,17 @@ def client(server, service, key=ACCESS_KEY, secret=SECRET_KEY, region="us-east-1
                         config=Config(retries={"max_attempts": 1}, inject_host_prefix=False))
 
 
+def own_host(server):
+    """The instance that is the server's machine. On Ceph the machines of the other servers are instances too."""
+    return "i-0" + (server.data / "server.id").read_text()
+
+
+def guests(ec2):
+    """The instances that are no server's machine."""
+    return [one["InstanceId"] for found in ec2.describe_instances()["Reservations"] for one in found["Instances"]
+            if one["InstanceType"] != "strata.host"]
+
+
 def digest(data):
     return base64.b64encode(hashlib.sha256(data).digest()).decode()
 
@@ -159,7 +170,7 @@ class Volumes(Refusals):
             self.ec2.delete_volume(VolumeId=volume)
 
     def test_volumes_of_the_command_line_are_there_too(self):
-        self.server.run_verb("volume", "create", "mine", "1500M")
+        self.server.create_volume("mine", "1500M")
         found = [v for v in self.ec2.describe_volumes()["Volumes"] if v["Size"] == 2]
         self.assertEqual([v["VolumeType"] for v in found], ["gp3"])
         snapshot = self.ec2.create_snapshot(VolumeId=found[0]["VolumeId"])["SnapshotId"]
@@ -262,7 +273,7 @@ class Attached(AttachedVolumes, Refusals):
         super().setUp()
         self.ec2 = client(self.server, "ec2")
         self.ebs = client(self.server, "ebs")
-        self.host = self.ec2.describe_instances()["Reservations"][0]["Instances"][0]["InstanceId"]
+        self.host = own_host(self.server)
         self.ec2.get_waiter("instance_running").wait(InstanceIds=[self.host])
 
     def attach_by_id(self, volume, device="/dev/sdf"):

@@ -59,7 +59,9 @@ class OwnServer(Refusals):
     def stored(self, *names):
         """Waits until the server has the images of these volumes and no others."""
         def there():
-            return sorted(one.name for one in (self.server.data / "volumes").iterdir()) == sorted(names)
+            listed = json.loads(self.server.run_verb("volume", "list", "--json").stdout)["volumes"]
+            folders = [one.name for one in (self.server.data / "volumes").iterdir()]
+            return sorted(folders + [one["name"] for one in listed if one["on"] == "ceph"]) == sorted(names)
         wait_for(there, 60, f"only the volumes {names} to be left")
 
 
@@ -98,7 +100,10 @@ class DeletedEarly(OwnServer):
         self.ec2.delete_volume(VolumeId=volume)
         self.restart()
         self.assertEqual(self.volumes(), [])
-        state = self.ec2.describe_snapshots(SnapshotIds=[snapshot])["Snapshots"][0]["State"]
+
+        def ended():  # on Ceph, once the killed server is known to be gone
+            return {self.ec2.describe_snapshots(SnapshotIds=[snapshot])["Snapshots"][0]["State"]} - {"pending"}
+        state, = wait_for(ended, 60, "the snapshot to end")
         self.assertTrue(state == "error" or (state == "completed" and self.blocks_of(snapshot) == written), state)
         self.stored()
 
@@ -162,7 +167,7 @@ class Places(OwnServer):
         volume = self.ec2.create_volume(AvailabilityZoneId="use1-az2", Size=1)["VolumeId"]
         snapshot = self.ec2.create_snapshot(VolumeId=volume)["SnapshotId"]
         self.fails("InvalidZone.NotFound", self.create, AvailabilityZone="eu-west-1a")
-        self.server.run_verb("volume", "create", "everywhere", "16M")
+        self.server.create_volume("everywhere", "16M")
         self.restart()
         self.assertEqual(self.volume(volume)["AvailabilityZone"], "us-east-1b")
         self.assertEqual(self.volumes(**where("availability-zone-id", "use1-az2")), [volume])

@@ -20,7 +20,7 @@ class Terraform(TerraformTest):
         self.addCleanup(self.server.__exit__)
         self.addCleanup(self.detach_all)
         self.client = Client(self.server)
-        self.instance = "" if why_not() else next(iter(self.client.instances.list(**self.client.where))).name
+        self.instance = "" if why_not() else self.client.own_host()
 
     def detach_all(self):
         for state in (self.server.data / "attached").glob("*.json"):

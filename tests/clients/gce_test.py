@@ -27,7 +27,7 @@ class Client:
     def __init__(self, server, credentials=None):
         from google.auth.credentials import AnonymousCredentials
         from google.cloud import compute_v1
-        self.api = compute_v1
+        self.server, self.api = server, compute_v1
         here = {"credentials": credentials or AnonymousCredentials(),
                 "client_options": {"api_endpoint": address(server)}}
         self.disks = compute_v1.DisksClient(**here)
@@ -37,6 +37,11 @@ class Client:
         self.types = compute_v1.DiskTypesClient(**here)
         self.operations = compute_v1.ZoneOperationsClient(**here)
         self.where = {"project": "demo", "zone": ZONE}
+
+    def own_host(self):
+        """The name of the server's machine. On Ceph the machines of the other servers are instances too."""
+        number = (1 << 60) + int((self.server.data / "server.id").read_text()[:14], 16)
+        return next(one.name for one in self.instances.list(**self.where) if one.id == number)
 
     def create(self, name, kind="pd-balanced", **wishes):
         disk = self.api.Disk(name=name, type_=f"zones/{ZONE}/diskTypes/{kind}", **{"size_gb": 10, **wishes})
@@ -127,13 +132,16 @@ class Disks(unittest.TestCase):
             client.create(f"list-{index}", "local", size_gb=1)
         request = client.api.ListDisksRequest(**client.where, filter='name eq "list-[1-9]"', max_results=2)
         self.assertEqual([disk.name for disk in client.disks.list(request)], [f"list-{i}" for i in range(1, 5)])
-        self.server.run_verb("volume", "create", "Mine_1", "1500M")
         everywhere = dict(client.disks.aggregated_list(project="demo"))
-        self.assertIn("Mine_1", [disk.name for disk in everywhere["zones/us-east1-b"].disks])
         self.assertIn("list-0", [disk.name for disk in everywhere[f"zones/{ZONE}"].disks])
         self.assertIn(ZONE, [zone.name for zone in client.zones.list(project="demo")])
         self.assertIn("pd-ssd", [kind.name for kind in client.types.list(**client.where)])
         self.assertTrue(list(client.operations.list(**client.where)))
+
+    def test_volumes_of_the_command_line_are_there_too(self):
+        self.server.create_volume("Mine_1", "1500M")
+        everywhere = dict(self.client.disks.aggregated_list(project="demo"))
+        self.assertIn("Mine_1", [disk.name for disk in everywhere["zones/us-east1-b"].disks])
 
     def test_what_is_not_served_is_refused(self):
         client = self.client
@@ -192,7 +200,7 @@ class Attached(AttachedVolumes):
 
     def test_data_goes_all_the_way_round(self):
         client = Client(self.server)
-        host = next(iter(client.instances.list(**client.where))).name
+        host = client.own_host()
         source = client.create("data", "local", size_gb=1)
 
         def attach(disk, name):
@@ -230,7 +238,8 @@ class Attached(AttachedVolumes):
         gcloud = Gcloud(self.server, self.folder)
         gcloud("disks", "create", "one", "two", "--size=10GB", "--type=pd-ssd", "--zone", ZONE)
         self.assertEqual([disk["name"] for disk in gcloud("disks", "list", "--filter=name=two")], ["two"])
-        host = gcloud("instances", "list")[0]["name"]
+        host = Client(self.server).own_host()
+        self.assertIn(host, [one["name"] for one in gcloud("instances", "list")])
         gcloud("instances", "attach-disk", host, "--disk=one", "--device-name=strata-gcloud", "--zone", ZONE)
         device = self.device("strata-gcloud")
         body = os.urandom(1_000_000)

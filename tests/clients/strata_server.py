@@ -98,6 +98,11 @@ class StrataServer:
     def status(self):
         return json.loads(self.run_verb("status", "--json").stdout)
 
+    def create_volume(self, name, size):
+        """By the command line, where all servers of the store have it."""
+        place = ["--on", "ceph"] if "cluster" in self.status()["store"] else []
+        self.run_verb("volume", "create", name, size, *place)
+
     def metric(self, name, **labels):
         """The value of a counter or gauge, 0 if there is none."""
         with urllib.request.urlopen(self.admin + "/metrics", timeout=20) as answer:
