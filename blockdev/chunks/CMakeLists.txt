@@ -1,1 +1,1 @@
-strata_room(blockdev_chunks DEPS common_crypto common_io common_digest common_codec common_base)
+strata_room(blockdev_chunks DEPS common_worker common_crypto common_io common_digest common_codec common_base)

@@ -12,6 +12,7 @@ namespace strata::chunks {
 namespace {
 
 constexpr std::string_view kVolumes = "claims/volume-";
+constexpr std::string_view kLockedSuffix = ".locked";
 constexpr std::chrono::seconds kNowAndThen{5};
 
 Error creates_first() {
@@ -70,6 +71,14 @@ bool Claims::stale(const PlacedObject& claim) const {
   return now - claim.modified_ms > limit.count();
 }
 
+bool Claims::remove_if_dead(const std::string& key) {
+  if (peers_ == nullptr || !key.ends_with(kLockedSuffix)) return false;
+  const Result<bool> alive = peers_->is_locked(key);
+  if (!alive.ok() || *alive) return false;
+  (void)place_.remove(key);
+  return true;
+}
+
 Result<Claims::Activity> Claims::activity(const std::string& own) {
   TRY_ASSIGN(const auto claims, list());
   if (!own.empty() && std::ranges::find(claims, own, &PlacedObject::key) == claims.end()) {
@@ -85,6 +94,7 @@ Result<Claims::Activity> Claims::activity(const std::string& own) {
     if (claim.key.starts_with(kCreateClaims)) {
       if (held.contains(claim.key) || !stale(claim)) out.creates = true;
     } else if (claim.key.starts_with(kCollectClaims) && !stale(claim)) {
+      if (remove_if_dead(claim.key)) continue;
       // Older releases write their id into the common key. If empty, it repeats another claim.
       if (claim.key != kCollectClaims || claim.size_bytes > 0) out.collects = true;
     }
@@ -155,6 +165,12 @@ Result<CollectClaim> Claims::enter_collect() {
   CollectClaim claim{
       fmt::format("{}-{}-{:016x}", kCollectClaims, server_id_, SystemRandom().next_u64()),
       clock_.steady_now()};
+  if (peers_ != nullptr) {
+    if (auto lock = peers_->lock(claim.key + std::string(kLockedSuffix), {}); lock.ok()) {
+      claim.key += kLockedSuffix;
+      claim.lock = std::move(*lock);
+    }
+  }
   TRY(take(claim.key, {}));
   // Only the one collector that goes on may write and remove the common key.
   if (const Status first = alone(claim.key); !first.ok()) {
@@ -169,6 +185,7 @@ Result<CollectClaim> Claims::enter_collect() {
 }
 
 Status Claims::still_collecting_now_and_then(CollectClaim& claim) {
+  TRY(worker::check_held(claim.lock.get()));
   if (clock_.steady_now() - claim.renewed < kNowAndThen) return {};
   return still_collecting(claim);
 }
@@ -183,6 +200,7 @@ Status Claims::still_collecting(CollectClaim& claim) {
   if (clock_.steady_now() - claim.renewed > kCollectPauseMax) {
     return Error(Code::kBusy, "the collection was held up for too long and begins again");
   }
+  TRY(worker::check_held(claim.lock.get()));
   claim.renewed = now;
   return {};
 }

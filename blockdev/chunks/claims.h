@@ -14,6 +14,9 @@
 // them. A claim of a volume never gets old: only its server takes it back. Nor does that of an
 // upload, which any server ends.
 //
+// Nobody waits for so long for a dead collector among the servers of one store: its claim ends in
+// ".locked", and counts only while it holds the lock of that name.
+//
 // Thread rule: from any thread; every call may block.
 #pragma once
 
@@ -28,6 +31,7 @@
 #include "blockdev/chunks/object_place.h"
 #include "common/base/deadline.h"
 #include "common/io/clock.h"
+#include "common/worker/peers.h"
 
 namespace strata::chunks {
 
@@ -60,6 +64,7 @@ class ClaimSet {
 struct CollectClaim {
   std::string key;
   SteadyTime renewed{};
+  std::shared_ptr<worker::PeerLock> lock = {};  // null: it has none
 };
 
 class Claims {
@@ -70,6 +75,9 @@ class Claims {
   Claims(ObjectPlace& place, std::string server_id, const io::Clock& clock,
          std::shared_ptr<ClaimSet> held = std::make_shared<ClaimSet>())
       : place_(place), server_id_(std::move(server_id)), clock_(clock), held_(std::move(held)) {}
+
+  // Before anything else, if these are all who use the place. They outlive this.
+  void share_with(worker::Peers& peers) noexcept { peers_ = &peers; }
 
   // The key of a claim of this server's.
   [[nodiscard]] std::string create_key(const std::string& id) const;
@@ -113,6 +121,8 @@ class Claims {
   };
   [[nodiscard]] Result<std::vector<PlacedObject>> list();
   [[nodiscard]] bool stale(const PlacedObject& claim) const;
+  // Removes the claim of a collector that has lost its lock. Whether it was one.
+  [[nodiscard]] bool remove_if_dead(const std::string& key);
   // What others do, who are not known to be dead. own: the caller's claim, or empty.
   [[nodiscard]] Result<Activity> activity(const std::string& own);
   // kBusy if somebody else creates or collects.
@@ -124,6 +134,7 @@ class Claims {
   const std::string server_id_;
   const io::Clock& clock_;
   const std::shared_ptr<ClaimSet> held_;
+  worker::Peers* peers_ = nullptr;
   ClaimSet leftovers_;                // given up, and perhaps still in the place
   std::atomic<bool> reached_{false};  // a claim has been written
 };

@@ -17,6 +17,7 @@ Result<bool> Collector::step() {
     phase_ = Phase::kIdle;
     marks_ = {};
     const Status left = claims_.leave_collect(claim_);
+    claim_ = {};
     if (more.ok() && !left.ok()) return left.error();
   }
   return more;

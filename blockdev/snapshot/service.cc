@@ -129,6 +129,7 @@ Result<Repository*> SnapshotService::repository(const std::string& place) {
   if (stopping_) made->stop();
   auto repository = std::make_unique<Repository>(place, std::move(made), ground_.server_id,
                                                  ground_.clock, held_claims_);
+  if (place == kOwnPlace && peers().shared()) repository->claims().share_with(peers());
   return repositories_.emplace(place, std::move(repository)).first->second.get();
 }
 

@@ -1,1 +1,1 @@
-strata_tests(test_chunks LABELS unit DEPS blockdev_chunks common_io common_digest common_codec common_base)
+strata_tests(test_chunks LABELS unit DEPS blockdev_chunks common_worker common_io common_digest common_codec common_base)

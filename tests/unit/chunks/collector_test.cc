@@ -128,6 +128,18 @@ TEST_F(CollectorTest, a_snapshot_waits_for_the_collector_until_its_deadline) {
   EXPECT_TRUE(claims_->enter(claims_->create_key("1"), {}, Deadline::after(Duration(0))).ok());
 }
 
+TEST_F(CollectorTest, a_snapshot_waits_for_the_collector_of_another_server_only_while_that_lives) {
+  worker::Peers pool;
+  Claims other(*place_, "bb", clock_);
+  other.share_with(pool);
+  claims_->share_with(pool);
+  CollectClaim collecting = other.enter_collect().value();
+  EXPECT_FALSE(claims_->enter(claims_->create_key("1"), {}, Deadline::after(Duration(0))).ok());
+  collecting.lock.reset();
+  EXPECT_TRUE(claims_->enter(claims_->create_key("1"), {}, Deadline::after(Duration(0))).ok());
+  EXPECT_EQ(place_->count("claims/collect-"), 0U);
+}
+
 TEST_F(CollectorTest, removes_nothing_when_a_manifest_cannot_be_read) {
   const ChunkId a = put(1);
   (void)put(2);

@@ -76,6 +76,40 @@ TEST_F(CloudDisks, a_snapshot_is_pending_until_it_is_complete) {
   EXPECT_EQ(place().count("notes/"), 1U) << "a note goes with its snapshot";
 }
 
+// The clock of the place stands still, and both notes are equally long.
+TEST_F(CloudDisks, a_note_that_another_server_changed_in_the_same_millisecond_is_read_again) {
+  snapshot::Repository shared("own", std::make_unique<chunks::MemoryPlace>(clock_), "aa", clock_);
+  CloudNotes here([&] { return &shared; }, "notes/");
+  CloudNotes there([&] { return &shared; }, "notes/");
+  CloudNote note;
+  for (const char* const value : {"a", "b"}) {
+    note.tags["key"] = value;
+    ASSERT_TRUE(there.put("one", note).ok());
+    EXPECT_EQ(here.all()->at("one")->tags.at("key"), value);
+  }
+}
+
+TEST_F(CloudDisks, a_snapshot_of_another_server_is_pending_only_while_that_lives) {
+  CloudNote note;
+  note.whole_id = std::string(32, 'a');
+  note.id = cloud_id(kSnapshotPrefix, note.whole_id);
+  note.host = "bb";
+  note.made_ms = 1;
+  note.source = "vol-1";
+  note.percent = 30;
+  const std::string claim = chunks::Claims::create_key(note.host, note.whole_id);
+  ASSERT_TRUE(place().put(claim, {}, false).ok());
+  ASSERT_TRUE(place().put("notes/" + note.id, as_bytes(encode_note(note)), false).ok());
+  auto its_job = service().peers().lock("snapshot/" + note.id).value();
+  EXPECT_EQ(snapshots_.find(kOwner, note.id)->state, SnapshotState::kPending);
+  EXPECT_EQ(snapshots_.list(kOwner)->at(0).percent, 30U);
+  its_job.reset();
+  EXPECT_EQ(snapshots_.list(kOwner)->at(0).state, SnapshotState::kFailed);
+  EXPECT_FALSE(place().exists(claim).value()) << "it would keep the collector away";
+  ASSERT_TRUE(snapshots_.remove(kOwner, note.id).ok());
+  EXPECT_TRUE(snapshots_.list(kOwner)->empty());
+}
+
 TEST_F(CloudDisks, a_volume_is_kept_for_one_machine) {
   const std::string node = register_instance(snapshots_.ground(), kOwner, "node", {})->id;
   const std::string theirs = register_instance(snapshots_.ground(), kTeam, "node", {})->id;
