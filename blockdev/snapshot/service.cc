@@ -179,6 +179,7 @@ void SnapshotService::let_go(const std::string& volume_id) {
 }
 
 bool SnapshotService::is_making(const std::string& volume_id) {
+  if (alone_.is_locked(making_lock(volume_id)).value()) return true;
   const Result<bool> locked = peers().is_locked(making_lock(volume_id));
   return !locked.ok() || *locked;
 }
@@ -211,7 +212,8 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
                                request.id.substr(0, 4));
   }
   TRY(chunks::check_snapshot_name(request.name));
-  auto taken = peers().lock(making_lock(info.id), {});
+  // No other server has a volume of this host, so a restart need not wait for its lock to run out.
+  auto taken = (info.in_cluster ? peers() : alone_).lock(making_lock(info.id), {});
   if (!taken.ok()) {
     if (taken.error().reason != worker::kLockTaken) return taken.error();
     return Error(Code::kConflict,

@@ -197,7 +197,7 @@ TEST_F(UploadTest, one_that_an_older_release_left_in_its_folder_is_completed) {
 }
 
 TEST(UploadFile, ends_at_its_first_bad_record_and_is_refused_with_a_bad_head) {
-  const chunks::ChunkId id = chunks::chunk_id(as_bytes("block"));
+  const chunks::ChunkId id = chunks::chunk_id(ByteVector(kChunkBytes));
   const std::string good = upload_file("up", "-", kGiB, {{1, id}, {2, id}, {3, id}});
   const size_t head = upload_file("up", "-", kGiB, {}).size();
   EXPECT_EQ(decode_upload_file(as_bytes(good))->blocks.size(), 3U);
