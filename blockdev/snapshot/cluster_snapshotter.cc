@@ -101,7 +101,7 @@ Result<Manifest> ClusterSnapshotter::run_claimed(const Snapshotter::Request& req
 // A write that is in one of the snapshots was submitted before all volumes stood still. So whatever
 // was answered before it is in them, too.
 Status ClusterSnapshotter::take_together(const std::string& instant, CommonInstant& common) {
-  // A dead server is waited for now, not while clients wait.
+  // Waits for a dead server before the pause, not during it.
   TRY(pause_(false));
   const Error late(Code::kTimeout, "the volumes could not be held still together; try again");
   if (!common.ready.meet(Deadline::after(kClusterReadyWaitMax))) return late;
