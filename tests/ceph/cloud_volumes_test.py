@@ -239,6 +239,8 @@ class CloudVolumes(Refusals):
         held, read, host = create(doomed), create(doomed), own_host(doomed)
         if attach(doomed, held, host) == "ok":
             self.addCleanup(doomed.run_verb, "volume", "detach", held, check=False)
+            link = pathlib.Path("/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_" + held.replace("-", ""))
+            self.addCleanup(link.unlink, missing_ok=True)
         self.connect(doomed, read + ":ro")
         filled = create(doomed, SnapshotId=snapshot, ClientToken="filled")
         wait_for(lambda: filled in self.images(), 60, "the filling to begin")
