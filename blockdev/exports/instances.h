@@ -11,6 +11,7 @@
 // Thread rule: opened by one thread; then from any thread that may block.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -51,6 +52,8 @@ class Instances {
   [[nodiscard]] Status refresh();
   // Puts the file's list into the store, for servers that are to share a copy of that.
   [[nodiscard]] Status copy_to_store();
+  // For a move: from now on changes are kBusy, or no longer.
+  void refuse_changes(bool refuse) noexcept { refuses_changes_ = refuse; }
 
   // The account's instance of that name, new or there already. An address replaces the one before;
   // without one that stays.
@@ -119,6 +122,7 @@ class Instances {
   const io::Clock& clock_;
   RandomSource& random_;
   const InstanceStore store_;
+  std::atomic<bool> refuses_changes_{false};
   std::mutex changing_;  // before mutex_
   mutable std::mutex mutex_;
   std::shared_ptr<const InstanceList> list_ = std::make_shared<InstanceList>();  // under mutex_

@@ -84,6 +84,7 @@ void Instances::take_from_store() {
 
 Status Instances::copy_to_store() {
   if (is_shared() || store_.place == nullptr) return {};
+  const std::lock_guard no_change(changing_);
   const auto list = now();
   if (list->instances.empty()) return store_.place->remove(kInstancesName);
   TRY_ASSIGN(const std::string text, encode_instance_list(*list));
@@ -135,6 +136,9 @@ Status Instances::refresh() {
 
 Status Instances::update(const Edit& edit) {
   const std::lock_guard one_at_a_time(changing_);
+  if (refuses_changes_) {
+    return Error(Code::kBusy, "the instances are being moved to another place: try again there");
+  }
   if (is_shared()) return update_shared(edit);
   InstanceList next = *now();
   const Result<std::string> before = encode_instance_list(next);

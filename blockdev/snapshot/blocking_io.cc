@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstring>
 #include <vector>
 
@@ -78,9 +79,22 @@ void BlockingIo::turn() {
 }
 
 Status BlockingIo::read(std::span<const Piece> pieces) {
+  return run_all(pieces, false);
+}
+
+Status BlockingIo::write(std::span<const Piece> pieces) {
+  return run_all(pieces, true);
+}
+
+Status BlockingIo::run_all(std::span<const Piece> pieces, bool write) {
   std::vector<Pending> requests(pieces.size());
   for (size_t i = 0; i < pieces.size(); ++i) {
-    requests[i].prepare(device::Op::kRead, pieces[i].offset, pieces[i].into);
+    const MutableBytes bytes = pieces[i].into;
+    requests[i].prepare(write ? device::Op::kWrite : device::Op::kRead, pieces[i].offset, bytes);
+    if (write && std::ranges::all_of(bytes, [](std::byte one) { return one == std::byte{}; })) {
+      requests[i].op = device::Op::kWriteZeroes;
+      requests[i].buffer = {};
+    }
     queue_->submit(requests[i]);
   }
   Status first;

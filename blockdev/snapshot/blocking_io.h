@@ -45,6 +45,8 @@ class BlockingIo {
   };
   // All of them at once.
   [[nodiscard]] Status read(std::span<const Piece> pieces);
+  // The same; a piece of zeroes may become a hole.
+  [[nodiscard]] Status write(std::span<const Piece> pieces);
   // What of the range is allocated, from its start on and as far as `into` has room; nothing if the
   // device cannot tell.
   [[nodiscard]] std::span<const device::Extent> extents(uint64_t offset, uint64_t length,
@@ -55,6 +57,7 @@ class BlockingIo {
  private:
   explicit BlockingIo(bool knows_extents) noexcept : knows_extents_(knows_extents) {}
   [[nodiscard]] Status run(device::Op op, uint64_t offset, MutableBytes buffer);
+  [[nodiscard]] Status run_all(std::span<const Piece> pieces, bool write);
   void turn();
 
   const bool knows_extents_;

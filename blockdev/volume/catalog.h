@@ -35,6 +35,7 @@
 #include "blockdev/volume/fsck.h"
 #include "blockdev/volume/host_device.h"
 #include "blockdev/volume/provision.h"
+#include "blockdev/volume/range_set.h"
 #include "blockdev/volume/volume_hooks.h"
 #include "common/base/deadline.h"
 #include "common/base/random.h"
@@ -58,6 +59,13 @@ inline constexpr std::chrono::seconds kClusterGlance{2};
 
 // Of errors: somebody uses the volume.
 inline constexpr std::string_view kInUseReason = "volume_in_use";
+
+// A file in the folder of a volume that has moved: it names the store, kDrivesStore or "ceph:POOL",
+// whose servers alone have this folder's volume.
+inline constexpr std::string_view kStoreFile = "store";
+inline constexpr std::string_view kDrivesStore = "drives";
+// What the snapshots are called that a move takes of volumes in a cluster begins so.
+inline constexpr std::string_view kMoveClusterSnapshot = "strata-move-";
 
 struct Health {
   enum class State : uint8_t {
@@ -159,6 +167,7 @@ struct CatalogOptions {
   // as impaired. Any thread; may block.
   std::function<std::string(const VolumeInfo&)> attachment_problem = {};
   MemoryAccount* memory = nullptr;  // for volatile caches; outlives the catalogue
+  std::string store{kDrivesStore};  // of the server's objects; see kStoreFile
 };
 
 // A volume whose power is to be cut.
@@ -247,6 +256,21 @@ class Catalog final : public device::ExportTable {
   void pause(std::string_view name, Duration time);
   // No request waits for a limit or a delay any more: the server is about to stop.
   void release_layers();
+
+  // For a move. From now on changes are kBusy and writes fail, also those of clients that are
+  // connected; or no longer. What was begun before goes on.
+  void refuse_changes(bool refuse) noexcept;
+  [[nodiscard]] bool changes_under_way() const;
+  // Where was written through this catalogue since the last call; nothing if that is not known.
+  [[nodiscard]] Result<std::optional<RangeSet>> take_written(const VolumeKey& volume);
+  // As hold(), with the bytes as they are stored: encrypted. For moments only: a removal waits.
+  [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> hold_stored(const VolumeKey& volume);
+  // Removes the volume's kMoveClusterSnapshots but one.
+  [[nodiscard]] Status end_move_snapshots(const ClusterVolume& volume, std::string_view keep);
+  // Writes are not noted any more, and no volume has such snapshots.
+  [[nodiscard]] Status end_move();
+  // Writes the kStoreFile of every volume on this host, or removes it.
+  [[nodiscard]] Status tie_to_store(bool tied);
 
  private:
   struct Impl;

@@ -14,14 +14,16 @@
 #include "blockdev/volume/known_volumes.h"
 #include "blockdev/volume/rounds.h"
 #include "blockdev/volume/volume_folder.h"
+#include "blockdev/volume/write_gate.h"
 
 namespace strata::volume {
 
-// An open volume, from the disk up: the image, what the hooks put over it, the cipher of an
-// encrypted one, the limits and layers.
+// An open volume, from the disk up: the image, what the hooks put over it, the gate, the cipher
+// of an encrypted one, the limits and layers.
 struct OpenDevice {
-  device::FileDevice* image = nullptr;  // inside `disk`; null: in a cluster
-  ClusterDisk* cluster = nullptr;       // `disk`, of a volume in a cluster
+  device::FileDevice* image = nullptr;    // inside `disk`; null: in a cluster
+  ClusterDisk* cluster = nullptr;         // `disk`, of a volume in a cluster
+  device::BlockDevice* stored = nullptr;  // inside `disk`: what is under the cipher
   std::unique_ptr<device::BlockDevice> disk;
   std::unique_ptr<layers::LayerStack> stack;
   std::unique_ptr<layers::ReadOnlyDevice> read_only;
@@ -49,6 +51,8 @@ struct Entry {
   // Held while its files are examined, and while they are changed without `changing`.
   std::mutex files_mutex;
   std::unique_ptr<ImageLock> image_lock;  // of an image file of the user; under files_mutex
+  WriteGate gate;
+  std::timed_mutex copying;  // held by hold_stored(); before files_mutex
   // Opened by the first client and closed after the last one. Taken before the catalogue's mutex.
   std::mutex device_mutex;
   uint32_t device_users = 0;
@@ -175,6 +179,15 @@ struct Catalog::Impl {
   [[nodiscard]] std::vector<std::shared_ptr<Entry>> merge(const std::vector<ClusterVolume>& all,
                                                           std::vector<std::string>& evicted);
 
+  // moving.cc. A turn lives as long as a change does.
+  using Turn = std::unique_ptr<std::atomic<uint32_t>, void (*)(std::atomic<uint32_t>*)>;
+  [[nodiscard]] Result<Turn> begin_change();
+  [[nodiscard]] Result<std::shared_ptr<Entry>> get_same(const VolumeKey& volume) const;
+  [[nodiscard]] bool is_of_other_store(std::string_view name) const;
+  [[nodiscard]] Status end_move_snapshots(const ClusterVolume& volume, std::string_view keep) const;
+
+  std::atomic<bool> refuses{false};  // changes and writes
+  std::atomic<uint32_t> changes{0};  // under way; raised before `refuses` is looked at
   io::FileSystem& files;
   const VolumeFolder folder;
   const KnownVolumes known_volumes;

@@ -9,6 +9,9 @@
 namespace strata::volume {
 namespace {
 
+// For a move that is reading the volume.
+constexpr std::chrono::seconds kCopyPatience{10};
+
 std::string hexadecimal(Bytes bytes) {
   std::string text;
   for (const std::byte byte : bytes) text += fmt::format("{:02x}", std::to_integer<int>(byte));
@@ -30,6 +33,7 @@ Error only_grows(std::string_view name, uint64_t now) {
 
 Result<VolumeInfo> Catalog::create(std::string_view name, uint64_t size_bytes,
                                    const CreateOptions& options) {
+  TRY_ASSIGN(const auto turn, impl_->begin_change());
   TRY(check_volume_name(name));
   TRY(check_provision(options.provision));
   CHECK(options.id.empty() || is_volume_id(options.id), "not the id of a volume");
@@ -76,6 +80,12 @@ Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wa
                                                 "delete one first",
                                                 kVolumesMax));
     }
+  }
+  if (is_of_other_store(metadata.name)) {
+    return Error(Code::kConflict,
+                 fmt::format("{} holds a volume of that name from before a move: remove that "
+                             "folder, or take another name",
+                             folder.path(metadata.name)));
   }
   std::array<std::byte, kIdBytes / 2> id;
   random.fill(id);
@@ -163,6 +173,7 @@ Status Catalog::Impl::begin_exclusive(Entry& entry, std::string_view name) {
     entry.changing = true;
   }
   if (hooks != nullptr) hooks->let_go(entry.metadata.id);
+  const std::unique_lock not_copied(entry.copying, kCopyPatience);
   const std::lock_guard lock(mutex);
   if (entry.holds == 0) return {};
   entry.changing = false;
@@ -178,6 +189,7 @@ void Catalog::Impl::end_exclusive(Entry& entry) {
 }
 
 Status Catalog::remove(std::string_view name, const std::function<Status()>& may_go) {
+  TRY_ASSIGN(const auto turn, impl_->begin_change());
   if (impl_->is_in_cluster(name)) return impl_->remove_from_cluster(name, may_go);
   const std::lock_guard change(impl_->change);
   std::shared_ptr<Entry> entry;
@@ -214,6 +226,7 @@ Status Catalog::Impl::store(Entry& entry, Metadata metadata) {
 }
 
 Result<VolumeInfo> Catalog::set(std::string_view name, const ProvisionChange& wanted) {
+  TRY_ASSIGN(const auto turn, impl_->begin_change());
   if (impl_->is_in_cluster(name)) {
     return impl_->change_in_cluster(name, [&](const ClusterVolume& volume) -> Status {
       TRY_ASSIGN(const Provision now, apply_change(volume.metadata.provision, wanted));
@@ -235,6 +248,7 @@ Result<VolumeInfo> Catalog::set(std::string_view name, const ProvisionChange& wa
 }
 
 Result<VolumeInfo> Catalog::resize(std::string_view name, uint64_t size_bytes) {
+  TRY_ASSIGN(const auto turn, impl_->begin_change());
   TRY(check_volume_size(size_bytes));
   if (impl_->is_in_cluster(name)) {
     return impl_->change_in_cluster(name, [&](const ClusterVolume& volume) -> Status {
@@ -267,6 +281,7 @@ Result<VolumeInfo> Catalog::resize(std::string_view name, uint64_t size_bytes) {
 }
 
 Result<VolumeInfo> Catalog::rename(std::string_view name, std::string_view new_name) {
+  TRY_ASSIGN(const auto turn, impl_->begin_change());
   TRY(check_volume_name(new_name));
   if (impl_->is_in_cluster(name)) return impl_->rename_in_cluster(name, new_name);
   const std::lock_guard change(impl_->change);

@@ -207,10 +207,14 @@ Result<VolumeInfo> Catalog::Impl::change_in_cluster(
 }
 
 Status Catalog::roll_back(std::string_view name, const std::string& snapshot) {
+  TRY_ASSIGN(const auto turn, impl_->begin_change());
   TRY(in_cluster(name));
-  TRY(impl_->with_unused(name, [&](const ClusterVolume& volume) {
-    return impl_->cluster->roll_back(volume, snapshot);
-  }));
+  const auto go_back = [&](const ClusterVolume& volume) -> Status {
+    TRY(impl_->cluster->roll_back(volume, snapshot));
+    // A move's snapshots would not show what this has changed: it compares everything again.
+    return impl_->end_move_snapshots(volume, {});
+  };
+  TRY(impl_->with_unused(name, go_back));
   log::info("volume.rolled_back", {{"volume", name}, {"snapshot", snapshot}});
   return {};
 }

@@ -75,7 +75,7 @@ Status Catalog::Impl::load() {
     log::error("volume.folder_unusable", {{"error", on_disk.error().message}});
   }
   for (const std::string& name : names) {
-    if (volumes.contains(name)) continue;
+    if (volumes.contains(name) || is_of_other_store(name)) continue;
     const auto copy = known_volumes.read(name);
     const auto entry = std::make_shared<Entry>(copy.ok() ? *copy : stand_in(name));
     examine(*entry, Depth::kReload);
@@ -159,6 +159,7 @@ void Catalog::Impl::examine(Entry& entry, Depth depth) {
   tables.unlock();
   if (!found.ok()) {
     // The image that comes back may be another.
+    entry.gate.stop_noting();
     const std::lock_guard opened(entry.device_mutex);
     if (entry.cache != nullptr) entry.cache->write_back();
   }

@@ -166,6 +166,8 @@ Result<std::unique_ptr<OpenDevice>> Catalog::Impl::open_device(Entry& entry) {
   } else {
     TRY(open_disk(metadata, *open));
   }
+  open->disk = entry.gate.over(std::move(open->disk), refuses);
+  open->stored = open->disk.get();
   TRY(unlock(metadata, *open));
   // The delays of a volume are the same in each run: the seed is its identity.
   uint64_t seed = 0;

@@ -14,6 +14,7 @@
 #include "objstore/cluster/operations.h"
 #include "objstore/cluster/reclaimer.h"
 #include "objstore/cluster/shard_growth.h"
+#include "objstore/replica/move_placement.h"
 
 namespace strata::cluster {
 namespace {
@@ -240,7 +241,7 @@ Task<Result<std::unique_ptr<async::ByteSource>>> ClusterStore::read_blob(std::st
 
 Task<Result<replica::Sequence>> ClusterStore::commit(replica::Mutation mutation) {
   const replica::CommitCount::During during(commits_);
-  CO_TRY(check_takes_changes());
+  if (mutation.placement != replica::kMovePlacement) CO_TRY(check_takes_changes());
   CO_TRY(check_mutation(mutation));
   CO_TRY(core_->check_serves());
   const uint64_t hash = hash_of(mutation.placement);

@@ -1,1 +1,1 @@
-strata_room(objstore_transfer DEPS objstore_object_records common_digest common_async common_base)
+strata_room(objstore_transfer DEPS objstore_object_records objstore_replica common_digest common_async common_base fmt::fmt)

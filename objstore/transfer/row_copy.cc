@@ -1,12 +1,9 @@
 #include "objstore/transfer/row_copy.h"
 
-#include <map>
 #include <memory>
 #include <utility>
 #include <vector>
 
-#include "common/async/byte_source.h"
-#include "common/digest/checksum.h"
 #include "objstore/object/records/record_format.h"
 #include "objstore/object/records/row_keys.h"
 
@@ -24,9 +21,6 @@ constexpr std::string_view kDirectoryEdition = "i=";
 constexpr char kQueueKind = 'q';
 constexpr std::string_view kQueuePlacement = "strata:queue:";
 
-constexpr size_t kMd5Bytes = 16;
-constexpr digest::ChecksumAlgorithm kCompared = digest::ChecksumAlgorithm::kCrc64Nvme;
-
 bool is_object(const rows::RowName& name) {
   return name.kind == Kind::kObject || name.kind == Kind::kVersion ||
          name.kind == Kind::kSoftDeleted || name.kind == Kind::kSnapshot;
@@ -40,8 +34,6 @@ Result<std::vector<replica::BlobRef>> blobs_of(const replica::Row& row) {
   const std::optional<rows::RowName> name = rows::parse(row.key);
   if (name && is_object(*name)) {
     TRY_ASSIGN(const object::ObjectRecord record, object::decode_object(row.value));
-    // Another row of the key may still need them: the scrub removes what is left.
-    if (record.marks.shares_blobs) return std::vector<replica::BlobRef>();
     return record.blobs();
   }
   std::vector<replica::BlobRef> blobs;
@@ -67,121 +59,39 @@ Result<std::string> without_blobs(const replica::Row& row, const rows::RowName& 
   return object::encode(part);
 }
 
-async::Task<Result<std::string>> checksum_of(replica::Store& store, const std::string& placement,
-                                             replica::BlobRef blob) {
-  CO_TRY_ASSIGN(const std::unique_ptr<async::ByteSource> source,
-                co_await store.read_blob(placement, blob, 0, blob.size_bytes));
-  const std::unique_ptr<digest::Hasher> hasher = digest::make_hasher(kCompared);
-  while (true) {
-    CO_TRY_ASSIGN(const Bytes piece, co_await source->next());
-    if (piece.empty()) break;
-    hasher->update(piece);
+// A record with at most one body: the body, and then the row, in one commit.
+template <typename Record>
+async::Task<Status> put_record(Stores stores, const std::string& key, const Record& record,
+                               std::optional<replica::BlobRef>* blob, replica::Mutation mutation) {
+  if (blob == nullptr || !*blob) {
+    mutation.puts.push_back({key, encode(record)});
+    CO_TRY(co_await stores.to.commit(std::move(mutation)));
+    co_return Status();
   }
-  co_return hasher->finish();
+  CO_TRY_ASSIGN(const CopiedBody body, co_await copy_body(stores, mutation.placement, **blob));
+  *blob = body.blob;
+  mutation.puts.push_back({key, encode(record)});
+  Status put = co_await commit_with_body(stores, std::move(mutation), body);
+  co_return put;
 }
 
-struct CopiedBody {
-  std::shared_ptr<replica::BlobWriter> writer;
-  replica::BlobRef blob;
-  std::string checksum;
-};
-
-async::Task<Result<CopiedBody>> copy_body(replica::Store& from, replica::Store& to,
-                                          const std::string& placement, replica::BlobRef blob) {
-  CO_TRY_ASSIGN(const std::unique_ptr<async::ByteSource> source,
-                co_await from.read_blob(placement, blob, 0, blob.size_bytes));
-  CopiedBody copied;
-  CO_TRY_ASSIGN(copied.writer, co_await to.create_blob(placement, blob.size_bytes));
-  const std::unique_ptr<digest::Hasher> hasher = digest::make_hasher(kCompared);
-  while (true) {
-    CO_TRY_ASSIGN(const Bytes piece, co_await source->next());
-    if (piece.empty()) break;
-    hasher->update(piece);
-    CO_TRY(co_await copied.writer->append(piece));
-  }
-  CO_TRY_ASSIGN(copied.blob, co_await copied.writer->finish());
-  copied.checksum = hasher->finish();
-  co_return std::move(copied);
-}
-
-async::Task<Status> compare_body(replica::Store& to, const std::string& placement,
-                                 const CopiedBody& copied, Counts& counts) {
-  CO_TRY_ASSIGN(const std::string checksum, co_await checksum_of(to, placement, copied.blob));
-  if (checksum != copied.checksum) {
-    co_return Error(Code::kCorrupt, "what was copied reads back as something else");
-  }
-  counts.bytes += copied.blob.size_bytes;
-  co_return Status();
-}
-
-// The parts of a large object, one commit each, under the name of an upload that no client can
-// have. An interrupted copy leaves them, and the next pass removes what the source does not have.
-async::Task<Status> copy_in_parts(replica::Store& from, replica::Store& to,
-                                  const rows::RowName& name, const std::string& placement,
-                                  object::ObjectRecord& record, replica::Mutation& last,
-                                  Counts& counts) {
-  const object::UploadId upload{std::string(object::UploadId::kBytes, '\0')};
-  uint32_t number = 0;
-  std::map<replica::BlobId, replica::BlobRef> done;
-  for (object::Segment& segment : record.segments) {
-    if (!segment.blob) continue;
-    const auto before = done.find(segment.blob->id);
-    if (before != done.end()) {
-      segment.blob = before->second;
-      continue;
+async::Task<Status> put_row(Stores stores, const replica::Row& row, replica::Mutation mutation) {
+  const std::optional<rows::RowName> name = rows::parse(row.key);
+  if (name && is_object(*name)) {
+    CO_TRY_ASSIGN(object::ObjectRecord record, object::decode_object(row.value));
+    BodyNames names;
+    if (record.segments.size() > 1) {
+      CO_TRY(co_await copy_segments(stores, *name, record, names, mutation));
     }
-    CO_TRY_ASSIGN(const CopiedBody copied, co_await copy_body(from, to, placement, *segment.blob));
-    object::PartRecord part;
-    part.size_bytes = segment.whole_bytes();
-    part.md5 = std::string(kMd5Bytes, '\0');
-    part.blob = copied.blob;
-    part.sealed = !record.extras.encryption.empty();
-    replica::Mutation mutation;
-    mutation.placement = placement;
-    mutation.puts.push_back({rows::part(name.bucket, name.key, upload, ++number), encode(part)});
-    mutation.adopts.push_back(copied.writer);
-    last.deletes.push_back(mutation.puts.front().key);
-    CO_TRY(co_await to.commit(std::move(mutation)));
-    CO_TRY(co_await compare_body(to, placement, copied, counts));
-    done.emplace(segment.blob->id, copied.blob);
-    segment.blob = copied.blob;
+    auto* const blob = record.segments.size() == 1 ? &record.segments.front().blob : nullptr;
+    CO_TRY(co_await put_record(stores, row.key, record, blob, std::move(mutation)));
+  } else if (name && is_part(*name)) {
+    CO_TRY_ASSIGN(object::PartRecord part, object::decode_part(row.value));
+    CO_TRY(co_await put_record(stores, row.key, part, &part.blob, std::move(mutation)));
+  } else {
+    mutation.puts.push_back({row.key, row.value});
+    CO_TRY(co_await stores.to.commit(std::move(mutation)));
   }
-  co_return Status();
-}
-
-async::Task<Status> copy_object(replica::Store& from, replica::Store& to, const replica::Row& row,
-                                const rows::RowName& name, replica::Mutation mutation,
-                                Counts& counts) {
-  const std::string placement = mutation.placement;
-  CO_TRY_ASSIGN(object::ObjectRecord record, object::decode_object(row.value));
-  std::optional<CopiedBody> copied;
-  if (record.segments.size() > 1) {
-    CO_TRY(co_await copy_in_parts(from, to, name, placement, record, mutation, counts));
-  } else if (record.segments.size() == 1 && record.segments.front().blob) {
-    std::optional<replica::BlobRef>& blob = record.segments.front().blob;
-    CO_TRY_ASSIGN(copied, co_await copy_body(from, to, placement, *blob));
-    blob = copied->blob;
-    mutation.adopts.push_back(copied->writer);
-  }
-  mutation.puts.push_back({row.key, encode(record)});
-  CO_TRY(co_await to.commit(std::move(mutation)));
-  if (copied) CO_TRY(co_await compare_body(to, placement, *copied, counts));
-  co_return Status();
-}
-
-async::Task<Status> copy_part(replica::Store& from, replica::Store& to, const replica::Row& row,
-                              replica::Mutation mutation, Counts& counts) {
-  const std::string placement = mutation.placement;
-  CO_TRY_ASSIGN(object::PartRecord part, object::decode_part(row.value));
-  std::optional<CopiedBody> copied;
-  if (part.blob) {
-    CO_TRY_ASSIGN(copied, co_await copy_body(from, to, placement, *part.blob));
-    part.blob = copied->blob;
-    mutation.adopts.push_back(copied->writer);
-  }
-  mutation.puts.push_back({row.key, encode(part)});
-  CO_TRY(co_await to.commit(std::move(mutation)));
-  if (copied) CO_TRY(co_await compare_body(to, placement, *copied, counts));
   co_return Status();
 }
 
@@ -210,40 +120,40 @@ Result<bool> same_row(const replica::Row& source, const replica::Row& target) {
   return one == other;
 }
 
-async::Task<Status> copy_row(replica::Store& from, replica::Store& to, const replica::Row& row,
-                             const std::optional<replica::Row>& before, Counts& counts) {
+Result<bool> goes_with_family(const replica::Row& row) {
+  const std::optional<rows::RowName> name = rows::parse(row.key);
+  if (!name || !is_object(*name)) return false;
+  TRY_ASSIGN(const object::ObjectRecord record,
+             object::decode_object(row.value, object::ObjectDepth::kSummary));
+  return record.marks.shares_blobs || record.marks.extents;
+}
+
+async::Task<Status> copy_row(Stores stores, const replica::Row& row,
+                             const std::optional<replica::Row>& before) {
   // The row was read before: its bodies may be gone by now, and the row too.
-  const std::unique_ptr<replica::ReadPin> pin = from.pin();
-  std::string placement = placement_of_row(row.key);
-  CO_TRY_ASSIGN(const std::optional<replica::Row> now, co_await from.get(placement, row.key));
-  if (!now) co_return Status();  // the next pass sees to it
+  const std::unique_ptr<replica::ReadPin> pin = stores.from.pin();
   replica::Mutation mutation;
-  mutation.placement = std::move(placement);
+  mutation.placement = placement_of_row(row.key);
+  CO_TRY_ASSIGN(const std::optional<replica::Row> now,
+                co_await stores.from.get(mutation.placement, row.key));
+  if (!now) co_return Status();  // the next pass sees to it
+  CO_TRY_ASSIGN(const bool shares_now, goes_with_family(*now));
+  if (shares_now) co_return Status();
   if (before) {
     CO_TRY_ASSIGN(mutation.drops, blobs_of(*before));
   }
-  const std::optional<rows::RowName> name = rows::parse(row.key);
-  Status copied;
-  if (name && is_object(*name)) {
-    copied = co_await copy_object(from, to, *now, *name, std::move(mutation), counts);
-  } else if (name && is_part(*name)) {
-    copied = co_await copy_part(from, to, *now, std::move(mutation), counts);
-  } else {
-    mutation.puts.push_back({now->key, now->value});
-    const Result<replica::Sequence> done = co_await to.commit(std::move(mutation));
-    if (!done.ok()) copied = done.error();
-  }
-  if (copied.ok()) ++counts.rows;
-  co_return copied;
+  CO_TRY(co_await put_row(stores, *now, std::move(mutation)));
+  ++stores.counts.rows;
+  co_return Status();
 }
 
-async::Task<Status> remove_row(replica::Store& to, const replica::Row& row, Counts& counts) {
+async::Task<Status> remove_row(Stores stores, const replica::Row& row) {
   replica::Mutation mutation;
   mutation.placement = placement_of_row(row.key);
   CO_TRY_ASSIGN(mutation.drops, blobs_of(row));
   mutation.deletes.push_back(row.key);
-  CO_TRY(co_await to.commit(std::move(mutation)));
-  ++counts.removed;
+  CO_TRY(co_await stores.to.commit(std::move(mutation)));
+  ++stores.counts.removed;
   co_return Status();
 }
 

@@ -3,23 +3,12 @@
 // What is passed by reference outlives the tasks.
 #pragma once
 
-#include <atomic>
-#include <cstdint>
 #include <optional>
 #include <string>
 
-#include "common/async/task.h"
-#include "common/base/result.h"
-#include "objstore/replica/store.h"
+#include "objstore/transfer/body_copy.h"
 
 namespace strata::transfer {
-
-// Thread rule: any thread.
-struct Counts {
-  std::atomic<uint64_t> rows{0};     // copied or replaced
-  std::atomic<uint64_t> removed{0};  // that only the target had
-  std::atomic<uint64_t> bytes{0};    // of bodies, copied and compared
-};
 
 // Where a row lives; empty for what no transfer takes along: notes of running servers.
 [[nodiscard]] std::string placement_of_row(std::string_view key);
@@ -27,13 +16,13 @@ struct Counts {
 // Whether the two say the same, apart from what their stores call the bodies.
 [[nodiscard]] Result<bool> same_row(const replica::Row& source, const replica::Row& target);
 
+// Whether the row is copied and removed with its family (family_copy.h), and not by what follows.
+[[nodiscard]] Result<bool> goes_with_family(const replica::Row& row);
+
 // Puts the row into the target, in the place of `before` if there is one.
-[[nodiscard]] async::Task<Status> copy_row(replica::Store& from, replica::Store& to,
-                                           const replica::Row& row,
-                                           const std::optional<replica::Row>& before,
-                                           Counts& counts);
+[[nodiscard]] async::Task<Status> copy_row(Stores stores, const replica::Row& row,
+                                           const std::optional<replica::Row>& before);
 // A row that the source does not have any more.
-[[nodiscard]] async::Task<Status> remove_row(replica::Store& to, const replica::Row& row,
-                                             Counts& counts);
+[[nodiscard]] async::Task<Status> remove_row(Stores stores, const replica::Row& row);
 
 }  // namespace strata::transfer

@@ -1,8 +1,10 @@
 #include "objstore/transfer/transfer.h"
 
+#include <set>
 #include <utility>
 
 #include "common/async/when_all.h"
+#include "objstore/transfer/family_copy.h"
 
 namespace strata::transfer {
 namespace {
@@ -10,6 +12,12 @@ namespace {
 constexpr size_t kRowsAtOnce = 1000;
 constexpr size_t kChangesAtOnce = 16;  // under way together
 constexpr size_t kRowsOfAStep = 2000;  // that are only compared
+
+async::Task<Status> run_together(std::vector<async::Task<Status>> tasks) {
+  const std::vector<Status> outcomes = co_await async::when_all(std::move(tasks));
+  for (const Status& outcome : outcomes) CO_TRY(outcome);
+  co_return Status();
+}
 
 }  // namespace
 
@@ -44,19 +52,27 @@ async::Task<Result<std::optional<Transfer::Change>>> Transfer::next_change(bool&
       has_target && (!has_source || target_.rows[target_.at].key <= source_.rows[source_.at].key);
   if (takes_source) change.source = std::move(source_.rows[source_.at++]);
   if (takes_target) change.target = std::move(target_.rows[target_.at++]);
+  last_row_ = takes_source ? change.source->key : change.target->key;
   if (takes_source && takes_target) {
     CO_TRY_ASSIGN(const bool same, same_row(*change.source, *change.target));
     if (same) co_return Found();
+  }
+  if (takes_source) {
+    CO_TRY_ASSIGN(change.with_family, goes_with_family(*change.source));
+  }
+  if (takes_target && !change.with_family) {
+    CO_TRY_ASSIGN(change.with_family, goes_with_family(*change.target));
   }
   co_return Found(std::move(change));
 }
 
 async::Task<Status> Transfer::apply(Change change) {
+  const Stores stores{from_, to_, counts_};
   if (!change.source) {
-    Status removed = co_await remove_row(to_, *change.target, counts_);
+    Status removed = co_await remove_row(stores, *change.target);
     co_return removed;
   }
-  Status copied = co_await copy_row(from_, to_, *change.source, change.target, counts_);
+  Status copied = co_await copy_row(stores, *change.source, change.target);
   co_return copied;
 }
 
@@ -68,14 +84,30 @@ async::Task<Result<bool>> Transfer::step() {
     differences_ = 0;
   }
   std::vector<async::Task<Status>> changes;
+  std::vector<async::Task<Status>> families;
+  std::set<std::string> placements;  // of those
   bool ended = false;
-  for (size_t rows = 0; rows < kRowsOfAStep && changes.size() < kChangesAtOnce && !ended; ++rows) {
+  for (size_t looked = 0; looked < kRowsOfAStep && !ended; ++looked) {
+    if (changes.size() + families.size() == kChangesAtOnce) break;
     CO_TRY_ASSIGN(std::optional<Change> change, co_await next_change(ended));
-    if (change) changes.push_back(apply(std::move(*change)));
+    if (!change) continue;
+    if (!change->with_family) {
+      changes.push_back(apply(std::move(*change)));
+    } else if (placements.insert(placement_of_row(last_row_)).second) {
+      const object::rows::RowName name = *object::rows::parse(last_row_);
+      families.push_back(copy_family({from_, to_, counts_}, std::string(name.bucket),
+                                     std::string(name.key), recent_));
+    }
   }
-  differences_ += changes.size();
-  const std::vector<Status> outcomes = co_await async::when_all(std::move(changes));
-  for (const Status& outcome : outcomes) CO_TRY(outcome);
+  differences_ += changes.size() + families.size();
+  // One after the other: a family may have rows that share nothing.
+  CO_TRY(co_await run_together(std::move(changes)));
+  CO_TRY(co_await run_together(std::move(families)));
+  if (!placements.empty()) {
+    // They have changed rows that were read ahead.
+    target_ = Side();
+    target_.from = last_row_ + '\0';
+  }
   begins_ = ended;
   co_return ended;
 }

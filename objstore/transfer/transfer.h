@@ -19,6 +19,7 @@ class Transfer {
 
   // A bounded piece of the pass. True at its end; the next call begins another one.
   [[nodiscard]] async::Task<Result<bool>> step();
+  void begin_again() noexcept { begins_ = true; }
   // Since the last pass began: rows copied, replaced or removed.
   [[nodiscard]] uint64_t differences() const noexcept { return differences_; }
   [[nodiscard]] const Counts& counts() const noexcept { return counts_; }
@@ -34,6 +35,7 @@ class Transfer {
   struct Change {
     std::optional<replica::Row> source;  // absent: it goes from the target
     std::optional<replica::Row> target;
+    bool with_family = false;
   };
   [[nodiscard]] static async::Task<Status> fill(replica::Store& store, Side& side);
   [[nodiscard]] async::Task<Result<std::optional<Change>>> next_change(bool& ended);
@@ -45,6 +47,8 @@ class Transfer {
   Side target_;
   std::atomic<uint64_t> differences_{0};
   bool begins_ = true;
+  std::string last_row_;  // that the pass has come to
+  BodyNames recent_;
   Counts counts_;
 };
 

@@ -21,6 +21,14 @@ namespace {
 // A volume on Ceph is there when all data of its snapshot is.
 constexpr std::chrono::hours kFillTimeout{24};
 
+// The command that `strata move --finish` prints for scripts, of a volume that has arrived.
+bool names_moved_volume(const VolumeArguments& arguments) {
+  if (!arguments.from_snapshot.starts_with("move-")) return false;
+  const auto there = ask_server(arguments.data, "GET", volume_target(arguments.name), "");
+  return there.ok() &&
+         arguments.from_snapshot == "move-" + arguments.name + "-" + there->value("id", "");
+}
+
 // With its size and limits from the first moment: what cannot have them is not made.
 Status create_from_snapshot(const VolumeArguments& arguments, nlohmann::json request,
                             std::optional<uint64_t> size) {
@@ -83,6 +91,10 @@ ExitCode create_volume(const VolumeArguments& arguments) {
   if (!limits.ok()) return report_usage(limits.error());
   if (arguments.on == "ceph") (*limits)["on"] = arguments.on;
   ask_for_encryption(arguments, *limits);
+  if (names_moved_volume(arguments)) {
+    print(lines("volume {} is ready: it came with the move\n", arguments.name));
+    return ExitCode::kOk;
+  }
   const Status made = create_now(arguments, *limits, size);
   if (!made.ok()) return report(made.error());
   const Result<nlohmann::json> shown =

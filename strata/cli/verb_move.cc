@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -11,8 +12,8 @@
 #include "common/codec/json.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
+#include "strata/base/drive_list.h"
 #include "strata/base/terminal.h"
-#include "strata/cli/move_volumes.h"
 #include "strata/cli/server_verb.h"
 
 namespace strata::roof {
@@ -26,14 +27,20 @@ struct MoveArguments {
   bool json = false;
 };
 
-constexpr std::chrono::milliseconds kAskEvery{500};
+constexpr std::chrono::milliseconds kAskEvery{200};
+// The other place is opened, and may be a cluster that does not answer.
+constexpr std::chrono::minutes kTellTimeout{10};
+
+constexpr const char* kInterrupted =
+    "it was interrupted, and no change is taken: `strata move --finish` goes on with it";
 
 constexpr const char* kMoveFooter =
     "PLACE is ceph:POOL, or an empty folder that becomes a data folder with drives of its own.\n"
     "The server serves while everything is copied, and the copy is then kept in step. Interrupt\n"
     "the command at will: the server goes on, and after a restart `--to` goes on where it was.\n"
     "`--finish` ends it: the server takes no changes any more, copies the last ones, and says how\n"
-    "to start at the new place. Volumes go along as snapshots. docs/guides/ceph.md has the steps.\n"
+    "to start at the new place. It only reads, also after a restart, until `--cancel`. Volumes\n"
+    "go along. docs/guides/ceph.md has the steps.\n"
     "Examples:\n"
     "  strata move --to ceph:strata\n"
     "  strata move --finish\n"
@@ -47,6 +54,7 @@ std::string move_text(const nlohmann::json& answer) {
                                 format_size(answer.value("bytes", uint64_t{0})));
   const std::string error = answer.value("error", "");
   if (!error.empty()) out += fmt::format("the last step failed and is tried again: {}\n", error);
+  if (answer.value("interrupted", false)) out += fmt::format("{}\n", kInterrupted);
   return out;
 }
 
@@ -55,17 +63,38 @@ std::string shown_line(const nlohmann::json& answer) {
   return text.substr(0, text.find('\n'));
 }
 
+// Scripts for earlier versions, where volumes went as snapshots, look for these commands and run
+// them. `volume create` knows such a name, and finds nothing to do.
+std::string commands_for_scripts(const nlohmann::json& answer) {
+  const nlohmann::json volumes = answer.value("volumes", nlohmann::json::object());
+  if (volumes.empty() || isatty(STDOUT_FILENO) == 1) return {};
+  const bool on_ceph = answer.value("to", "").starts_with("ceph:");
+  std::string out = "It has the volumes by itself. These commands only confirm that:\n";
+  for (const auto& [name, id] : volumes.items()) {
+    out += lines("  strata volume create {0} --from-snapshot move-{0}-{1}{2}\n", name,
+                 id.get<std::string>(), on_ceph ? " --on ceph" : "");
+  }
+  return out;
+}
+
 std::string next_text(const nlohmann::json& answer) {
-  const std::string to = answer.value("to", "");
   if (answer.value("state", "") != "finished") {
     return "Everything is copied, and kept in step. When it suits you: strata move --finish\n";
   }
-  const std::string start =
-      to.starts_with("ceph:") ? fmt::format("--store {}", to) : fmt::format("--data {}", to);
-  return fmt::format(
+  using Words = std::vector<std::string>;
+  std::string out =
       "Everything is there. Stop this server, which only reads now, and start it with\n"
-      "  strata serve {}\n",
-      start);
+      "  strata serve";
+  for (const std::string& word : answer.value("options", Words())) out += lines(" {}", word);
+  out += "\n";
+  if (answer.contains("key_file")) {
+    out += lines("The master keys were not copied: every new server needs the file {}\n",
+                 answer.value("key_file", ""));
+  }
+  for (const std::string& path : answer.value("files", Words())) {
+    out += lines("Copy {} into the data folder of every new server.\n", path);
+  }
+  return out + commands_for_scripts(answer);
 }
 
 // Why there is no use in waiting. failures_before: those that there were when the wait began.
@@ -77,6 +106,7 @@ Status check_move_goes_on(const nlohmann::json& answer, uint64_t failures_before
                  "the move was cancelled, or the server was restarted: `strata move --to PLACE` "
                  "goes on with it");
   }
+  if (answer.value("interrupted", false)) return Error(Code::kConflict, kInterrupted);
   if (answer.value("paused", false)) {
     return Error(Code::kConflict, "the move is paused: `strata worker resume move`");
   }
@@ -112,36 +142,29 @@ ExitCode follow(const MoveArguments& arguments, uint64_t failures_before,
 
 ExitCode run_move(const MoveArguments& arguments) {
   nlohmann::json request;
-  if (!arguments.to.empty()) request = {{"to", arguments.to}};
+  if (!arguments.to.empty()) {
+    const bool pool = arguments.to.starts_with("ceph:");
+    request = {{"to", pool ? arguments.to : absolute_path(arguments.to)}};
+  }
   if (arguments.finish) request = {{"action", "finish"}};
   if (arguments.cancel) request = {{"action", "cancel"}};
   if (request.is_null()) {
     return ask_and_print(arguments.data, "GET", kMovePath, "", arguments.json, move_text);
   }
-  // Before the first pass, while they are in use, and again at the end, when little has changed.
-  std::vector<MovedVolume> volumes;
-  if (!arguments.cancel) {
-    Result<std::vector<MovedVolume>> taken = snapshot_volumes(arguments.data, arguments.finish);
-    if (!taken.ok()) return report(taken.error());
-    volumes = std::move(*taken);
-  }
   const Result<nlohmann::json> before = ask_server(arguments.data, "GET", kMovePath, "");
   if (!before.ok()) return report(before.error());
   const uint64_t failures = before->value("failures", uint64_t{0});
   const Result<nlohmann::json> told =
-      ask_server(arguments.data, "POST", kMovePath, codec::dump_json(request));
+      ask_server(arguments.data, "POST", kMovePath, codec::dump_json(request), kTellTimeout);
   if (!told.ok()) return report(told.error());
   if (arguments.cancel) {
     print(arguments.json ? codec::dump_json(*told) + "\n"
                          : "the move is given up; the copy stays as it is\n");
+    if (told->contains("warning")) print_error(told->value("warning", ""));
     return ExitCode::kOk;
   }
   if (!arguments.finish) return follow(arguments, failures, {"in step", "finished"});
-  const ExitCode done = follow(arguments, failures, {"finished"});
-  if (done == ExitCode::kOk && !arguments.json) {
-    print(volume_commands(volumes, told->value("to", "").starts_with("ceph:")));
-  }
-  return done;
+  return follow(arguments, failures, {"finished"});
 }
 
 }  // namespace

@@ -3,26 +3,59 @@
 #include <nlohmann/json.hpp>
 
 #include "common/codec/json.h"
+#include "strata/base/drive_list.h"
+#include "strata/move/move_target.h"
 
 namespace strata::roof {
 namespace {
 
-ControlAnswer show_move(const MoveWorker& worker, const worker::Crew& crew) {
+void describe_new_server(const MoveWorker::Ground& ground, const std::string& to,
+                         nlohmann::json& out) {
+  const ServeOptions& options = ground.options;
+  std::vector<std::string> words = {to.starts_with(kCephPlace) ? "--store" : "--data", to};
+  const transfer::Staying staying = volumes_staying(to, options);
+  if (options.rbd_pool_given &&
+      (staying == transfer::Staying::kInCluster || staying == transfer::Staying::kAll)) {
+    words.insert(words.end(), {"--rbd-pool", options.rbd_pool});
+  }
+  // The operator has put them there, and they are secret: they enter no other place by themselves.
+  out["files"] = nlohmann::json::array();
+  if (options.kms_key_file_given) {
+    words.insert(words.end(), {"--kms-key-file", absolute_path(options.kms_key_file)});
+    out["key_file"] = words.back();
+  }
+  for (const char* const name : {"google-accounts", "azure-token-key.pem"}) {
+    const std::string path = io::join_path(absolute_path(options.data), name);
+    if (ground.files.info(path).ok()) out["files"].push_back(path);
+  }
+  out["options"] = words;
+  out["volumes"] = nlohmann::json::object();
+  for (const volume::VolumeKey& volume : ground.catalog.keys())
+    out["volumes"][volume.name] = volume.id;
+}
+
+ControlAnswer show_move(const MoveWorker& worker, const worker::Crew& crew,
+                        const std::string& warning) {
   const Result<worker::WorkerStatus> shift = crew.show(worker.name());
   const MoveStatus status = worker.status();
-  const nlohmann::json body = {{"state", move_state_name(status.state)},
-                               {"to", status.to},
-                               {"error", status.error},
-                               {"rows", status.rows},
-                               {"removed", status.removed},
-                               {"bytes", status.bytes},
-                               {"passes", status.passes},
-                               {"failures", status.failures},
-                               {"paused", shift.ok() && shift->state == worker::State::kPaused}};
+  nlohmann::json body = {{"state", move_state_name(status.state)},
+                         {"to", status.to},
+                         {"error", status.error},
+                         {"rows", status.rows},
+                         {"removed", status.removed},
+                         {"bytes", status.bytes},
+                         {"passes", status.passes},
+                         {"failures", status.failures},
+                         {"interrupted", status.interrupted},
+                         {"paused", shift.ok() && shift->state == worker::State::kPaused}};
+  if (!warning.empty()) body["warning"] = warning;
+  if (status.state == MoveStatus::State::kFinished) {
+    describe_new_server(worker.ground(), status.to, body);
+  }
   return {200, codec::dump_json(body)};
 }
 
-Status tell_move(MoveWorker& worker, const std::string& text) {
+Status tell_move(MoveWorker& worker, const std::string& text, std::string& warning) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   if (request.contains("to")) {
     TRY_ASSIGN(const std::string to, codec::json_string(request, "to"));
@@ -30,8 +63,9 @@ Status tell_move(MoveWorker& worker, const std::string& text) {
   }
   TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   if (action == "finish") return worker.finish();
-  if (action == "cancel") return worker.cancel();
-  return Error(Code::kInvalidArgument, "an action is finish or cancel");
+  if (action != "cancel") return Error(Code::kInvalidArgument, "an action is finish or cancel");
+  TRY_ASSIGN(warning, worker.cancel());
+  return {};
 }
 
 }  // namespace
@@ -39,8 +73,9 @@ Status tell_move(MoveWorker& worker, const std::string& text) {
 ControlRoute move_route(MoveWorker& worker, worker::Crew& crew) {
   return [&worker, &crew](const std::string& method, const std::string& path,
                           const std::string& body) {
+    std::string warning;
     if (method == "POST") {
-      const Status told = tell_move(worker, body);
+      const Status told = tell_move(worker, body, warning);
       if (!told.ok()) return control_error(told.error());
       // Somebody waits for it now.
       const Status begun = crew.begin(worker.name());
@@ -48,7 +83,7 @@ ControlRoute move_route(MoveWorker& worker, worker::Crew& crew) {
     } else if (method != "GET") {
       return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
     }
-    return show_move(worker, crew);
+    return show_move(worker, crew, warning);
   };
 }
 

@@ -1,8 +1,11 @@
 // A move on the control socket.
 //
-//   GET  /v1/move                        {"state", "to", "error", "rows", "removed", "bytes",
-//   "passes"} POST /v1/move {"to": PLACE}          begins, or goes on POST /v1/move {"action":
-//   "finish"}   or "cancel"
+//   GET  /v1/move                        {"state", "to", "error", "rows", "bytes", ...}
+//   POST /v1/move {"to": PLACE}          begins, or goes on
+//   POST /v1/move {"action": "finish"}   or "cancel", whose answer may have a "warning"
+//
+// Once it is finished the answer has "options" and "files" that the new server needs, and the
+// "volumes" that it has.
 #pragma once
 
 #include "common/worker/crew.h"

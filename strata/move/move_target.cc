@@ -1,124 +1,150 @@
 #include "strata/move/move_target.h"
 
-#include <fmt/format.h>
 #include <unistd.h>
 
-#include "common/crypto/secret.h"
+#include <filesystem>
+
+#include "blockdev/rbd/volumes.h"
+#include "objstore/cluster/cluster_store.h"
+#include "objstore/object/store_keys.h"
+#include "objstore/replica/members/replica_set.h"
 #include "strata/base/drive_list.h"
 
 namespace strata::roof {
 namespace {
 
-constexpr std::string_view kScheme = "ceph:";
-constexpr std::string_view kMovePlacement = "strata:moving";
-constexpr std::string_view kMoveRow = "x";
-constexpr std::string_view kKeysPlacement = "strata:keys";
-constexpr std::string_view kKeysRow = "k";
-
-async::Task<Result<std::optional<replica::Row>>> read_mark(replica::Store& store) {
-  return store.get(std::string(kMovePlacement), std::string(kMoveRow));
+bool is_own_folder(const std::string& to, const ServeOptions& options) {
+  std::error_code absent;
+  return !to.starts_with(kCephPlace) && std::filesystem::equivalent(to, options.data, absent);
 }
 
-async::Task<Result<std::vector<replica::Row>>> read_any(replica::Store& store) {
-  replica::ScanRequest request;
-  request.rows_max = 1;
-  return store.scan(std::move(request));
-}
-
-async::Task<Status> write_row(replica::Store& store, std::string_view placement,
-                              std::string_view row, std::optional<std::string> value) {
-  replica::Mutation mutation;
-  mutation.placement = placement;
-  if (value) {
-    mutation.puts.push_back({std::string(row), std::move(*value)});
-  } else {
-    mutation.deletes.push_back(std::string(row));
-  }
-  const Result<replica::Sequence> done = co_await store.commit(std::move(mutation));
-  co_return done.ok() ? Status() : Status(done.error());
+// What the place that is left is called.
+std::string source_name(const ServeOptions& options) {
+  return options.store_pool.empty() ? absolute_path(options.data)
+                                    : std::string(kCephPlace) + options.store_pool;
 }
 
 }  // namespace
 
-async::Task<Status> check_no_move(replica::Store& store) {
-  const Result<std::optional<replica::Row>> found = co_await read_mark(store);
-  // With one copy of everything it may lie on a drive that is away; the others serve meanwhile.
-  if (!found.ok() && found.error().reason == replica::kReasonTooFewDrives) co_return Status();
-  CO_TRY(found);
-  const std::optional<replica::Row>& mark = *found;
-  if (!mark) co_return Status();
-  co_return Error(Code::kConflict,
-                  fmt::format("what is here is an unfinished copy of {}: end the move there with "
-                              "`strata move --finish`, then start this server",
-                              mark->value));
+transfer::Staying volumes_staying(const std::string& to, const ServeOptions& options) {
+  using transfer::Staying;
+  if (to.starts_with(kCephPlace)) {
+    return options.rbd_pool_given ? Staying::kInCluster : Staying::kNone;
+  }
+  if (!is_own_folder(to, options)) return Staying::kNone;
+  return options.store_pool.empty() ? Staying::kAll : Staying::kOnHost;
 }
 
 Result<std::unique_ptr<MoveWorker::Target>> MoveWorker::Target::open(const std::string& to,
                                                                      const Ground& ground) {
-  auto target = std::make_unique<Target>();
-  if (to.starts_with(kScheme)) {
-    TRY(target->open_cluster(to.substr(kScheme.size()), ground));
-  } else {
-    TRY(target->open_drives(to, ground));
-  }
-  TRY(target->claim(ground));
+  auto target = std::make_unique<Target>(to, ground);
+  TRY(to.starts_with(kCephPlace) ? target->open_cluster() : target->open_drives());
   return target;
 }
 
-Status MoveWorker::Target::open_cluster(const std::string& pool, const Ground& ground) {
+Status MoveWorker::Target::open_cluster() {
   cluster::ClusterStoreOptions options;
-  options.pool = pool;
-  options.memory = &ground.memory;
-  TRY_ASSIGN(cluster_, cluster::ClusterStore::open(std::move(options), ground.pool, ground.clock));
+  options.pool = to_.substr(kCephPlace.size());
+  options.memory = &ground_.memory;
+  TRY_ASSIGN(store_, cluster::ClusterStore::open(std::move(options), ground_.pool, ground_.clock));
   return {};
 }
 
-Status MoveWorker::Target::open_drives(const std::string& folder, const Ground& ground) {
-  folder_ = absolute_path(folder);
-  Result<std::unique_ptr<DataFolder>> taken = DataFolder::open(ground.files, folder_, getpid());
-  if (taken.ok()) {
-    data_folder_ = std::move(*taken);
-  } else if (folder_ != absolute_path(ground.data)) {
-    return taken.error();
+Status MoveWorker::Target::open_drives() {
+  const std::string folder = absolute_path(to_);
+  if (!is_own_folder(to_, ground_.options)) {
+    TRY_ASSIGN(data_folder_, DataFolder::open(ground_.files, folder, getpid()));
   }
   replica::ReplicaSetOptions options;
-  options.workers.clock = &ground.clock;
-  options.memory = &ground.memory;
+  options.workers.clock = &ground_.clock;
+  options.memory = &ground_.memory;
   for (const char* const name : {"drive1", "drive2", "drive3"}) {
-    options.drives.push_back({&ground.files, io::join_path(folder_, name)});
+    options.drives.push_back({&ground_.files, io::join_path(folder, name)});
   }
-  TRY_ASSIGN(drives_, replica::ReplicaSet::open(std::move(options), ground.pool, ground.random));
+  TRY_ASSIGN(store_, replica::ReplicaSet::open(std::move(options), ground_.pool, ground_.random));
   return {};
 }
 
-// An unfinished copy of the same place goes on.
-Status MoveWorker::Target::claim(const Ground& ground) {
-  TRY_ASSIGN(const std::optional<replica::Row> mark, ground.loops.run(read_mark(store())));
-  if (mark) {
-    if (mark->value == ground.here) return {};
-    return Error(Code::kConflict,
-                 fmt::format("there is an unfinished copy of {}: empty the place, or name another",
-                             mark->value));
+Status MoveWorker::Target::open_volumes() {
+  if (volumes_) return {};
+  const ServeOptions& options = ground_.options;
+  if (to_.starts_with(kCephPlace)) {
+    const std::string pool =
+        options.rbd_pool_given ? options.rbd_pool : to_.substr(kCephPlace.size());
+    TRY_ASSIGN(auto cluster, rbd::RbdVolumes::open(pool));
+    place_ = transfer::place_in_cluster(std::move(cluster));
+  } else {
+    TRY_ASSIGN(place_, transfer::place_in_folder(ground_.files, volumes_path(absolute_path(to_)),
+                                                 data_folder_ == nullptr));
   }
-  TRY_ASSIGN(const std::vector<replica::Row> rows, ground.loops.run(read_any(store())));
-  if (!rows.empty()) {
-    return Error(Code::kConflict, "there are buckets already: name an empty pool or folder");
-  }
-  return ground.loops.run(write_row(store(), kMovePlacement, kMoveRow, ground.here));
+  TRY_ASSIGN(std::string copies, ground_.loops.run(transfer::read_copied_volumes(*store_)));
+  const auto remember = [this](std::string ids) {
+    return ground_.loops.run(transfer::write_copied_volumes(*store_, std::move(ids)));
+  };
+  volumes_.emplace(transfer::VolumeTransfer::Ground{
+      ground_.catalog, *place_, volumes_staying(to_, options), std::move(copies), remember});
+  return {};
 }
 
-Status MoveWorker::Target::write_keys(const Ground& ground) {
-  TRY(ground.keys.reload());
-  std::string text = ground.keys.text();
-  const Status written =
-      drives_ ? io::write_file_atomic(ground.files, io::join_path(folder_, "keys"), as_bytes(text))
-              : ground.loops.run(write_row(store(), kKeysPlacement, kKeysRow, text));
-  crypto::wipe(std::as_writable_bytes(std::span(text)));
-  return written;
+Status MoveWorker::Target::claim() {
+  TRY(ground_.loops.run(transfer::claim_target(*store_, source_name(ground_.options))));
+  rows_.emplace(ground_.store, *store_);
+  // Objects alone do without librbd.
+  TRY_ASSIGN(const std::string copies, ground_.loops.run(transfer::read_copied_volumes(*store_)));
+  return copies.empty() ? Status() : open_volumes();
 }
 
-Status MoveWorker::Target::open_to_servers(const Ground& ground) {
-  return ground.loops.run(write_row(store(), kMovePlacement, kMoveRow, std::nullopt));
+Result<bool> MoveWorker::Target::step() {
+  if (!at_volumes_) {
+    TRY_ASSIGN(at_volumes_, ground_.loops.run(rows_->step()));
+    return false;
+  }
+  if (!ground_.catalog.keys().empty()) TRY(open_volumes());
+  TRY_ASSIGN(const bool ended, volumes_ ? volumes_->step() : Result<bool>(true));
+  at_volumes_ = !ended;
+  return ended;
+}
+
+void MoveWorker::Target::begin_again() {
+  at_volumes_ = false;
+  rows_->begin_again();
+  if (volumes_) volumes_->begin_again();
+}
+
+bool MoveWorker::Target::alike() const {
+  return rows_->differences() == 0 && (!volumes_ || volumes_->differences() == 0);
+}
+
+uint64_t MoveWorker::Target::count(MoveStatus& status) const {
+  const transfer::Copied volumes = volumes_ ? volumes_->copied() : transfer::Copied();
+  status.rows = rows_->counts().rows;
+  status.removed = rows_->counts().removed;
+  status.bytes = rows_->counts().bytes + volumes.written_bytes;
+  return rows_->counts().bytes + volumes.read_bytes;
+}
+
+Status MoveWorker::Target::hand_over() {
+  if (!is_own_folder(to_, ground_.options)) TRY(ground_.catalog.tie_to_store(true));
+  if (ground_.options.kms_key_file_given) return {};
+  if (to_.starts_with(kCephPlace)) return ground_.keys.copy_to(*store_);
+  return ground_.keys.copy_to(ground_.files, io::join_path(absolute_path(to_), "keys"));
+}
+
+Status MoveWorker::Target::open_to_servers() {
+  return ground_.loops.run(transfer::open_target(*store_, source_name(ground_.options)));
+}
+
+Result<bool> MoveWorker::Target::take_back() {
+  TRY_ASSIGN(const bool unused,
+             ground_.loops.run(transfer::close_target(*store_, source_name(ground_.options))));
+  if (!unused) return false;
+  TRY(ground_.catalog.tie_to_store(false));
+  // In the pool that this server uses, a copy would take the place of a volume that is deleted.
+  if (volumes_staying(to_, ground_.options) == transfer::Staying::kInCluster) {
+    TRY(open_volumes());
+    TRY(volumes_->remove_copies());
+  }
+  return true;
 }
 
 }  // namespace strata::roof

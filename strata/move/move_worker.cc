@@ -2,152 +2,260 @@
 
 #include <fmt/format.h>
 
+#include <thread>
 #include <utility>
 
 #include "common/base/log.h"
+#include "objstore/object/store_keys.h"
 #include "strata/move/move_target.h"
 
 namespace strata::roof {
 namespace {
 
 using State = MoveStatus::State;
+using transfer::Leaving;
 
 constexpr Duration kInStepEvery = std::chrono::seconds(5);
 constexpr Duration kNothingToDo = std::chrono::seconds(1);
+constexpr Duration kShortPass = std::chrono::seconds(3);
+constexpr Duration kSettlePatience = std::chrono::seconds(15);
+constexpr std::chrono::milliseconds kCommitsLook{2};
 
 }  // namespace
 
 std::string_view move_state_name(State state) noexcept {
-  switch (state) {
-    case State::kNone:
-      return "none";
-    case State::kCopying:
-      return "copying";
-    case State::kInStep:
-      return "in step";
-    case State::kFinishing:
-      return "finishing";
-    case State::kFinished:
-      return "finished";
-  }
-  return "";
+  constexpr std::string_view kNames[] = {"none", "copying", "in step", "finishing", "finished"};
+  return kNames[static_cast<size_t>(state)];
 }
 
-MoveWorker::MoveWorker(Ground ground) : ground_(std::move(ground)) {}
+MoveWorker::MoveWorker(Ground ground)
+    : ground_(std::move(ground)),
+      departure_({ground_.store, ground_.loops, ground_.pool,
+                  [this](bool refuse) {
+                    ground_.catalog.refuse_changes(refuse);
+                    ground_.keys.refuse_changes(refuse);
+                    ground_.refuse_changes(refuse);
+                  },
+                  [this] { return settle(); }}) {}
+
 MoveWorker::~MoveWorker() = default;
 
+Status MoveWorker::settle() const {
+  const Deadline deadline = Deadline::after(kSettlePatience);
+  while (ground_.commits_under_way()) {
+    if (deadline.passed(std::chrono::steady_clock::now())) {
+      return Error(Code::kTimeout, "a change that was taken before has not ended yet");
+    }
+    std::this_thread::sleep_for(kCommitsLook);
+  }
+  return transfer::settle_volumes(ground_.catalog, deadline);
+}
+
 MoveStatus MoveWorker::status() const {
+  const bool ending = ending_;
+  const std::optional<Leaving> leaving = departure_.now();
   const std::lock_guard lock(status_mutex_);
-  return status_;
+  MoveStatus now = status_;
+  if (!leaving) return now;
+  now.to = leaving->to;
+  now.state = leaving->stage == Leaving::Stage::kFinished ? State::kFinished : State::kFinishing;
+  now.interrupted = now.state == State::kFinishing && !ending;
+  if (now.state == State::kFinished) now.error.clear();
+  return now;
+}
+
+std::string MoveWorker::notice() const {
+  const std::optional<Leaving> leaving = departure_.now();
+  if (!leaving) return {};
+  const bool finished = leaving->stage == Leaving::Stage::kFinished;
+  return fmt::format(
+      "everything {} to {}, and no change is taken here: {}, or `strata move --cancel`",
+      finished ? "was moved" : "is being moved", leaving->to,
+      finished ? "serve from there" : "`strata move --finish`");
 }
 
 Status MoveWorker::start(const std::string& to) {
-  const std::lock_guard lock(mutex_);
-  if (target_) {
-    const MoveStatus now = status();
-    if (now.to == to) return {};
+  const std::lock_guard one_command(commands_);
+  const MoveStatus now = status();
+  if (now.state != State::kNone && now.to != to) {
     return Error(Code::kConflict, fmt::format("a move to {} is under way: end it, or `strata move "
                                               "--cancel` first",
                                               now.to));
   }
-  TRY_ASSIGN(target_, Target::open(to, ground_));
-  transfer_ = std::make_unique<transfer::Transfer>(ground_.store, target_->store());
+  if (now.state == State::kFinishing) ending_ = true;
+  if (now.state != State::kNone) return {};
+  TRY(transfer::check_volumes_can_move(ground_.catalog, volumes_staying(to, ground_.options)));
+  const std::lock_guard lock(mutex_);
+  forget();
+  TRY_ASSIGN(auto target, Target::open(to, ground_));
+  TRY(target->claim());
+  target_ = std::move(target);
+  pass_began_ = ground_.clock.steady_now();
+  last_pass_ = Duration::max();
   const std::lock_guard status_lock(status_mutex_);
-  status_ =
-      MoveStatus{.state = State::kCopying, .to = to, .error = {}, .failures = status_.failures};
+  status_.state = State::kCopying;
+  status_.to = to;
   return {};
 }
 
 Status MoveWorker::finish() {
+  const std::lock_guard one_command(commands_);
   const MoveStatus now = status();
   if (now.state == State::kNone) {
     return Error(Code::kNotFound, "no move is under way: begin one with `strata move --to PLACE`");
   }
-  if (now.state == State::kFinished || now.state == State::kFinishing) return {};
   if (now.state == State::kCopying) {
     return Error(
         Code::kConflict,
         "most is not copied yet, and changes would be refused for long: wait until `strata "
         "move` says that the copy is in step");
   }
-  const std::optional<replica::ClusterStatus> cluster = ground_.store.status().cluster;
-  if (cluster && cluster->gateways > 1) {
-    return Error(Code::kConflict, fmt::format("{} other servers still change this pool: stop them "
-                                              "first",
-                                              cluster->gateways - 1));
+  if (now.state == State::kInStep) {
+    const std::optional<replica::ClusterStatus> cluster = ground_.store.status().cluster;
+    if (cluster && cluster->gateways > 1) {
+      return Error(Code::kConflict,
+                   fmt::format("{} other servers still change this pool: stop them first",
+                               cluster->gateways - 1));
+    }
+    TRY(transfer::check_volumes_can_move(ground_.catalog,
+                                         volumes_staying(now.to, ground_.options)));
+    ground_.refuse_changes(true);
+    const Status packed = ground_.pack();
+    const auto closed = packed.ok() ? departure_.change(std::nullopt, Leaving{.to = now.to})
+                                    : Result<std::optional<Leaving>>(packed.error());
+    ground_.refuse_changes(departure_.now().has_value());
+    TRY(closed);
   }
-  ground_.store.refuse_changes(true);
-  const std::lock_guard lock(status_mutex_);
-  status_.state = State::kFinishing;
+  if (now.state != State::kFinished) ending_ = true;
   return {};
 }
 
-Status MoveWorker::cancel() {
-  const std::lock_guard lock(mutex_);
-  transfer_.reset();
+void MoveWorker::forget() {
   target_.reset();
-  last_pass_ = false;
-  ground_.store.refuse_changes(false);
+  settled_.reset();
+  ending_ = false;
+  const std::lock_guard lock(status_mutex_);
+  status_ = MoveStatus{.to = {}, .error = {}, .failures = status_.failures};
+}
+
+// The old place must be able to go on when the new one is broken, so this only warns.
+std::string MoveWorker::take_back(const std::string& to) {
+  const auto unused = [&]() -> Result<bool> {
+    if (!to.starts_with(kCephPlace)) TRY(ground_.files.info(to));
+    if (!target_) {
+      TRY_ASSIGN(target_, Target::open(to, ground_));
+    }
+    return target_->take_back();
+  }();
+  if (unused.ok() && *unused) return {};
+  if (unused.ok() || unused.error().reason == kDataInUseReason) {
+    return fmt::format(
+        "a server has started on {} since. What was changed there is not here, and from now on "
+        "both places take changes: use only one of them",
+        to);
+  }
+  return fmt::format("{} could not be closed to servers ({}). It is out of date from now on", to,
+                     unused.error().message);
+}
+
+Result<std::string> MoveWorker::cancel() {
+  const std::lock_guard one_command(commands_);
+  cancelling_ = true;
+  const std::lock_guard lock(mutex_);
+  cancelling_ = false;
+  TRY(departure_.refresh(true));
+  const std::optional<Leaving> leaving = departure_.now();
+  std::string warning = leaving || target_ ? take_back(status().to) : std::string();
+  // Before that stage no server can have started there.
+  if (!leaving || leaving->stage == Leaving::Stage::kClosed) warning.clear();
+  forget();
+  if (leaving) TRY(departure_.change(leaving, std::nullopt));
+  TRY(departure_.settle());
+  TRY(ground_.catalog.end_move());
   const std::lock_guard status_lock(status_mutex_);
-  status_ = MoveStatus();
-  return {};
+  status_.failures = 0;
+  return warning;
 }
 
 Result<worker::Step> MoveWorker::step() {
-  const std::lock_guard lock(mutex_);
-  const State state = status().state;
   worker::Step next{.bytes = 0, .more = false, .wait = kNothingToDo};
-  if (!transfer_ || state == State::kFinished) return next;
-  const uint64_t bytes_before = transfer_->counts().bytes;
-  const Result<bool> ended = ground_.loops.run(transfer_->step());
-  next.bytes = transfer_->counts().bytes - bytes_before;
-  next.more = true;
-  Status outcome = ended.ok() ? Status() : Status(ended.error());
-  if (ended.ok() && *ended) outcome = end_of_pass();
+  if (cancelling_ || !departure_.refresh(false).ok()) return next;
+  const std::lock_guard lock(mutex_);
+  const bool ending = ending_;
+  const std::optional<Leaving> leaving = departure_.now();
+  Status outcome;
+  if (ending && !leaving) {
+    forget();  // through another server
+  } else if (ending && leaving->stage != Leaving::Stage::kFinished) {
+    outcome = end(*leaving, next);
+  } else if (!leaving && target_) {
+    outcome = copy(next);
+  }
+  if (outcome.ok()) return next;
   const std::lock_guard status_lock(status_mutex_);
-  status_.rows = transfer_->counts().rows;
-  status_.removed = transfer_->counts().removed;
-  status_.bytes = transfer_->counts().bytes;
-  if (!outcome.ok()) {
-    ++status_.failures;
-    status_.error = outcome.error().message;
-    return outcome.error();
-  }
-  if (*ended) status_.error.clear();
-  // Nobody waits for it, so it need not hurry.
-  if (ended.ok() && *ended && status_.state == State::kInStep) {
-    next.more = false;
-    next.wait = kInStepEvery;
-  }
-  return next;
+  ++status_.failures;
+  status_.error = outcome.error().message;
+  return outcome.error();
 }
 
-Status MoveWorker::end_of_pass() {
-  const bool alike = transfer_->differences() == 0;
-  State state = State::kNone;
-  {
-    const std::lock_guard lock(status_mutex_);
+Result<bool> MoveWorker::step_target(worker::Step& next) {
+  MoveStatus before;
+  const uint64_t read_before = target_->count(before);
+  Result<bool> ended = target_->step();
+  const std::lock_guard lock(status_mutex_);
+  next.bytes = target_->count(status_) - read_before;
+  next.more = true;
+  if (ended.ok() && *ended) {
     ++status_.passes;
-    // Whoever has copied everything once has little left to do.
-    if (status_.state == State::kCopying) status_.state = State::kInStep;
-    state = status_.state;
+    status_.error.clear();
   }
-  if (state != State::kFinishing) return {};
-  if (!last_pass_ || !alike) {
-    // A commit that was taken before the end may still be on its way.
-    last_pass_ = !ground_.commits_under_way();
+  return ended;
+}
+
+Status MoveWorker::copy(worker::Step& next) {
+  TRY_ASSIGN(const bool ended, step_target(next));
+  if (!ended) return {};
+  const SteadyTime now = ground_.clock.steady_now();
+  const Duration took = now - std::exchange(pass_began_, now);
+  const bool shrinks = took < std::exchange(last_pass_, took) / 4 * 3;
+  const std::lock_guard lock(status_mutex_);
+  // The pause at the end is about as long as the next pass would be.
+  if (took <= kShortPass || !shrinks) status_.state = State::kInStep;
+  if (status_.state != State::kInStep) return {};
+  // Nobody waits for it, so it need not hurry.
+  next.more = false;
+  next.wait = kInStepEvery;
+  return {};
+}
+
+Status MoveWorker::end(const Leaving& leaving, worker::Step& next) {
+  const bool copied = leaving.stage == Leaving::Stage::kCopied;
+  if (!target_) {
+    TRY_ASSIGN(auto target, Target::open(leaving.to, ground_));
+    if (!copied) TRY(target->claim());
+    target_ = std::move(target);
+  }
+  if (copied) {
+    TRY(ground_.catalog.end_move());
+    TRY(target_->open_to_servers());
+    const auto finished =
+        departure_.change(leaving, Leaving{Leaving::Stage::kFinished, leaving.to});
+    // Cancelled through another server, which may have found the target still closed.
+    if (!departure_.now()) TRY(target_->take_back());
+    TRY(finished);
+    target_.reset();
+    log::info("move.finished", {{"to", leaving.to}});
     return {};
   }
-  return complete();
-}
-
-Status MoveWorker::complete() {
-  TRY(target_->write_keys(ground_));
-  TRY(target_->open_to_servers(ground_));
-  target_.reset();
-  log::info("move.finished", {{"to", status().to}});
-  const std::lock_guard lock(status_mutex_);
-  status_.state = State::kFinished;
+  if (settled_ != leaving) {
+    TRY(departure_.settle());
+    target_->begin_again();
+    settled_ = leaving;
+  }
+  TRY_ASSIGN(const bool ended, step_target(next));
+  if (!ended || !target_->alike()) return {};
+  TRY(target_->hand_over());
+  TRY(departure_.change(leaving, Leaving{Leaving::Stage::kCopied, leaving.to}));
   return {};
 }
 

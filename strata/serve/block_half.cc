@@ -119,16 +119,19 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
   metrics::Registry& registry = ground.registry;
   // Before the catalogue, which it outlives.
   std::unique_ptr<volume::ClusterVolumes> cluster;
-  TRY_ASSIGN(std::unique_ptr<volume::Catalog> catalog,
-             volume::Catalog::open(files, volumes_path(options.data), ground.clock, random,
-                                   {.registry = &registry,
-                                    .direct = options.volumes_direct,
-                                    .ledger = &ground.ledger,
-                                    .data_keys = &ground.data_keys,
-                                    .why_no_cluster = no_rbd_pool,
-                                    .attachment_problem = std::bind_front(
-                                        broken_attachment, std::ref(files), options.data),
-                                    .memory = &ground.memory}));
+  TRY_ASSIGN(
+      std::unique_ptr<volume::Catalog> catalog,
+      volume::Catalog::open(
+          files, volumes_path(options.data), ground.clock, random,
+          {.registry = &registry,
+           .direct = options.volumes_direct,
+           .ledger = &ground.ledger,
+           .data_keys = &ground.data_keys,
+           .why_no_cluster = no_rbd_pool,
+           .attachment_problem = std::bind_front(broken_attachment, std::ref(files), options.data),
+           .memory = &ground.memory,
+           .store = options.store_pool.empty() ? std::string(volume::kDrivesStore)
+                                               : "ceph:" + options.store_pool}));
   TRY_ASSIGN(cluster, open_cluster(options));
   if (cluster) TRY(catalog->use_cluster(*cluster));
   for (const VolumeWish& wish : options.volumes) TRY(ensure_volume(*catalog, wish));

@@ -31,7 +31,6 @@
 #include "strata/control/control_verify.h"
 #include "strata/control/control_volumes.h"
 #include "strata/control/control_workers.h"
-#include "strata/move/move_route.h"
 #include "strata/serve/api_names.h"
 #include "strata/serve/ports.h"
 #include "strata/serve/process.h"
@@ -113,12 +112,6 @@ Status House::open_rooms() {
   TRY(settle_testing_mark(all_new));
   crew_ = std::make_unique<worker::Crew>(*files_, workers_path(options_.data), clock_);
   for (const worker::Job& job : objects_->workers()) crew_->add(*job.worker, job.default_rate);
-  const std::string data = absolute_path(options_.data);
-  move_ = std::make_unique<MoveWorker>(MoveWorker::Ground{
-      objects_->store(), objects_->keys(), *loops_, *store_pool_, *files_, clock_, random_, memory_,
-      data, options_.store_pool.empty() ? data : "ceph:" + options_.store_pool,
-      [this] { return objects_->commits_under_way(); }});
-  crew_->add(*move_, 0);
   volume_keys_ = std::make_unique<encryption::VolumeKeys>(objects_->keys(), random_);
   TRY_ASSIGN(blocks_,
              BlockHalf::open(options_,
@@ -227,7 +220,6 @@ Status House::mount_volumes() {
   control_handler_->mount(kExportsPath, exports_route(blocks_->vhost_exports()));
   control_handler_->mount(kSnapshotsPath, snapshots_route(blocks_->snapshots(), *crew_));
   control_handler_->mount(kWorkersPath, workers_route(*crew_));
-  control_handler_->mount(kMovePath, move_route(*move_, *crew_));
   return {};
 }
 
@@ -282,9 +274,10 @@ Status House::open_servers() {
   control_limits.connections_max = kOperatorConnectionsMax;
   control_server_ = std::make_unique<front::WebServer>(
       "control", *loops_, std::move(control), *control_handler_, registry_, control_limits);
+  TRY(open_move());
   TRY(blocks_->start(options_));
   TRY(open_apis(true));  // last, so that they take no port that was asked for
-  TRY(set_up());
+  if (move_->notice().empty()) TRY(set_up());
   TRY(crew_->start());
   cloud_front_->start();
   web_->start();
@@ -342,7 +335,7 @@ ServerStatus House::status() const {
   out.io = ring::engine_in_use();
   out.durability = durability_words(out.store);
   out.volumes = blocks_->catalog().list();
-  out.warnings = warnings_;
+  out.warnings = warnings();
   out.testing = testing_words();
   out.listeners = listeners();
   out.nbd_tls = nbd_tls_name(options_.nbd_tls);
@@ -377,7 +370,7 @@ BannerFacts House::facts() const {
   out.google_open = credentials_.trusts(options_.gcs_clients);
   out.azure_open = credentials_.trusts(options_.azure_clients);
   out.warnings = failed_volumes();
-  out.warnings.insert(out.warnings.end(), warnings_.begin(), warnings_.end());
+  std::ranges::move(warnings(), std::back_inserter(out.warnings));
   out.missing_promises = missing_promises_;
   out.testing = testing_words();
   out.ready_ms = ready_ms_.load(std::memory_order_relaxed);

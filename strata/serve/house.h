@@ -86,6 +86,9 @@ class House {
   // Before the drives are opened, which makes those that are new.
   void warn_of_lost_folders();
   void warn_of_lists_set_aside();
+  [[nodiscard]] std::vector<std::string> warnings() const;
+  // After what a start writes to the store, and before anybody is served.
+  [[nodiscard]] Status open_move();
   // A line for each volume that is not ok.
   [[nodiscard]] std::vector<std::string> failed_volumes() const;
   [[nodiscard]] Status advance_clock(std::chrono::seconds by);
@@ -136,8 +139,8 @@ class House {
   std::unique_ptr<ObjectHalf> objects_;
   std::unique_ptr<queues::Service> queues_;
   std::unique_ptr<encryption::VolumeKeys> volume_keys_;
-  std::unique_ptr<MoveWorker> move_;
   std::unique_ptr<BlockHalf> blocks_;
+  std::unique_ptr<MoveWorker> move_;
   std::unique_ptr<worker::Crew> crew_;
   std::unique_ptr<CloudFront> cloud_front_;
   std::unique_ptr<AdminHandler> admin_handler_;

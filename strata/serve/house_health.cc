@@ -47,7 +47,15 @@ Readiness store_readiness(const replica::StoreStatus& store) {
 Readiness House::readiness() const {
   if (draining_.load(std::memory_order_acquire)) return {false, "shutting down"};
   Readiness out = store_readiness(objects_->status());
+  const std::string moved = move_->notice();
+  if (out.ready && !moved.empty()) out.why = "ready for reads only; " + moved;
   out.volumes_failed = failed_volumes();
+  return out;
+}
+
+std::vector<std::string> House::warnings() const {
+  std::vector<std::string> out = warnings_;
+  if (std::string moved = move_->notice(); !moved.empty()) out.push_back(std::move(moved));
   return out;
 }
 

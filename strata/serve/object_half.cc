@@ -13,15 +13,15 @@
 #include "objstore/iam/query_api.h"
 #include "objstore/lifecycle/lifecycle_worker.h"
 #include "objstore/object/object_store.h"
+#include "objstore/object/store_keys.h"
 #include "objstore/object/upload_expiry.h"
 #include "objstore/object/wipe.h"
 #include "objstore/replica/members/replica_set.h"
 #include "objstore/s3/s3_dialect.h"
+#include "objstore/transfer/move_marks.h"
 #include "objstore/website/website_dialect.h"
 #include "strata/control/public_bucket.h"
-#include "strata/move/move_worker.h"
 #include "strata/places/snapshot_bucket.h"
-#include "strata/serve/store_keys.h"
 
 namespace strata::roof {
 namespace {
@@ -147,7 +147,7 @@ struct ObjectHalf::Impl {
   std::unique_ptr<worker::Peers> peers;
   std::unique_ptr<iam::Directory> directory;
   std::unique_ptr<iam::QueryApi> query_api;
-  std::unique_ptr<StoreKeys> store_keys;
+  std::unique_ptr<object::StoreKeys> store_keys;
   std::unique_ptr<object::ObjectStore> objects;
   std::unique_ptr<events::Hub> events;
   std::unique_ptr<object::UploadExpiry> expiry;  // null: uploads stay
@@ -178,13 +178,13 @@ Status ObjectHalf::Impl::open_store(const ServeOptions& options, const Ground& g
   }
   TRY(clock.open(ground.files, io::join_path(options.data, "clock"),
                  replicas ? replicas->id() : "ceph", options.testing));
-  TRY(ground.loops.run(check_no_move(store())));
+  TRY(ground.loops.run(transfer::arrive(store())));
   std::unique_ptr<encryption::KeyPlace> file;
   if (!cluster || options.kms_key_file_given) {
     file = std::make_unique<encryption::KeyFile>(ground.files, options.kms_key_file);
   }
-  TRY_ASSIGN(store_keys,
-             StoreKeys::open(store(), std::move(file), ground.loops, ground.clock, ground.random));
+  TRY_ASSIGN(store_keys, object::StoreKeys::open(store(), std::move(file), ground.loops,
+                                                 ground.clock, ground.random));
   return {};
 }
 
@@ -255,7 +255,7 @@ Status ObjectHalf::wipe(async::LoopThreads& loops, bool with_keys) {
   using Name = object::rows::RowName;
   const auto keeps = [](const Name& name) {
     if (name.kind == Name::Kind::kNote) {
-      return name.bucket == kTestingMark || name.bucket == kHasKeysNote;
+      return name.bucket == kTestingMark || name.bucket == object::kHasKeysNote;
     }
     // A collector that is at work must go on keeping new snapshots away.
     return name.bucket == kSnapshotBucket &&
@@ -303,6 +303,10 @@ events::Hub& ObjectHalf::events() noexcept {
 
 encryption::KeyRing& ObjectHalf::keys() noexcept {
   return impl_->keys();
+}
+
+object::StoreKeys& ObjectHalf::store_keys() noexcept {
+  return *impl_->store_keys;
 }
 
 front::Dialect& ObjectHalf::website() noexcept {

@@ -28,6 +28,7 @@ class KeyRing;
 
 namespace strata::object {
 class ObjectStore;
+class StoreKeys;
 }  // namespace strata::object
 
 namespace strata::iam {
@@ -89,6 +90,7 @@ class ObjectHalf {
   [[nodiscard]] events::Hub& events() noexcept;
   // The master keys of encrypted objects.
   [[nodiscard]] encryption::KeyRing& keys() noexcept;
+  [[nodiscard]] object::StoreKeys& store_keys() noexcept;
   [[nodiscard]] replica::StoreStatus status() const;
   [[nodiscard]] std::function<async::Task<Status>()> admission() const;  // a front::Admit
   // What works in the background; lives as long as this.

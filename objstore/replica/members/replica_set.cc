@@ -15,6 +15,7 @@
 #include "objstore/replica/members/return_watch.h"
 #include "objstore/replica/members/status.h"
 #include "objstore/replica/merged_scan.h"
+#include "objstore/replica/move_placement.h"
 #include "objstore/replica/pending_commit.h"
 #include "objstore/replica/recovery.h"
 #include "objstore/replica/replica_blob_writer.h"
@@ -322,7 +323,7 @@ Task<Result<std::unique_ptr<async::ByteSource>>> ReplicaSet::read_blob(std::stri
 Task<Result<Sequence>> ReplicaSet::commit(Mutation mutation) {
   Core& core = *core_;
   const CommitCount::During during(commits_);
-  CO_TRY(check_takes_changes());
+  if (mutation.placement != kMovePlacement) CO_TRY(check_takes_changes());
   CO_TRY(check_mutation(mutation));
   drive::Change change = to_change(mutation);
   // Refused before the blobs change hands, so that they are removed with their writers.

@@ -1,1 +1,2 @@
-strata_tests(test_transfer LABELS unit DEPS objstore_transfer objstore_object common_worker common_async common_ring common_digest common_codec common_base)
+strata_tests(test_transfer LABELS unit DEPS objstore_transfer objstore_object blockdev_transfer blockdev_snapshot blockdev_chunks
+  blockdev_volume blockdev_device objstore_encryption common_crypto common_io common_worker common_async common_ring common_digest common_codec common_base)

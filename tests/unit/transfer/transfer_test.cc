@@ -1,5 +1,6 @@
 #include "objstore/transfer/transfer.h"
 
+#include "objstore/object/composed_objects.h"
 #include "objstore/object/records/soft_delete.h"
 #include "tests/support/object_fixture.h"
 
@@ -45,7 +46,18 @@ class TransferTest : public testing::ObjectFixture {
     }
     ASSERT_TRUE(run(objects.complete_upload(complete)).ok());
   }
+  void write_page(uint64_t first, const std::string& text) {
+    async::MemorySource body(as_bytes(text));
+    object::ChangeBytesRequest write;
+    write.bucket = "bucket";
+    write.key = "pages";
+    write.kind = object::ChangeBytesRequest::Kind::kWrite;
+    write.first = first;
+    write.body_bytes = text.size();
+    ASSERT_TRUE(run(composed.change_bytes(write, &body)).ok());
+  }
 
+  object::ComposedObjects composed{objects};
   MemoryStore target;
   Transfer transfer{store, target};
   object::ObjectStore moved{target, clock, random};
@@ -88,6 +100,48 @@ TEST_F(TransferTest, soft_deleted_versions_move_with_their_bytes) {
   restore.name = {"bucket", "k", generation};
   ASSERT_TRUE(run(moved.restore(restore)).ok());
   EXPECT_EQ(read_there("k"), "first");
+}
+
+TEST_F(TransferTest, shared_bodies_are_copied_once_and_go_with_their_last_row) {
+  object::CreateSparseRequest create;
+  create.bucket = "bucket";
+  create.key = "pages";
+  create.size_bytes = 8192;
+  ASSERT_TRUE(run(composed.create_sparse(create)).ok());
+  write_page(0, std::string(8192, 'a'));
+  object::SnapshotRequest snapshot;
+  snapshot.bucket = "bucket";
+  snapshot.key = "pages";
+  std::vector<std::string> snapshots;
+  for (uint64_t page = 0; page < 5; ++page) {
+    snapshots.push_back(run(composed.snapshot(snapshot)).value().version_id);
+    write_page(page * 512, std::string(512, 'b'));
+    // A transfer that begins anew knows nothing of the one before.
+    Transfer again(store, target);
+    while (!run(again.step()).value()) {
+    }
+    EXPECT_EQ(target.all_blobs(), store.all_blobs());
+  }
+  object::ComposedObjects there(moved);
+  const auto since = run(there.written({"bucket", "pages", {}}, {}, snapshots.back())).value();
+  ASSERT_EQ(since.changes.size(), 1u);
+  EXPECT_EQ(since.changes.front().run.length, 512u);
+
+  write_page(0, std::string(8192, 'c'));
+  for (const std::string& id : snapshots) {
+    object::RemoveRequest remove;
+    remove.bucket = "bucket";
+    remove.key = "pages";
+    remove.version_id = id;
+    ASSERT_TRUE(run(objects.remove(remove)).ok());
+    EXPECT_EQ(move_all(), 2);
+    EXPECT_EQ(target.all_blobs(), store.all_blobs());
+  }
+  const uint64_t copied = transfer.counts().bytes;
+  write_page(0, std::string(512, 'd'));
+  EXPECT_EQ(move_all(), 2);
+  EXPECT_EQ(transfer.counts().bytes, copied + 512);
+  EXPECT_EQ(read_there("pages"), read("pages").value());
 }
 
 TEST_F(TransferTest, a_later_pass_copies_only_what_changed) {

@@ -1,8 +1,10 @@
-#include "strata/serve/store_keys.h"
+#include "objstore/object/store_keys.h"
 
 #include "common/base/log.h"
+#include "common/crypto/secret.h"
+#include "objstore/object/object_store.h"
 
-namespace strata::roof {
+namespace strata::object {
 namespace {
 
 constexpr std::string_view kKeysTopic = "keys";
@@ -47,23 +49,29 @@ class KeysInRow final : public encryption::KeyPlace {
   std::optional<replica::Row> before_;
 };
 
-// Tells the other servers of each write, so that they stop encrypting with an older generation.
+// Tells the other servers, if there are any, of each write, so that they stop encrypting with an
+// older generation.
 class AnnouncedKeys final : public encryption::KeyPlace {
  public:
-  AnnouncedKeys(std::unique_ptr<KeyPlace> place, replica::Gateways& others,
-                async::LoopThreads& loops)
-      : place_(std::move(place)), others_(others), loops_(loops) {}
+  AnnouncedKeys(std::unique_ptr<KeyPlace> place, replica::Gateways* others,
+                async::LoopThreads& loops, const std::atomic<bool>& refuses)
+      : place_(std::move(place)), others_(others), loops_(loops), refuses_(refuses) {}
   [[nodiscard]] Result<ByteVector> read() override { return place_->read(); }
   [[nodiscard]] Status write(Bytes text) override {
+    if (refuses_) {
+      return Error(Code::kBusy, "the data is being moved to another place: try again there");
+    }
     TRY(place_->write(text));
-    return loops_.run(others_.call(std::string(kKeysTopic), std::string()));
+    if (others_ == nullptr) return {};
+    return loops_.run(others_->call(std::string(kKeysTopic), std::string()));
   }
   [[nodiscard]] std::string name() const override { return place_->name(); }
 
  private:
   const std::unique_ptr<KeyPlace> place_;
-  replica::Gateways& others_;
+  replica::Gateways* const others_;
   async::LoopThreads& loops_;
+  const std::atomic<bool>& refuses_;
 };
 
 async::Task<void> hear_of_keys(encryption::KeyRing& ring) {
@@ -80,8 +88,8 @@ Result<std::unique_ptr<StoreKeys>> StoreKeys::open(replica::Store& store,
   std::unique_ptr<encryption::KeyPlace> place = std::move(file);
   if (!place) place = std::make_unique<KeysInRow>(store, loops);
   replica::Gateways* const others = store.gateways();
-  if (others != nullptr) place = std::make_unique<AnnouncedKeys>(std::move(place), *others, loops);
   std::unique_ptr<StoreKeys> keys(new StoreKeys(store, loops));
+  place = std::make_unique<AnnouncedKeys>(std::move(place), others, loops, keys->refuses_changes_);
   TRY_ASSIGN(keys->ring_, encryption::KeyRing::load(std::move(place), clock, random));
   if (others != nullptr) {
     others->answer(std::string(kKeysTopic),
@@ -96,7 +104,29 @@ StoreKeys::~StoreKeys() {
   }
 }
 
-Status StoreKeys::make_first_keys(object::ObjectStore& objects) {
+Status StoreKeys::copy_to(encryption::KeyPlace& place) {
+  TRY(ring_->reload());
+  // A place is written after it was read.
+  Result<ByteVector> before = place.read();
+  if (before.ok()) crypto::wipe(*before);
+  if (!before.ok() && before.error().code != Code::kNotFound) return before.error();
+  std::string text = ring_->text();
+  Status written = place.write(as_bytes(text));
+  crypto::wipe(std::as_writable_bytes(std::span(text)));
+  return written;
+}
+
+Status StoreKeys::copy_to(replica::Store& store) {
+  KeysInRow place(store, loops_);
+  return copy_to(place);
+}
+
+Status StoreKeys::copy_to(io::FileSystem& files, const std::string& path) {
+  encryption::KeyFile place(files, path);
+  return copy_to(place);
+}
+
+Status StoreKeys::make_first_keys(ObjectStore& objects) {
   const Result<std::optional<std::string>> note = loops_.run(objects.note(kHasKeysNote));
   const bool first = note.ok() && !*note;
   // After the note: a server that starts at the same time writes the keys before it.
@@ -115,4 +145,4 @@ Status StoreKeys::make_first_keys(object::ObjectStore& objects) {
   return {};
 }
 
-}  // namespace strata::roof
+}  // namespace strata::object

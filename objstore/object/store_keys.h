@@ -2,14 +2,17 @@
 // where several servers need them. Servers of one store tell each other of every change.
 #pragma once
 
+#include <atomic>
 #include <memory>
+#include <string>
 
 #include "common/async/loop_threads.h"
 #include "objstore/encryption/key_ring.h"
-#include "objstore/object/object_store.h"
 #include "objstore/replica/store.h"
 
-namespace strata::roof {
+namespace strata::object {
+
+class ObjectStore;
 
 inline constexpr const char* kHasKeysNote = "has-master-keys";
 
@@ -26,14 +29,23 @@ class StoreKeys {
 
   // Makes the first keys, and notes in the store that it has keys. If it had some before and they
   // are missing, that is logged and none are made.
-  [[nodiscard]] Status make_first_keys(object::ObjectStore& objects);
+  [[nodiscard]] Status make_first_keys(ObjectStore& objects);
   [[nodiscard]] encryption::KeyRing& ring() noexcept { return *ring_; }
+
+  // For a move: no key is made from now on, or again; and the keys go where a server of the new
+  // place finds them.
+  void refuse_changes(bool refuse) noexcept { refuses_changes_ = refuse; }
+  [[nodiscard]] Status copy_to(replica::Store& store);
+  [[nodiscard]] Status copy_to(io::FileSystem& files, const std::string& path);
 
  private:
   StoreKeys(replica::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
+  [[nodiscard]] Status copy_to(encryption::KeyPlace& place);
+
   replica::Store& store_;
   async::LoopThreads& loops_;
+  std::atomic<bool> refuses_changes_{false};
   std::unique_ptr<encryption::KeyRing> ring_;
 };
 
-}  // namespace strata::roof
+}  // namespace strata::object

@@ -1,0 +1,48 @@
+// VolumePlace: where the copies of volumes are made, and no catalogue serves them yet.
+//
+// Thread rule: one thread at a time; every call blocks.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "blockdev/device/block_device.h"
+#include "blockdev/volume/cluster_volumes.h"
+#include "blockdev/volume/metadata.h"
+#include "common/io/file_system.h"
+
+namespace strata::transfer {
+
+// A name that no other volume has.
+[[nodiscard]] inline std::string interim_name(const volume::Metadata& copy) {
+  return "move-" + copy.id;
+}
+
+class VolumePlace {
+ public:
+  virtual ~VolumePlace() = default;
+  // Also those that are no copies.
+  [[nodiscard]] virtual Result<std::vector<volume::Metadata>> list() = 0;
+  // Full of zeroes. kAlreadyExists if the name is taken.
+  [[nodiscard]] virtual Status create(const volume::Metadata& copy) = 0;
+  // The rest take a volume as it is now.
+  [[nodiscard]] virtual Status remove(const volume::Metadata& copy) = 0;
+  [[nodiscard]] virtual Status rename(const volume::Metadata& copy, const std::string& name) = 0;
+  [[nodiscard]] virtual Status grow(const volume::Metadata& copy, uint64_t size_bytes) = 0;
+  [[nodiscard]] virtual Status set(const volume::Metadata& copy,
+                                   const volume::Provision& provision) = 0;
+  // For writing; goes before this does.
+  [[nodiscard]] virtual Result<std::shared_ptr<device::BlockDevice>> open(
+      const volume::Metadata& copy) = 0;
+};
+
+[[nodiscard]] std::unique_ptr<VolumePlace> place_in_cluster(
+    std::unique_ptr<volume::ClusterVolumes> cluster);
+
+// root: the folder of a catalogue. in_use: that of a server on Ceph, which leaves the copies to the
+// server on drives that follows it. `files` outlives the place.
+[[nodiscard]] Result<std::unique_ptr<VolumePlace>> place_in_folder(io::FileSystem& files,
+                                                                   std::string root, bool in_use);
+
+}  // namespace strata::transfer

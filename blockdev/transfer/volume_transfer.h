@@ -1,0 +1,80 @@
+// VolumeTransfer: makes a place hold the volumes of a catalogue, while they are in use.
+//
+// A pass copies what has changed before it came to each volume. When the catalogue changes no more,
+// a pass that finds nothing to do is the end.
+//
+// Thread rule: one thread at a time; every call blocks.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "blockdev/transfer/range_copy.h"
+#include "blockdev/transfer/volume_place.h"
+#include "blockdev/volume/catalog.h"
+
+namespace strata::transfer {
+
+// Which volumes need no copy: the server of the new place finds them where they are.
+enum class Staying { kNone, kInCluster, kOnHost, kAll };
+
+// kConflict, naming the volume and what to do, if one cannot be copied.
+[[nodiscard]] Status check_volumes_can_move(const volume::Catalog& catalog, Staying staying);
+
+// The catalogue refuses changes. Returns when those that it took before have ended, and every write
+// to a volume in a cluster is there; kTimeout at the deadline.
+[[nodiscard]] Status settle_volumes(volume::Catalog& catalog, Deadline deadline);
+
+class VolumeTransfer {
+ public:
+  // What it refers to outlives this.
+  struct Ground {
+    volume::Catalog& catalog;
+    VolumePlace& place;
+    Staying staying = Staying::kNone;
+    // The ids of the copies, one after the other; other volumes of the place are left alone.
+    // `remember` keeps that text for the next transfer, durably.
+    std::string copies;
+    std::function<Status(std::string copies)> remember;
+  };
+  explicit VolumeTransfer(Ground ground) : ground_(std::move(ground)) {}
+
+  // A bounded piece of the pass. True at its end; the next call begins another one, as it does
+  // after a failure.
+  [[nodiscard]] Result<bool> step();
+  void begin_again() noexcept { begins_ = true; }
+  // Since the last pass began: volumes that were made, changed or removed.
+  [[nodiscard]] uint64_t differences() const noexcept { return differences_; }
+  [[nodiscard]] const Copied& copied() const noexcept { return copied_; }
+  [[nodiscard]] Status remove_copies();
+
+ private:
+  struct Copy {
+    volume::Metadata metadata;
+    Differences left;
+    std::string snapshot;  // of a volume in a cluster: what the copy is to hold
+    bool in_cluster = false;
+    bool looked = false;  // in this pass, for what has changed
+  };
+  using Volumes = std::map<std::string, volume::Metadata>;  // by id
+
+  [[nodiscard]] Status plan();
+  // Removes the copies that are not wanted, and gives the others.
+  [[nodiscard]] Result<Volumes> weed(const Volumes& wanted);
+  [[nodiscard]] Status make_alike(const volume::Metadata& wanted, const Volumes& there);
+  [[nodiscard]] Status work_on(Copy& copy);
+  [[nodiscard]] Status find_writes(Copy& copy);
+  [[nodiscard]] Status find_writes_in_cluster(Copy& copy);
+  [[nodiscard]] Result<Copied> copy_bytes(Copy& copy);
+
+  Ground ground_;
+  std::map<std::string, Copy> copies_;  // by id
+  std::vector<std::string> waiting_;    // ids that this pass has not ended
+  bool begins_ = true;
+  uint64_t differences_ = 0;
+  Copied copied_;
+};
+
+}  // namespace strata::transfer

@@ -1,0 +1,100 @@
+#include "blockdev/volume/write_gate.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+#include "blockdev/layers/layer.h"
+
+namespace strata::volume {
+
+class WriteGate::Queue final : public layers::LayerQueue {
+ public:
+  Queue(WriteGate& gate, const std::atomic<bool>& closed, std::unique_ptr<device::BlockQueue> disk)
+      : LayerQueue(*disk), gate_(gate), closed_(closed), disk_(std::move(disk)) {
+    const std::lock_guard lock(gate_.mutex_);
+    gate_.counts_.push_back(&writing_);
+  }
+  ~Queue() override {
+    const std::lock_guard lock(gate_.mutex_);
+    std::erase(gate_.counts_, &writing_);
+  }
+
+  void submit(device::IoRequest& request) noexcept override {
+    if (!layers::changes(request.op)) return next_.submit(request);
+    writing_.fetch_add(1);
+    const bool closed = closed_.load();
+    if (Shadow* const passed = closed ? nullptr : shadow(request)) return pass(*passed);
+    end_write();
+    request.complete(request, closed ? -EPERM : -ENOMEM);
+  }
+  void hurry() noexcept override { next_.hurry(); }
+
+ private:
+  // One that failed may have changed some of its range.
+  void completed(Shadow& passed, int32_t error) noexcept override {
+    const device::IoRequest& request = *passed.original;
+    if (gate_.noting_.load()) gate_.note({request.offset, device::length_of(request)});
+    end_write();
+    answer(passed, error);
+  }
+  // Only this queue's thread changes the count.
+  void end_write() noexcept {
+    writing_.store(writing_.load(std::memory_order_relaxed) - 1, std::memory_order_release);
+  }
+
+  WriteGate& gate_;
+  const std::atomic<bool>& closed_;
+  const std::unique_ptr<device::BlockQueue> disk_;
+  std::atomic<uint32_t> writing_{0};
+};
+
+class WriteGate::Disk final : public device::BlockDevice {
+ public:
+  Disk(WriteGate& gate, const std::atomic<bool>& closed, std::unique_ptr<device::BlockDevice> disk)
+      : gate_(gate), closed_(closed), disk_(std::move(disk)) {}
+  [[nodiscard]] device::Geometry geometry() const noexcept override { return disk_->geometry(); }
+  [[nodiscard]] device::Capabilities capabilities() const noexcept override {
+    return disk_->capabilities();
+  }
+  [[nodiscard]] Result<std::unique_ptr<device::BlockQueue>> open_queue(ring::Ring& ring) override {
+    TRY_ASSIGN(auto queue, disk_->open_queue(ring));
+    return std::unique_ptr<device::BlockQueue>(
+        std::make_unique<Queue>(gate_, closed_, std::move(queue)));
+  }
+
+ private:
+  WriteGate& gate_;
+  const std::atomic<bool>& closed_;
+  const std::unique_ptr<device::BlockDevice> disk_;
+};
+
+std::unique_ptr<device::BlockDevice> WriteGate::over(std::unique_ptr<device::BlockDevice> disk,
+                                                     const std::atomic<bool>& closed) {
+  return std::make_unique<Disk>(*this, closed, std::move(disk));
+}
+
+bool WriteGate::writes_under_way() const {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(counts_, [](const auto* count) { return count->load() != 0; });
+}
+
+void WriteGate::note(ByteRange range) {
+  const std::lock_guard lock(mutex_);
+  written_.add(range);
+}
+
+std::optional<RangeSet> WriteGate::take_written() {
+  const std::lock_guard lock(mutex_);
+  RangeSet written = std::exchange(written_, {});
+  if (!noting_.exchange(true)) return std::nullopt;
+  return written;
+}
+
+void WriteGate::stop_noting() {
+  const std::lock_guard lock(mutex_);
+  noting_ = false;
+  written_ = {};
+}
+
+}  // namespace strata::volume
