@@ -4,13 +4,14 @@
 
 #include "common/codec/json.h"
 #include "strata/base/drive_list.h"
-#include "strata/move/move_target.h"
 
 namespace strata::roof {
 namespace {
 
-void describe_new_server(const MoveWorker::Ground& ground, const std::string& to,
-                         nlohmann::json& out) {
+using transfer::MoveStatus;
+using transfer::MoveWorker;
+
+void describe_new_server(const MoveGround& ground, const std::string& to, nlohmann::json& out) {
   const ServeOptions& options = ground.options;
   std::vector<std::string> words = {to.starts_with(kCephPlace) ? "--store" : "--data", to};
   const transfer::Staying staying = volumes_staying(to, options);
@@ -34,8 +35,8 @@ void describe_new_server(const MoveWorker::Ground& ground, const std::string& to
     out["volumes"][volume.name] = volume.id;
 }
 
-ControlAnswer show_move(const MoveWorker& worker, const worker::Crew& crew,
-                        const std::string& warning) {
+ControlAnswer show_move(const MoveWorker& worker, const MoveGround& ground,
+                        const worker::Crew& crew, const std::string& warning) {
   const Result<worker::WorkerStatus> shift = crew.show(worker.name());
   const MoveStatus status = worker.status();
   nlohmann::json body = {{"state", move_state_name(status.state)},
@@ -50,7 +51,7 @@ ControlAnswer show_move(const MoveWorker& worker, const worker::Crew& crew,
                          {"paused", shift.ok() && shift->state == worker::State::kPaused}};
   if (!warning.empty()) body["warning"] = warning;
   if (status.state == MoveStatus::State::kFinished) {
-    describe_new_server(worker.ground(), status.to, body);
+    describe_new_server(ground, status.to, body);
   }
   return {200, codec::dump_json(body)};
 }
@@ -70,9 +71,9 @@ Status tell_move(MoveWorker& worker, const std::string& text, std::string& warni
 
 }  // namespace
 
-ControlRoute move_route(MoveWorker& worker, worker::Crew& crew) {
-  return [&worker, &crew](const std::string& method, const std::string& path,
-                          const std::string& body) {
+ControlRoute move_route(MoveWorker& worker, const MoveGround& ground, worker::Crew& crew) {
+  return [&worker, ground, &crew](const std::string& method, const std::string& path,
+                                  const std::string& body) {
     std::string warning;
     if (method == "POST") {
       const Status told = tell_move(worker, body, warning);
@@ -83,7 +84,7 @@ ControlRoute move_route(MoveWorker& worker, worker::Crew& crew) {
     } else if (method != "GET") {
       return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
     }
-    return show_move(worker, crew, warning);
+    return show_move(worker, ground, crew, warning);
   };
 }
 

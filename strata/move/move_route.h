@@ -11,10 +11,11 @@
 #include "common/worker/crew.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
-#include "strata/move/move_worker.h"
+#include "strata/move/move_target.h"
 
 namespace strata::roof {
 
-[[nodiscard]] ControlRoute move_route(MoveWorker& worker, worker::Crew& crew);
+[[nodiscard]] ControlRoute move_route(transfer::MoveWorker& worker, const MoveGround& ground,
+                                      worker::Crew& crew);
 
 }  // namespace strata::roof

@@ -6,8 +6,9 @@
 
 #include "blockdev/rbd/volumes.h"
 #include "objstore/cluster/cluster_store.h"
-#include "objstore/object/store_keys.h"
 #include "objstore/replica/members/replica_set.h"
+#include "objstore/transfer/transfer.h"
+#include "strata/base/data_folder.h"
 #include "strata/base/drive_list.h"
 
 namespace strata::roof {
@@ -24,25 +25,35 @@ std::string source_name(const ServeOptions& options) {
                                     : std::string(kCephPlace) + options.store_pool;
 }
 
-}  // namespace
+class Target final : public transfer::MoveTarget {
+ public:
+  Target(std::string to, const MoveGround& ground) : to_(std::move(to)), ground_(ground) {}
+  [[nodiscard]] Status open_cluster();
+  [[nodiscard]] Status open_drives();
 
-transfer::Staying volumes_staying(const std::string& to, const ServeOptions& options) {
-  using transfer::Staying;
-  if (to.starts_with(kCephPlace)) {
-    return options.rbd_pool_given ? Staying::kInCluster : Staying::kNone;
-  }
-  if (!is_own_folder(to, options)) return Staying::kNone;
-  return options.store_pool.empty() ? Staying::kAll : Staying::kOnHost;
-}
+  [[nodiscard]] Status claim() override;
+  [[nodiscard]] Result<bool> step() override;
+  void begin_again() override;
+  [[nodiscard]] bool alike() const override;
+  [[nodiscard]] uint64_t count(transfer::MoveStatus& status) const override;
+  [[nodiscard]] Status hand_over() override;
+  [[nodiscard]] Status open_to_servers() override;
+  [[nodiscard]] Result<bool> take_back() override;
 
-Result<std::unique_ptr<MoveWorker::Target>> MoveWorker::Target::open(const std::string& to,
-                                                                     const Ground& ground) {
-  auto target = std::make_unique<Target>(to, ground);
-  TRY(to.starts_with(kCephPlace) ? target->open_cluster() : target->open_drives());
-  return target;
-}
+ private:
+  [[nodiscard]] Status open_volumes();
 
-Status MoveWorker::Target::open_cluster() {
+  const std::string to_;
+  const MoveGround ground_;
+  std::unique_ptr<DataFolder> data_folder_;  // of drives, unless it is this server's own
+  std::unique_ptr<replica::Store> store_;
+  std::unique_ptr<transfer::VolumePlace> place_;
+  std::optional<transfer::Transfer> rows_;
+  std::optional<transfer::VolumeTransfer> volumes_;
+  bool at_volumes_ = false;  // a pass goes over the rows first
+};
+
+Status Target::open_cluster() {
   cluster::ClusterStoreOptions options;
   options.pool = to_.substr(kCephPlace.size());
   options.memory = &ground_.memory;
@@ -50,7 +61,7 @@ Status MoveWorker::Target::open_cluster() {
   return {};
 }
 
-Status MoveWorker::Target::open_drives() {
+Status Target::open_drives() {
   const std::string folder = absolute_path(to_);
   if (!is_own_folder(to_, ground_.options)) {
     TRY_ASSIGN(data_folder_, DataFolder::open(ground_.files, folder, getpid()));
@@ -65,7 +76,7 @@ Status MoveWorker::Target::open_drives() {
   return {};
 }
 
-Status MoveWorker::Target::open_volumes() {
+Status Target::open_volumes() {
   if (volumes_) return {};
   const ServeOptions& options = ground_.options;
   if (to_.starts_with(kCephPlace)) {
@@ -86,7 +97,7 @@ Status MoveWorker::Target::open_volumes() {
   return {};
 }
 
-Status MoveWorker::Target::claim() {
+Status Target::claim() {
   TRY(ground_.loops.run(transfer::claim_target(*store_, source_name(ground_.options))));
   rows_.emplace(ground_.store, *store_);
   // Objects alone do without librbd.
@@ -94,7 +105,7 @@ Status MoveWorker::Target::claim() {
   return copies.empty() ? Status() : open_volumes();
 }
 
-Result<bool> MoveWorker::Target::step() {
+Result<bool> Target::step() {
   if (!at_volumes_) {
     TRY_ASSIGN(at_volumes_, ground_.loops.run(rows_->step()));
     return false;
@@ -105,17 +116,17 @@ Result<bool> MoveWorker::Target::step() {
   return ended;
 }
 
-void MoveWorker::Target::begin_again() {
+void Target::begin_again() {
   at_volumes_ = false;
   rows_->begin_again();
   if (volumes_) volumes_->begin_again();
 }
 
-bool MoveWorker::Target::alike() const {
+bool Target::alike() const {
   return rows_->differences() == 0 && (!volumes_ || volumes_->differences() == 0);
 }
 
-uint64_t MoveWorker::Target::count(MoveStatus& status) const {
+uint64_t Target::count(transfer::MoveStatus& status) const {
   const transfer::Copied volumes = volumes_ ? volumes_->copied() : transfer::Copied();
   status.rows = rows_->counts().rows;
   status.removed = rows_->counts().removed;
@@ -123,18 +134,18 @@ uint64_t MoveWorker::Target::count(MoveStatus& status) const {
   return rows_->counts().bytes + volumes.read_bytes;
 }
 
-Status MoveWorker::Target::hand_over() {
+Status Target::hand_over() {
   if (!is_own_folder(to_, ground_.options)) TRY(ground_.catalog.tie_to_store(true));
   if (ground_.options.kms_key_file_given) return {};
   if (to_.starts_with(kCephPlace)) return ground_.keys.copy_to(*store_);
   return ground_.keys.copy_to(ground_.files, io::join_path(absolute_path(to_), "keys"));
 }
 
-Status MoveWorker::Target::open_to_servers() {
+Status Target::open_to_servers() {
   return ground_.loops.run(transfer::open_target(*store_, source_name(ground_.options)));
 }
 
-Result<bool> MoveWorker::Target::take_back() {
+Result<bool> Target::take_back() {
   TRY_ASSIGN(const bool unused,
              ground_.loops.run(transfer::close_target(*store_, source_name(ground_.options))));
   if (!unused) return false;
@@ -145,6 +156,30 @@ Result<bool> MoveWorker::Target::take_back() {
     TRY(volumes_->remove_copies());
   }
   return true;
+}
+
+}  // namespace
+
+transfer::Staying volumes_staying(const std::string& to, const ServeOptions& options) {
+  using transfer::Staying;
+  if (to.starts_with(kCephPlace)) {
+    return options.rbd_pool_given ? Staying::kInCluster : Staying::kNone;
+  }
+  if (!is_own_folder(to, options)) return Staying::kNone;
+  return options.store_pool.empty() ? Staying::kAll : Staying::kOnHost;
+}
+
+transfer::MoveWorker::Opened open_move_target(const MoveGround& ground, const std::string& to) {
+  auto target = std::make_unique<Target>(to, ground);
+  TRY(to.starts_with(kCephPlace) ? target->open_cluster() : target->open_drives());
+  return std::unique_ptr<transfer::MoveTarget>(std::move(target));
+}
+
+transfer::MoveWorker::Opened reopen_move_target(const MoveGround& ground, const std::string& to) {
+  if (!to.starts_with(kCephPlace)) TRY(ground.files.info(to));
+  auto target = open_move_target(ground, to);
+  if (target.ok() || target.error().reason != kDataInUseReason) return target;
+  return std::unique_ptr<transfer::MoveTarget>();
 }
 
 }  // namespace strata::roof

@@ -21,6 +21,7 @@
 #include "common/worker/crew.h"
 #include "objstore/encryption/volume_keys.h"
 #include "objstore/events/courier.h"
+#include "objstore/transfer/move_worker.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/drive_list.h"
 #include "strata/console/console_handler.h"
@@ -28,7 +29,6 @@
 #include "strata/control/control_access.h"
 #include "strata/control/control_api.h"
 #include "strata/control/server_status.h"
-#include "strata/move/move_worker.h"
 #include "strata/serve/aws_port.h"
 #include "strata/serve/banner.h"
 #include "strata/serve/block_half.h"
@@ -140,7 +140,7 @@ class House {
   std::unique_ptr<queues::Service> queues_;
   std::unique_ptr<encryption::VolumeKeys> volume_keys_;
   std::unique_ptr<BlockHalf> blocks_;
-  std::unique_ptr<MoveWorker> move_;
+  std::unique_ptr<transfer::MoveWorker> move_;
   std::unique_ptr<worker::Crew> crew_;
   std::unique_ptr<CloudFront> cloud_front_;
   std::unique_ptr<AdminHandler> admin_handler_;

@@ -1,6 +1,6 @@
 // MoveWorker: copies the server's store and volumes to another place and keeps the copy in step,
 // until somebody ends the move: then changes are refused, the last ones are copied, and the other
-// place is complete. objstore/transfer/move_marks.h has the stages.
+// place is complete. move_marks.h has the stages.
 //
 // A move that was interrupted goes on when it is begun, or ended, again.
 //
@@ -13,25 +13,11 @@
 #include <mutex>
 #include <string>
 
-#include "common/base/memory_account.h"
-#include "common/base/random.h"
 #include "common/io/clock.h"
-#include "common/io/file_system.h"
 #include "common/worker/worker.h"
 #include "objstore/transfer/departure.h"
-#include "strata/options/options.h"
 
-namespace strata::object {
-class StoreKeys;
-}
-
-namespace strata::volume {
-class Catalog;
-}
-
-namespace strata::roof {
-
-inline constexpr std::string_view kCephPlace = "ceph:";
+namespace strata::transfer {
 
 struct MoveStatus {
   enum class State { kNone, kCopying, kInStep, kFinishing, kFinished };
@@ -47,25 +33,48 @@ struct MoveStatus {
 };
 [[nodiscard]] std::string_view move_state_name(MoveStatus::State state) noexcept;
 
+// The place that a move goes to, opened for it alone. Thread rule: by one thread at a time.
+class MoveTarget {
+ public:
+  virtual ~MoveTarget() = default;
+  // Before the first step. kConflict if something else is there already.
+  [[nodiscard]] virtual Status claim() = 0;
+  // A piece of a pass over everything. True at its end.
+  [[nodiscard]] virtual Result<bool> step() = 0;
+  virtual void begin_again() = 0;
+  // The last pass has found nothing to do.
+  [[nodiscard]] virtual bool alike() const = 0;
+  // Sets the counts; gives the bytes that were read.
+  [[nodiscard]] virtual uint64_t count(MoveStatus& status) const = 0;
+  // When all is copied: what goes last, as the master keys do.
+  [[nodiscard]] virtual Status hand_over() = 0;
+  [[nodiscard]] virtual Status open_to_servers() = 0;
+  // No server starts there any more. False if one has.
+  [[nodiscard]] virtual Result<bool> take_back() = 0;
+};
+
 class MoveWorker final : public worker::Worker {
  public:
-  // What a move needs of the server; outlives this.
+  using Opened = Result<std::unique_ptr<MoveTarget>>;
+  // What a move needs of the server; what it refers to outlives this.
   struct Ground {
-    const ServeOptions& options;
     replica::Store& store;
-    object::StoreKeys& keys;
-    volume::Catalog& catalog;
     async::LoopThreads& loops;
     async::BlockingPool& pool;
-    io::FileSystem& files;
     const io::Clock& clock;
-    RandomSource& random;
-    MemoryAccount& memory;
     std::function<bool()> commits_under_way;
-    // For what else the server keeps: it refuses changes, or takes them again (without blocking);
-    // and it puts into the store what only the data folder has.
-    std::function<void(bool refuse)> refuse_changes;
+    // These two change nothing in the target. The second makes no new place, and gives null if a
+    // server runs there.
+    std::function<Opened(const std::string& to)> open;
+    std::function<Opened(const std::string& to)> reopen;
+    // The rest is about what the server keeps outside its store.
+    std::function<Status(const std::string& to)> check_can_move;
+    std::function<void(bool refuse)> refuse_changes;  // does not block
+    std::function<Status(Deadline)> settle;           // waits for those that were taken before
+    std::function<Status()> clean_up;                 // what the copying has left there
+    // Puts into the store what moves with it, which takes no changes until `unpack`.
     std::function<Status()> pack;
+    std::function<void()> unpack;
   };
   explicit MoveWorker(Ground ground);
   ~MoveWorker() override;
@@ -81,7 +90,6 @@ class MoveWorker final : public worker::Worker {
   [[nodiscard]] MoveStatus status() const;
   // Why no changes are taken, and what to do; empty if they are.
   [[nodiscard]] std::string notice() const;
-  [[nodiscard]] const Ground& ground() const noexcept { return ground_; }
 
   [[nodiscard]] std::string_view name() const noexcept override { return "move"; }
   [[nodiscard]] std::string_view purpose() const noexcept override {
@@ -92,23 +100,22 @@ class MoveWorker final : public worker::Worker {
   [[nodiscard]] worker::Progress progress() const override;
 
  private:
-  class Target;
   [[nodiscard]] Status settle() const;
   // Under mutex_.
   [[nodiscard]] Status copy(worker::Step& next);
-  [[nodiscard]] Status end(const transfer::Leaving& leaving, worker::Step& next);
+  [[nodiscard]] Status end(const Leaving& leaving, worker::Step& next);
   [[nodiscard]] Result<bool> step_target(worker::Step& next);
   [[nodiscard]] std::string take_back(const std::string& to);
   void forget();
 
   const Ground ground_;
-  transfer::Departure departure_;
+  Departure departure_;
   std::mutex commands_;                  // one at a time; before mutex_
   std::atomic<bool> ending_{false};      // this process was told to end the move
   std::atomic<bool> cancelling_{false};  // steps leave mutex_ alone
   std::mutex mutex_;                     // guards the next four; held during a step
-  std::unique_ptr<Target> target_;
-  std::optional<transfer::Leaving> settled_;  // nothing has changed since the pass began
+  std::unique_ptr<MoveTarget> target_;
+  std::optional<Leaving> settled_;  // nothing has changed since the pass began
   SteadyTime pass_began_;
   Duration last_pass_ = Duration::max();
 
@@ -116,4 +123,4 @@ class MoveWorker final : public worker::Worker {
   MoveStatus status_;  // guarded by status_mutex_
 };
 
-}  // namespace strata::roof
+}  // namespace strata::transfer

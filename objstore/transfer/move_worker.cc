@@ -1,4 +1,4 @@
-#include "strata/move/move_worker.h"
+#include "objstore/transfer/move_worker.h"
 
 #include <fmt/format.h>
 
@@ -6,14 +6,11 @@
 #include <utility>
 
 #include "common/base/log.h"
-#include "objstore/object/store_keys.h"
-#include "strata/move/move_target.h"
 
-namespace strata::roof {
+namespace strata::transfer {
 namespace {
 
 using State = MoveStatus::State;
-using transfer::Leaving;
 
 constexpr Duration kInStepEvery = std::chrono::seconds(5);
 constexpr Duration kNothingToDo = std::chrono::seconds(1);
@@ -30,12 +27,7 @@ std::string_view move_state_name(State state) noexcept {
 
 MoveWorker::MoveWorker(Ground ground)
     : ground_(std::move(ground)),
-      departure_({ground_.store, ground_.loops, ground_.pool,
-                  [this](bool refuse) {
-                    ground_.catalog.refuse_changes(refuse);
-                    ground_.keys.refuse_changes(refuse);
-                    ground_.refuse_changes(refuse);
-                  },
+      departure_({ground_.store, ground_.loops, ground_.pool, ground_.refuse_changes,
                   [this] { return settle(); }}) {}
 
 MoveWorker::~MoveWorker() = default;
@@ -48,7 +40,7 @@ Status MoveWorker::settle() const {
     }
     std::this_thread::sleep_for(kCommitsLook);
   }
-  return transfer::settle_volumes(ground_.catalog, deadline);
+  return ground_.settle(deadline);
 }
 
 MoveStatus MoveWorker::status() const {
@@ -84,10 +76,10 @@ Status MoveWorker::start(const std::string& to) {
   }
   if (now.state == State::kFinishing) ending_ = true;
   if (now.state != State::kNone) return {};
-  TRY(transfer::check_volumes_can_move(ground_.catalog, volumes_staying(to, ground_.options)));
+  TRY(ground_.check_can_move(to));
   const std::lock_guard lock(mutex_);
   forget();
-  TRY_ASSIGN(auto target, Target::open(to, ground_));
+  TRY_ASSIGN(auto target, ground_.open(to));
   TRY(target->claim());
   target_ = std::move(target);
   pass_began_ = ground_.clock.steady_now();
@@ -117,13 +109,11 @@ Status MoveWorker::finish() {
                    fmt::format("{} other servers still change this pool: stop them first",
                                cluster->gateways - 1));
     }
-    TRY(transfer::check_volumes_can_move(ground_.catalog,
-                                         volumes_staying(now.to, ground_.options)));
-    ground_.refuse_changes(true);
+    TRY(ground_.check_can_move(now.to));
     const Status packed = ground_.pack();
     const auto closed = packed.ok() ? departure_.change(std::nullopt, Leaving{.to = now.to})
                                     : Result<std::optional<Leaving>>(packed.error());
-    ground_.refuse_changes(departure_.now().has_value());
+    if (!departure_.now()) ground_.unpack();
     TRY(closed);
   }
   if (now.state != State::kFinished) ending_ = true;
@@ -141,14 +131,13 @@ void MoveWorker::forget() {
 // The old place must be able to go on when the new one is broken, so this only warns.
 std::string MoveWorker::take_back(const std::string& to) {
   const auto unused = [&]() -> Result<bool> {
-    if (!to.starts_with(kCephPlace)) TRY(ground_.files.info(to));
     if (!target_) {
-      TRY_ASSIGN(target_, Target::open(to, ground_));
+      TRY_ASSIGN(target_, ground_.reopen(to));
     }
-    return target_->take_back();
+    return target_ ? target_->take_back() : Result<bool>(false);
   }();
   if (unused.ok() && *unused) return {};
-  if (unused.ok() || unused.error().reason == kDataInUseReason) {
+  if (unused.ok()) {
     return fmt::format(
         "a server has started on {} since. What was changed there is not here, and from now on "
         "both places take changes: use only one of them",
@@ -171,7 +160,7 @@ Result<std::string> MoveWorker::cancel() {
   forget();
   if (leaving) TRY(departure_.change(leaving, std::nullopt));
   TRY(departure_.settle());
-  TRY(ground_.catalog.end_move());
+  TRY(ground_.clean_up());
   const std::lock_guard status_lock(status_mutex_);
   status_.failures = 0;
   return warning;
@@ -231,12 +220,12 @@ Status MoveWorker::copy(worker::Step& next) {
 Status MoveWorker::end(const Leaving& leaving, worker::Step& next) {
   const bool copied = leaving.stage == Leaving::Stage::kCopied;
   if (!target_) {
-    TRY_ASSIGN(auto target, Target::open(leaving.to, ground_));
+    TRY_ASSIGN(auto target, ground_.open(leaving.to));
     if (!copied) TRY(target->claim());
     target_ = std::move(target);
   }
   if (copied) {
-    TRY(ground_.catalog.end_move());
+    TRY(ground_.clean_up());
     TRY(target_->open_to_servers());
     const auto finished =
         departure_.change(leaving, Leaving{Leaving::Stage::kFinished, leaving.to});
@@ -270,4 +259,4 @@ worker::Progress MoveWorker::progress() const {
   return progress;
 }
 
-}  // namespace strata::roof
+}  // namespace strata::transfer
