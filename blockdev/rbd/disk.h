@@ -3,7 +3,7 @@
 // librbd answers a write when it is under way (its cache, which is on unless ceph.conf or the image
 // say otherwise). So a flush waits for the writes before it, and a write with FUA is a write and a
 // flush. Without the cache every write is on all its drives when it is answered, and there is
-// nothing to flush.
+// nothing to flush. A write that a full pool may refuse is never answered early (object_lengths.h).
 //
 // Trim and write zeroes give back what they cover of the image's objects; parts of objects become
 // zeroes. Block status has the granularity of objects, 4 MiB, and comes from the image's map of
@@ -18,6 +18,7 @@
 #include "blockdev/rbd/extent_teller.h"
 #include "blockdev/rbd/first_writes.h"
 #include "blockdev/rbd/image.h"
+#include "blockdev/rbd/object_lengths.h"
 #include "blockdev/rbd/writer_lock.h"
 #include "blockdev/volume/cluster_volumes.h"
 
@@ -41,7 +42,10 @@ class RbdDisk final : public volume::ClusterDisk {
 
   [[nodiscard]] Status begin_writing() override { return lock_->enter(); }
   [[nodiscard]] Status offer_writing() override { return lock_->enter_or_put_off(); }
-  void end_writing() noexcept override { lock_->leave(); }
+  void end_writing() noexcept override {
+    lengths_.forget();
+    lock_->leave();
+  }
   void set_size(uint64_t size_bytes) noexcept override;
   [[nodiscard]] bool lost() const noexcept override { return image_->link().lost(); }
 
@@ -51,6 +55,7 @@ class RbdDisk final : public volume::ClusterDisk {
   [[nodiscard]] WriterLock* lock() noexcept { return lock_.get(); }
   [[nodiscard]] bool lock_put_off() const noexcept { return lock_ != nullptr && lock_->put_off(); }
   [[nodiscard]] FirstWrites& first_writes() noexcept { return first_writes_; }
+  [[nodiscard]] ObjectLengths& lengths() noexcept { return lengths_; }
   [[nodiscard]] bool has_cache() const noexcept { return has_cache_; }
   // librbd reports a cached write that failed to one flush only. After that every change and flush
   // fails with -EIO until the disk is opened again.
@@ -62,6 +67,7 @@ class RbdDisk final : public volume::ClusterDisk {
       : image_(std::move(image)),
         has_cache_(has_cache),
         size_(size_bytes),
+        lengths_(has_cache ? size_bytes : 0),
         extents_(*this),
         first_writes_(*this) {}
 
@@ -70,6 +76,7 @@ class RbdDisk final : public volume::ClusterDisk {
   std::atomic<uint64_t> size_;
   std::atomic<bool> flush_failed_{false};
   std::unique_ptr<WriterLock> lock_;  // null: a snapshot
+  ObjectLengths lengths_;
   ExtentTeller extents_;
   FirstWrites first_writes_;
 };

@@ -17,6 +17,8 @@ namespace {
 using device::IoRequest;
 using device::Op;
 
+constexpr int kPastTheCache = LIBRADOS_OP_FLAG_FADVISE_FUA;
+
 // DeviceState::step
 enum Step : uint8_t { kLast, kFlushFollows, kFlushing, kAwaitsLock };
 
@@ -58,6 +60,9 @@ void DiskQueue::submit(IoRequest& request) noexcept {
   }
   const bool reads = request.op == Op::kRead || request.op == Op::kBlockStatus;
   if (!reads && disk_.flush_failed()) return request.complete(request, -EIO);
+  if ((request.op == Op::kWrite || keeps_room) && disk_.image().link().drives_full()) {
+    return request.complete(request, -ENOSPC);
+  }
   ++in_flight_;
   listen();
   if (request.op == Op::kBlockStatus) return disk_.extents().ask(request);
@@ -81,12 +86,16 @@ void DiskQueue::start(IoRequest& request, bool flush) noexcept {
     result = api_.aio_read(image, request.offset, request.buffer.size(),
                            reinterpret_cast<char*>(request.buffer.data()), completion);
   } else if (request.op == Op::kWrite) {
-    result = api_.aio_write(image, request.offset, request.buffer.size(),
-                            reinterpret_cast<const char*>(request.buffer.data()), completion);
+    const bool fits = disk_.lengths().cover(request.offset, request.buffer.size());
+    result = api_.aio_write2(image, request.offset, request.buffer.size(),
+                             reinterpret_cast<const char*>(request.buffer.data()), completion,
+                             fits ? 0 : kPastTheCache);
   } else {
     const bool keeps_room = request.op == Op::kWriteZeroes && !request.may_punch;
+    if (!keeps_room) disk_.lengths().cut(request.offset, request.length);
     result = api_.aio_write_zeroes(image, request.offset, request.length, completion,
-                                   keeps_room ? RBD_WRITE_ZEROES_FLAG_THICK_PROVISION : 0, 0);
+                                   keeps_room ? RBD_WRITE_ZEROES_FLAG_THICK_PROVISION : 0,
+                                   keeps_room ? kPastTheCache : 0);
   }
   if (result >= 0) return;
   api_.aio_release(completion);
@@ -100,8 +109,10 @@ void DiskQueue::done(rbd_completion_t completion, void* argument) noexcept {
   queue.api_.aio_release(completion);
   if (result < 0) {
     queue.disk_.image().link().note(result);
-    return served(request, static_cast<int32_t>(result));
+    return served(request, result == -EDQUOT ? -ENOSPC : static_cast<int32_t>(result));
   }
+  if (request.op == Op::kWrite)
+    queue.disk_.lengths().written(request.offset, request.buffer.size());
   const bool cut = request.op == Op::kRead && static_cast<size_t>(result) != request.buffer.size();
   served(request, cut ? -EIO : 0);
 }

@@ -1,8 +1,13 @@
 #include "blockdev/rbd/link.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cerrno>
 #include <utility>
+
+#include "common/ceph/data_pool.h"
+#include "common/ceph/health.h"
 
 namespace strata::rbd {
 namespace {
@@ -19,7 +24,30 @@ Result<std::shared_ptr<Link>> Link::open(const std::string& pool,
     TRY_ASSIGN(cluster, ceph::Cluster::connect());
   }
   TRY_ASSIGN(auto opened, cluster->open_pool(pool));
+  const std::string advice = fmt::format(
+      "name a replicated pool, and run `rbd config pool set POOL rbd_default_data_pool {}`", pool);
+  TRY(ceph::check_replicated(*cluster, pool, advice));
   return std::shared_ptr<Link>(new Link(*api, std::move(opened)));
+}
+
+Status Link::look_for_room() {
+  // Without an answer all stays as it was: the cluster itself refuses what does not fit.
+  Result<ceph::Pools> pools = ceph::ask_pools(pool_->cluster());
+  const Result<std::string> data_pool = ceph::data_pool_of(pool_->cluster(), pool_->name());
+  if (!pools.ok() || !data_pool.ok()) return {};
+  const ceph::PoolFacts own = (*pools)[pool_->name()];
+  const ceph::PoolFacts data = (*pools)[*data_pool];
+  const bool data_counts = data.overwrites && data.full;
+  drives_full_ = (own.full && !own.quota_used) || (data_counts && !data.quota_used);
+  if (own.full || data_counts) return error(-ENOSPC, {});
+  return {};
+}
+
+Result<std::string> Link::pool_for_data() {
+  TRY_ASSIGN(std::string name, ceph::data_pool_of(pool_->cluster(), pool_->name()));
+  if (name.empty()) return name;
+  TRY_ASSIGN(ceph::Pools pools, ceph::ask_pools(pool_->cluster()));
+  return pools[name].overwrites ? name : std::string();
 }
 
 void Link::note(int64_t result) noexcept {
@@ -32,6 +60,9 @@ Error Link::error(int64_t result, std::string_view what) noexcept {
     return Error(Code::kIo, "cluster_fenced",
                  "the Ceph cluster takes nothing more from this connection: another gateway has "
                  "taken a volume over, because this one did not answer in time");
+  }
+  if (result == -ENOSPC || result == -EDQUOT) {
+    return {Code::kNoSpace, "the Ceph pool is full: delete something, or see `ceph df detail`"};
   }
   return errno_error(static_cast<int>(-result), what);
 }
@@ -52,6 +83,11 @@ Result<std::shared_ptr<Link>> DiskLinks::take() {
   const std::lock_guard lock(mutex_);
   links_.push_back(link);
   return link;
+}
+
+void DiskLinks::note_drives_full(bool full) {
+  const std::lock_guard lock(mutex_);
+  for (const std::shared_ptr<Link>& link : links_) link->note_drives_full(full);
 }
 
 void DiskLinks::end_spare() {

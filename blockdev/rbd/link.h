@@ -29,6 +29,18 @@ class Link {
   [[nodiscard]] rados_ioctx_t handle() const noexcept { return pool_->handle(); }
   [[nodiscard]] bool lost() const noexcept { return lost_.load(std::memory_order_relaxed); }
 
+  // Asks the monitors whether the pool, or its data pool, is full: kNoSpace if so.
+  [[nodiscard]] Status look_for_room();
+  // At the last look, and not by a quota. Ceph would go on filling the holes of objects then, and
+  // copying them for snapshots, until a drive has no block left and fails.
+  [[nodiscard]] bool drives_full() const noexcept {
+    return drives_full_.load(std::memory_order_relaxed);
+  }
+  // What another link to the pool has seen.
+  void note_drives_full(bool full) noexcept { drives_full_ = full; }
+  // Where the bytes of a new image go; empty: as ceph.conf says, by default into the pool itself.
+  [[nodiscard]] Result<std::string> pool_for_data();
+
   // The error of a call that gave this, which is below 0.
   [[nodiscard]] Error error(int64_t result, std::string_view what) noexcept;
   // Takes note of a request's result.
@@ -40,6 +52,7 @@ class Link {
   const RbdFunctions& api_;
   const std::unique_ptr<ceph::Pool> pool_;
   std::atomic<bool> lost_{false};
+  std::atomic<bool> drives_full_{false};
 };
 
 // The links of open volumes. Ceph fences a connection, not an image, so each volume gets its own as
@@ -54,6 +67,7 @@ class DiskLinks {
   [[nodiscard]] Result<std::shared_ptr<Link>> take();
   // Ends those that are lost, and all but one of those that nobody uses.
   void end_spare();
+  void note_drives_full(bool full);
 
  private:
   const std::string pool_;

@@ -19,6 +19,7 @@ struct RbdFunctions {
   CEPH_FUNCTION(rbd, image_options_create);
   CEPH_FUNCTION(rbd, image_options_destroy);
   CEPH_FUNCTION(rbd, image_options_set_uint64);
+  CEPH_FUNCTION(rbd, image_options_set_string);
   CEPH_FUNCTION(rbd, remove);
   CEPH_FUNCTION(rbd, rename);
   CEPH_FUNCTION(rbd, list2);
@@ -56,7 +57,7 @@ struct RbdFunctions {
 
   CEPH_FUNCTION(rbd, flush);
   CEPH_FUNCTION(rbd, write);
-  CEPH_FUNCTION(rbd, aio_write);
+  CEPH_FUNCTION(rbd, aio_write2);
   CEPH_FUNCTION(rbd, aio_read);
   CEPH_FUNCTION(rbd, aio_write_zeroes);
   CEPH_FUNCTION(rbd, aio_flush);

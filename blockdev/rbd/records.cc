@@ -19,7 +19,10 @@ constexpr const char* kVolumeRow = "volume.";
 constexpr const char* kNameRow = "name.";
 constexpr const char* kWriterRow = "writer.";
 constexpr const char* kUsersRow = "users.";
+constexpr const char* kRemovedRow = "removed.";
 constexpr const char* kImageKey = "image";
+// librbd removes an image by way of this object, which it cannot make in a full pool.
+constexpr const char* kTrashObject = "rbd_trash";
 constexpr uint8_t kEqual = LIBRADOS_CMPXATTR_OP_EQ;
 constexpr uint64_t kRowsMax = 1000;  // of one answer
 constexpr int kUsersTriesMax = 200;
@@ -169,13 +172,16 @@ Result<Records::Rows> Records::read(const std::string& prefix) {
 
 Status Records::open() {
   const ceph::RadosFunctions& api = link_->pool().api();
-  rados_write_op_t op = api.create_write_op();
-  api.write_op_create(op, 0, nullptr);
-  const int result = ObjectWait(api).run([&](rados_completion_t completion) {
-    return api.aio_write_op_operate(op, link_->handle(), completion, kRecordsObject, nullptr, 0);
-  });
-  api.release_write_op(op);
-  if (result < 0) return link_->error(result, "making the list of volumes in the cluster");
+  for (const char* const object : {kRecordsObject, kTrashObject}) {
+    rados_write_op_t op = api.create_write_op();
+    api.write_op_create(op, 0, nullptr);
+    const int result = ObjectWait(api).run([&](rados_completion_t completion) {
+      return api.aio_write_op_operate(op, link_->handle(), completion, object, nullptr,
+                                      ceph::kEvenIfFull);
+    });
+    api.release_write_op(op);
+    if (result < 0) return link_->error(result, "making the list of volumes in the cluster");
+  }
   return {};
 }
 
@@ -184,6 +190,9 @@ Result<Records::List> Records::list() {
   List out;
   for (const auto& [key, value] : rows) {
     const std::string_view name = key;
+    if (name.starts_with(kRemovedRow)) {
+      out.removed.emplace(value, key.substr(std::string_view(kRemovedRow).size()));
+    }
     if (name.starts_with(kWriterRow)) {
       out.writers.emplace(key.substr(std::string_view(kWriterRow).size()), decode_writer(value));
     }
@@ -242,7 +251,8 @@ Status Records::remove(const ClusterVolume& volume) {
   const std::string row = kVolumeRow + volume.metadata.id;
   const std::string users = kUsersRow + volume.metadata.id;
   const int result =
-      write({{row, encode(volume)}, {users, volume.use_stamp}}, {},
+      write({{row, encode(volume)}, {users, volume.use_stamp}},
+            {{kRemovedRow + volume.metadata.id, volume.image}},
             {row, users, kNameRow + volume.metadata.name, kWriterRow + volume.metadata.id});
   if (result == -ECANCELED) return changed_meanwhile(volume);
   if (result < 0) return link_->error(result, "taking a volume off the cluster's list");
@@ -265,6 +275,12 @@ Status Records::change_users(const std::string& volume_id,
     if (result != -ECANCELED) return link_->error(result, "saying who uses a volume");
   }
   return Error(Code::kBusy, "other gateways keep opening and closing the volume; try again");
+}
+
+Status Records::forget(const std::string& volume_id) {
+  const int result = write({}, {}, {kRemovedRow + volume_id});
+  if (result < 0) return link_->error(result, "forgetting a removed volume");
+  return {};
 }
 
 Result<std::optional<WriterRecord>> Records::writer(const std::string& volume_id) {

@@ -4,6 +4,7 @@
 //   name.NAME   ID: no two volumes have one name, whichever gateways make them
 //   writer.ID   "ADDRESS CLIENT HOST [LIFE-SIGN]": the gateway that writes to it, or did last
 //   users.ID    the gateways that have it open (users.h)
+//   removed.ID  IMAGE-ID: the volume is gone, and its image is still to be removed
 //
 // Every change is one operation of the cluster's on all the rows that it needs, and is refused if
 // another gateway came first.
@@ -43,6 +44,7 @@ class Records {
   [[nodiscard]] Status open();
 
   struct List {
+    std::map<std::string, std::string> removed;  // ids of volumes, by the ids of their images
     std::vector<volume::ClusterVolume> volumes;
     std::map<std::string, WriterRecord> writers;  // by the volume's id
     std::map<std::string, Users> users;           // the same
@@ -59,6 +61,9 @@ class Records {
   // kNotFound if the volume is gone. `edit` runs again if another gateway came between.
   [[nodiscard]] Status change_users(const std::string& volume_id,
                                     const std::function<void(Users& users)>& edit);
+
+  // The image of a removed volume is gone too.
+  [[nodiscard]] Status forget(const std::string& volume_id);
 
   [[nodiscard]] Result<std::optional<WriterRecord>> writer(const std::string& volume_id);
   [[nodiscard]] Status set_writer(const std::string& volume_id, const WriterRecord& writer);

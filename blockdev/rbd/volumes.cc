@@ -55,6 +55,7 @@ Result<RbdVolumes::Session> RbdVolumes::connect(std::shared_ptr<ceph::Cluster> c
   TRY_ASSIGN(made.link, Link::open(pool_, std::move(cluster)));
   made.records = std::make_shared<Records>(made.link);
   TRY(made.records->open());
+  (void)made.link->look_for_room();
   TRY_ASSIGN(made.bulletin, Bulletin::open(made.link, [this] { on_news(); }));
   return made;
 }
@@ -164,9 +165,13 @@ Status RbdVolumes::make_room_for(const Session& at, const Metadata& wanted) {
 
 Status RbdVolumes::make_image(const Session& at, const Metadata& metadata) {
   const RbdFunctions& api = at.link->api();
+  TRY_ASSIGN(const std::string data_pool, at.link->pool_for_data());
   rbd_image_options_t options = nullptr;
   api.image_options_create(&options);
   int result = api.image_options_set_uint64(options, RBD_IMAGE_OPTION_FEATURES, kVolumeFeatures);
+  if (result >= 0 && !data_pool.empty()) {
+    result = api.image_options_set_string(options, RBD_IMAGE_OPTION_DATA_POOL, data_pool.c_str());
+  }
   const auto make = [&] {
     return api.create4(at.link->handle(), metadata.name.c_str(), metadata.size_bytes, options);
   };
@@ -242,6 +247,7 @@ Status RbdVolumes::remove(const ClusterVolume& volume) {
   TRY_ASSIGN(const std::string name, name_to_remove(at, volume));
   TRY(at.records->remove(volume));
   if (!name.empty()) {
+    // Frees the name at once. A full pool refuses that; the image is removed all the same.
     const std::string removed = std::string(kRemovedImage) + volume.metadata.id;
     at.link->note(at.link->api().rename(at.link->handle(), name.c_str(), removed.c_str()));
     const std::lock_guard lock(mutex_);
@@ -282,6 +288,8 @@ Status RbdVolumes::resize(const ClusterVolume& volume, uint64_t size_bytes) {
   const Session at = session();
   TRY_ASSIGN(const auto image, open_to_change(volume, true));
   TRY_ASSIGN(const uint64_t size, image->size());
+  // In a full pool the image would grow, and lose its map of objects for good.
+  if (size < size_bytes) TRY(at.link->look_for_room());
   if (size < size_bytes) TRY(image->grow(size_bytes));
   Metadata grown = volume.metadata;
   grown.size_bytes = size_bytes;
@@ -307,6 +315,7 @@ Result<std::unique_ptr<volume::ClusterDisk>> RbdVolumes::open(const ClusterVolum
     opened = Image::open(link, volume.image);
   }
   TRY_ASSIGN(std::unique_ptr<Image> image, std::move(opened));
+  link->note_drives_full(session().link->drives_full());
   TRY(enter_as_user(session(), volume.metadata.id, *image));
   // Over the same link: once that is fenced, the row of the next writer is safe from it.
   return RbdDisk::open(std::move(image), std::make_shared<Records>(link), volume.metadata, peers());

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <map>
 #include <memory>
@@ -103,7 +104,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   void renew_session();
   void look_for_writers(const Session& at, const Records::List& known);
   void measure_some(const Session& at, std::vector<volume::ClusterVolume> volumes);
-  void remove_images(const Session& at);
+  void remove_images(const Session& at, const Records::List& known);
 
   const std::string pool_;
   DiskLinks disk_links_;
@@ -120,8 +121,9 @@ class RbdVolumes final : public volume::ClusterVolumes {
   std::set<std::string> missing_;              // ids of volumes without an image; under mutex_
   std::set<uint64_t> dead_;                    // clients that had volumes open; under mutex_
   std::string last_measured_;                  // the thread's
-  std::mutex calling_;                         // held while changed_ is called
-  std::function<void()> changed_;              // under calling_
+  std::chrono::steady_clock::time_point removals_since_;  // the thread's: images wait since
+  std::mutex calling_;                                    // held while changed_ is called
+  std::function<void()> changed_;                         // under calling_
   std::thread thread_;
 };
 

@@ -15,10 +15,36 @@ constexpr std::chrono::seconds kLookInDoubt{1};
 constexpr std::chrono::seconds kMeasure{30};
 constexpr size_t kMeasuredAtOnce = 16;
 
+// Whether it is gone.
+bool remove_image(const std::shared_ptr<Link>& link, const std::string& id, std::string name,
+                  const std::string& volume_id) {
+  const RbdFunctions& api = link->api();
+  const std::string hidden = std::string(kRemovedImage) + volume_id;
+  // One that is half removed has no name to open it by, and no snapshots.
+  if (const auto image = Image::open_by_name(link, name); image.ok()) {
+    const auto found = (*image)->id();
+    if (!found.ok() || *found != id) return false;
+    const auto kept = (*image)->snapshots();
+    for (const auto& one : kept.ok() ? *kept : std::vector<volume::ClusterSnapshot>()) {
+      (void)(*image)->remove_snapshot(one.name);
+    }
+    // librbd removes by name, so it gets one that no new volume takes. A pool that is too full for
+    // that refuses new volumes too.
+    const int renamed =
+        name == hidden ? 0 : api.rename(link->handle(), name.c_str(), hidden.c_str());
+    if (renamed < 0 && renamed != -ENOSPC && renamed != -EDQUOT) return false;
+    if (renamed >= 0) name = hidden;
+  } else if (image.error().code != Code::kNotFound) {
+    return false;
+  }
+  return api.remove(link->handle(), name.c_str()) >= 0;
+}
+
 }  // namespace
 
 void RbdVolumes::run() {
   auto measured = std::chrono::steady_clock::now() - kMeasure;
+  auto looked = std::chrono::steady_clock::now();
   std::unique_lock lock(mutex_);
   while (!ends_) {
     const bool tell = std::exchange(tell_, false);
@@ -32,8 +58,13 @@ void RbdVolumes::run() {
       if (changed_) changed_();
     }
     if (tell) at.bulletin->tell();
-    remove_images(at);
+    if (std::chrono::steady_clock::now() - looked >= kLook) {
+      looked = std::chrono::steady_clock::now();
+      (void)at.link->look_for_room();
+    }
+    disk_links_.note_drives_full(at.link->drives_full());
     if (auto known = at.records->list(); known.ok()) {
+      remove_images(at, *known);
       look_for_writers(at, *known);
       const auto now = std::chrono::steady_clock::now();
       if (news || tell || now - measured >= kMeasure) {
@@ -159,11 +190,15 @@ void RbdVolumes::measure_some(const Session& at, std::vector<volume::ClusterVolu
   }
 }
 
-void RbdVolumes::remove_images(const Session& at) {
+// Who has removed a volume removes its image; the others do when that takes long.
+void RbdVolumes::remove_images(const Session& at, const Records::List& known) {
+  const auto now = std::chrono::steady_clock::now();
+  if (known.removed.empty()) removals_since_ = now;
   {
     const std::lock_guard lock(mutex_);
-    if (!std::exchange(removed_, false)) return;
+    if (!std::exchange(removed_, false) && now - removals_since_ < kMeasure) return;
   }
+  removals_since_ = now;
   const RbdFunctions& api = at.link->api();
   size_t count = 256;
   std::vector<rbd_image_spec_t> images(count);
@@ -173,20 +208,21 @@ void RbdVolumes::remove_images(const Session& at) {
     result = api.list2(at.link->handle(), images.data(), &count);
   }
   if (result < 0) return at.link->note(result);
+  std::map<std::string, std::string> gone = known.removed;
   bool again = false;
   for (size_t i = 0; i < count; ++i) {
     const std::string name = images[i].name;
-    if (!name.starts_with(kRemovedImage)) continue;
-    const auto needed = at.records->has(name.substr(kRemovedImage.size()));
-    if (!needed.ok() || *needed) continue;
-    if (const auto image = Image::open_by_name(at.link, name); image.ok()) {
-      const auto kept = (*image)->snapshots();
-      for (const auto& one : kept.ok() ? *kept : std::vector<volume::ClusterSnapshot>()) {
-        (void)(*image)->remove_snapshot(one.name);
-      }
-    }
-    again = api.remove(at.link->handle(), name.c_str()) < 0 || again;
+    const auto row = known.removed.find(images[i].id);
+    // Older gateways only rename the image.
+    if (row == known.removed.end() && !name.starts_with(kRemovedImage)) continue;
+    const std::string volume_id =
+        row == known.removed.end() ? name.substr(kRemovedImage.size()) : row->second;
+    const auto needed = at.records->has(volume_id);
+    if (needed.ok() && (*needed || remove_image(at.link, images[i].id, name, volume_id))) continue;
+    gone.erase(images[i].id);
+    again = true;
   }
+  for (const auto& [image, volume_id] : gone) (void)at.records->forget(volume_id);
   api.image_spec_list_cleanup(images.data(), count);
   const std::lock_guard lock(mutex_);
   removed_ = removed_ || again;

@@ -12,12 +12,19 @@
 
 namespace strata::ceph {
 
+// Where the object is, and what a full pool means to it.
+enum class Kept : uint8_t {
+  kAsRecord,        // in the connection's pool; written there even if that is full
+  kAsData,          // in the same pool, which refuses it when it is full
+  kAsDataElsewhere  // in the data pool, which the connection has opened; refused likewise
+};
+
 // co_await it once: 0 or more, or -errno. The object's name, the operation and all buffers that it
 // names outlive the wait.
 class Call {
  public:
-  Call(std::shared_ptr<PoolConnection> connection, const std::string& object) noexcept
-      : connection_(std::move(connection)), api_(connection_->api), object_(object) {}
+  Call(std::shared_ptr<PoolConnection> connection, const std::string& object, Kept kept) noexcept
+      : connection_(std::move(connection)), api_(connection_->api), object_(object), kept_(kept) {}
   Call(const Call&) = delete;
   Call& operator=(const Call&) = delete;
   virtual ~Call() = default;
@@ -28,9 +35,13 @@ class Call {
 
  protected:
   [[nodiscard]] virtual int begin(rados_completion_t completion) = 0;
+  [[nodiscard]] rados_ioctx_t handle() const noexcept {
+    return kept_ == Kept::kAsDataElsewhere ? connection_->data_handle.load() : connection_->handle;
+  }
   const std::shared_ptr<PoolConnection> connection_;
   const RadosFunctions& api_;
   const std::string& object_;
+  const Kept kept_;
 
  private:
   static void done(rados_completion_t completion, void* call);
@@ -42,14 +53,14 @@ class Call {
 class WriteCall final : public Call {
  public:
   WriteCall(std::shared_ptr<PoolConnection> connection, const std::string& object,
-            rados_write_op_t op) noexcept
-      : Call(std::move(connection), object), op_(op) {}
+            rados_write_op_t op, Kept kept) noexcept
+      : Call(std::move(connection), object, kept), op_(op) {}
 
  private:
   [[nodiscard]] int begin(rados_completion_t completion) override {
-    // A full pool refuses it; without the flag it would wait for room.
-    return api_.aio_write_op_operate(op_, connection_->handle, completion, object_.c_str(), nullptr,
-                                     LIBRADOS_OPERATION_FULL_TRY);
+    return api_.aio_write_op_operate(
+        op_, handle(), completion, object_.c_str(), nullptr,
+        kept_ == Kept::kAsRecord ? kEvenIfFull : LIBRADOS_OPERATION_FULL_TRY);
   }
   rados_write_op_t op_;
 };
@@ -57,12 +68,12 @@ class WriteCall final : public Call {
 class ReadCall final : public Call {
  public:
   ReadCall(std::shared_ptr<PoolConnection> connection, const std::string& object,
-           rados_read_op_t op) noexcept
-      : Call(std::move(connection), object), op_(op) {}
+           rados_read_op_t op, Kept kept) noexcept
+      : Call(std::move(connection), object, kept), op_(op) {}
 
  private:
   [[nodiscard]] int begin(rados_completion_t completion) override {
-    return api_.aio_read_op_operate(op_, connection_->handle, completion, object_.c_str(), 0);
+    return api_.aio_read_op_operate(op_, handle(), completion, object_.c_str(), 0);
   }
   rados_read_op_t op_;
 };

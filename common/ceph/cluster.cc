@@ -65,6 +65,7 @@ PoolConnection::PoolConnection(std::shared_ptr<Cluster> its_cluster, rados_ioctx
     : cluster(std::move(its_cluster)), api(cluster->api()), handle(its_handle) {}
 
 PoolConnection::~PoolConnection() {
+  if (data_handle != nullptr) api.ioctx_destroy(data_handle.load());
   api.ioctx_destroy(handle);
 }
 
@@ -110,10 +111,8 @@ Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds patience)
   api->conf_parse_env(handle, nullptr);
   const std::string seconds = std::to_string(kConnectMax.count());
   api->conf_set(handle, "client_mount_timeout", seconds.c_str());
-  if (patience.count() > 0) {
-    set_if_none(*api, handle, "rados_osd_op_timeout", patience);
-    set_if_none(*api, handle, "rados_mon_op_timeout", std::min(patience, kMonitorPatience));
-  }
+  if (patience.count() > 0) set_if_none(*api, handle, "rados_osd_op_timeout", patience);
+  set_if_none(*api, handle, "rados_mon_op_timeout", kMonitorPatience);
   error = api->connect(handle);
   if (error < 0) return not_connected(error, user);
   TRY_ASSIGN(const std::string address, cluster->address());
@@ -125,7 +124,7 @@ Cluster::~Cluster() {
   api_.shutdown(handle_);
 }
 
-Result<std::unique_ptr<Pool>> Cluster::open_pool(const std::string& name, const std::string& room) {
+Result<rados_ioctx_t> Cluster::open_handle(const std::string& name, const std::string& room) {
   rados_ioctx_t handle = nullptr;
   const int error = api_.ioctx_create(handle_, name.c_str(), &handle);
   if (error == -ENOENT) {
@@ -136,6 +135,12 @@ Result<std::unique_ptr<Pool>> Cluster::open_pool(const std::string& name, const 
   }
   if (error < 0) return errno_error(-error, fmt::format("opening the pool {}", name));
   if (!room.empty()) api_.ioctx_set_namespace(handle, room.c_str());
+  api_.set_pool_full_try(handle);
+  return handle;
+}
+
+Result<std::unique_ptr<Pool>> Cluster::open_pool(const std::string& name, const std::string& room) {
+  TRY_ASSIGN(rados_ioctx_t handle, open_handle(name, room));
   auto connection = std::make_shared<PoolConnection>(shared_from_this(), handle);
   return std::unique_ptr<Pool>(new Pool(name, std::move(connection)));
 }

@@ -1,5 +1,8 @@
 // Cluster: a connection to a Ceph cluster, and its pools.
 //
+// A full pool never makes an operation wait. Ceph refuses one that would make an object, or make
+// one longer, with ENOSPC or EDQUOT; all others go on, changes of attributes and entries too.
+//
 // Thread rule: every method from any thread. Those that return a Result ask the monitors and block
 // for some milliseconds, or until kConnectMax where no monitor answers.
 #pragma once
@@ -19,6 +22,8 @@
 namespace strata::ceph {
 
 inline constexpr std::chrono::seconds kConnectMax{30};
+// For a write that is carried out in a full pool too: the little that is needed to go on serving.
+inline constexpr int kEvenIfFull = LIBRADOS_OPERATION_FULL_TRY | LIBRADOS_OPERATION_FULL_FORCE;
 
 class Cluster;
 
@@ -32,6 +37,8 @@ struct PoolConnection {
   const std::shared_ptr<Cluster> cluster;
   const RadosFunctions& api;
   const rados_ioctx_t handle;
+  // Of the pool's data pool, once that has been opened (data_pool.h).
+  std::atomic<rados_ioctx_t> data_handle{nullptr};
   // The cluster has refused this client, because another one has fenced it.
   std::atomic<bool> fenced{false};
   // Whether the last operation got an answer in time.
@@ -83,6 +90,8 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
   // kNotFound, saying how to make it, if there is no such pool. room: a namespace, or empty.
   [[nodiscard]] Result<std::unique_ptr<Pool>> open_pool(const std::string& name,
                                                         const std::string& room = {});
+  // The same for one who ends the handle.
+  [[nodiscard]] Result<rados_ioctx_t> open_handle(const std::string& name, const std::string& room);
 
   // Of this connection: what others may keep away with `fence`, and a number that no other client
   // of the cluster has.

@@ -1,5 +1,8 @@
 #include "common/ceph/health.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace strata::ceph {
@@ -36,8 +39,7 @@ Result<Health> parse_health(const std::string& answer) {
   const Json state = member(status, "health");
   health.state = text(state, "status");
   const Json checks = member(state, "checks");
-  for (const auto& [name, check] : checks.items()) {
-    health.something_full = health.something_full || name == "OSD_FULL" || name == "POOL_FULL";
+  for (const Json& check : checks) {
     if (member(check, "muted") == Json(true)) continue;
     if (!health.findings.empty()) health.findings += "; ";
     health.findings += text(member(check, "summary"), "message");
@@ -54,43 +56,67 @@ Result<Health> ask_health(Cluster& cluster) {
   return parse_health(answer);
 }
 
-Result<Space> parse_space(const std::string& answer, const std::string& pool) {
+Result<Spaces> parse_spaces(const std::string& answer) {
   TRY_ASSIGN(const Json usage, parse(answer));
   const Json pools = member(usage, "pools");
-  for (const auto& one : pools) {
-    if (text(one, "name") != pool) continue;
+  Spaces spaces;
+  for (const Json& one : pools) {
     const Json numbers = member(one, "stats");
-    return Space{number(numbers, "stored"), number(numbers, "max_avail")};
+    spaces[text(one, "name")] = Space{number(numbers, "stored"), number(numbers, "max_avail")};
   }
-  return Error(Code::kNotFound, "the cluster says nothing of the pool " + pool);
+  return spaces;
 }
 
-Result<Space> ask_space(Cluster& cluster, const std::string& pool) {
+Result<Spaces> ask_spaces(Cluster& cluster) {
   TRY_ASSIGN(const std::string answer,
              cluster.ask_monitor(R"({"prefix": "df", "format": "json"})"));
-  return parse_space(answer, pool);
+  return parse_spaces(answer);
 }
 
-Result<bool> parse_full(const std::string& answer, const std::string& pool) {
-  const Json pools = Json::parse(answer, nullptr, false);
-  if (!pools.is_array()) {
+Result<Pools> parse_pools(const std::string& answer) {
+  constexpr uint64_t kErasureType = 3;
+  const Json list = Json::parse(answer, nullptr, false);
+  if (!list.is_array()) {
     return Error(Code::kInternal, "a Ceph monitor's list of pools is not what was expected");
   }
-  for (const Json& one : pools) {
-    if (text(one, "pool_name") != pool) continue;
+  Pools pools;
+  for (const Json& one : list) {
     // "hashpspool,full,full_quota"
     const std::string flags = "," + text(one, "flags_names") + ",";
-    return flags.find(",full,") != std::string::npos ||
-           flags.find(",full_quota,") != std::string::npos;
+    PoolFacts& facts = pools[text(one, "pool_name")];
+    facts.quota_used = flags.find(",full_quota,") != std::string::npos;
+    facts.full = facts.quota_used || flags.find(",full,") != std::string::npos;
+    facts.erasure_coded = number(one, "type") == kErasureType;
+    facts.overwrites = !facts.erasure_coded || flags.find(",ec_overwrites,") != std::string::npos;
+    facts.size = static_cast<uint32_t>(number(one, "size"));
+    facts.min_size = static_cast<uint32_t>(number(one, "min_size"));
+    facts.quota_bytes = number(one, "quota_max_bytes");
   }
-  return Error(Code::kNotFound, "the cluster has no pool " + pool);
+  return pools;
 }
 
-Result<bool> ask_full(Cluster& cluster, const std::string& pool) {
+Result<Pools> ask_pools(Cluster& cluster) {
   TRY_ASSIGN(
       const std::string answer,
       cluster.ask_monitor(R"({"prefix": "osd pool ls", "detail": "detail", "format": "json"})"));
-  return parse_full(answer, pool);
+  return parse_pools(answer);
+}
+
+uint64_t room_left(const PoolFacts& facts, const Space& space) noexcept {
+  if (facts.full) return 0;
+  if (facts.quota_bytes == 0) return space.available_bytes;
+  return std::min(space.available_bytes,
+                  facts.quota_bytes - std::min(facts.quota_bytes, space.stored_bytes));
+}
+
+Status check_replicated(Cluster& cluster, const std::string& pool, std::string_view advice) {
+  // Without an answer, the first use of the pool tells.
+  Result<Pools> pools = ask_pools(cluster);
+  if (!pools.ok() || !(*pools)[pool].erasure_coded) return {};
+  return Error(Code::kInvalidArgument,
+               fmt::format("the pool {} is erasure-coded, and Ceph keeps only data in such a pool, "
+                           "no index: {}",
+                           pool, advice));
 }
 
 }  // namespace strata::ceph

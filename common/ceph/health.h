@@ -3,16 +3,17 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
+#include <string_view>
 
 #include "common/ceph/cluster.h"
 
 namespace strata::ceph {
 
 struct Health {
-  std::string state;            // "HEALTH_OK", "HEALTH_WARN", "HEALTH_ERR"
-  std::string findings;         // the reasons, "; " between them
-  bool something_full = false;  // a drive or a pool takes no new data
+  std::string state;     // "HEALTH_OK", "HEALTH_WARN", "HEALTH_ERR"
+  std::string findings;  // the reasons, "; " between them
   uint64_t osds = 0;
   uint64_t osds_up = 0;
 };
@@ -23,12 +24,28 @@ struct Space {
   uint64_t stored_bytes = 0;     // in the pool, one copy counted
   uint64_t available_bytes = 0;  // that the pool can still take, one copy counted
 };
-[[nodiscard]] Result<Space> ask_space(Cluster& cluster, const std::string& pool);
-[[nodiscard]] Result<Space> parse_space(const std::string& answer, const std::string& pool);
+// By the pools' names. One that was made seconds ago may be missing.
+using Spaces = std::map<std::string, Space>;
+[[nodiscard]] Result<Spaces> ask_spaces(Cluster& cluster);
+[[nodiscard]] Result<Spaces> parse_spaces(const std::string& answer);
 
-// Whether the cluster refuses new data for the pool: a drive is full, or the pool's quota is used
-// up.
-[[nodiscard]] Result<bool> ask_full(Cluster& cluster, const std::string& pool);
-[[nodiscard]] Result<bool> parse_full(const std::string& answer, const std::string& pool);
+struct PoolFacts {
+  bool full = false;        // it takes no new data: a drive is full, or its quota is used up
+  bool quota_used = false;  // of bytes or of objects
+  bool erasure_coded = false;
+  bool overwrites = true;  // parts of objects can be written, as RBD needs
+  uint32_t size = 0;       // copies, or chunks
+  uint32_t min_size = 0;
+  uint64_t quota_bytes = 0;  // 0: none
+};
+using Pools = std::map<std::string, PoolFacts>;
+[[nodiscard]] Result<Pools> ask_pools(Cluster& cluster);
+[[nodiscard]] Result<Pools> parse_pools(const std::string& answer);
+
+// What the pool can still take, its quota counted.
+[[nodiscard]] uint64_t room_left(const PoolFacts& facts, const Space& space) noexcept;
+// kInvalidArgument, with the advice, for an erasure-coded pool: its objects have no entries.
+[[nodiscard]] Status check_replicated(Cluster& cluster, const std::string& pool,
+                                      std::string_view advice);
 
 }  // namespace strata::ceph

@@ -38,8 +38,8 @@ Library::Symbol Library::find(std::initializer_list<const char*> names) {
 Status Library::complete() const {
   if (missing_.empty()) return {};
   return Error(Code::kUnsupported,
-               fmt::format("Ceph's library {} is too old, it has no {}: Strata needs Ceph 15 "
-                           "(Octopus) or later",
+               fmt::format("Ceph's library {} is too old, it has no {}: Strata needs Ceph 16 "
+                           "(Pacific) or later",
                            file_, missing_));
 }
 

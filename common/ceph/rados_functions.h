@@ -1,7 +1,7 @@
 // The functions of librados that Strata calls, with the types of Ceph's own header.
 //
 // The library is loaded when a cluster is first used, and never linked. So the program starts
-// without it, and one build works with every release since Octopus (2020).
+// without it, and one build works with every release since Pacific (16, of 2021).
 #pragma once
 
 #ifndef STRATA_WITHOUT_CEPH
@@ -32,6 +32,8 @@ struct RadosFunctions {
   CEPH_FUNCTION(rados, ioctx_create);
   CEPH_FUNCTION(rados, ioctx_destroy);
   CEPH_FUNCTION(rados, ioctx_set_namespace);
+  CEPH_FUNCTION(rados, set_pool_full_try);
+  CEPH_FUNCTION(rados, getxattr);
 
   CEPH_FUNCTION(rados, aio_create_completion2);
   CEPH_FUNCTION(rados, aio_release);

@@ -8,6 +8,7 @@
 #include "common/base/log.h"
 #include "common/digest/checksum.h"
 #include "objstore/cluster/blob_writer.h"
+#include "objstore/cluster/data_pool.h"
 #include "objstore/cluster/entries.h"
 #include "objstore/cluster/operations.h"
 
@@ -95,6 +96,7 @@ async::detail::Detached read_piece(Core& core, std::shared_ptr<ceph::PoolConnect
   Status outcome;
   {
     ReadOp op(std::move(connection));
+    op.kept(how_kept(blob));
     op.read_bytes(piece->offset, piece->buffer.bytes().first(piece->length));
     op.read_attributes();
     const int answer = co_await op.run(object);
@@ -113,9 +115,10 @@ async::detail::Detached read_piece(Core& core, std::shared_ptr<ceph::PoolConnect
 
 class StripeSource final : public async::ByteSource {
  public:
-  StripeSource(Core& core, const replica::BlobRef& blob, uint64_t offset, uint64_t length)
+  StripeSource(Core& core, std::shared_ptr<ceph::PoolConnection> connection,
+               const replica::BlobRef& blob, uint64_t offset, uint64_t length)
       : core_(core),
-        connection_(core.pool->now()),
+        connection_(std::move(connection)),
         blob_(blob),
         asked_(offset),
         position_(offset),
@@ -199,7 +202,9 @@ async::Task<Result<std::unique_ptr<async::ByteSource>>> read_body(Core& core, ui
     co_return std::unique_ptr<async::ByteSource>(
         std::make_unique<OwnedSource>(std::move(bytes), offset, length));
   }
-  auto source = std::make_unique<StripeSource>(core, blob, offset, length);
+  const std::shared_ptr<ceph::PoolConnection> connection = core.pool->now();
+  CO_TRY(co_await reach_body(core, connection, blob.id));
+  auto source = std::make_unique<StripeSource>(core, connection, blob, offset, length);
   CO_TRY(co_await source->fill());
   co_return std::unique_ptr<async::ByteSource>(std::move(source));
 }

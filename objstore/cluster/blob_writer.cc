@@ -6,6 +6,7 @@
 #include "common/async/take_memory.h"
 #include "common/base/log.h"
 #include "common/digest/checksum.h"
+#include "objstore/cluster/data_pool.h"
 #include "objstore/cluster/operations.h"
 
 namespace strata::cluster {
@@ -115,6 +116,7 @@ async::detail::Detached BodyWriter::write_stripe(std::shared_ptr<ceph::PoolConne
   int answer = 0;
   {
     WriteOp op(std::move(connection));
+    op.kept(how_kept(body->blob));
     op.write(stripe->bytes);
     op.set_attribute(kSumsAttribute, block_sums(object, stripe->bytes));
     answer = co_await op.run(std::move(object));
@@ -149,8 +151,10 @@ async::Task<Status> BodyWriter::await_first() {
   auto& seen = first->seen;
   const int answer = co_await written;
   (void)co_await seen;
-  if (answer < 0) co_return cluster_error(answer, "writing a body");
-  co_return Status();
+  if (answer >= 0) co_return Status();
+  Error failed = cluster_error(answer, "writing a body");
+  if (failed.code == Code::kNoSpace) core_.full = true;
+  co_return std::move(failed);
 }
 
 async::Task<Result<replica::BlobRef>> BodyWriter::finish() {

@@ -1,28 +1,59 @@
 #include "objstore/cluster/cluster_status.h"
 
+#include <algorithm>
+
 #include "common/base/thread.h"
 #include "common/ceph/health.h"
+#include "objstore/cluster/data_pool.h"
+#include "objstore/cluster/notify.h"
 #include "objstore/cluster/operations.h"
 
 namespace strata::cluster {
 namespace {
 
-constexpr std::chrono::seconds kLookEvery{5};
-constexpr uint64_t kGatewaysMax = 1000;
+// While no room is known the cluster is asked every time, so that room is used soon.
+constexpr std::chrono::seconds kStatusTick{1};
+constexpr int kTicksToLook = 5;
+constexpr NotifyPatience kCountedWithin{std::chrono::seconds(1), std::chrono::seconds(10)};
+
+void mark_full(replica::DriveStatus& pool) {
+  if (std::exchange(pool.full, true)) return;
+  pool.state += "; full: new data is refused, reads and deletes go on";
+  pool.available_bytes = 0;
+}
+
+replica::DriveStatus pool_status(const std::string& name, const ceph::PoolFacts& facts,
+                                 const ceph::Space& space) {
+  replica::DriveStatus pool;
+  pool.path = "ceph:" + name;
+  pool.id = name;
+  pool.in_service = true;
+  pool.state = facts.erasure_coded ? "erasure-coded" : "replicated";
+  pool.available_bytes = ceph::room_left(facts, space);
+  pool.capacity_bytes = space.stored_bytes + pool.available_bytes;
+  if (facts.full) mark_full(pool);
+  return pool;
+}
 
 }  // namespace
 
 Status StatusWatch::start() {
   look();
-  TRY_ASSIGN(thread_, start_thread("cluster-status", [this] {
-               std::unique_lock lock(mutex_);
-               while (!stopped_.wait_for(lock, kLookEvery, [this] { return stopping_; })) {
-                 lock.unlock();
-                 look();
-                 lock.lock();
-               }
-             }));
+  TRY_ASSIGN(thread_, start_thread("cluster-status", [this] { run(); }));
   return {};
+}
+
+void StatusWatch::run() {
+  int ticks = 0;
+  std::unique_lock lock(mutex_);
+  while (!stopped_.wait_for(lock, kStatusTick, [this] { return stopping_; })) {
+    const bool has_room = !core_.full && seen_.status.cluster->available_bytes > 0;
+    if (++ticks < kTicksToLook && has_room) continue;
+    ticks = 0;
+    lock.unlock();
+    look();
+    lock.lock();
+  }
 }
 
 void StatusWatch::stop() {
@@ -34,51 +65,90 @@ void StatusWatch::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
+// One that was killed stays registered for a while, so those are counted that answer. Nobody is
+// cut off for being silent here.
 async::Task<Status> StatusWatch::count_gateways(uint64_t& gateways) {
   ReadOp op(*core_.pool);
-  op.read_after(std::string(), std::string(), kGatewaysMax);
+  op.read_names_after(std::string(), 2);
   const int answer = co_await op.run(Line::kObject);
   if (answer < 0) co_return cluster_error(answer, "counting the gateways");
-  gateways = op.after.size();
+  gateways = 1;
+  if (op.after.size() < 2) co_return Status();
+  std::string object = Line::kObject;
+  std::string topic = "count";
+  CO_TRY_ASSIGN(const Replies replies, co_await notify(core_.pool->now(), std::move(object),
+                                                       std::move(topic), kCountedWithin));
+  gateways = replies.answers.size() + (replies.answers.contains(core_.line.number()) ? 0 : 1);
   co_return Status();
 }
 
 void StatusWatch::look() {
-  replica::ClusterStatus next;
-  next.name = "ceph:" + core_.pool->name();
+  // What cannot be learnt now stays as it was. Only this thread changes it.
+  Seen next = seen_;
+  if (!next.status.cluster) next.status.cluster.emplace().name = "ceph:" + core_.pool->name();
+  replica::ClusterStatus& cluster = *next.status.cluster;
+  cluster.state = "no answer";
+  cluster.drives_up = 0;
   const std::shared_ptr<ceph::PoolConnection> connection = core_.pool->now();
-  if (const Status asked = ask(*connection->cluster, next); !asked.ok()) {
-    next.state = "no answer";
-    next.findings = asked.error().message;
+  if (const Status asked = ask(*connection, next); !asked.ok()) {
+    cluster.findings = asked.error().message;
   }
   // Drives go on for a while without a monitor.
-  next.serves = connection->answers;
+  cluster.serves = connection->answers;
   const std::lock_guard lock(mutex_);
-  status_ = std::move(next);
+  seen_ = std::move(next);
 }
 
-Status StatusWatch::ask(ceph::Cluster& cluster, replica::ClusterStatus& next) {
-  const std::string& pool = core_.pool->name();
-  TRY_ASSIGN(const ceph::Health health, ceph::ask_health(cluster));
-  next.state = health.state;
-  next.findings = health.findings;
-  next.drives = health.osds;
-  next.drives_up = health.osds_up;
-  if (health.something_full) {
-    TRY_ASSIGN(core_.full, ceph::ask_full(cluster, pool));
-  } else {
-    core_.full = false;
+Status StatusWatch::ask(ceph::PoolConnection& connection, Seen& next) {
+  replica::ClusterStatus& cluster = *next.status.cluster;
+  TRY_ASSIGN(const ceph::Health health, ceph::ask_health(*connection.cluster));
+  cluster.state = health.state;
+  cluster.findings = health.findings;
+  cluster.drives = health.osds;
+  cluster.drives_up = health.osds_up;
+  // First, as it notes whether the cluster's drives answer.
+  TRY(core_.run(count_gateways(cluster.gateways)));
+  return ask_pools(connection, next);
+}
+
+Status StatusWatch::ask_pools(ceph::PoolConnection& connection, Seen& next) {
+  TRY_ASSIGN(const ceph::Pools pools, ceph::ask_pools(*connection.cluster));
+  TRY_ASSIGN(ceph::Spaces spaces, ceph::ask_spaces(*connection.cluster));
+  TRY_ASSIGN(std::string data_pool, find_data_pool(core_, connection));
+  std::vector<std::string> names = {core_.pool->name()};
+  if (!data_pool.empty()) names.push_back(std::move(data_pool));
+  const size_t body_pool = names.size() - 1;
+  if (pools.contains(volume_pool_) && std::ranges::count(names, volume_pool_) == 0) {
+    names.push_back(volume_pool_);
   }
-  TRY_ASSIGN(const ceph::Space space, ceph::ask_space(cluster, pool));
-  next.stored_bytes = space.stored_bytes;
-  next.available_bytes = space.available_bytes;
-  return core_.run(count_gateways(next.gateways));
+  std::vector<replica::DriveStatus> shown;
+  uint64_t stored_bytes = 0;
+  for (const std::string& name : names) {
+    const auto facts = pools.find(name);
+    if (facts == pools.end()) return Error(Code::kIo, "the cluster has no pool " + name);
+    if (shown.size() <= body_pool) stored_bytes += spaces[name].stored_bytes;
+    shown.push_back(pool_status(name, facts->second, spaces[name]));
+  }
+  const bool full = shown.front().full || shown[body_pool].full;
+  core_.full = full;
+  next.status.replicas = pools.at(names.front()).size;
+  next.status.write_quorum = pools.at(names.front()).min_size;
+  next.status.cluster->stored_bytes = stored_bytes;
+  next.status.cluster->available_bytes = full ? 0 : shown[body_pool].available_bytes;
+  next.status.drives = std::move(shown);
+  next.body_pool = body_pool;
+  return {};
 }
 
-replica::ClusterStatus StatusWatch::now() const {
+replica::StoreStatus StatusWatch::now() const {
   const std::lock_guard lock(mutex_);
-  replica::ClusterStatus status = status_;
-  status.serves = status.serves && core_.line.serves();
+  replica::StoreStatus status = seen_.status;
+  status.cluster->serves = status.cluster->serves && core_.line.serves();
+  // A body was refused since the last look.
+  if (core_.full && !status.drives.empty() && !status.drives.front().full) {
+    mark_full(status.drives[seen_.body_pool]);
+    status.cluster->available_bytes = 0;
+  }
   return status;
 }
 

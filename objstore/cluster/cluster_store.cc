@@ -4,10 +4,12 @@
 
 #include <algorithm>
 
+#include "common/ceph/health.h"
 #include "objstore/cluster/blob_reader.h"
 #include "objstore/cluster/blob_writer.h"
 #include "objstore/cluster/cluster_status.h"
 #include "objstore/cluster/core.h"
+#include "objstore/cluster/data_pool.h"
 #include "objstore/cluster/entries.h"
 #include "objstore/cluster/merged_rows.h"
 #include "objstore/cluster/neighbourhood.h"
@@ -117,20 +119,26 @@ ClusterStore::ClusterStore(ClusterStoreOptions options, std::unique_ptr<Core> co
     : options_(std::move(options)),
       core_(std::move(core)),
       neighbours_(std::make_unique<Neighbourhood>(*core_)),
-      status_(std::make_unique<StatusWatch>(*core_)),
+      status_(std::make_unique<StatusWatch>(*core_, options_.volume_pool)),
       reclaimer_(std::make_unique<Reclaimer>(*core_)),
-      growth_(std::make_unique<ShardGrowth>(*core_, options_.shard_entries_max)) {}
+      growth_(std::make_unique<ShardGrowth>(*core_, options_.shard_entries_max)) {
+  answer_for_data_pool(core_->line);
+}
 
 Result<std::unique_ptr<ClusterStore>> ClusterStore::open(ClusterStoreOptions options,
                                                          async::BlockingPool& blocking,
                                                          const io::Clock& clock) {
   TRY_ASSIGN(std::unique_ptr<ceph::Pool> pool, open_pool(options.pool));
+  const std::string advice =
+      fmt::format("use a replicated pool with it: --store ceph:POOL --data-pool {}", options.pool);
+  TRY(ceph::check_replicated(pool->cluster(), options.pool, advice));
   TRY_ASSIGN(std::unique_ptr<async::LoopThread> thread, async::LoopThread::start("cluster"));
   auto core =
       std::make_unique<Core>(std::move(pool), blocking, std::move(thread), clock, options.memory);
   TRY(core->run(core->shards.open()));
   std::unique_ptr<ClusterStore> store(new ClusterStore(std::move(options), std::move(core)));
   TRY(store->core_->line.join());
+  TRY(settle_data_pool(*store->core_, store->options_.data_pool));
   TRY(store->status_->start());
   return store;
 }
@@ -217,16 +225,19 @@ Task<Result<std::vector<replica::Row>>> ClusterStore::scan(replica::ScanRequest 
 Task<Result<std::unique_ptr<replica::BlobWriter>>> ClusterStore::create_blob(
     std::string placement, std::optional<uint64_t> expected_bytes) {
   CO_TRY(core_->check_serves());
-  if (core_->full) {
-    co_return Error(Code::kNoSpace, "the Ceph cluster has no room left: see `ceph df`");
-  }
+  const bool small = expected_bytes && *expected_bytes <= kSmallBytesMax;
+  const bool own =
+      !options_.own_placements.empty() && placement.starts_with(options_.own_placements);
+  if (core_->full && !(small && own)) co_return no_room_error();
   // Before the name, which is only good together with the connection that it was made for.
   std::shared_ptr<ceph::PoolConnection> connection = core_->pool->now();
   replica::BlobId blob;
-  if (expected_bytes && *expected_bytes <= kSmallBytesMax) {
+  if (small) {
     blob = core_->names.next_small();
   } else {
     CO_TRY_ASSIGN(blob, co_await core_->names.next());
+    if (core_->has_data_pool) blob = for_data_pool(blob);
+    CO_TRY(co_await reach_body(*core_, connection, blob));
   }
   co_return std::unique_ptr<replica::BlobWriter>(std::make_unique<BodyWriter>(
       *core_, std::move(connection), hash_of(placement), blob, expected_bytes));
@@ -297,13 +308,12 @@ void ClusterStore::learn(bool was_new) noexcept {
 }
 
 std::unique_ptr<replica::ReadPin> ClusterStore::pin() {
-  return core_->pins.pin();
+  return core_->readers.pin();
 }
 
 replica::StoreStatus ClusterStore::status() const {
-  replica::StoreStatus status;
+  replica::StoreStatus status = status_->now();
   status.corrupt_found = core_->corrupt_found;
-  status.cluster = status_->now();
   return status;
 }
 

@@ -28,7 +28,13 @@ class StatusWatch;
 
 struct ClusterStoreOptions {
   std::string pool;
+  // For large bodies, from now on and for all gateways. Empty: as the pool has recorded it.
+  std::string data_pool{};
+  std::string volume_pool{};        // is shown in the status too; or empty
   MemoryAccount* memory = nullptr;  // for what requests hold; null: without a limit
+  // What the placements of the server's own records begin with. A full pool takes their small
+  // bodies: deleting a volume, for one, may have to change a record first. Empty: there are none.
+  std::string own_placements{};
   // A shard with more entries than this is divided; sooner where Ceph is set to warn sooner.
   uint64_t shard_entries_max = 60'000;
 };

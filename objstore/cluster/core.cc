@@ -3,15 +3,15 @@
 #include <fmt/format.h>
 
 #include "common/async/when_all.h"
+#include "common/ceph/data_pool.h"
 #include "common/codec/text.h"
+#include "objstore/cluster/data_pool.h"
 #include "objstore/cluster/operations.h"
 
 namespace strata::cluster {
 namespace {
 
 constexpr uint64_t kRemovedAtOnce = 16;
-// Apart from what else is in the pool, such as volumes.
-constexpr const char* kNamespace = "strata";
 // For drives that do not answer. Ceph replaces one that is down in some 25 seconds.
 constexpr std::chrono::seconds kPatience{30};
 
@@ -25,8 +25,11 @@ async::detail::Detached run_counted(replica::Background& background,
   background.leave();
 }
 
-async::Task<int> remove_stripe(const ceph::Pool& pool, std::string object) {
-  WriteOp op(pool);
+async::Task<int> remove_stripe(std::shared_ptr<ceph::PoolConnection> connection,
+                               replica::BlobId blob, uint64_t number) {
+  std::string object = stripe_object(blob, number);
+  WriteOp op(std::move(connection));
+  op.kept(how_kept(blob));
   op.remove_object();
   const int answer = co_await op.run(std::move(object));
   co_return answer;
@@ -50,7 +53,7 @@ Core::Core(std::unique_ptr<ceph::Pool> the_pool, async::BlockingPool& blocking_p
 
 Result<std::unique_ptr<ceph::Pool>> open_pool(const std::string& name) {
   TRY_ASSIGN(const std::shared_ptr<ceph::Cluster> cluster, ceph::Cluster::connect(kPatience));
-  return cluster->open_pool(name, kNamespace);
+  return cluster->open_pool(name, ceph::kStoreNamespace);
 }
 
 Status Core::check_serves() const {
@@ -73,11 +76,13 @@ std::string stripe_object(const replica::BlobId& blob, uint64_t number) {
 
 async::Task<Result<uint64_t>> remove_stripes(Core& core, replica::BlobId blob, uint64_t first,
                                              uint64_t last) {
+  const std::shared_ptr<ceph::PoolConnection> connection = core.pool->now();
+  CO_TRY(co_await reach_body(core, connection, blob));
   uint64_t removed = 0;
   for (; first < last; first += kRemovedAtOnce) {
     std::vector<async::Task<int>> removals;
     for (uint64_t i = first; i < std::min(last, first + kRemovedAtOnce); ++i) {
-      removals.push_back(remove_stripe(*core.pool, stripe_object(blob, i)));
+      removals.push_back(remove_stripe(connection, blob, i));
     }
     const std::vector<int> answers = co_await async::when_all(std::move(removals));
     for (const int answer : answers) {

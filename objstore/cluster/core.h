@@ -19,9 +19,9 @@
 #include "common/io/clock.h"
 #include "objstore/cluster/blob_names.h"
 #include "objstore/cluster/gateways.h"
+#include "objstore/cluster/readers.h"
 #include "objstore/cluster/shards.h"
 #include "objstore/replica/background.h"
-#include "objstore/replica/pins.h"
 #include "objstore/replica/store.h"
 
 namespace strata::cluster {
@@ -94,11 +94,12 @@ struct Core {
   MemoryAccount* const memory;  // or null
   std::atomic<uint64_t> last_sequence{0};
   Shards shards;
-  replica::PinBoard pins{[](const std::vector<replica::DroppedBlobs>&) {}};
+  Readers readers;
   NearBodies near;
   BufferPool pieces{kPieceBytes, 16};
   std::atomic<uint64_t> corrupt_found{0};
-  std::atomic<bool> full{false};  // the cluster takes no new data into the pool
+  std::atomic<bool> full{false};  // the cluster takes no new data into the pool or its data pool
+  std::atomic<bool> has_data_pool{false};  // as far as this gateway knows
   async::BlockingPool& blocking;
   replica::Background background;
   Line line;

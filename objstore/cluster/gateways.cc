@@ -29,6 +29,7 @@ constexpr Duration kLeaseSure = std::chrono::seconds(20);
 constexpr std::chrono::seconds kKeepEvery{1};
 constexpr Duration kRenewEvery = std::chrono::seconds(5);
 constexpr const char* kLockName = "strata";
+constexpr int kMakesMax = 4;  // of the object of one lease
 // Not "may renew": a lease that has run out may have been another one's meanwhile.
 constexpr uint8_t kMustRenew = 2;
 
@@ -354,7 +355,13 @@ async::Task<Result<std::unique_ptr<replica::Lease>>> Line::lease(std::string nam
   }
   const auto lock_it = [held] { return held->lock(0); };
   held->now_renewed();
-  const int answer = co_await ground_.blocking.run(lock_it);
+  int answer = co_await ground_.blocking.run(lock_it);
+  // A lock makes no object in a full pool. Another holder may remove the one that is made here.
+  for (int made = 0; answer == -ENOSPC || answer == -EDQUOT; ++made) {
+    if (made == kMakesMax) co_return Error(Code::kBusy, "others keep taking the lease " + name);
+    CO_TRY(co_await make_object(held->connection, held->object));
+    answer = co_await ground_.blocking.run(lock_it);
+  }
   if (answer == -EBUSY) co_return Error(Code::kBusy, "another gateway has the lease " + name);
   if (answer == -ETIMEDOUT) {
     // Not kBusy, after which the caller would go on waiting.

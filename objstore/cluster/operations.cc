@@ -5,8 +5,6 @@
 #include <cerrno>
 #include <future>
 
-#include "common/ceph/call.h"
-
 namespace strata::cluster {
 namespace {
 
@@ -40,7 +38,12 @@ Status run_on(async::EventLoop& loop, async::Task<Status> task) {
   return done.get_future().get();
 }
 
+Error no_room_error() {
+  return {Code::kNoSpace, "the Ceph pool is full: delete something, or see `ceph df detail`"};
+}
+
 Error cluster_error(int answer, std::string_view what) {
+  if (answer == -ENOSPC || answer == -EDQUOT) return no_room_error();
   if (answer == kAnswerCutOff) {
     return {Code::kClosed,
             "the other servers have cut this one off from the Ceph cluster, because it did not "
@@ -123,7 +126,7 @@ void WriteOp::add_entries() {
 
 async::Task<int> WriteOp::run(std::string object) {
   add_entries();
-  ceph::WriteCall call(std::move(connection_), object, op_);
+  ceph::WriteCall call(std::move(connection_), object, op_, kept_);
   const int answer = co_await call;
   co_return answer;
 }
@@ -187,7 +190,7 @@ void ReadOp::take_attributes(bool answered) {
 }
 
 async::Task<int> ReadOp::run(std::string object) {
-  ceph::ReadCall call(std::move(connection_), object, op_);
+  ceph::ReadCall call(std::move(connection_), object, op_, kept_);
   int answer = co_await call;
   const bool answered = answer >= 0;
   take(answered, named_rows_, named);

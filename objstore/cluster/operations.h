@@ -13,7 +13,7 @@
 #include "common/async/event_loop.h"
 #include "common/async/task.h"
 #include "common/base/bytes.h"
-#include "common/ceph/cluster.h"
+#include "common/ceph/call.h"
 
 namespace strata::cluster {
 
@@ -24,6 +24,8 @@ struct Entry {
 
 // What the cluster answers: 0 or more, or -errno.
 [[nodiscard]] Error cluster_error(int answer, std::string_view what);
+// For the client: the store takes no new data.
+[[nodiscard]] Error no_room_error();
 // No such object; a comparison did not hold; this client has been cut off.
 inline constexpr int kAnswerAbsent = -2;
 inline constexpr int kAnswerOther = -125;
@@ -39,6 +41,9 @@ class WriteOp {
   ~WriteOp();
   WriteOp(const WriteOp&) = delete;
   WriteOp& operator=(const WriteOp&) = delete;
+
+  // For what is no record, such as the objects of a body.
+  void kept(ceph::Kept how) noexcept { kept_ = how; }
 
   // Comparisons, in the order in which they are made: the first that fails is the answer.
   void require_object();
@@ -62,6 +67,7 @@ class WriteOp {
   std::shared_ptr<ceph::PoolConnection> connection_;
   const ceph::RadosFunctions& api_;
   rados_write_op_t op_;
+  ceph::Kept kept_ = ceph::Kept::kAsRecord;
   std::vector<Entry> set_;
   std::vector<std::string> erased_;
 };
@@ -74,6 +80,7 @@ class ReadOp {
   ReadOp(const ReadOp&) = delete;
   ReadOp& operator=(const ReadOp&) = delete;
 
+  void kept(ceph::Kept how) noexcept { kept_ = how; }
   // Each once at most.
   void read_named(std::vector<std::string> names);
   void read_after(const std::string& name, const std::string& start, uint64_t entries_max);
@@ -97,6 +104,7 @@ class ReadOp {
   std::shared_ptr<ceph::PoolConnection> connection_;
   const ceph::RadosFunctions& api_;
   rados_read_op_t op_;
+  ceph::Kept kept_ = ceph::Kept::kAsRecord;
   std::vector<std::string> names_;
   rados_omap_iter_t named_rows_ = nullptr;
   rados_omap_iter_t after_rows_ = nullptr;

@@ -1,13 +1,12 @@
 #include "objstore/cluster/reclaimer.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <set>
 
 #include "common/async/when_all.h"
 #include "common/base/log.h"
 #include "common/base/parse.h"
+#include "objstore/cluster/data_pool.h"
 #include "objstore/cluster/entries.h"
 #include "objstore/cluster/operations.h"
 
@@ -16,7 +15,6 @@ namespace {
 
 constexpr const char* kMomentTopic = "moment";
 constexpr const char* kLeftTopic = "left";
-constexpr std::string_view kYes = "yes";
 constexpr uint64_t kDroppedAtOnce = 1000;
 constexpr uint64_t kReclaimedAtOnce = 32;
 constexpr Duration kPollEvery = std::chrono::milliseconds(200);
@@ -29,6 +27,23 @@ constexpr uint64_t kStripesProbed = 4;
 
 uint64_t stripes_of(uint64_t bytes) noexcept {
   return (bytes + kStripeBytes - 1) / kStripeBytes;
+}
+
+// The first hash of the next shard, if there is one.
+std::optional<uint64_t> shard_after(const ShardList& list, const Shard& shard) noexcept {
+  const uint64_t end = end_of(list, shard);
+  return end == 0 ? std::nullopt : std::optional(end);
+}
+
+// The ids that a gateway may have made of these numbers.
+std::vector<replica::BlobId> blobs_named(uint64_t gateway, uint64_t first, uint64_t last,
+                                         bool has_data_pool) {
+  std::vector<replica::BlobId> blobs;
+  for (uint64_t count = first; count < last; ++count) {
+    blobs.push_back(make_blob_id(gateway, count));
+    if (has_data_pool) blobs.push_back(for_data_pool(blobs.back()));
+  }
+  return blobs;
 }
 
 // How many objects there are is not known.
@@ -44,15 +59,9 @@ async::Task<Status> remove_unowned(Core& core, replica::BlobId blob) {
 
 Reclaimer::Reclaimer(Core& core) : core_(core) {
   core_.line.reply(kMomentTopic,
-                   [this](const std::string&) { return std::to_string(core_.pins.mark()); });
-  core_.line.reply(kLeftTopic, [this](const std::string& text) -> std::string {
-    // "GATEWAY:MOMENT ..."; who is not in it came later.
-    const std::string own = fmt::format(" {}:", core_.line.number());
-    const size_t found = (' ' + text).find(own);
-    if (found == std::string::npos) return std::string(kYes);
-    const size_t from = found + own.size() - 1;
-    const std::string moment = text.substr(from, text.find(' ', from) - from);
-    return core_.pins.released_since(parse_u64(moment).value_or(0)) ? std::string(kYes) : "no";
+                   [this](const std::string&) { return std::to_string(core_.readers.mark()); });
+  core_.line.reply(kLeftTopic, [this](const std::string& question) {
+    return core_.readers.answer(question, core_.line.number());
   });
 }
 
@@ -103,25 +112,32 @@ async::Task<Status> Reclaimer::work() {
     std::string topic = kMomentTopic;
     CO_TRY_ASSIGN(moments_, co_await core_.line.ask(std::move(topic), std::string()));
   }
-  CO_TRY_ASSIGN(const bool left, co_await readers_have_left());
-  if (!left) {
+  CO_TRY_ASSIGN(const bool known, co_await spare_what_is_read());
+  if (!known) {
     next_.wait = kPollEvery;
     co_return Status();
   }
   CO_TRY(co_await remove_dropped());
-  next_.more = true;
+  next_.more = next_hash_.has_value();
+  if (!next_.more) finished_ms_ = core_.clock.wall_now().time_since_epoch().count();
   co_return Status();
 }
 
 async::Task<Status> Reclaimer::find_dropped() {
   const std::shared_ptr<const ShardList> list = core_.shards.list();
-  for (const Shard& shard : list->shards) {
+  const std::string start(1, kDroppedKind);
+  if (!next_hash_) next_hash_ = 0;
+  while (next_hash_ && dropped_.size() < kDroppedAtOnce) {
+    const Shard& shard = list->of(*next_hash_);
     ReadOp op(*core_.pool);
-    const std::string start(1, kDroppedKind);
-    op.read_after(start, start, kDroppedAtOnce);
+    op.read_after(std::max(start, after_), start, kDroppedAtOnce);
     const int answer = co_await op.run(shard.object());
-    if (answer == kAnswerAbsent) continue;  // it is being divided: next time
-    if (answer < 0) co_return cluster_error(answer, "looking for dropped bodies");
+    if (answer == kAnswerAbsent) {
+      // It was divided: the next pass has its halves.
+      CO_TRY(co_await core_.shards.look_again(list, shard));
+    } else if (answer < 0) {
+      co_return cluster_error(answer, "looking for dropped bodies");
+    }
     for (const Entry& entry : op.after) {
       const std::optional<replica::BlobId> blob = blob_of(entry.name);
       const Result<Value> value = open_value(entry.name, entry.value);
@@ -131,23 +147,29 @@ async::Task<Status> Reclaimer::find_dropped() {
       }
       dropped_.push_back({value->placement, *blob, parse_u64(value->bytes).value_or(0)});
     }
-    if (dropped_.size() >= kDroppedAtOnce) break;
+    after_ = op.after.size() == kDroppedAtOnce ? op.after.back().name : std::string();
+    if (after_.empty()) next_hash_ = shard_after(*list, shard);
   }
   co_return Status();
 }
 
-async::Task<Result<bool>> Reclaimer::readers_have_left() {
-  std::string text;
-  for (const auto& [gateway, moment] : moments_) {
-    if (!text.empty()) text += ' ';
-    text += fmt::format("{}:{}", gateway, moment);
-  }
+async::Task<Result<bool>> Reclaimer::spare_what_is_read() {
+  BlobSet blobs;
+  for (const Dropped& dropped : dropped_) blobs.insert(dropped.blob);
   std::string topic = kLeftTopic;
+  std::string text = Readers::question(moments_, blobs);
   CO_TRY_ASSIGN(const auto answers, co_await core_.line.ask(std::move(topic), std::move(text)));
   const uint64_t own = core_.line.number();
   if (!moments_.contains(own) || !answers.contains(own)) co_return false;
   // One that is gone reads nothing any more: it has left, or was cut off.
-  co_return std::ranges::all_of(answers, [](const auto& one) { return one.second == kYes; });
+  BlobSet read;
+  for (const auto& [gateway, answer] : answers) {
+    std::optional<BlobSet> needed = Readers::needed(answer);
+    if (!needed) co_return false;
+    read.merge(*needed);
+  }
+  std::erase_if(dropped_, [&read](const Dropped& one) { return read.contains(one.blob); });
+  co_return true;
 }
 
 async::Task<Status> Reclaimer::remove_one(const Dropped& dropped) {
@@ -207,12 +229,16 @@ async::Task<Status> Reclaimer::find_dead() {
 }
 
 async::Task<Status> Reclaimer::clean_after(uint64_t gateway, Registration left) {
+  // The dead one may have known of a data pool before this one.
+  const auto find = [this] { return find_data_pool(core_, *core_.pool->now()); };
+  CO_TRY_ASSIGN(const std::string data_pool, co_await core_.blocking.run(find));
   for (uint64_t first = left.first_blob; first < left.last_blob; first += kNamesAtOnce) {
     const uint64_t last = std::min(left.last_blob, first + kNamesAtOnce);
+    const std::vector<replica::BlobId> blobs =
+        blobs_named(gateway, first, last, !data_pool.empty());
     std::vector<std::string> names;
-    for (uint64_t count = first; count < last; ++count) {
-      names.push_back(blob_name(kOwnedKind, make_blob_id(gateway, count)));
-    }
+    names.reserve(blobs.size());
+    for (const replica::BlobId& blob : blobs) names.push_back(blob_name(kOwnedKind, blob));
     std::set<std::string> owned;
     const std::shared_ptr<const ShardList> list = core_.shards.list();
     for (const Shard& shard : list->shards) {
@@ -225,8 +251,7 @@ async::Task<Status> Reclaimer::clean_after(uint64_t gateway, Registration left) 
       for (const Entry& entry : op.named) owned.insert(entry.name);
     }
     std::vector<async::Task<Status>> removals;
-    for (uint64_t count = first; count < last; ++count) {
-      const replica::BlobId blob = make_blob_id(gateway, count);
+    for (const replica::BlobId& blob : blobs) {
       if (owned.contains(blob_name(kOwnedKind, blob))) continue;
       removals.push_back(remove_unowned(core_, blob));
     }

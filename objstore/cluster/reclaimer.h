@@ -1,14 +1,17 @@
 // Reclaimer: removes bodies that were dropped, once no gateway can be reading them, and what dead
 // gateways left behind.
 //
-// One gateway at a time does it. It asks all of them for a moment, and removes what had been
-// dropped before when each says that every read from before its moment has ended.
+// One gateway at a time does it. It goes through the shards, some dropped bodies at a time. For
+// these it asks all gateways for a moment, and removes those that no read from before its moment
+// needs (readers.h). The others are left for the next pass.
 #pragma once
 
 #include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "common/worker/worker.h"
@@ -37,7 +40,8 @@ class Reclaimer final : public worker::Worker {
   };
   [[nodiscard]] async::Task<Status> work();
   [[nodiscard]] async::Task<Status> find_dropped();
-  [[nodiscard]] async::Task<Result<bool>> readers_have_left();
+  // Takes the bodies that are still read out of dropped_. False: it may be any of them.
+  [[nodiscard]] async::Task<Result<bool>> spare_what_is_read();
   [[nodiscard]] async::Task<Status> remove_dropped();
   [[nodiscard]] async::Task<Status> remove_one(const Dropped& dropped);
   [[nodiscard]] async::Task<Status> find_dead();
@@ -46,7 +50,9 @@ class Reclaimer final : public worker::Worker {
   Core& core_;
   std::unique_ptr<replica::Lease> lease_;
   std::vector<Dropped> dropped_;
-  std::string round_;  // what the gateways know their moment by; empty: none was asked for
+  // Where the pass goes on: in the shard of this hash, after this name. Empty: a new one begins.
+  std::optional<uint64_t> next_hash_;
+  std::string after_;
   std::map<uint64_t, std::string> moments_;
   SteadyTime looked_for_dead_{};
   worker::Step next_;

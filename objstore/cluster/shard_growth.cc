@@ -152,6 +152,9 @@ async::Task<Status> ShardGrowth::work() {
   more_ = true;
   uint64_t entries = 0;
   if (chosen->lower == 0 && chosen->state == kOpen) {
+    // A division takes the shard's space once more.
+    more_ = !core_.full;
+    if (!more_) co_return Status();
     chosen->written->store(0);
     CO_TRY_ASSIGN(entries, co_await count(*chosen));
     if (entries <= entries_max_) co_return Status();

@@ -17,6 +17,7 @@ namespace {
 constexpr const char* kListObject = "shards";
 constexpr const char* kEditionAttribute = "edition";
 constexpr std::string_view kListHead = "strata shards 1\n";
+constexpr std::string_view kListHeadWithDataPool = "strata shards 2\n";
 constexpr std::string_view kNoShardList = "no_shard_list";
 constexpr size_t kListBytesMax = 8 * kMiB;
 constexpr Duration kDividingPause = std::chrono::milliseconds(3);
@@ -106,7 +107,7 @@ ShardList with_halves(const ShardList& list, uint64_t id) {
 }
 
 std::string render_shards(const ShardList& list) {
-  std::string text(kListHead);
+  std::string text(list.with_data_pool ? kListHeadWithDataPool : kListHead);
   text += fmt::format("edition {}\n", list.edition);
   for (const Shard& shard : list.shards) {
     text += fmt::format("shard {} {:016x}", shard.id, shard.first);
@@ -119,9 +120,10 @@ std::string render_shards(const ShardList& list) {
 Result<ShardList> parse_shards(std::string_view text) {
   Error damaged(Code::kCorrupt,
                 "the list of shards in the cluster is damaged, or of a later version");
-  if (!text.starts_with(kListHead)) return damaged;
-  text.remove_prefix(kListHead.size());
   ShardList list;
+  list.with_data_pool = text.starts_with(kListHeadWithDataPool);
+  if (!list.with_data_pool && !text.starts_with(kListHead)) return damaged;
+  text.remove_prefix(kListHead.size());
   while (!text.empty()) {
     const size_t end = text.find('\n');
     if (end == std::string_view::npos) return damaged;

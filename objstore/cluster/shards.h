@@ -3,7 +3,7 @@
 // A shard has the placements whose hashes lie in one range. The list of shards is an object of its
 // own; a copy of it is out of date only when a shard that it names is gone.
 //
-//   "strata shards 1" NL "edition " N NL (line NL)*
+//   "strata shards " (1 | 2) NL "edition " N NL (line NL)*
 //   line := "shard " id " " first-hash [" " lower-half-id " " upper-half-id]
 //
 // Thread rule: any thread; tasks on any event loop.
@@ -49,7 +49,8 @@ struct Shard {
 // The list at one moment. Never changed once it is shown.
 struct ShardList {
   uint64_t edition = 0;
-  std::vector<Shard> shards;  // by first hash; the first begins at 0
+  bool with_data_pool = false;  // version 2, which gateways that know no data pools refuse
+  std::vector<Shard> shards;    // by first hash; the first begins at 0
   [[nodiscard]] const Shard& of(uint64_t hash) const noexcept;
 };
 // Behind the last hash of the shard; 0: it goes to the end.

@@ -5,6 +5,7 @@
 
 #include "common/base/check.h"
 #include "objstore/encryption/segments.h"
+#include "objstore/replica/narrowing_pin.h"
 
 namespace strata::object {
 
@@ -54,6 +55,14 @@ BodyStream::BodyStream(replica::Store& store, std::unique_ptr<replica::ReadPin> 
     }
     start += segment.size_bytes;
   }
+  // The client decides how long this lives: other objects' blobs need not wait for that.
+  auto* const narrowing = dynamic_cast<replica::NarrowingPin*>(pin_.get());
+  if (narrowing == nullptr) return;
+  std::vector<replica::BlobId> blobs;
+  for (const Run& run : runs_) {
+    if (run.blob) blobs.push_back(run.blob->id);
+  }
+  narrowing->hold_only(std::move(blobs));
 }
 
 // The salt lies in front of the part's bytes.

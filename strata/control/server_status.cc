@@ -35,17 +35,17 @@ nlohmann::json cluster_json(const replica::ClusterStatus& cluster) {
 
 std::string cluster_text(const nlohmann::json& cluster) {
   const std::string findings = cluster.value("findings", "");
+  const auto room = cluster.value("available_bytes", uint64_t{0});  // 0: full, or not known yet
   return fmt::format(
       "cluster\n"
       "  {}  {}{}{}\n"
       "  drives       {} of {} up\n"
-      "  space        {} stored, {} free\n"
+      "  space        {} stored{}\n"
       "  gateways     {}\n",
       cluster.value("name", ""), cluster.value("state", ""), findings.empty() ? "" : ": ", findings,
       cluster.value("drives_up", uint64_t{0}), cluster.value("drives", uint64_t{0}),
       format_size(cluster.value("stored_bytes", uint64_t{0})),
-      format_size(cluster.value("available_bytes", uint64_t{0})),
-      cluster.value("gateways", uint64_t{0}));
+      room == 0 ? "" : ", " + format_size(room) + " free", cluster.value("gateways", uint64_t{0}));
 }
 
 }  // namespace

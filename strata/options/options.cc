@@ -120,6 +120,10 @@ Status derive(ServeOptions& options) {
     }
   }
   if (!options.store_pool.empty()) TRY(check_cluster(options));
+  if (!options.data_pool.empty() &&
+      (options.store_pool.empty() || options.store_pool == options.data_pool)) {
+    return bad_options("--data-pool needs --store with another pool, a replicated one");
+  }
   options.rbd_pool_given = !options.rbd_pool.empty();
   if (!options.rbd_pool_given) options.rbd_pool = options.store_pool;
   options.kms_key_file_given = !options.kms_key_file.empty();

@@ -74,6 +74,7 @@ struct ServeOptions {
   std::vector<std::string> accept_loss;  // ids of drives that are gone for good
   bool relaxed = false;                  // a success need not be flushed yet
   std::string store_pool;                // of a Ceph cluster, in the place of drives; or empty
+  std::string data_pool;                 // for its large bodies; empty: as that pool has recorded
   std::optional<HostPort> s3;
   std::optional<HostPort> admin;
   ConsoleUse console = ConsoleUse::kOn;  // on the admin port
@@ -180,7 +181,7 @@ struct OptionSpec {
 // Position in the table, or nullopt. `key` is the TOML key.
 [[nodiscard]] std::optional<size_t> find_option_by_key(std::string_view key) noexcept;
 
-inline constexpr size_t kOptionCount = 73;
+inline constexpr size_t kOptionCount = 74;
 
 // Values as text, each from the highest layer that gave one.
 class OptionValues {

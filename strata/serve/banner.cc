@@ -5,6 +5,7 @@
 #include <set>
 
 #include "common/base/description.h"
+#include "objstore/cluster/status_words.h"
 #include "strata/base/nbd_address.h"
 #include "strata/base/terminal.h"
 #include "strata/control/server_status.h"
@@ -139,19 +140,13 @@ std::string shared_disk_lines(const replica::StoreStatus& store) {
       store.replicas);
 }
 
-std::string cluster_lines(const replica::ClusterStatus& cluster) {
-  return fmt::format("  Objects      in {}: {}, {} of {} drives up, {} free, {} {} with this one\n",
-                     cluster.name, cluster.state, cluster.drives_up, cluster.drives,
-                     format_size(cluster.available_bytes), cluster.gateways,
-                     cluster.gateways == 1 ? "server" : "servers");
-}
-
 std::string drive_lines(const BannerFacts& facts) {
   std::string out = fmt::format("  I/O          {}\n", engine_words(facts.io));
   out += lines("  Data         {}\n", facts.data);
   if (!facts.testing.empty()) out += fmt::format("  Testing      {}\n", facts.testing);
   for (const std::string& warning : facts.warnings) out += lines("  Warning      {}\n", warning);
-  if (facts.store.cluster) return out + cluster_lines(*facts.store.cluster);
+  if (facts.store.cluster)
+    return out + "  Objects      in " + cluster::summary_words(facts.store) + "\n";
   out += fmt::format("  Drives       {} of {} in service, {} {} of each object\n",
                      facts.store.drives_in_service(), facts.store.members(), facts.store.replicas,
                      facts.store.replicas == 1 ? "copy" : "copies");

@@ -411,7 +411,11 @@ void House::add_gauges() {
                     {}, [drives] { return static_cast<double>(drives->deleted_passed()); });
   }
   add_worker_gauges(registry_, *crew_, drives == nullptr ? nullptr : &drives->scrub());
-  for (const std::string& path : drive_list_->paths()) {
+  std::vector<std::string> paths = drive_list_->paths();
+  if (const replica::StoreStatus store = objects_->status(); store.cluster) {
+    for (const replica::DriveStatus& pool : store.drives) paths.push_back(pool.path);
+  }
+  for (const std::string& path : paths) {
     const auto drive = [this, path]() {
       for (const replica::DriveStatus& one : objects_->status().drives) {
         if (one.path == path) return one;

@@ -5,6 +5,7 @@
 
 #include "common/base/log.h"
 #include "common/io/set_aside.h"
+#include "objstore/cluster/status_words.h"
 #include "strata/attach/attach.h"
 #include "strata/serve/house.h"
 
@@ -23,11 +24,7 @@ std::vector<std::string> drives_away(const replica::StoreStatus& store) {
 
 Readiness store_readiness(const replica::StoreStatus& store) {
   if (store.cluster) {
-    const replica::ClusterStatus& cluster = *store.cluster;
-    return {cluster.serves,
-            cluster.serves ? "ready" : "the Ceph cluster does not serve: " + cluster.findings,
-            cluster.serves,
-            {}};
+    return {store.cluster->serves, cluster::readiness_words(store), store.cluster->serves, {}};
   }
   const uint32_t in_service = store.drives_in_service();
   if (in_service < store.write_quorum) {

@@ -13,6 +13,7 @@
 #include "objstore/iam/query_api.h"
 #include "objstore/lifecycle/lifecycle_worker.h"
 #include "objstore/object/object_store.h"
+#include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_keys.h"
 #include "objstore/object/upload_expiry.h"
 #include "objstore/object/wipe.h"
@@ -170,9 +171,9 @@ Status ObjectHalf::Impl::open_store(const ServeOptions& options, const Ground& g
     TRY_ASSIGN(replicas, replica::ReplicaSet::open(replica_options(options, ground), ground.pool,
                                                    ground.random));
   } else {
-    cluster::ClusterStoreOptions store_options;
-    store_options.pool = options.store_pool;
-    store_options.memory = &ground.memory;
+    cluster::ClusterStoreOptions store_options{options.store_pool, options.data_pool,
+                                               options.rbd_pool, &ground.memory,
+                                               object::rows::placement(kSnapshotBucket, {})};
     TRY_ASSIGN(cluster,
                cluster::ClusterStore::open(std::move(store_options), ground.pool, ground.clock));
   }

@@ -25,7 +25,7 @@ class Outages(unittest.TestCase):
                          "the quota to count")
             self.assertEqual(client.request("GET", "/kill/large").status, 200)
             self.assertEqual(client.request("DELETE", "/kill/large").status, 204)
-            gateways.cluster.ceph("osd", "pool", "set-quota", POOL, "max_bytes", "0")
+            self.assertEqual(client.request("DELETE", "/kill/more").status, 204)
             wait_for(lambda: client.request("PUT", "/kill/more", body=b"x").status == 200, 60, "room again")
 
     def test_a_cluster_that_does_not_answer(self):

@@ -1,0 +1,63 @@
+// Readers: which dropped bodies the reads of this gateway may still need, and how the reclaimer
+// asks for that.
+//
+// A read begins before its row is known, and may need any body then. Once it has the row, it needs
+// the bodies named there and no others.
+//
+//   question := (" " gateway ":" moment)* [" /" blob*]   blob: 32 hex digits
+//   answer   := "yes" | "no" | "but " blob+
+//
+// "yes": no read from before the gateway's moment needs any of the bodies; "but": any except these.
+// Older gateways send no bodies, and pass over those that they are sent: their question is about
+// all bodies, and so is their answer.
+//
+// Thread rule: any thread.
+#pragma once
+
+#include <cstdint>
+#include <list>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "objstore/replica/narrowing_pin.h"
+
+namespace strata::cluster {
+
+using BlobSet = std::set<replica::BlobId>;
+
+class Readers {
+ public:
+  // This outlives it.
+  [[nodiscard]] std::unique_ptr<replica::NarrowingPin> pin();
+  // Parts the reads that have begun from those that will.
+  [[nodiscard]] uint64_t mark();
+  // own: the number of this gateway.
+  [[nodiscard]] std::string answer(std::string_view question, uint64_t own) const;
+
+  // moments: what mark() gave, by gateway.
+  [[nodiscard]] static std::string question(const std::map<uint64_t, std::string>& moments,
+                                            const BlobSet& blobs);
+  // The bodies that are still needed; nothing if it may be any.
+  [[nodiscard]] static std::optional<BlobSet> needed(std::string_view answer);
+
+ private:
+  class Pin;
+  using Blobs = std::shared_ptr<const std::vector<replica::BlobId>>;
+  struct Read {
+    uint64_t began = 0;
+    Blobs blobs;  // null: not known yet
+  };
+  [[nodiscard]] std::vector<Blobs> reads_before(uint64_t moment) const;
+
+  mutable std::mutex mutex_;
+  uint64_t moment_ = 0;    // guarded by mutex_
+  std::list<Read> reads_;  // guarded by mutex_; the oldest first
+};
+
+}  // namespace strata::cluster

@@ -1,0 +1,35 @@
+#include "objstore/cluster/status_words.h"
+
+#include <fmt/format.h>
+
+#include "common/base/parse.h"
+
+namespace strata::cluster {
+namespace {
+
+std::string full_words(const replica::StoreStatus& store) {
+  std::string words;
+  for (const replica::DriveStatus& pool : store.drives) {
+    if (pool.full) words += fmt::format("; the pool {} is full: new data is refused", pool.id);
+  }
+  return words;
+}
+
+}  // namespace
+
+std::string readiness_words(const replica::StoreStatus& store) {
+  if (store.cluster->serves) return "ready" + full_words(store);
+  return "the Ceph cluster does not serve: " + store.cluster->findings;
+}
+
+std::string summary_words(const replica::StoreStatus& store) {
+  const replica::ClusterStatus& cluster = *store.cluster;
+  // Ceph takes some seconds to measure a new pool.
+  const std::string room =
+      cluster.available_bytes == 0 ? "" : format_size(cluster.available_bytes) + " free, ";
+  return fmt::format("{}: {}, {} of {} drives up, {}{} {} with this one{}", cluster.name,
+                     cluster.state, cluster.drives_up, cluster.drives, room, cluster.gateways,
+                     cluster.gateways == 1 ? "server" : "servers", full_words(store));
+}
+
+}  // namespace strata::cluster
