@@ -66,7 +66,7 @@ std::string MoveWorker::notice() const {
       finished ? "serve from there" : "`strata move --finish`");
 }
 
-Status MoveWorker::start(const std::string& to) {
+Status MoveWorker::start(const std::string& to, const std::string& data_pool) {
   const std::lock_guard one_command(commands_);
   const MoveStatus now = status();
   if (now.state != State::kNone && now.to != to) {
@@ -80,7 +80,7 @@ Status MoveWorker::start(const std::string& to) {
   const std::lock_guard lock(mutex_);
   forget();
   TRY_ASSIGN(auto target, ground_.open(to));
-  TRY(target->claim());
+  TRY(target->claim(data_pool));
   target_ = std::move(target);
   pass_began_ = ground_.clock.steady_now();
   last_pass_ = Duration::max();
@@ -221,7 +221,7 @@ Status MoveWorker::end(const Leaving& leaving, worker::Step& next) {
   const bool copied = leaving.stage == Leaving::Stage::kCopied;
   if (!target_) {
     TRY_ASSIGN(auto target, ground_.open(leaving.to));
-    if (!copied) TRY(target->claim());
+    if (!copied) TRY(target->claim({}));
     target_ = std::move(target);
   }
   if (copied) {

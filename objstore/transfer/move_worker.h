@@ -37,8 +37,9 @@ struct MoveStatus {
 class MoveTarget {
  public:
   virtual ~MoveTarget() = default;
-  // Before the first step. kConflict if something else is there already.
-  [[nodiscard]] virtual Status claim() = 0;
+  // Before the first step. kConflict if something else is there already. data_pool: for its
+  // large bodies from now on; empty: as it has recorded.
+  [[nodiscard]] virtual Status claim(const std::string& data_pool) = 0;
   // A piece of a pass over everything. True at its end.
   [[nodiscard]] virtual Result<bool> step() = 0;
   virtual void begin_again() = 0;
@@ -82,7 +83,7 @@ class MoveWorker final : public worker::Worker {
   // Before anybody is served: a place that was left takes no changes.
   [[nodiscard]] Status open() { return departure_.open(); }
   // to: "ceph:POOL", or a folder that gets drives as a new data folder does.
-  [[nodiscard]] Status start(const std::string& to);
+  [[nodiscard]] Status start(const std::string& to, const std::string& data_pool);
   // The last changes; no others are taken from now on.
   [[nodiscard]] Status finish();
   // Leaves the copy unfinished, and takes changes again. Gives a warning, or nothing.

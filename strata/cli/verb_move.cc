@@ -22,6 +22,7 @@ namespace {
 struct MoveArguments {
   std::string data;
   std::string to;
+  std::string data_pool;
   bool finish = false;
   bool cancel = false;
   bool json = false;
@@ -145,6 +146,7 @@ ExitCode run_move(const MoveArguments& arguments) {
   if (!arguments.to.empty()) {
     const bool pool = arguments.to.starts_with("ceph:");
     request = {{"to", pool ? arguments.to : absolute_path(arguments.to)}};
+    if (!arguments.data_pool.empty()) request["data_pool"] = arguments.data_pool;
   }
   if (arguments.finish) request = {{"action", "finish"}};
   if (arguments.cancel) request = {{"action", "cancel"}};
@@ -176,6 +178,10 @@ void add_move_verb(CLI::App& program, VerbAction& chosen) {
   const auto arguments = std::make_shared<MoveArguments>();
   make_server_verb(*verb, arguments, chosen, run_move);
   CLI::Option* const to = verb->add_option("--to", arguments->to, "Where to")->type_name("PLACE");
+  verb->add_option("--data-pool", arguments->data_pool,
+                   "Keep the data in a second pool, as `strata serve` does; when a move begins")
+      ->type_name("POOL")
+      ->needs(to);
   CLI::Option* const finish =
       verb->add_flag("--finish", arguments->finish, "Copy the last changes, and take no others");
   verb->add_flag("--cancel", arguments->cancel, "Give it up, and take changes again")

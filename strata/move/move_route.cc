@@ -60,7 +60,12 @@ Status tell_move(MoveWorker& worker, const std::string& text, std::string& warni
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   if (request.contains("to")) {
     TRY_ASSIGN(const std::string to, codec::json_string(request, "to"));
-    return worker.start(to);
+    if (!request.contains("data_pool")) return worker.start(to, {});
+    TRY_ASSIGN(const std::string data_pool, codec::json_string(request, "data_pool"));
+    if (!to.starts_with(kCephPlace) || to.substr(kCephPlace.size()) == data_pool) {
+      return Error(Code::kInvalidArgument, "--data-pool needs --to ceph:POOL with another pool");
+    }
+    return worker.start(to, data_pool);
   }
   TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   if (action == "finish") return worker.finish();

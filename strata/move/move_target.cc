@@ -28,10 +28,10 @@ std::string source_name(const ServeOptions& options) {
 class Target final : public transfer::MoveTarget {
  public:
   Target(std::string to, const MoveGround& ground) : to_(std::move(to)), ground_(ground) {}
-  [[nodiscard]] Status open_cluster();
+  [[nodiscard]] Status open_cluster(const std::string& data_pool = {});
   [[nodiscard]] Status open_drives();
 
-  [[nodiscard]] Status claim() override;
+  [[nodiscard]] Status claim(const std::string& data_pool) override;
   [[nodiscard]] Result<bool> step() override;
   void begin_again() override;
   [[nodiscard]] bool alike() const override;
@@ -53,8 +53,9 @@ class Target final : public transfer::MoveTarget {
   bool at_volumes_ = false;  // a pass goes over the rows first
 };
 
-Status Target::open_cluster() {
+Status Target::open_cluster(const std::string& data_pool) {
   cluster::ClusterStoreOptions options;
+  options.data_pool = data_pool;
   options.pool = to_.substr(kCephPlace.size());
   options.memory = &ground_.memory;
   TRY_ASSIGN(store_, cluster::ClusterStore::open(std::move(options), ground_.pool, ground_.clock));
@@ -97,8 +98,10 @@ Status Target::open_volumes() {
   return {};
 }
 
-Status Target::claim() {
+Status Target::claim(const std::string& data_pool) {
   TRY(ground_.loops.run(transfer::claim_target(*store_, source_name(ground_.options))));
+  // Opening records it, so only in a pool that is ours.
+  if (!data_pool.empty()) TRY(open_cluster(data_pool));
   rows_.emplace(ground_.store, *store_);
   // Objects alone do without librbd.
   TRY_ASSIGN(const std::string copies, ground_.loops.run(transfer::read_copied_volumes(*store_)));
