@@ -188,6 +188,7 @@ class RequestParser final : public BeastParser<true> {
     if (lower.starts_with("x-ms-meta-") && lower != to_std(name)) {
       out_.spelled.emplace_back(to_std(name));
     }
+    if (to_std(name) == "expect") out_.expect_in_lower_case = true;
     out_.fields.add(std::move(lower), std::string(to_std(value)));
   }
 

@@ -40,6 +40,7 @@ struct RequestHead {
   std::optional<uint64_t> content_length;  // absent: no body, or chunked
   bool chunked = false;
   bool expect_continue = false;
+  bool expect_in_lower_case = false;  // as haproxy spells the field; clients use a capital
   // Who sent it and how: by the connection, or as a trusted proxy says (site.h).
   std::string client;             // an address without a port, or "unix"
   bool secure = false;            // the client sent it under TLS

@@ -90,7 +90,10 @@ async::Task<Status> RequestExchange::send(Bytes first, Bytes second) {
 
 async::Task<Status> RequestExchange::respond(ResponseHead head, std::string body) {
   const bool has_body = status_has_body(head.status);
-  begin(head, has_body ? std::optional<uint64_t>(body.size()) : std::nullopt);
+  // haproxy keeps the client's connection in spite of our "Connection: close", and takes the next
+  // request for the body that was never asked for. It does end it after an answer without a length.
+  const bool ends_by_closing = body_.peer_waits() && head_.expect_in_lower_case;
+  begin(head, has_body && !ends_by_closing ? std::optional<uint64_t>(body.size()) : std::nullopt);
   const bool sends_body = has_body && head_.method != "HEAD";
   Status sent = co_await send(as_bytes(scratch_), sends_body ? as_bytes(body) : Bytes());
   co_return sent;

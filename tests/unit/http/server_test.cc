@@ -120,6 +120,15 @@ TEST(Server, a_body_that_nobody_reads_is_not_asked_for) {
   EXPECT_TRUE(client.ended());
 }
 
+TEST(Server, an_early_answer_to_haproxy_ends_by_closing) {
+  TestServer server;
+  RawClient client(server.port());
+  client.send("PUT /x HTTP/1.1\r\nhost: h\r\ncontent-length: 4\r\nexpect: 100-continue\r\n\r\n");
+  const std::string answer = client.read_to_end();
+  EXPECT_TRUE(answer.ends_with("\r\n\r\nhello /x")) << answer;
+  EXPECT_EQ(answer.find("Content-Length"), std::string::npos) << answer;
+}
+
 TEST(Server, a_body_sent_without_waiting_needs_no_asking) {
   TestServer server;
   RawClient client(server.port());
