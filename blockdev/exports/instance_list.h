@@ -24,6 +24,7 @@
 
 namespace strata::exports {
 
+inline constexpr const char* kInstancesName = "instances.json";  // as a file, and as an object
 inline constexpr size_t kInstancesMax = 1000;
 inline constexpr size_t kInstanceNameMax = 253;  // as of a host in DNS
 inline constexpr size_t kHostsMax = 256;

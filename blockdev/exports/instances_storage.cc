@@ -10,7 +10,6 @@ namespace strata::exports {
 namespace {
 
 // Of the file, and of the object.
-constexpr const char* kInstancesName = "instances.json";
 // Of an error that only ends an update which has nothing to write.
 constexpr std::string_view kNothingNew = "instances_unchanged";
 

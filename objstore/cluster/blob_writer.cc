@@ -6,7 +6,6 @@
 #include "common/async/take_memory.h"
 #include "common/base/log.h"
 #include "common/digest/checksum.h"
-#include "objstore/cluster/data_pool.h"
 #include "objstore/cluster/operations.h"
 
 namespace strata::cluster {
@@ -30,7 +29,7 @@ std::string block_sums(std::string_view object, Bytes stripe) {
 
 // The objects of a large body. Whoever lets go of it last removes them, unless they are to stay.
 struct BodyWriter::Body {
-  Body(Core& owner, const replica::BlobId& id) : core(owner), blob(id) {}
+  Body(Core& owner, const replica::BlobId& id, ceph::Kept how) : core(owner), blob(id), kept(how) {}
   Body(const Body&) = delete;
   Body& operator=(const Body&) = delete;
   ~Body() {
@@ -51,6 +50,7 @@ struct BodyWriter::Body {
 
   Core& core;
   const replica::BlobId blob;
+  const ceph::Kept kept;
   uint64_t stripes = 0;
   bool stays = false;
   bool owned = false;
@@ -65,12 +65,12 @@ struct BodyWriter::Stripe {
 
 BodyWriter::BodyWriter(Core& core, std::shared_ptr<ceph::PoolConnection> connection,
                        uint64_t placement, const replica::BlobId& blob,
-                       std::optional<uint64_t> expected_bytes)
+                       std::optional<uint64_t> expected_bytes, ceph::Kept kept)
     : core_(core),
       connection_(std::move(connection)),
       placement_(placement),
       expected_bytes_(expected_bytes),
-      body_(std::make_shared<Body>(core, blob)) {
+      body_(std::make_shared<Body>(core, blob, kept)) {
   ref_.id = blob;
 }
 
@@ -116,7 +116,7 @@ async::detail::Detached BodyWriter::write_stripe(std::shared_ptr<ceph::PoolConne
   int answer = 0;
   {
     WriteOp op(std::move(connection));
-    op.kept(how_kept(body->blob));
+    op.kept(body->kept);
     op.write(stripe->bytes);
     op.set_attribute(kSumsAttribute, block_sums(object, stripe->bytes));
     answer = co_await op.run(std::move(object));

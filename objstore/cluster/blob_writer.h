@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "common/ceph/call.h"
 #include "objstore/cluster/core.h"
 
 namespace strata::cluster {
@@ -20,7 +21,7 @@ inline constexpr const char* kSumsAttribute = "sums";
 class BodyWriter final : public replica::BlobWriter {
  public:
   BodyWriter(Core& core, std::shared_ptr<ceph::PoolConnection> connection, uint64_t placement,
-             const replica::BlobId& blob, std::optional<uint64_t> expected_bytes);
+             const replica::BlobId& blob, std::optional<uint64_t> expected_bytes, ceph::Kept kept);
   ~BodyWriter() override;
 
   void set_witness(std::shared_ptr<replica::BlobWitness> witness) override {

@@ -228,7 +228,8 @@ Task<Result<std::unique_ptr<replica::BlobWriter>>> ClusterStore::create_blob(
   const bool small = expected_bytes && *expected_bytes <= kSmallBytesMax;
   const bool own =
       !options_.own_placements.empty() && placement.starts_with(options_.own_placements);
-  if (core_->full && !(small && own)) co_return no_room_error();
+  const bool forced = own && placement == options_.forced_placement;
+  if (core_->full && !(small && own) && !forced) co_return no_room_error();
   // Before the name, which is only good together with the connection that it was made for.
   std::shared_ptr<ceph::PoolConnection> connection = core_->pool->now();
   replica::BlobId blob;
@@ -236,11 +237,12 @@ Task<Result<std::unique_ptr<replica::BlobWriter>>> ClusterStore::create_blob(
     blob = core_->names.next_small();
   } else {
     CO_TRY_ASSIGN(blob, co_await core_->names.next());
-    if (core_->has_data_pool) blob = for_data_pool(blob);
+    if (core_->has_data_pool && !forced) blob = for_data_pool(blob);
     CO_TRY(co_await reach_body(*core_, connection, blob));
   }
   co_return std::unique_ptr<replica::BlobWriter>(std::make_unique<BodyWriter>(
-      *core_, std::move(connection), hash_of(placement), blob, expected_bytes));
+      *core_, std::move(connection), hash_of(placement), blob, expected_bytes,
+      forced ? ceph::Kept::kAsRecord : how_kept(blob)));
 }
 
 Task<Result<std::unique_ptr<async::ByteSource>>> ClusterStore::read_blob(std::string placement,

@@ -35,6 +35,8 @@ struct ClusterStoreOptions {
   // What the placements of the server's own records begin with. A full pool takes their small
   // bodies: deleting a volume, for one, may have to change a record first. Empty: there are none.
   std::string own_placements{};
+  // The placement of one such record that a full pool takes whatever its size.
+  std::string forced_placement{};
   // A shard with more entries than this is divided; sooner where Ceph is set to warn sooner.
   uint64_t shard_entries_max = 60'000;
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "blockdev/chunks/claims.h"
+#include "blockdev/exports/instance_list.h"
 #include "common/base/log.h"
 #include "objstore/cluster/cluster_peers.h"
 #include "objstore/cluster/cluster_store.h"
@@ -171,9 +172,13 @@ Status ObjectHalf::Impl::open_store(const ServeOptions& options, const Ground& g
     TRY_ASSIGN(replicas, replica::ReplicaSet::open(replica_options(options, ground), ground.pool,
                                                    ground.random));
   } else {
-    cluster::ClusterStoreOptions store_options{options.store_pool, options.data_pool,
-                                               options.rbd_pool, &ground.memory,
-                                               object::rows::placement(kSnapshotBucket, {})};
+    cluster::ClusterStoreOptions store_options{
+        options.store_pool,
+        options.data_pool,
+        options.rbd_pool,
+        &ground.memory,
+        object::rows::placement(kSnapshotBucket, {}),
+        object::rows::placement(kSnapshotBucket, exports::kInstancesName)};
     TRY_ASSIGN(cluster,
                cluster::ClusterStore::open(std::move(store_options), ground.pool, ground.clock));
   }
