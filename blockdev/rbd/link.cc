@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <utility>
 
@@ -15,13 +16,24 @@ namespace {
 // What Ceph answers to a client that was fenced: its EBLOCKLISTED.
 constexpr int kFencedError = -ESHUTDOWN;
 
+// A request changes threads as seldom as librbd allows.
+constexpr auto kLinkPreferences = std::to_array<ceph::Preference>({
+    // The ring's thread sends it, not one of librbd's.
+    {"rbd_non_blocking_aio", "true", "false"},
+    // So nothing may make that thread wait. The protocols' buffers bound what is under way.
+    {"objecter_inflight_ops", "1024", "0"},
+    {"objecter_inflight_op_bytes", "104857600", "0"},
+    // Answers are handled in order anyway: two threads only wake each other.
+    {"librados_thread_count", "2", "1"},
+});
+
 }  // namespace
 
 Result<std::shared_ptr<Link>> Link::open(const std::string& pool,
                                          std::shared_ptr<ceph::Cluster> cluster) {
   TRY_ASSIGN(const RbdFunctions* const api, rbd_functions());
   if (cluster == nullptr) {
-    TRY_ASSIGN(cluster, ceph::Cluster::connect());
+    TRY_ASSIGN(cluster, ceph::Cluster::connect({}, kLinkPreferences));
   }
   TRY_ASSIGN(auto opened, cluster->open_pool(pool));
   const std::string advice = fmt::format(

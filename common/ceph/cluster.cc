@@ -41,6 +41,13 @@ void set_if_none(const RadosFunctions& api, rados_t handle, const char* option,
   if (!given) api.conf_set(handle, option, std::to_string(value.count()).c_str());
 }
 
+void set_if_usual(const RadosFunctions& api, rados_t handle, const Preference& wanted) {
+  char now[32] = {};
+  if (api.conf_get(handle, wanted.option, now, sizeof(now)) >= 0 && now == wanted.usual) {
+    api.conf_set(handle, wanted.option, wanted.value);
+  }
+}
+
 }  // namespace
 
 std::string user_of_arguments(const std::string& arguments) {
@@ -94,7 +101,8 @@ void Pool::end_unused() {
   before_.erase(first, before_.end());
 }
 
-Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds patience) {
+Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds patience,
+                                                  std::span<const Preference> preferences) {
   TRY_ASSIGN(const RadosFunctions* const api, rados_functions());
   const std::string user = user_of_arguments(environment("CEPH_ARGS"));
   rados_t handle = nullptr;
@@ -113,6 +121,7 @@ Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds patience)
   api->conf_set(handle, "client_mount_timeout", seconds.c_str());
   if (patience.count() > 0) set_if_none(*api, handle, "rados_osd_op_timeout", patience);
   set_if_none(*api, handle, "rados_mon_op_timeout", kMonitorPatience);
+  for (const Preference& wanted : preferences) set_if_usual(*api, handle, wanted);
   error = api->connect(handle);
   if (error < 0) return not_connected(error, user);
   TRY_ASSIGN(const std::string address, cluster->address());

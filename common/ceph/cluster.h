@@ -12,7 +12,9 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "common/base/result.h"
@@ -73,13 +75,22 @@ class Pool {
   std::vector<std::shared_ptr<PoolConnection>> before_;  // guarded by mutex_
 };
 
+// A value for one of Ceph's options, in place of Ceph's usual one. Another value in ceph.conf
+// stays.
+struct Preference {
+  const char* option;
+  std::string_view usual;
+  const char* value;
+};
+
 class Cluster : public std::enable_shared_from_this<Cluster> {
  public:
   // With the cluster's own files, found as Ceph's programs find them: CEPH_CONF or
   // /etc/ceph/ceph.conf, the keyring that it names, and the user of CEPH_ARGS ("--id NAME"), else
   // client.admin. patience: how long an operation waits for drives that do not answer, unless
   // ceph.conf says something else; 0: for ever, as a disk does.
-  [[nodiscard]] static Result<std::shared_ptr<Cluster>> connect(std::chrono::seconds patience = {});
+  [[nodiscard]] static Result<std::shared_ptr<Cluster>> connect(
+      std::chrono::seconds patience = {}, std::span<const Preference> preferences = {});
   ~Cluster();
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
