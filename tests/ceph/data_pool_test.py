@@ -8,6 +8,7 @@ import urllib.parse
 
 from gateways import empty_bucket
 from space import MIB, OnPools, put
+from strata_server import StrataServer
 
 
 class DataPool(OnPools):
@@ -52,6 +53,16 @@ class DataPool(OnPools):
         empty_bucket(third, "box")
         self.reclaimed([first, third], lambda: not self.stored(index, "body.") and not self.stored(data, "body."),
                        "both pools to be empty")
+
+    def test_a_move_fills_it(self):
+        index, data = self.pools()
+        body = os.urandom(5 * MIB)
+        with StrataServer(arguments=["--buckets", "box"], environment=self.cluster.environment) as old:
+            old.boto3().put_object(Bucket="box", Key="key", Body=body)
+            old.run_verb("move", "--to", "ceph:" + index, "--data-pool", data)
+            old.run_verb("move", "--finish")
+        self.assertEqual((len(self.stored(index, "body.")), len(self.stored(data, "body."))), (0, 2))
+        self.assertTrue(self.serve(index).boto3().get_object(Bucket="box", Key="key")["Body"].read() == body)
 
     def test_what_a_killed_server_left_in_the_data_pool_is_removed(self):
         index, data = self.pools()

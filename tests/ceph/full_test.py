@@ -16,6 +16,8 @@ from gateways import empty_bucket
 from space import MIB, OnPools, put
 from strata_server import ACCESS_KEY, SECRET_KEY
 
+IMAGE = "ami-0abcdef1234567890"
+
 
 class FullPool(OnPools):
     DRIVE_SIZE = "200M"
@@ -113,6 +115,10 @@ class FullPool(OnPools):
         ec2 = boto3.client("ec2", endpoint_url=server.endpoint, region_name="us-east-1",
                            aws_access_key_id=ACCESS_KEY, aws_secret_access_key=SECRET_KEY)
         spare = ec2.create_volume(AvailabilityZone="us-east-1a", Size=1)["VolumeId"]
+        # Their list is then too long for a body in the index.
+        tags = [{"ResourceType": "instance", "Tags": [{"Key": str(n), "Value": "v" * 250} for n in range(30)]}]
+        instance = ec2.run_instances(ImageId=IMAGE, MinCount=1, MaxCount=1, TagSpecifications=tags)["Instances"][0]
+        ec2.attach_volume(VolumeId=spare, InstanceId=instance["InstanceId"], Device="/dev/sdf")
         disk = self.disk(server, "disk")
         self.cluster.ceph("osd", "pool", "set-quota", pool, "max_objects", str(len(self.stored(pool, "")) + 10))
         answered = {}
@@ -131,8 +137,10 @@ class FullPool(OnPools):
         with self.assertRaisesRegex(ClientError, "InsufficientVolumeCapacity"):
             ec2.create_volume(AvailabilityZone="us-east-1a", Size=1)
         ec2.create_tags(Resources=[spare], Tags=[{"Key": "needed", "Value": "no"}])
+        ec2.detach_volume(VolumeId=spare)
         ec2.delete_volume(VolumeId=spare)
-        self.assertEqual(len(ec2.describe_volumes()["Volumes"]), 1)
+        ec2.terminate_instances(InstanceIds=[instance["InstanceId"]])
+        self.until(lambda: len(ec2.describe_volumes()["Volumes"]) == 1, "the instance's volume to go")
         self.cluster.ceph("osd", "pool", "set-quota", pool, "max_objects", "0")
         self.until(lambda: not refused(), "room")
         disk.flush()

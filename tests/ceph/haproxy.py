@@ -1,4 +1,4 @@
-"""A real haproxy before two servers, with the `global`, `defaults` and rules of docs/guides/ceph.md."""
+"""A real haproxy before two servers, with the `global` and `defaults` of docs/guides/ceph.md."""
 
 import collections
 import csv
@@ -46,10 +46,9 @@ class Haproxy:
         self.addresses = {wire: "%s:%d" % port.getsockname() for wire, port in ports.items()}
         (self.folder / "gate.lua").write_text(GATE % (self.folder / "gate"))
         (self.folder / "identity.pem").write_text(identity)
-        text, _, sections = documented().partition("\nlisten ")
-        rules = "".join(re.findall(r".*txn\.waits.*\n", sections))
+        text = documented().partition("\nlisten ")[0]
         # The servers see the client's own address. With X-Forwarded-For no client would be a local program.
-        rules += "  source 0.0.0.0 usesrc clientip\n"
+        rules = "  source 0.0.0.0 usesrc clientip\n"
         text += f"\nglobal\n  nbthread 1\n  maxconn 2000\n  stats socket {self.folder}/orders level admin\n"
         text += f"  lua-load {self.folder}/gate.lua\n"
         text += "".join(f"  h1-case-adjust {name.lower()} {name}\n" for name in SPELT)
