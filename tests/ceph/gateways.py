@@ -15,6 +15,7 @@ from s3_wire import Wire
 from strata_server import ACCESS_KEY, SECRET_KEY, StrataServer, wait_for
 
 BUCKET = "kill"  # of kill_load's clients
+INSTANCES = "bb4fd60328fc3bd09"  # how the name of the body of instances.json begins, which lists every server
 
 
 class Gateways:
@@ -67,7 +68,8 @@ class Gateways:
 
     def notes(self):
         """What shards say of bodies: small ones, owned ones, dropped ones, and changes of a division."""
-        return [key for shard in self.shards() for key in self.rados("listomapkeys", shard) if key[:1] in "bodc"]
+        return [key for shard in self.shards() for key in self.rados("listomapkeys", shard)
+                if key[:1] in "bodc" and not key.startswith(INSTANCES)]
 
     def wait_until_empty(self, server):
         """Every object was deleted: then their space comes back, and nothing is left of a dead gateway."""
