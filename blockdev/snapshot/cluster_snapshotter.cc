@@ -30,6 +30,15 @@ std::string instant_name(const std::string& id, const std::string& name) {
 
 }  // namespace
 
+Result<std::optional<volume::ClusterSnapshot>> find_instant(volume::ClusterVolumes& cluster,
+                                                            const volume::ClusterVolume& volume,
+                                                            const std::string& id,
+                                                            const std::string& name) {
+  TRY_ASSIGN(const auto all, cluster.snapshots(volume));
+  const auto found = std::ranges::find(all, instant_name(id, name), &volume::ClusterSnapshot::name);
+  return found == all.end() ? std::nullopt : std::optional(*found);
+}
+
 std::vector<uint32_t> chunks_in(const std::vector<volume::ByteRange>& ranges) {
   std::vector<uint32_t> out;
   for (const volume::ByteRange& range : ranges) {
@@ -56,8 +65,11 @@ Result<Manifest> ClusterSnapshotter::run(const Snapshotter::Request& request) {
   return made;
 }
 
-Result<std::optional<ClusterSnapshotter::Base>> ClusterSnapshotter::find_base() {
-  TRY_ASSIGN(const auto all, cluster_.snapshots(volume_));
+Result<std::optional<ClusterSnapshotter::Base>> ClusterSnapshotter::find_base(
+    const std::string& instant) {
+  TRY_ASSIGN(auto all, cluster_.snapshots(volume_));
+  // Later ones may have been completed before this one was resumed.
+  all.erase(std::ranges::find(all, instant, &volume::ClusterSnapshot::name), all.end());
   const size_t prefix = volume::kOwnClusterSnapshot.size();
   for (auto one = all.rbegin(); one != all.rend(); ++one) {
     const bool own = one->name.starts_with(volume::kOwnClusterSnapshot) &&
@@ -78,20 +90,22 @@ Result<Manifest> ClusterSnapshotter::run_claimed(const Snapshotter::Request& req
   if (taken) {
     return Error(Code::kAlreadyExists, "there is a snapshot '" + request.name + "' already");
   }
-  TRY_ASSIGN(std::optional<Base> base, find_base());
+  const std::string instant = instant_name(request.id, request.name);
+  TRY_ASSIGN(std::optional<Base> base, find_base(instant));
   if (base && !request.full) {
     const auto give_up = [this] { return progress_.cancelled.load(); };
     TRY_ASSIGN(base->suspects, repository_.store().suspect_chunks(base->manifest, give_up));
   }
-  const std::string instant = instant_name(request.id, request.name);
-  TRY(request.common ? take_together(instant, *request.common)
-                     : cluster_.take_snapshot(volume_, instant));
+  if (!request.resumed) {
+    TRY(request.common ? take_together(instant, *request.common)
+                       : cluster_.take_snapshot(volume_, instant));
+  }
   progress_.instant.store(true);
   const std::optional<Base> none;
   auto made = copy(request, claim, instant, request.full ? none : base);
-  if (made.ok()) {
-    remove_old(instant, base);
-  } else if (const Status gone = cluster_.remove_snapshot(volume_, instant); !gone.ok()) {
+  if (made.ok()) remove_old(instant, base);
+  if (made.ok() || is_left_()) return made;
+  if (const Status gone = cluster_.remove_snapshot(volume_, instant); !gone.ok()) {
     log::warning("snapshot.instant_left",
                  {{"volume", request.volume_name}, {"error", gone.error().message}});
   }
@@ -163,6 +177,10 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
   if (out.chunks.size() > chunks::kManifestChunksMax) {
     return Error(Code::kTooLarge, "the volume holds more data than one snapshot can name: 1 TiB");
   }
+  // One that somebody has removed meanwhile reads as zeroes.
+  TRY_ASSIGN(const auto kept, find_instant(cluster_, volume_, request.id, request.name));
+  if (!kept) return Error(Code::kIo, "its RBD snapshot was removed before it was complete");
+  if (request.resumed) out.created_ms = kept->created_ms;
   TRY(worker::check_held(request.lock));
   TRY(repository_.store().put_manifest(out));
   return out;

@@ -9,6 +9,7 @@
 //              goes
 //
 // The base is with the volume, so the next snapshot copies only changes whichever gateway makes it.
+// So is the instant: another gateway can resume a snapshot whose own has stopped or died.
 //
 // Thread rule: run by one thread, which blocks; progress and cancel from any other.
 #pragma once
@@ -31,16 +32,19 @@ class ClusterSnapshotter {
  public:
   // Requests to the volume wait for up to kClusterPauseMax on every server, or go on again.
   using Pause = std::function<Status(bool on)>;
+  // Whether a snapshot that ends unfinished now is left to another gateway, with its instant.
+  using IsLeft = std::function<bool()>;
   // What is handed in by reference outlives this.
   ClusterSnapshotter(volume::ClusterVolumes& cluster, volume::ClusterVolume volume,
                      Repository& repository, const io::Clock& clock, JobProgress& progress,
-                     Pause pause)
+                     Pause pause, IsLeft is_left)
       : cluster_(cluster),
         volume_(std::move(volume)),
         repository_(repository),
         clock_(clock),
         progress_(progress),
-        pause_(std::move(pause)) {}
+        pause_(std::move(pause)),
+        is_left_(std::move(is_left)) {}
 
   [[nodiscard]] Result<chunks::Manifest> run(const Snapshotter::Request& request);
 
@@ -51,7 +55,7 @@ class ClusterSnapshotter {
     chunks::Manifest manifest;
     std::vector<uint32_t> suspects = {};  // its chunks that count as changed, ascending
   };
-  [[nodiscard]] Result<std::optional<Base>> find_base();
+  [[nodiscard]] Result<std::optional<Base>> find_base(const std::string& instant);
   [[nodiscard]] Result<chunks::Manifest> run_claimed(const Snapshotter::Request& request,
                                                      const std::string& claim);
   [[nodiscard]] Status take_together(const std::string& instant, CommonInstant& common);
@@ -68,11 +72,17 @@ class ClusterSnapshotter {
   const io::Clock& clock_;
   JobProgress& progress_;
   const Pause pause_;
+  const IsLeft is_left_;
   std::mutex mutex_;
   std::vector<chunks::ManifestEntry> entries_;  // under mutex_
   uint64_t new_bytes_ = 0;                      // under mutex_
   worker::TokenBucket bucket_{0};               // under mutex_
 };
+
+// The cluster's snapshot for the manifest of that id and name; nothing if there is none.
+[[nodiscard]] Result<std::optional<volume::ClusterSnapshot>> find_instant(
+    volume::ClusterVolumes& cluster, const volume::ClusterVolume& volume, const std::string& id,
+    const std::string& name);
 
 // The chunks that the ranges touch, ascending. The ranges are.
 [[nodiscard]] std::vector<uint32_t> chunks_in(const std::vector<volume::ByteRange>& ranges);

@@ -64,6 +64,7 @@ struct SnapshotOptions {
   std::string id = {};                         // 32 hexadecimal digits; empty: random
   std::shared_ptr<CommonInstant> common = {};  // with the snapshots of other volumes; or null
   bool full = false;                           // as Snapshotter::Request::full
+  bool resumed = false;                        // see SnapshotService::can_resume()
   JobTies ties = {};
 };
 
@@ -109,6 +110,12 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] Result<uint64_t> create(const std::string& volume, const std::string& name,
                                         const std::string& place, uint64_t rate,
                                         const SnapshotOptions& options = {});
+  // Whether the job that has this lock leaves what it does not finish to another server, or to the
+  // next start: this server stops, or has lost the lock.
+  [[nodiscard]] bool is_left(const worker::PeerLock& job);
+  // Whether the volume is in a cluster that still has the instant of that unfinished snapshot.
+  [[nodiscard]] Result<bool> can_resume(const std::string& volume, const std::string& name,
+                                        const std::string& id) const;
   // Whether one of the volume is being made, by any server.
   [[nodiscard]] bool is_making(const std::string& volume_id);
   [[nodiscard]] Result<uint64_t> verify(const std::string& name, const std::string& place);

@@ -24,6 +24,19 @@ void SnapshotService::answer_peers(bool on) {
   peers().answer(kPauseTopic, on ? worker::Peers::Answer(pause) : nullptr);
 }
 
+bool SnapshotService::is_left(const worker::PeerLock& job) {
+  const std::lock_guard lock(mutex_);
+  return stopping_ || !job.held();
+}
+
+Result<bool> SnapshotService::can_resume(const std::string& volume, const std::string& name,
+                                         const std::string& id) const {
+  const auto there = ground_.catalog.in_cluster(volume);
+  if (!there.ok() || there->image_missing) return false;
+  TRY_ASSIGN(const auto instant, find_instant(*ground_.catalog.cluster(), *there, id, name));
+  return instant.has_value();
+}
+
 Result<chunks::Manifest> SnapshotService::snapshot_in_cluster(const Snapshotter::Request& request,
                                                               const volume::ClusterVolume& volume,
                                                               Repository& repository,
@@ -37,8 +50,9 @@ Result<chunks::Manifest> SnapshotService::snapshot_in_cluster(const Snapshotter:
     pause_here(ground_.catalog, text);
     return peers().call(kPauseTopic, text);
   };
+  const auto left = [&] { return request.lock != nullptr && is_left(*request.lock); };
   ClusterSnapshotter snapshotter(*ground_.catalog.cluster(), volume, repository, ground_.clock,
-                                 progress, pause);
+                                 progress, pause, left);
   return snapshotter.run(request);
 }
 

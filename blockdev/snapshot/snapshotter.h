@@ -62,6 +62,7 @@ class Snapshotter {
     DataKey data_key = {};                       // of the volume: its chunks are copied as they are
     bool full = false;                           // without a base: every chunk is checked
     const worker::PeerLock* lock = nullptr;      // no manifest is stored once it is lost
+    bool resumed = false;                        // in a cluster: its instant was taken before
   };
   // All outlive this.
   Snapshotter(TrackedDevice& device, Repository& repository, const io::Clock& clock,

@@ -22,7 +22,7 @@ from gateways import Gateways, at_once
 from strata_server import wait_for
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
-from bench.common.nbd_wire import FLUSH, WRITE, Wire  # noqa: E402
+from bench.common.nbd_wire import FLUSH, READ, WRITE, Wire  # noqa: E402
 
 LARGE_BLOCKS = 128  # copying them takes far longer than the next call
 PATIENCE_SECONDS = 90  # the locks of a dead server have to run out
@@ -215,6 +215,22 @@ class TwoServers(Refusals):
                 stop.set()
             writer.result()
 
+    def test_the_snapshot_of_a_server_that_stops_is_finished_by_another(self):
+        leaving = Side(self.them.add())
+        volume = self.a.volume(LARGE_BLOCKS)
+        with Wire(self.a.server.nbd_socket, volume) as wire:
+            blocks = {index: wire.request(READ, 0, index * BLOCK, length=BLOCK) for index in range(LARGE_BLOCKS)}
+            snapshot = leaving.ec2.create_snapshot(VolumeId=volume)["SnapshotId"]
+            self.assertEqual(leaving.server.stop(), 0)
+            self.assertIn("the snapshot was cancelled", leaving.server.log())
+            wire.request(WRITE, 0, (LARGE_BLOCKS - 1) * BLOCK, b"later" * 1000)
+            wire.request(FLUSH)
+        self.a.ec2.delete_volume(VolumeId=volume)
+        self.assertEqual(self.b.ended(snapshot), "completed")
+        self.assertTrue(download(self.b.ebs, snapshot) == blocks)
+        wait_for(lambda: volume not in self.b.server.run_verb("volume", "list").stdout, PATIENCE_SECONDS, "its removal")
+        self.b.ec2.delete_snapshot(SnapshotId=snapshot)
+
     def test_what_a_killed_server_had_begun(self):
         doomed = Side(self.them.add())
         blocks = {index: os.urandom(BLOCK) for index in range(LARGE_BLOCKS)}
@@ -227,7 +243,7 @@ class TwoServers(Refusals):
         doomed.server.kill()
 
         self.a.ec2.delete_snapshot(SnapshotId=written["ParentSnapshotId"])
-        self.assertEqual((self.b.ended(snapshot), self.a.shown(snapshot)["State"]), ("error", "error"))
+        self.assertEqual((self.b.ended(snapshot), self.a.shown(snapshot)["State"]), ("completed", "completed"))
         wait_for(lambda: self.b.import_task(task)["Status"] != "active", PATIENCE_SECONDS, "the import to end")
         self.assertTrue(download(self.a.ebs, self.a.import_task(task)["SnapshotId"]) == blocks)
         self.a.put(written["SnapshotId"], 2, blocks[2])

@@ -1,4 +1,4 @@
-"""Two containers of the image on one Ceph cluster, with the variables and files that strata-ceph.yaml gives its pods."""
+"""Two containers on one Ceph cluster, with the variables and files that strata-ceph.yaml gives its pods."""
 
 import os
 import pathlib

@@ -58,6 +58,7 @@ Result<bool> CloudVolumes::survey() {
   for (const auto& [id, note] : notes) {
     if (is_being_made(*note) || !note->deleted_by.empty()) errands_.add(id);
   }
+  (void)snapshots_.resume_all();
   if (shared) CloudLaunches(ground_, *this).finish_abandoned();
   return !shared;
 }
@@ -101,7 +102,8 @@ Status CloudVolumes::mark_deleted(const CloudVolume& volume) {
 }
 
 Result<bool> CloudVolumes::finish_removal(const CloudNote& note) {
-  if (ground_.snapshots.is_making(note.whole_id)) return false;
+  TRY_ASSIGN(const bool pending, snapshots_.resume_all(note.id));
+  if (pending || ground_.snapshots.is_making(note.whole_id)) return false;
   if (note.copy) TRY(drop_snapshot_for(note));
   if (const std::string name = name_here(note); !name.empty()) {
     TRY(ground_.volumes.remove(name));

@@ -1,7 +1,8 @@
 // CloudSnapshots: those that are not complete, on whichever server they are being made.
 //
 // A job holds the lock of its snapshot from before the note is written until the manifest or the
-// reason of its failure is there. So a note with neither, whose lock is free, is of a dead server.
+// reason of its failure is there. So a note with neither, whose lock is free, is of a server
+// that has stopped or died. If the volume is in a cluster, whoever finds it goes on with it.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
@@ -49,19 +50,27 @@ std::optional<snapshot::JobStatus> CloudSnapshots::job_of(const std::string& nam
 }
 
 Result<CloudSnapshot> CloudSnapshots::run_job(const CloudNote& note, const BeginJob& begin) {
-  snapshot::JobTies ties;
-  TRY_ASSIGN(ties.lock, ground_.peers().lock(job_lock(note.id)));
+  TRY_ASSIGN(const SharedLock alone, ground_.peers().lock(job_lock(note.id)));
   TRY(notes_.put(note.id, note));
-  ties.ended = [this, name = note.id](const Status& outcome) { end_job(name, outcome); };
+  if (const Status begun = begin_locked(note.id, alone, begin); !begun.ok()) {
+    (void)notes_.remove(note.id);
+    return begun.error();
+  }
+  return pending(note.id, note);
+}
+
+Status CloudSnapshots::begin_locked(const std::string& name, const SharedLock& alone,
+                                    const BeginJob& begin) {
+  const auto ended = [this, name, held = alone.get()](const Status& outcome) {
+    end_job(name, outcome, ground_.snapshots.is_left(*held));
+  };
   std::unique_lock lock(mutex_);
   ++jobs_running_;
   lock.unlock();
-  const Result<uint64_t> job = begin(ties);
+  const Result<uint64_t> job = begin({.lock = alone, .ended = ended});
   lock.lock();
   if (!job.ok()) {
     --jobs_running_;
-    lock.unlock();
-    (void)notes_.remove(note.id);
     return job.error();
   }
   // Only the last ones can be looked at anyway.
@@ -69,17 +78,55 @@ Result<CloudSnapshot> CloudSnapshots::run_job(const CloudNote& note, const Begin
     std::erase_if(jobs_,
                   [&](const auto& one) { return !ground_.snapshots.jobs().show(one.second).ok(); });
   }
-  jobs_[note.id] = *job;
+  jobs_[name] = *job;
   lock.unlock();
-  if (ground_.peers().shared()) reports_.add(note.id);
-  return pending(note.id, note);
+  if (ground_.peers().shared()) reports_.add(name);
+  return {};
 }
 
-void CloudSnapshots::end_job(const std::string& name, const Status& outcome) {
+Result<bool> CloudSnapshots::resume(const std::string& name, const CloudNote& note) {
+  if (ground_.catalog.cluster() == nullptr) return false;
+  TRY_ASSIGN(const SharedLock alone, ground_.peers().lock(job_lock(name), {}));
+  TRY(ground_.catalog.catch_up());
+  const std::vector<volume::VolumeKey> volumes = ground_.catalog.keys();
+  const auto source = std::ranges::find(volumes, note.source, [](const volume::VolumeKey& one) {
+    return cloud_id(kVolumePrefix, one.id);
+  });
+  if (source == volumes.end()) return false;
+  TRY_ASSIGN(const bool can, ground_.snapshots.can_resume(source->name, name, note.whole_id));
+  if (!can) return false;
+  TRY(ground_.snapshots.drop_claim(note.host, note.whole_id));
+  TRY(notes_.update(name, [this](CloudNote& going) {
+    going.host = ground_.host;
+    return Status();
+  }));
+  TRY(begin_locked(name, alone, [&](const snapshot::JobTies& ties) {
+    return ground_.snapshots.create(source->name, name, own_place_name(), 0,
+                                    {.id = note.whole_id, .resumed = true, .ties = ties});
+  }));
+  return true;
+}
+
+Result<bool> CloudSnapshots::resume_all(const std::string& volume) {
+  if (ground_.catalog.cluster() == nullptr) return false;
+  TRY_ASSIGN(const auto complete, ground_.snapshots.list(own_place_name()));
+  TRY_ASSIGN(CloudNotes::All notes, notes_.all());
+  for (const snapshot::SnapshotInfo& info : complete) notes.erase(info.name);
+  bool any = false;
+  for (const auto& [name, note] : notes) {
+    if (!note->problem.empty() || !note->deleted_by.empty() || note->source.empty()) continue;
+    if (!volume.empty() && note->source != volume) continue;
+    TRY_ASSIGN(const auto one, unfinished(name, *note));
+    any = any || (one && !one->complete && one->state == SnapshotState::kPending);
+  }
+  return any;
+}
+
+void CloudSnapshots::end_job(const std::string& name, const Status& outcome, bool left) {
   const auto note = notes_.find(name);
   if (note.ok() && (*note == nullptr || !(*note)->deleted_by.empty())) {
     (void)purge(name);
-  } else if (!outcome.ok()) {
+  } else if (!outcome.ok() && !left) {
     (void)notes_.update(name, [&](CloudNote& failed) {
       if (failed.problem.empty()) failed.problem = outcome.error().message;
       return Status();
@@ -159,6 +206,11 @@ Result<std::optional<CloudSnapshot>> CloudSnapshots::unfinished(const std::strin
   }
   TRY_ASSIGN(const auto now, notes_.find(name));
   if (now == nullptr || !now->deleted_by.empty()) return Found();
+  if (now->problem.empty()) {
+    // What keeps it from being resumed now, such as another server that does so, will pass.
+    const Result<bool> resumed = resume(name, *now);
+    if (!resumed.ok() || *resumed) return Found(std::move(out));
+  }
   out.state = SnapshotState::kFailed;
   out.problem = now->problem;
   if (!out.problem.empty()) return Found(std::move(out));

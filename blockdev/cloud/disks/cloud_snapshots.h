@@ -98,6 +98,10 @@ class CloudSnapshots {
   // after 15 seconds.
   void settle(const std::vector<std::string>& ids);
 
+  // Goes on with those that a server has left unfinished. Whether one of the volume ("vol-...";
+  // empty: of any) is pending then.
+  [[nodiscard]] Result<bool> resume_all(const std::string& volume = {});
+
   // Of what the volume holds when this returns, or a little before; the copying goes on.
   [[nodiscard]] Result<CloudSnapshot> create(const std::string& account,
                                              const volume::VolumeInfo& volume,
@@ -146,6 +150,7 @@ class CloudSnapshots {
     SteadyTime looked{};
   };
   using Lock = std::unique_ptr<worker::PeerLock>;
+  using SharedLock = std::shared_ptr<worker::PeerLock>;
   using Sharings = std::map<std::string, PublicSharing>;  // by owner, as read during one call
 
   void keep_open(const std::string& id, Opened opened);
@@ -176,7 +181,11 @@ class CloudSnapshots {
   using BeginJob = std::function<Result<uint64_t>(const snapshot::JobTies& ties)>;
   // Stores the note, and begins the job.
   [[nodiscard]] Result<CloudSnapshot> run_job(const CloudNote& note, const BeginJob& begin);
-  void end_job(const std::string& name, const Status& outcome);
+  [[nodiscard]] Status begin_locked(const std::string& name, const SharedLock& alone,
+                                    const BeginJob& begin);
+  void end_job(const std::string& name, const Status& outcome, bool left);
+  // False if it cannot be resumed, now or later.
+  [[nodiscard]] Result<bool> resume(const std::string& name, const CloudNote& note);
   // Of this server.
   [[nodiscard]] std::optional<snapshot::JobStatus> job_of(const std::string& name) const;
   // Tells the other servers how far a job is, and learns if one has deleted it. True at its end.

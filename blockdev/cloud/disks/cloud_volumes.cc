@@ -167,7 +167,8 @@ Status CloudVolumes::remove(const std::string& account, const std::string& id) {
                                                  found.attachment->instance);
   }
   if (found.note.copy) return mark_deleted(found);
-  if (ground_.snapshots.is_making(found.info.id)) {
+  TRY_ASSIGN(const bool pending, snapshots_.resume_all(found.id));
+  if (pending || ground_.snapshots.is_making(found.info.id)) {
     const Status unclaimed = ground_.volumes.check_unclaimed(found.info.name);
     if (!unclaimed.ok()) return change_error(unclaimed.error());
     TRY(wait_for_clients(found));
