@@ -117,7 +117,7 @@ Result<Manifest> ClusterSnapshotter::run_claimed(const Snapshotter::Request& req
 Status ClusterSnapshotter::take_together(const std::string& instant, CommonInstant& common) {
   // Waits for a dead server before the pause, not during it.
   TRY(pause_(false));
-  const Error late(Code::kTimeout, "the volumes could not be held still together; try again");
+  Error late(Code::kTimeout, "the volumes could not be held still together; try again");
   if (!common.ready.meet(Deadline::after(kClusterReadyWaitMax))) return late;
   const Deadline end = Deadline::after(kClusterPauseMax);
   Status taken = pause_(true);

@@ -71,7 +71,7 @@ async::Task<void> Departure::hear(std::string text) {
 Result<std::optional<Leaving>> Departure::change(const std::optional<Leaving>& before,
                                                  std::optional<Leaving> next) {
   const std::lock_guard one_change(changing_);
-  const Error raced(Code::kConflict, "the move was cancelled or ended meanwhile");
+  Error raced(Code::kConflict, "the move was cancelled or ended meanwhile");
   if (now() != before) return raced;
   const Status written = ground_.loops.run(write_leaving(ground_.store, before, std::move(next)));
   // A commit that failed may have happened.

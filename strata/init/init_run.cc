@@ -32,7 +32,8 @@ class Init {
   Init(const InitGround& ground, std::string socket)
       : ground_(ground), socket_(std::move(socket)) {}
 
-  Status run(const InitPlan& plan, const std::string& folder, bool done_elsewhere) const {
+  [[nodiscard]] Status run(const InitPlan& plan, const std::string& folder,
+                           bool done_elsewhere) const {
     for (const InitVolume& volume : plan.volumes) {
       if (!done_elsewhere || !volume.in_cluster) TRY(add_volume(volume));
     }

@@ -117,8 +117,7 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
   io::FileSystem& files = ground.files;
   RandomSource& random = ground.random;
   metrics::Registry& registry = ground.registry;
-  // Before the catalogue, which it outlives.
-  std::unique_ptr<volume::ClusterVolumes> cluster;
+  std::unique_ptr<volume::ClusterVolumes> cluster;  // before the catalogue, which it outlives
   TRY_ASSIGN(
       std::unique_ptr<volume::Catalog> catalog,
       volume::Catalog::open(

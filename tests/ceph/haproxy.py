@@ -2,6 +2,7 @@
 
 import collections
 import csv
+import os
 import pathlib
 import re
 import shutil
@@ -48,7 +49,7 @@ class Haproxy:
         (self.folder / "identity.pem").write_text(identity)
         text = documented().partition("\nlisten ")[0]
         # The servers see the client's own address. With X-Forwarded-For no client would be a local program.
-        rules = "  source 0.0.0.0 usesrc clientip\n"
+        rules = "  source 0.0.0.0 usesrc clientip\n" if os.geteuid() == 0 else ""
         text += f"\nglobal\n  nbthread 1\n  maxconn 2000\n  stats socket {self.folder}/orders level admin\n"
         text += f"  lua-load {self.folder}/gate.lua\n"
         text += "".join(f"  h1-case-adjust {name.lower()} {name}\n" for name in SPELT)

@@ -111,7 +111,8 @@ Status CloudHosts::look_around() {
   }
   // Each looks after the next one, so that the work does not grow with their number.
   auto next = std::ranges::find(list->hosts, ground_.host, &Host::server);
-  if (next == list->hosts.end() || ++next == list->hosts.end()) next = list->hosts.begin();
+  if (next != list->hosts.end()) ++next;
+  if (next == list->hosts.end()) next = list->hosts.begin();
   if (next != list->hosts.end() && next->server != ground_.host) TRY(drop_if_gone(*next));
   return duties_.list_attachments();
 }

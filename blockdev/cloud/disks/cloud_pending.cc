@@ -244,7 +244,7 @@ void CloudSnapshots::finish_deleting(const std::string& name, const CloudNote& n
 
 Status CloudSnapshots::purge(const std::string& name) {
   TRY(ground_.uploads.abandon(name));
-  const Status removed = ground_.snapshots.remove(name, own_place_name());
+  Status removed = ground_.snapshots.remove(name, own_place_name());
   if (!removed.ok() && removed.error().code != Code::kNotFound) return removed;
   return notes_.remove(name);
 }
@@ -255,7 +255,7 @@ Status CloudSnapshots::take_back(const CloudSnapshot& made) {
   auto alone = ground_.peers().lock(job_lock(made.name), job ? kCancelWait : Duration());
   if (!alone.ok()) {
     // It is gone for clients. The job removes it, or else whoever finds its lock free.
-    const Status marked = notes_.update(made.name, [this](CloudNote& note) {
+    Status marked = notes_.update(made.name, [this](CloudNote& note) {
       note.deleted_by = ground_.host;
       return Status();
     });

@@ -145,6 +145,7 @@ GceAnswer list_operations(const GceCall& call) {
 GceAnswer list_all_operations(const GceCall& call) {
   std::vector<json> out;
   TRY_ASSIGN(const auto all, call.ground.operations.list(call.account(), call.project));
+  out.reserve(all.size());
   for (const GceOperation& one : all) {
     out.push_back(operation_json(call, looked_at(call, one)));
   }
