@@ -203,7 +203,7 @@ Status tag_own(const ApiCall& call, const std::string& arn, Session& session) {
   return add_tags(session.tags, tags);
 }
 
-// AssumeRole as on MinIO: the role is a placeholder, and the session has the caller's rights.
+// AssumeRole as on MinIO: the role need not exist, and the session has the caller's rights.
 Status assume_own_rights(ApiCall& call) {
   TRY(check_lasting_key(call, "AssumeRole for a role that does not exist"));
   std::string arn = "*";
