@@ -1,0 +1,16 @@
+// Reading a blob that has a file of its own on each drive, in runs of checked blocks.
+#pragma once
+
+#include <memory>
+
+#include "objstore/replica/core.h"
+#include "objstore/replica/store.h"
+
+namespace strata::replica {
+
+// The range [offset, offset + length), which lies in the blob and is not empty; its first bytes
+// have been read when this returns.
+[[nodiscard]] async::Task<Result<std::unique_ptr<async::ByteSource>>> open_file_source(
+    Core& core, uint64_t placement, drive::BlobName blob, uint64_t offset, uint64_t length);
+
+}  // namespace strata::replica
