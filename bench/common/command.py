@@ -28,6 +28,8 @@ class Bench:
     # In the order in which they run: names, and the function that gives the rows of these names.
     steps: tuple
     setting: type = Setting
+    # Options of this bench alone, as name: arguments of add_argument. Its setting has a field for each.
+    options: dict = dataclasses.field(default_factory=dict)
 
     def names(self):
         return [name for names, _ in self.steps for name in names]
@@ -55,6 +57,8 @@ def parse(bench, arguments):
     parser.add_argument("--profile", action="store_true",
                         help="perf beside each server, a text in --out; it slows them down a little")
     parser.add_argument("--strata", default="build/release/strata", help="the program to measure")
+    for name, how in bench.options.items():
+        parser.add_argument(f"--{name}", **how)
     options = parser.parse_args(arguments)
     options.names = [name for name in options.rows.split(",") if name]
     unknown = [name for name in options.names if name not in names]
@@ -131,7 +135,7 @@ def run(bench, arguments):
             binary=options.strata, out=options.out, folder=folder, seconds=options.seconds,
             runs=options.runs, quick=options.quick, disk_bytes_max=options.disk_max * GIB,
             wait_quiet_seconds=options.wait_quiet, patience=options.patience,
-            profile=options.profile, say=say)
+            profile=options.profile, say=say, **{name: getattr(options, name) for name in bench.options})
         rows, status = _run_rows(bench, options, setting)
     except BenchError as error:
         print(f"bench: {error}", file=sys.stderr)

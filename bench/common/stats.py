@@ -29,13 +29,13 @@ def median_of(samples, field):
     return statistics.median(values) if values else None
 
 
-def ratio_of_pairs(ours, against):
+def ratio_of_pairs(ours, against, field="value"):
     """The median of the ratios of neighbouring runs: what disturbs both cancels out."""
     if not ours or len(ours) != len(against):
         raise ValueError("a ratio needs as many runs of one side as of the other")
-    if any(b.value <= 0 for b in against):
+    if any(getattr(b, field) <= 0 for b in against):
         raise ValueError("a ratio to nothing")
-    return statistics.median(a.value / b.value for a, b in zip(ours, against))
+    return statistics.median(getattr(a, field) / getattr(b, field) for a, b in zip(ours, against))
 
 
 def extra_of(samples, name):

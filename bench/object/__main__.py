@@ -3,8 +3,9 @@
 import sys
 
 from bench.common import command, report
-from bench.object import rows_blocks, rows_engine, rows_large, rows_memory, rows_small, rows_stored, rows_wires
-from bench.object.setting import ObjectSetting
+from bench.object import (rows_blocks, rows_cost, rows_large, rows_memory, rows_pairs, rows_small, rows_stored,
+                          rows_wires)
+from bench.object.setting import OPTIONS, ObjectSetting
 
 BENCH = command.Bench(
     words=report.Words(
@@ -22,17 +23,21 @@ BENCH = command.Bench(
            "openssl": ["openssl", "version"]},
     steps=(
         (("put-small",), rows_small.put_small),
-        (("get-small",), rows_small.get_small),
+        (("get-small", "get-cpu"), rows_small.get_small),
         (("get-large",), rows_large.get_large),
         (("put-large",), rows_large.put_large),
-        (rows_engine.NAMES, rows_engine.run),
+        (("put-medium",), rows_cost.put_medium),
+        (rows_cost.NAMES, rows_cost.run),
+        (("versitygw-get-large",), rows_pairs.versitygw),
+        (rows_pairs.BESIDE_NAMES, rows_pairs.beside),
+        (rows_pairs.THREADS_NAMES, rows_pairs.threads),
         (rows_stored.NAMES, rows_stored.run),
         (rows_wires.NAMES, rows_wires.run),
         (rows_blocks.NAMES, rows_blocks.run),
         (("memory-uploads",), rows_memory.uploads),
         (("memory-idle",), rows_memory.idle),
     ),
-    setting=ObjectSetting)
+    setting=ObjectSetting, options=OPTIONS)
 
 if __name__ == "__main__":
     sys.exit(command.run(BENCH, sys.argv[1:]))

@@ -1,6 +1,9 @@
 """What the machine itself can do: fio's flushes and sequential writes, OpenSSL's MD5."""
 
+import functools
 import json
+import pathlib
+from collections.abc import Callable
 
 from bench.common.processes import CORES, BenchError, Meter, run_tool
 from bench.common.stats import Sample
@@ -8,6 +11,7 @@ from bench.common.stats import Sample
 FLUSH_FILE_MIB = 64
 SEQUENTIAL_FILE_MIB = 1024
 GRACE_SECONDS = 60
+BURST_SECONDS = 4
 MD5_BLOCK_BYTES = 65536
 
 
@@ -61,6 +65,16 @@ def sequential_write(folder, seconds):
         f"--runtime={seconds}", "--end_fsync=1"])
     return Sample(value=rate, latency_us_p50=p50, latency_us_p99=p99,
                   others_share=meter.others_share, steal_share=meter.steal_share)
+
+
+def after_the_burst(folder: pathlib.Path, sides: list[Callable[[int], Sample]]) -> list[Callable[[int], Sample]]:
+    """The same sides, with fio writing before each run. Many virtual disks are fast for some seconds, and again after
+    a pause: without this, whoever comes first or follows a slow side would meet a faster disk."""
+    def run(side: Callable[[int], Sample], attempt: int) -> Sample:
+        sequential_write(folder, BURST_SECONDS if attempt == 1 and side is sides[0] else 1)
+        return side(attempt)
+
+    return [functools.partial(run, side) for side in sides]
 
 
 def md5_speed(folder, seconds):

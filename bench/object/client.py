@@ -5,10 +5,12 @@ wrk counts only transfers that ended within its time, copies a Lua body for ever
 calls of large buffers, and every status and ETag is checked.
 """
 
+import base64
 import hashlib
 import selectors
 import socket
 import threading
+import zlib
 
 from bench.common.processes import BenchError
 
@@ -31,8 +33,9 @@ class Connection:
     def __exit__(self, *_):
         self.socket.close()
 
-    def send_head(self, method, target, length=None):
-        head = f"{method} {target} HTTP/1.1\r\nHost: {self.host}\r\n"
+    def send_head(self, method, target, length=None, fields=()):
+        """fields: further lines of the head."""
+        head = "\r\n".join([f"{method} {target} HTTP/1.1", f"Host: {self.host}", *fields, ""])
         if length is not None:
             head += f"Content-Length: {length}\r\n"
         self.socket.sendall((head + "\r\n").encode())
@@ -64,17 +67,17 @@ class Connection:
             left -= len(piece)
         return b"".join(pieces)
 
-    def get(self, target):
-        self.send_head("GET", target)
+    def get(self, target, fields=()):
+        self.send_head("GET", target, fields=fields)
         status, headers, rest = self.read_head()
         body = self.body(headers, rest)
         if status != 200:
             raise BenchError(f"GET was answered {status}: {body[:300]!r}")
         return body
 
-    def drain(self, target):
+    def drain(self, target, fields=()):
         """GET, the bytes received and dropped. Gives their number."""
-        self.send_head("GET", target)
+        self.send_head("GET", target, fields=fields)
         status, headers, rest = self.read_head()
         if status != 200:
             raise BenchError(f"GET was answered {status}: {rest[:300]!r}")
@@ -88,8 +91,8 @@ class Connection:
             left -= count
         return whole
 
-    def put(self, target, body, etag=None):
-        self.send_head("PUT", target, len(body))
+    def put(self, target, body, etag=None, fields=()):
+        self.send_head("PUT", target, len(body), fields)
         self.socket.sendall(body)
         status, headers, rest = self.read_head()
         answer = self.body(headers, rest)
@@ -133,8 +136,12 @@ def md5(body):
     return hashlib.md5(body, usedforsecurity=False).hexdigest()
 
 
+def crc32_field(body: bytes) -> dict[str, str]:
+    return {"x-amz-checksum-crc32": base64.b64encode(zlib.crc32(body).to_bytes(4, "big")).decode()}
+
+
 class _FillSlot:
-    """One connection of fill(): the request under way and what came of its answer."""
+    """One connection of _each_once(): the request under way and what came of its answer."""
 
     def __init__(self, address):
         self.socket = socket.create_connection(address, TIMEOUT_SECONDS)
@@ -145,7 +152,21 @@ class _FillSlot:
 def fill(server, keys, body_of, connections=64, progress=None):
     """PUTs every key once, each answer checked. body_of(key) gives equally long bodies that fit into
     a socket's buffer."""
-    keys = iter(keys)
+    def put(key):
+        body = body_of(key)
+        return (f"PUT {server.target('PUT', key)} HTTP/1.1\r\nHost: {server.host}\r\n"
+                f"Content-Length: {len(body)}\r\n\r\n").encode() + body
+
+    return _each_once(server, map(put, keys), b"", connections, progress)
+
+
+def fetch(server, keys, ending, connections=64):
+    """GETs every key once. Every body must have this ending."""
+    requests = [f"GET {server.target('GET', key)} HTTP/1.1\r\nHost: {server.host}\r\n\r\n".encode() for key in keys]
+    return _each_once(server, iter(requests), ending, connections, None)
+
+
+def _each_once(server, requests, ending, connections, progress):
     done = 0
     selector = selectors.DefaultSelector()
     slots = []
@@ -153,7 +174,7 @@ def fill(server, keys, body_of, connections=64, progress=None):
         for _ in range(connections):
             slot = _FillSlot(server.address)
             slots.append(slot)
-            if _send_next(server, slot, keys, body_of):
+            if _send_next(slot, requests):
                 selector.register(slot.socket, selectors.EVENT_READ, slot)
         while selector.get_map():
             ready = selector.select(TIMEOUT_SECONDS)
@@ -161,12 +182,12 @@ def fill(server, keys, body_of, connections=64, progress=None):
                 raise BenchError("the server answers no more")
             for key, _ in ready:
                 slot = key.data
-                if not _answered(slot):
+                if not _answered(slot, ending):
                     continue
                 done += 1
                 if progress and done % 10_000 == 0:
                     progress(done)
-                if not _send_next(server, slot, keys, body_of):
+                if not _send_next(slot, requests):
                     selector.unregister(slot.socket)
     finally:
         for slot in slots:
@@ -175,19 +196,16 @@ def fill(server, keys, body_of, connections=64, progress=None):
     return done
 
 
-def _send_next(server, slot, keys, body_of):
-    key = next(keys, None)
-    if key is None:
+def _send_next(slot, requests):
+    request = next(requests, None)
+    if request is None:
         return False
-    body = body_of(key)
-    head = (f"PUT {server.target('PUT', key)} HTTP/1.1\r\nHost: {server.host}\r\n"
-            f"Content-Length: {len(body)}\r\n\r\n")
     slot.answer = b""
-    slot.socket.sendall(head.encode() + body)
+    slot.socket.sendall(request)
     return True
 
 
-def _answered(slot):
+def _answered(slot, ending):
     """Whether the answer is whole; an answer other than 200 is an error."""
     piece = slot.socket.recv(HEAD_BYTES_MAX)
     if not piece:
@@ -196,5 +214,5 @@ def _answered(slot):
     if b"\r\n\r\n" not in slot.answer:
         return False
     if not slot.answer.startswith(b"HTTP/1.1 200"):
-        raise BenchError(f"PUT was answered {slot.answer[:300]!r}")
-    return True
+        raise BenchError(f"a request was answered {slot.answer[:300]!r}")
+    return slot.answer.endswith(ending)

@@ -1,5 +1,6 @@
 """PUT and GET of 4 KiB over 64 connections."""
 
+from bench.common import stats
 from bench.common.processes import BenchError
 from bench.common.row import Row
 from bench.common.setting import GIB
@@ -54,7 +55,7 @@ def put_small(setting, _wanted):
     return [row.finish_ratio()]
 
 
-def get_small(setting, _wanted):
+def get_small(setting, wanted):
     row = Row("get-small", "GET 4 KiB, 64 keep-alive connections, presigned",
               "nginx, the same bytes from files", "ops/s", 0.5)
     row.notes.append(
@@ -85,4 +86,6 @@ def get_small(setting, _wanted):
             "GET 4 KiB", side(server.host, [server.pid], ours),
             side(nginx.host, nginx.pids(), other))
         check_bodies(server, keys[:CHECKED_KEYS], bodies)
-    return [row.finish_ratio()]
+    cpu = Row("get-cpu", "GET 4 KiB: CPU", row.against, "ops/s", 1.4, at_least=False,
+              reached=stats.ratio_of_pairs(row.ours, row.other, "server_cpu_us"), ours=row.ours, other=row.other)
+    return [one for one in (row.finish_ratio(), cpu) if one.name in wanted]

@@ -1,39 +1,43 @@
-"""What does not get slower as more is stored: LIST of every key, PUT and GET at three sizes.
+"""What does not get slower as more is stored: LIST of every key, PUT and GET at two sizes.
 
-The sizes are three servers side by side, so that their runs can alternate.
+The sizes are two servers side by side, so that their runs can alternate.
 """
 
 import contextlib
 import random
 import re
 import statistics
-import time
 import urllib.parse
 
 from bench.common import stats
-from bench.common.processes import BenchError, Meter, cpu_seconds
+from bench.common.processes import BenchError, Meter, cpu_seconds, memory_bytes
 from bench.common.row import Row
 from bench.object import client
 from bench.object.rows import SMALL_BYTES, SmallBodies, key_of
 from bench.object.rows_small import CHECKED_KEYS, CONNECTIONS, PUTS_PER_SECOND_MAX, check_bodies
 from bench.object.scratch_server import BUCKET
+from bench.object.whole_cost import disk_counters
 from bench.object.wrk import Wrk, write_get_list, write_put_lists
 
-SIZES = (10_000, 100_000, 1_000_000)
-QUICK_SIZES = (1_000, 10_000, 100_000)
+FEW_KEYS = 10_000
+QUICK_KEYS = 100_000
+FILL_CONNECTIONS = 256  # so that many PUTs share a flush
+COLD_GETS = 5_000  # of a run, each of another key
 GET_TARGETS = 100_000  # keys of a run, picked at random; the same number for each size
 PAGE_KEYS = 1_000
 EDGE_PAGES = 100  # first and last pages that are compared
 DISK_BYTES_PER_KEY = 24 * 1024  # three copies of 4 KiB and as much again while tables are merged
-SETTLED_SHARE = 0.02  # of one core: a server at rest
-SETTLE_SECONDS_MAX = 180
 ENDS_ALIKE = 1.2  # the last pages may cost so many times what the first did
 SEED = 20
+
+SIZE_NOTE = ("With {keys:,} keys: stored at {fill_per_second:,.0f} a second and {fill_cpu_us:.0f} us each; "
+             "{resident_mib:.0f} MiB resident; a start takes {start_after_kill_seconds:.2f} s after a kill, "
+             "{start_after_stop_seconds:.2f} s after a stop.")
 
 _KEY = re.compile(rb"<Key>([^<]*)</Key>")
 _NEXT = re.compile(rb"<NextContinuationToken>([^<]*)</NextContinuationToken>")
 
-NAMES = ("list", "list-ends", "put-growth", "get-growth")
+NAMES = ("list", "list-ends", "put-growth", "get-growth", "get-cold")
 
 
 class Stored:
@@ -44,31 +48,39 @@ class Stored:
         self.wrk = Wrk(server.folder)
         self.filler = bodies.file(server.folder)
         setting.say(f"storing {count:,} keys")
-        client.fill(server, map(key_of, range(count)), bodies.of,
-                    progress=lambda done: done % 100_000 == 0 and setting.say(f"  {done:,}"))
+        meter = Meter([server.pid]).start()
+        client.fill(server, map(key_of, range(count)), bodies.of, FILL_CONNECTIONS,
+                    lambda done: done % 100_000 == 0 and setting.say(f"  {done:,}"))
+        self.fill = meter.stop().sample(count / meter.seconds, count)
         self.random = random.Random(SEED)
         self.gets = server.folder / "gets"
         self.puts = server.folder / "puts"
-        write_get_list(self.gets, [server.target("GET", key_of(n)) for n in self._some(GET_TARGETS)])
+        self.targets = [key_of(n) for n in self._some(GET_TARGETS)]
+        write_get_list(self.gets, [server.target("GET", key) for key in self.targets])
         write_put_lists(self.puts, server,
                         map(key_of, self._some(PUTS_PER_SECOND_MAX * setting.seconds)))
 
     def _some(self, count):
         return (self.random.randrange(self.count) for _ in range(count))
 
-    def settle(self):
-        """Waits until flushes and merges of the index are done. Gives the processor time of that."""
-        pids = [self.server.pid]
-        first = before = cpu_seconds(pids)
-        deadline = time.monotonic() + SETTLE_SECONDS_MAX
-        while time.monotonic() < deadline:
-            time.sleep(1)
-            now = cpu_seconds(pids)
-            if now - before <= SETTLED_SHARE:
-                return now - first
-            before = now
-        raise BenchError(f"a server with {self.count:,} keys was still busy by itself after "
-                         f"{SETTLE_SECONDS_MAX} s")
+    def warm(self):
+        client.fetch(self.server, set(self.targets), self.bodies.filler)
+
+    def get_cold(self):
+        keys = map(key_of, self.random.sample(range(self.count), COLD_GETS))
+        self.server.leave_page_cache()
+        reads, meter = disk_counters(self.server.folder)[0], Meter([self.server.pid]).start()
+        client.fetch(self.server, keys, self.bodies.filler)
+        meter.stop()
+        reads = disk_counters(self.server.folder)[0] - reads
+        return meter.sample(COLD_GETS / meter.seconds, COLD_GETS, extra={"disk_reads": reads / COLD_GETS})
+
+    def describe(self):
+        """What the size costs beside the requests. Restarts the server."""
+        return {"keys": self.count, "fill_per_second": self.fill.value, "fill_cpu_us": self.fill.server_cpu_us,
+                "resident_mib": memory_bytes(self.server.pid, "VmRSS") / 2**20,
+                "start_after_kill_seconds": self.server.restart(killed=True),
+                "start_after_stop_seconds": self.server.restart(killed=False)}
 
     def get(self, seconds):
         return self.wrk.get(self.server.host, [self.server.pid], self.gets, CONNECTIONS, seconds,
@@ -78,15 +90,14 @@ class Stored:
         """The sample knows the server's processor time per PUT with the merges that came after."""
         sample = self.wrk.put(self.server.host, [self.server.pid], self.puts, f"/{BUCKET}/",
                               self.filler, SMALL_BYTES, CONNECTIONS, seconds)[1]
-        after = self.settle() * 1e6 / sample.operations
+        after = self.server.settle() * 1e6 / sample.operations
         sample.extra["server_cpu_us_with_merges_after"] = sample.server_cpu_us + after
         return sample
 
 
 def run(setting, wanted):
-    sizes = QUICK_SIZES if setting.quick else SIZES
-    grow = bool(wanted & {"put-growth", "get-growth"})
-    if not grow:
+    sizes = (FEW_KEYS, min(setting.keys, QUICK_KEYS) if setting.quick else setting.keys)
+    if not wanted & {"put-growth", "get-growth", "get-cold"}:
         sizes = sizes[-1:]
     setting.need(sum(sizes) * DISK_BYTES_PER_KEY)
     rows = []
@@ -98,13 +109,17 @@ def run(setting, wanted):
                 setting.server(f"stored-{count}"))
             stored.append(Stored(setting, server, count, bodies))
         for one in stored:
-            one.settle()
+            one.server.settle()
         if wanted & {"list", "list-ends"}:
             rows += [row for row in listing(setting, stored[-1]) if row.name in wanted]
         if "get-growth" in wanted:
             rows.append(get_growth(setting, stored))
+        if "get-cold" in wanted:
+            rows.append(get_cold(setting, stored))
         if "put-growth" in wanted:
             rows.append(put_growth(setting, stored))
+        rows[-1].details["sizes"] = [one.describe() for one in stored]
+        rows[-1].notes += [SIZE_NOTE.format(**size) for size in rows[-1].details["sizes"]]
     return rows
 
 
@@ -173,43 +188,33 @@ def _page_cost(sample, name, pages):
                         steal_share=sample.steal_share)
 
 
-def _growth(name, what, sizes):
-    row = Row(name, f"{what} with {sizes[-1]:,} keys stored", f"itself with {sizes[0]:,}", "ops/s", 0.8)
-    row.notes.append(f"Servers with {', '.join(f'{n:,}' for n in sizes)} keys of 4 KiB in turn, each at "
-                     f"rest before its run; keys picked at random. What was reached is the lower of "
-                     "the larger two against the smallest.")
-    return row
-
-
-def _finish(row, samples):
-    """samples: a list for each size. The worst of the larger sizes is what was reached."""
-    ratios = [stats.ratio_of_pairs(larger, samples[0]) for larger in samples[1:]]
-    row.reached = min(ratios)
-    row.ours, row.other = samples[-1], samples[0]
-    row.details["ops_per_second"] = [stats.median_of(one, "value") for one in samples]
-    row.details["server_cpu_us"] = [stats.median_of(one, "server_cpu_us") for one in samples]
-    row.details["ratios_to_the_smallest"] = ratios
-    row.notes.append("By size: " + "; ".join(
-        f"{size:,} keys {rate:,.0f} ops/s, {cpu:.0f} us" for size, rate, cpu in
-        zip(row.details["sizes"], row.details["ops_per_second"], row.details["server_cpu_us"])) + ".")
-    return row
-
-
-def _grow(setting, row, what, stored, measure):
-    row.details["sizes"] = [one.count for one in stored]
-    samples = setting.interleaved(what, *[lambda _, one=one: measure(one) for one in stored])
+def _growth(setting, name, what, stored, measure):
+    few, many = stored
+    row = Row(name, f"{what} with {many.count:,} keys stored", f"itself with {few.count:,}", "ops/s", 0.8)
+    row.other, row.ours = setting.interleaved(row.title, lambda _: measure(few), lambda _: measure(many))
     for one in stored:
         check_bodies(one.server, map(key_of, range(CHECKED_KEYS)), one.bodies)
-    return _finish(row, samples)
+    return row.finish_ratio()
 
 
 def get_growth(setting, stored):
-    row = _growth("get-growth", "GET 4 KiB", [one.count for one in stored])
-    row.notes.append("Files are as the page cache has them after the keys were stored.")
-    return _grow(setting, row, "GET as keys grow", stored, lambda one: one.get(setting.seconds))
+    for one in stored:
+        one.warm()
+    row = _growth(setting, "get-growth", "GET 4 KiB, warm,", stored, lambda one: one.get(setting.seconds))
+    row.notes.append(f"{GET_TARGETS:,} keys picked at random, each read once before.")
+    return row
+
+
+def get_cold(setting, stored):
+    row = _growth(setting, "get-cold", "GET 4 KiB, cold,", stored, Stored.get_cold)
+    row.reached, few = (statistics.median(stats.extra_of(side, "disk_reads")) for side in (row.ours, row.other))
+    row.asked, row.at_least, row.reached_unit = 1.0, False, "reads"
+    row.notes.append(f"{COLD_GETS:,} distinct keys after the server's files were dropped from the page cache. Reads of "
+                     f"the device per GET; the smaller server needs {few:.2f}.")
+    return row
 
 
 def put_growth(setting, stored):
-    row = _growth("put-growth", "PUT 4 KiB", [one.count for one in stored])
-    row.notes.append("Keys that exist are written again, so that their number stays.")
-    return _grow(setting, row, "PUT as keys grow", stored, lambda one: one.put(setting.seconds))
+    row = _growth(setting, "put-growth", "PUT 4 KiB", stored, lambda one: one.put(setting.seconds))
+    row.notes.append("Keys that exist are picked at random and written again, so that their number stays.")
+    return row

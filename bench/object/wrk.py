@@ -5,8 +5,12 @@ about the same for every server. Lua scripts are written into the bench's folder
 """
 
 import json
+import pathlib
+from collections.abc import Callable, Sequence
 
 from bench.common.processes import BenchError, Meter, run_tool
+from bench.object.client import crc32_field
+from bench.object.scratch_server import ScratchServer
 
 GRACE_SECONDS = 60
 
@@ -18,7 +22,7 @@ function init(args)
     requests[#requests + 1] = "GET " .. target .. " HTTP/1.1\\r\\nHost: " .. args[2] ..
                               fields:gsub("\\t", "\\r\\n") .. "\\r\\n\\r\\n"
   end
-  at = (tonumber(id) * 7919) % #requests
+  at = math.floor(tonumber(id) * #requests / 2)  -- the two threads begin far apart
   ready = os.clock()
 end
 function request()
@@ -33,7 +37,7 @@ function init(args)
   file = assert(io.open(args[1] .. "." .. id, "r"))
   before = "PUT " .. args[3]
   local more = args[6] and args[6] .. "\\r\\n" or ""
-  after = " HTTP/1.1\\r\\nHost: " .. args[2] .. "\\r\\nContent-Length: " .. args[5] .. "\\r\\n" .. more .. "\\r\\n"
+  after = "\\r\\nHost: " .. args[2] .. "\\r\\nContent-Length: " .. args[5] .. "\\r\\n" .. more .. "\\r\\n"
   local body = assert(io.open(args[4], "rb"))
   filler = body:read("*a")
   body:close()
@@ -47,7 +51,9 @@ function request()
   end
   local bar = line:find("|", 1, true)
   local key = line:sub(1, bar - 1)
-  return before .. key .. line:sub(bar + 1) .. after .. key .. filler
+  local tab = line:find("\\t", bar, true) or #line + 1
+  return before .. key .. line:sub(bar + 1, tab - 1) .. " HTTP/1.1" .. line:sub(tab):gsub("\\t", "\\r\\n") ..
+         after .. key .. filler
 end
 """
 
@@ -105,6 +111,15 @@ def write_put_lists(path, server, keys):
     finally:
         for file in files:
             file.close()
+
+
+def write_signed_put_lists(path: pathlib.Path, server: ScratchServer, keys: Sequence[str],
+                           body_of: Callable[[str], bytes], threads: int) -> None:
+    """The same without a query: the signature and the body's CRC32 are fields of the head, each after a tab."""
+    for thread in range(threads):
+        write_get_list(path.with_name(f"{path.name}.{thread}"), (
+            "\t".join([f"{key}|", *server.presigner.fields("PUT", server.path(key), crc32_field(body_of(key)))])
+            for key in keys[thread::threads]))
 
 
 class Wrk:

@@ -202,8 +202,8 @@ class VersityGateway(ObjectPeer):
 
     def command(self):
         (self.folder / "data").mkdir()
-        return [self.found(), "--access", self.access_key, "--secret", self.secret, "--port", self.host, "posix",
-                self.folder / "data"]
+        return [self.found(), "--access", self.access_key, "--secret", self.secret, "--port", self.host,
+                "--keep-alive", "posix", self.folder / "data"]
 
 
 class RustFs(ObjectPeer):

@@ -20,7 +20,7 @@ from bench.common import command, processes, report, setting, stats  # noqa: E40
 from bench.common.processes import BenchError  # noqa: E402
 from bench.common.row import Row  # noqa: E402
 from bench.common.stats import Sample  # noqa: E402
-from bench.object import baselines, rows_memory, rows_stored, wrk  # noqa: E402
+from bench.object import baselines, client, rows_cost, rows_memory, rows_stored, whole_cost, wrk  # noqa: E402
 from bench.object.__main__ import BENCH  # noqa: E402
 from bench.object.presign import Presigner  # noqa: E402
 from bench.object.rows import KEY_BYTES, SMALL_BYTES, SmallBodies, key_of  # noqa: E402
@@ -37,6 +37,13 @@ class Numbers(unittest.TestCase):
         for ours, against in (([], []), ([Sample(1)], []), ([Sample(1)], [Sample(0)])):
             with self.assertRaises(ValueError):
                 stats.ratio_of_pairs(ours, against)
+
+    def test_a_cost_that_falls_into_one_run_is_spread_over_all_operations(self):
+        samples = [Sample(1, 100, disk_written_bytes=10, extra={"flushes": 1}),
+                   Sample(1, 100, disk_written_bytes=10, extra={"flushes": 1}),
+                   Sample(1, 50, disk_written_bytes=60, extra={"flushes": 6})]
+        self.assertEqual(rows_cost.per_operation(samples, "disk_written_bytes"), 20)
+        self.assertEqual(rows_cost.per_operation(samples, "flushes"), 2)
 
     def test_a_median_leaves_out_what_was_not_measured(self):
         samples = [Sample(1, server_cpu_us=5.0), Sample(2), Sample(3, server_cpu_us=7.0)]
@@ -86,6 +93,10 @@ class ToolOutput(unittest.TestCase):
         self.assertEqual(processes.parse_machine_cpu("cpu  1 2 4 1000 2000 8 16 5 1 0"), (7, 5))
         self.assertEqual(processes.parse_io("rchar: 9\nread_bytes: 4096\nwrite_bytes: 8\n"), (4096, 8))
 
+    def test_the_counters_of_a_disk_with_and_without_flushes(self):
+        self.assertEqual(whole_cost.parse_disk(" 7 0 56 1 9 0 16 2 0 3 4 0 0 0 0 5 6\n"), (7, 8192, 5))
+        self.assertEqual(whole_cost.parse_disk(" 7 0 56 1 9 0 16 2 0 3 4\n"), (7, 8192, 0))
+
     def test_a_page_of_a_listing(self):
         page = (b"<R><Contents><Key>a</Key></Contents><Contents><Key>b</Key></Contents>"
                 b"<NextContinuationToken>t=</NextContinuationToken></R>")
@@ -105,6 +116,9 @@ class Requests(unittest.TestCase):
                            "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", now=now)
         self.assertEqual(signer.signature("GET", "/test.txt"),
                          "aeeed9bbccd4d02ee5c0109b86d86835f995330da4c265957d157751f604d404")
+
+    def test_a_crc32_is_sent_as_s3_wants_it(self):
+        self.assertEqual(client.crc32_field(b"123456789"), {"x-amz-checksum-crc32": "y/Q5Jg=="})
 
     def test_keys_and_bodies_have_their_length_and_differ(self):
         keys = {key_of(n, "p-") for n in range(1000)}
@@ -175,7 +189,7 @@ class Bounds(unittest.TestCase):
 
     def test_bad_options_are_refused(self):
         for arguments in (["--rows", "nothing"], ["--rows", ","], ["--runs", "0"],
-                          ["--seconds", "61"], ["--disk-max", "0"], ["--wait-quiet", "-1"]):
+                          ["--seconds", "61"], ["--disk-max", "0"], ["--wait-quiet", "-1"], ["--keys", "5"]):
             with self.subTest(arguments), open(os.devnull, "w", encoding="ascii") as sink:
                 stderr, sys.stderr = sys.stderr, sink
                 try:
