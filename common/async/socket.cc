@@ -144,6 +144,12 @@ Result<Listener> Listener::tcp(const HostPort& address) {
   setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &one, sizeof one);
   // Accepted sockets inherit it; head and body leave in one write, so nothing is gained by waiting.
   setsockopt(fd.get(), IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+  // Inherited too. Loopback has no congestion, and where the system's choice is BBR, its pacing
+  // sets a timer for each packet: half the time of a large transfer. Every kernel has Reno.
+  if (address.is_loopback()) {
+    constexpr std::string_view kUnpaced = "reno";
+    setsockopt(fd.get(), IPPROTO_TCP, TCP_CONGESTION, kUnpaced.data(), kUnpaced.size());
+  }
   if (bind(fd.get(), found->ai_addr, found->ai_addrlen) != 0 ||
       listen(fd.get(), kListenBacklog) != 0) {
     return errno_error(errno, fmt::format("cannot listen on {}", address.to_string()));

@@ -2,9 +2,12 @@
 #include "common/async/event_loop.h"
 
 #include <gtest/gtest.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include <array>
 #include <cstring>
 #include <memory>
 #include <string>
@@ -277,6 +280,14 @@ TEST(Listener, takes_numbers_and_localhost_and_asks_no_name_server) {
   EXPECT_GT(Listener::tcp({"127.0.0.1", 0})->port(), 0);
   EXPECT_GT(Listener::tcp({"localhost", 0})->port(), 0);
   EXPECT_EQ(Listener::tcp({"127.example.com", 0}).error().code, Code::kInvalidArgument);
+}
+
+TEST(Listener, does_not_pace_on_loopback) {
+  const Listener listener = Listener::tcp({"127.0.0.1", 0}).value();
+  std::array<char, 32> name{};
+  socklen_t length = name.size() - 1;
+  ASSERT_EQ(getsockopt(listener.fd(), IPPROTO_TCP, TCP_CONGESTION, name.data(), &length), 0);
+  EXPECT_STREQ(name.data(), "reno");
 }
 
 TEST(Listener, leaves_a_socket_to_somebody_who_takes_nobody) {
