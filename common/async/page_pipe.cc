@@ -62,22 +62,21 @@ std::unique_ptr<PagePipe> PagePipe::create() {
   return std::unique_ptr<PagePipe>(new PagePipe(std::move(out), std::move(in)));
 }
 
-Result<bool> PagePipe::fill(const io::File& file, const Range& range, const Check& check) {
+Result<bool> PagePipe::fill(io::CachedPages& pages, const Range& range, const Check& check) {
   CHECK(size_ == 0 && range.bytes > 0 && range.skip + range.bytes <= range.length);
-  const std::optional<io::CachedPages> pages =
-      io::CachedPages::map(file, range.offset, range.length);
-  if (!pages) return false;
-  Bytes left = pages->bytes().subspan(range.skip, range.bytes);
-  while (!left.empty()) {
-    const iovec part{const_cast<std::byte*>(left.data()), left.size()};
-    const ssize_t taken = vmsplice(in_.get(), &part, 1, SPLICE_F_NONBLOCK);
-    if (taken < 0 && errno == EINTR) continue;
-    if (taken <= 0) return false;
-    left = left.subspan(static_cast<size_t>(taken));
-    size_ += static_cast<size_t>(taken);
-  }
-  TRY(check(pages->bytes()));
-  return true;
+  return pages.look_at(range.offset, range.length, [&](Bytes piece) -> Result<bool> {
+    Bytes left = piece.subspan(range.skip, range.bytes);
+    while (!left.empty()) {
+      const iovec part{const_cast<std::byte*>(left.data()), left.size()};
+      const ssize_t taken = vmsplice(in_.get(), &part, 1, SPLICE_F_NONBLOCK);
+      if (taken < 0 && errno == EINTR) continue;
+      if (taken <= 0) return false;
+      left = left.subspan(static_cast<size_t>(taken));
+      size_ += static_cast<size_t>(taken);
+    }
+    TRY(check(piece));
+    return true;
+  });
 }
 
 Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes, Deadline deadline) {

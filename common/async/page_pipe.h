@@ -14,7 +14,10 @@
 #include <vector>
 
 #include "common/async/socket.h"
-#include "common/io/file_system.h"
+
+namespace strata::io {
+class CachedPages;
+}
 
 namespace strata::async {
 
@@ -35,7 +38,7 @@ class PagePipe {
   using Check = std::function<Status(Bytes)>;
   // Fills the empty pipe. False, without having waited: not all is in memory, or the system cannot
   // do it; read the file instead. After an error or false what lies in the pipe must not be sent.
-  [[nodiscard]] Result<bool> fill(const io::File& file, const Range& range, const Check& check);
+  [[nodiscard]] Result<bool> fill(io::CachedPages& pages, const Range& range, const Check& check);
   // Bytes in it.
   [[nodiscard]] size_t size() const noexcept { return size_; }
 

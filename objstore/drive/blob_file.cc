@@ -119,17 +119,19 @@ Result<ByteVector> BlobFileReader::read_blocks(uint64_t first_block, uint64_t co
   return data;
 }
 
-Status BlobFileReader::check_blocks(uint64_t first_block, uint64_t count, Bytes padded,
-                                    Bytes table) const {
+Status BlobFileReader::check_blocks(uint64_t first_block, uint64_t count, Bytes padded, Bytes table,
+                                    decltype(&block_checksum) checksum) const {
   CHECK(table.size() == count * 8);
-  const std::vector<uint64_t> computed = checksums_of(seed_, id_, first_block, padded);
-  CHECK(computed.size() == count);
+  CHECK(round_up(padded.size(), kBlockBytes) == count * kBlockBytes);
   for (uint64_t i = 0; i < count; ++i) {
     const uint64_t stored = load_little<uint64_t>(table.data() + i * 8);
-    if (stored != computed[i]) {
+    const Bytes rest = padded.subspan(i * kBlockBytes);
+    const uint64_t computed = checksum(seed_, id_, first_block + i,
+                                       rest.first(std::min<size_t>(kBlockBytes, rest.size())));
+    if (stored != computed) {
       return Error(Code::kCorrupt,
                    fmt::format("block {}: checksum {:016x} stored, {:016x} computed",
-                               first_block + i, stored, computed[i]));
+                               first_block + i, stored, computed));
     }
   }
   return {};

@@ -71,8 +71,8 @@ class BlobFileReader {
   [[nodiscard]] Result<ByteVector> read_blocks(uint64_t first_block, uint64_t count);
   // The same for blocks that a task has read itself from file(): data as it is in the file, padded,
   // and their entries of the table.
-  [[nodiscard]] Status check_blocks(uint64_t first_block, uint64_t count, Bytes padded,
-                                    Bytes table) const;
+  [[nodiscard]] Status check_blocks(uint64_t first_block, uint64_t count, Bytes padded, Bytes table,
+                                    decltype(&block_checksum) checksum = block_checksum) const;
   [[nodiscard]] io::File& file() const noexcept { return *file_; }
   [[nodiscard]] const BlobLayout& layout() const noexcept { return layout_; }
   // Everything: the table too.

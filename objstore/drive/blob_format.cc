@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "common/digest/checksum.h"
+#include "common/digest/xxh3_uncached.h"
 
 namespace strata::drive {
 
@@ -61,6 +62,10 @@ Status check_sum(std::string_view part, uint64_t stored, uint64_t computed) {
 
 uint64_t block_checksum(RecordSeed seed, const Id128& id, uint64_t block, Bytes padded) {
   return digest::xxh3(padded, seed_of(seed, id) + block);
+}
+
+uint64_t uncached_block_checksum(RecordSeed seed, const Id128& id, uint64_t block, Bytes padded) {
+  return digest::xxh3_uncached(padded, seed_of(seed, id) + block);
 }
 
 ByteVector encode_blob_header(RecordSeed seed, const Id128& id) {

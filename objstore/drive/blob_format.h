@@ -54,6 +54,9 @@ struct BlobLayout {
 // `padded`: the block's data with its padding.
 [[nodiscard]] uint64_t block_checksum(RecordSeed seed, const Id128& id, uint64_t block,
                                       Bytes padded);
+// The same value, sooner if the block is not in the processor's cache.
+[[nodiscard]] uint64_t uncached_block_checksum(RecordSeed seed, const Id128& id, uint64_t block,
+                                               Bytes padded);
 
 [[nodiscard]] ByteVector encode_blob_header(RecordSeed seed, const Id128& id);
 [[nodiscard]] Status check_blob_header(RecordSeed seed, const Id128& id, Bytes header);

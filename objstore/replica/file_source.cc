@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "common/async/take_memory.h"
+#include "common/io/cached_pages.h"
 #include "objstore/replica/ask_in_turn.h"
 
 namespace strata::replica {
@@ -32,9 +33,9 @@ struct Lane {
     });
   }
   // Puts these bytes of the blocks into the pipe, which is empty; as checked. False: a device would
-  // have to be asked, or the system cannot do it.
+  // have to be asked, or the system cannot do it. `end`: up to where the blob will be read.
   Result<bool> pass_cached(uint64_t first, uint64_t count, uint64_t skip, uint64_t bytes,
-                           async::PagePipe& pipe) {
+                           uint64_t end, async::PagePipe& pipe) {
     TRY_ASSIGN(const bool known, know_table(first, count, [this](uint64_t at, MutableBytes out) {
                  return reader->file().read_cached(at, out);
                }));
@@ -43,8 +44,13 @@ struct Lane {
                                        .length = padded_bytes_of(first, count),
                                        .skip = skip,
                                        .bytes = bytes};
-    return pipe.fill(reader->file(), range, [&](Bytes padded) {
-      return reader->check_blocks(first, count, padded, entries_of(first, count));
+    if (!pages) {
+      pages.emplace(reader->file(),
+                    drive::BlobLayout::block_offset(0) + round_up(end, drive::kBlockBytes));
+    }
+    return pipe.fill(*pages, range, [&](Bytes padded) {
+      return reader->check_blocks(first, count, padded, entries_of(first, count),
+                                  drive::uncached_block_checksum);
     });
   }
   // The same from the device. May block.
@@ -66,7 +72,8 @@ struct Lane {
   Core& core;
   const size_t member;
   std::optional<drive::BlobFileReader> reader;
-  ByteVector table;  // entries of the blocks from table_first on
+  std::optional<io::CachedPages> pages;  // of the reader's file
+  ByteVector table;                      // entries of the blocks from table_first on
   uint64_t table_first = 0;
   BufferPool::Buffer buffer;
 
@@ -229,7 +236,7 @@ class FileSource final : public ByteSource {
         std::min(drive::kRunBlocksMax, (end_ - 1) / drive::kBlockBytes - first + 1);
     const uint64_t skip = position_ - first * drive::kBlockBytes;
     const uint64_t bytes = std::min(count * drive::kBlockBytes - skip, end_ - position_);
-    const Result<bool> passed = lane_->pass_cached(first, count, skip, bytes, *pipe_);
+    const Result<bool> passed = lane_->pass_cached(first, count, skip, bytes, end_, *pipe_);
     if (passed.ok() && *passed) {
       position_ += bytes;
       return bytes;
@@ -245,7 +252,10 @@ class FileSource final : public ByteSource {
   void hold_little() {
     if (run_blocks_ == 1) return;
     run_blocks_ = 1;
-    if (lane_) lane_->buffer = BufferPool::Buffer();
+    if (lane_) {
+      lane_->buffer = BufferPool::Buffer();
+      lane_->pages.reset();
+    }
     memory_.shrink_to(RunBuffers::kLeastBytes);
   }
   [[nodiscard]] uint64_t blocks_from(uint64_t first) const {

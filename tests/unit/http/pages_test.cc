@@ -4,6 +4,7 @@
 #include <csignal>
 
 #include "common/async/page_pipe.h"
+#include "common/io/cached_pages.h"
 #include "common/io/posix_file_system.h"
 #include "tests/unit/http/test_server.h"
 
@@ -16,7 +17,8 @@ constexpr size_t kPieceBytes = 1'000'000;  // begins anywhere in a page
 // The file's first bytes in memory, all others in a pipe if that works.
 class PagesSource final : public async::ByteSource {
  public:
-  explicit PagesSource(io::File& file) : file_(file), pipe_(async::PagePipe::create()) {}
+  explicit PagesSource(io::File& file)
+      : file_(file), pages_(file, kPagesBytes), pipe_(async::PagePipe::create()) {}
   [[nodiscard]] async::Task<Result<Bytes>> next() override {
     buffer_.resize(std::min<size_t>(100'000, kPagesBytes - given_));
     CO_TRY_ASSIGN(const size_t got, file_.read_at(given_, buffer_));
@@ -29,7 +31,7 @@ class PagesSource final : public async::ByteSource {
         .offset = given_, .length = bytes, .skip = 0, .bytes = bytes};
     const async::PagePipe::Check good = [](Bytes) { return Status(); };
     if (bytes > 0) {
-      CO_TRY_ASSIGN(const bool filled, pipe_->fill(file_, range, good));
+      CO_TRY_ASSIGN(const bool filled, pipe_->fill(pages_, range, good));
       if (!filled) co_return Error(Code::kIo, "the pages that were just written are gone");
     }
     given_ += bytes;
@@ -39,6 +41,7 @@ class PagesSource final : public async::ByteSource {
 
  private:
   io::File& file_;
+  io::CachedPages pages_;
   std::unique_ptr<async::PagePipe> pipe_;
   ByteVector buffer_;
   size_t given_ = 0;

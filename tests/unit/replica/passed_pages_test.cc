@@ -16,7 +16,7 @@ namespace {
 using tests::random_text;
 using tests::ReplicaFixture;
 
-constexpr size_t kContentBytes = 5 * kMiB + 777;
+constexpr size_t kContentBytes = 10 * kMiB + 777;  // more than one mapping holds
 
 struct Sent {
   std::string content;
