@@ -10,6 +10,7 @@
 #include <cmath>
 #include <utility>
 
+#include "common/base/byte_runs.h"
 #include "common/base/bytes.h"
 
 namespace strata {
@@ -175,6 +176,15 @@ Result<HostPort> parse_host_port(std::string_view text) {
                   static_cast<uint16_t>(*port)};
 }
 
+namespace {
+
+SixteenBytes lower_front(std::string_view text) noexcept {
+  const SixteenBytes bytes = front_bytes(text);
+  return bytes | (std::bit_cast<SixteenBytes>(in_range(bytes, 'A', 'Z')) & ('a' - 'A'));
+}
+
+}  // namespace
+
 std::string ascii_lower(std::string_view text) {
   std::string out(text);
   for (char& c : out) {
@@ -185,17 +195,19 @@ std::string ascii_lower(std::string_view text) {
 
 bool ascii_iequals(std::string_view a, std::string_view b) noexcept {
   if (a.size() != b.size()) return false;
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-  for (size_t i = 0; i < a.size(); ++i) {
-    if (a[i] != b[i] && lower(a[i]) != lower(b[i])) return false;
+  for (size_t at = 0; at < a.size(); at += sizeof(SixteenBytes)) {
+    const SixteenBytes differences = lower_front(a.substr(at)) ^ lower_front(b.substr(at));
+    const auto [low, high] = std::bit_cast<std::array<uint64_t, 2>>(differences);
+    if ((low | high) != 0) return false;
   }
   return true;
 }
 
 std::string_view trim(std::string_view text) noexcept {
-  const size_t first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
+  const auto is_blank = [](char c) { return c == ' ' || c == '\t'; };
+  while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
+  while (!text.empty() && is_blank(text.back())) text.remove_suffix(1);
+  return text;
 }
 
 }  // namespace strata

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <cstring>
 
 namespace strata::codec {
 namespace {
@@ -54,10 +55,13 @@ std::optional<Time> from_civil(const Civil& civil) {
          std::chrono::seconds(civil.second) + milliseconds(civil.milli);
 }
 
+void put_number(char* out, unsigned value, size_t digits) {
+  for (size_t i = digits; i > 0; --i, value /= 10) out[i - 1] = static_cast<char>('0' + value % 10);
+}
+
 void append_number(std::string& out, unsigned value, size_t digits) {
   std::array<char, 4> text{};
-  for (size_t i = digits; i > 0; --i, value /= 10)
-    text[i - 1] = static_cast<char>('0' + value % 10);
+  put_number(text.data(), value, digits);
   out.append(text.data(), digits);
 }
 
@@ -205,20 +209,15 @@ std::optional<Time> parse_asctime(std::string_view text) {
 
 std::string format_http_date(Time time) {
   const Civil civil = to_civil(time);
-  std::string out(kDays[civil.weekday]);
-  out += ", ";
-  append_number(out, civil.day, 2);
-  out += ' ';
-  out += kMonths[civil.month - 1];
-  out += ' ';
-  append_number(out, civil.year, 4);
-  out += ' ';
-  append_number(out, civil.hour, 2);
-  out += ':';
-  append_number(out, civil.minute, 2);
-  out += ':';
-  append_number(out, civil.second, 2);
-  out += " GMT";
+  std::string out = "Www, DD Mmm YYYY hh:mm:ss GMT";
+  char* const text = out.data();
+  std::memcpy(text, kDays[civil.weekday].data(), 3);
+  put_number(text + 5, civil.day, 2);
+  std::memcpy(text + 8, kMonths[civil.month - 1].data(), 3);
+  put_number(text + 12, civil.year, 4);
+  put_number(text + 17, civil.hour, 2);
+  put_number(text + 20, civil.minute, 2);
+  put_number(text + 23, civil.second, 2);
   return out;
 }
 

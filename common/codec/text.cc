@@ -6,6 +6,8 @@
 #include <cstring>
 #include <utility>
 
+#include "common/base/byte_runs.h"
+
 namespace strata::codec {
 namespace {
 
@@ -13,6 +15,14 @@ constexpr char kHexLower[] = "0123456789abcdef";
 constexpr char kHexUpper[] = "0123456789ABCDEF";
 constexpr char kBase64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 constexpr uint8_t kBad = 0xff;
+
+constexpr std::array<std::array<char, 2>, 256> make_hex_pairs() {
+  std::array<std::array<char, 2>, 256> pairs{};
+  for (size_t byte = 0; byte < 256; ++byte)
+    pairs[byte] = {kHexLower[byte >> 4], kHexLower[byte & 15]};
+  return pairs;
+}
+constexpr std::array<std::array<char, 2>, 256> kHexPairs = make_hex_pairs();
 
 // The value of a hex digit, or kBad.
 constexpr uint8_t hex_value(char c) noexcept {
@@ -45,12 +55,19 @@ constexpr bool stays(char c, bool encode_slash) noexcept {
   return kUnreserved[static_cast<uint8_t>(c)] || (c == '/' && !encode_slash);
 }
 
-constexpr bool is_escape(char c, bool plus_is_space) noexcept {
-  return c == '%' || (c == '+' && plus_is_space);
+size_t staying_run(std::string_view text, bool encode_slash) noexcept {
+  // '-', '.', '/' and the digits follow each other.
+  const unsigned char encoded = encode_slash ? '/' : 0;
+  return run_length(text, [encoded](SixteenBytes bytes) {
+    return in_range(bytes | 0x20, 'a', 'z') | (in_range(bytes, '-', '9') & (bytes != encoded)) |
+           (bytes == '_') | (bytes == '~');
+  });
 }
 
-bool has_escape(std::string_view text, bool plus_is_space) noexcept {
-  return text.find('%') != text.npos || (plus_is_space && text.find('+') != text.npos);
+size_t unescaped_run(std::string_view text, bool plus_is_space) noexcept {
+  const unsigned char other = plus_is_space ? '+' : '%';
+  return run_length(text,
+                    [other](SixteenBytes bytes) { return (bytes != '%') & (bytes != other); });
 }
 
 constexpr bool is_continuation(uint8_t byte) noexcept {
@@ -89,9 +106,8 @@ std::string to_hex(std::string_view raw) {
   std::string text(raw.size() * 2, '\0');
   char* out = text.data();
   for (const char c : raw) {
-    const auto byte = static_cast<uint8_t>(c);
-    *out++ = kHexLower[byte >> 4];
-    *out++ = kHexLower[byte & 15];
+    std::memcpy(out, kHexPairs[static_cast<uint8_t>(c)].data(), 2);
+    out += 2;
   }
   return text;
 }
@@ -152,8 +168,7 @@ std::optional<std::string> from_base64(std::string_view text) {
 
 void append_uri_encoded(std::string& out, std::string_view raw, bool encode_slash) {
   while (!raw.empty()) {
-    size_t plain = 0;  // what stays is copied in runs
-    while (plain < raw.size() && stays(raw[plain], encode_slash)) ++plain;
+    const size_t plain = staying_run(raw, encode_slash);
     out.append(raw.substr(0, plain));
     if (plain == raw.size()) return;
     const auto byte = static_cast<uint8_t>(raw[plain]);
@@ -173,7 +188,8 @@ std::string uri_encode(std::string_view raw, bool encode_slash) {
 
 bool is_uri_encoded(std::string_view text, bool encode_slash) noexcept {
   for (size_t i = 0; i < text.size(); ++i) {
-    if (stays(text[i], encode_slash)) continue;
+    i += staying_run(text.substr(i), encode_slash);
+    if (i == text.size()) break;
     if (text[i] != '%' || text.size() - i < 3) return false;
     const uint8_t high = hex_value(text[i + 1]);
     const uint8_t low = hex_value(text[i + 2]);
@@ -187,33 +203,35 @@ bool is_uri_encoded(std::string_view text, bool encode_slash) noexcept {
 }
 
 std::optional<std::string> uri_decode(std::string_view text, bool plus_is_space) {
-  if (!has_escape(text, plus_is_space)) return std::string(text);
-  std::string raw;
-  raw.reserve(text.size());
-  while (!text.empty()) {
-    size_t plain = 0;  // what stays is copied in runs
-    while (plain < text.size() && !is_escape(text[plain], plus_is_space)) ++plain;
-    raw.append(text.substr(0, plain));
-    text.remove_prefix(plain);
-    if (text.empty()) break;
-    if (text.front() == '+') {
-      raw += ' ';
-      text.remove_prefix(1);
-      continue;
+  // Decoded in place: it only gets shorter.
+  std::optional<std::string> raw(std::in_place, text);
+  size_t at = unescaped_run(text, plus_is_space);
+  if (at == text.size()) return raw;
+  char* out = raw->data() + at;
+  for (; at < text.size(); ++at) {
+    char c = text[at];
+    if (c == '%') {
+      const bool whole = text.size() - at >= 3;
+      const uint8_t high = whole ? hex_value(text[at + 1]) : kBad;
+      const uint8_t low = whole ? hex_value(text[at + 2]) : kBad;
+      if (high == kBad || low == kBad) {
+        raw.reset();
+        return raw;
+      }
+      c = static_cast<char>(high << 4 | low);
+      at += 2;
+    } else if (c == '+' && plus_is_space) {
+      c = ' ';
     }
-    if (text.size() < 3) return std::nullopt;
-    const uint8_t high = hex_value(text[1]);
-    const uint8_t low = hex_value(text[2]);
-    if (high == kBad || low == kBad) return std::nullopt;
-    raw += static_cast<char>(high << 4 | low);
-    text.remove_prefix(3);
+    *out++ = c;
   }
+  raw->resize(static_cast<size_t>(out - raw->data()));
   return raw;
 }
 
 std::optional<std::string_view> uri_decode_view(std::string_view text, std::string& room,
                                                 bool plus_is_space) {
-  if (!has_escape(text, plus_is_space)) return text;
+  if (unescaped_run(text, plus_is_space) == text.size()) return text;
   std::optional<std::string> decoded = uri_decode(text, plus_is_space);
   if (!decoded) return std::nullopt;
   room = std::move(*decoded);

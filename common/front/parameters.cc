@@ -15,22 +15,19 @@ Error bad_query(std::string why) {
 }
 
 struct Pair {
-  std::string name;
-  std::string value;
+  std::optional<std::string> name;  // absent for a bad escape, as is the value
+  std::optional<std::string> value;
   bool has_value = false;
 };
 
-// Takes "name=value" off the front, with the '&' around it; nullopt for a bad escape.
-std::optional<Pair> take_pair(std::string_view& text) {
+// Takes "name=value" off the front, with the '&' after it.
+Pair take_pair(std::string_view& text) {
   const std::string_view piece = text.substr(0, text.find('&'));
   text.remove_prefix(std::min(text.find_first_not_of('&', piece.size()), text.size()));
   const size_t equals = piece.find('=');
   const bool has_value = equals != std::string_view::npos;
-  std::optional<std::string> name = codec::uri_decode(piece.substr(0, equals), true);
-  std::optional<std::string> value =
-      codec::uri_decode(has_value ? piece.substr(equals + 1) : "", true);
-  if (!name || !value) return std::nullopt;
-  return Pair{std::move(*name), std::move(*value), has_value};
+  return {codec::uri_decode(piece.substr(0, equals), true),
+          codec::uri_decode(has_value ? piece.substr(equals + 1) : "", true), has_value};
 }
 
 }  // namespace
@@ -45,16 +42,17 @@ Result<Parameters> Parameters::parse(std::string_view raw_query, std::string_vie
   Parameters parsed;
   if (!raw_query.empty()) parsed.parameters_.reserve(kUsualParameters);
   while (!raw_query.empty()) {
-    std::optional<Pair> pair = take_pair(raw_query);
-    if (!pair) return unreadable("The query string holds a bad percent escape.");
+    Pair pair = take_pair(raw_query);
+    if (!pair.name || !pair.value)
+      return unreadable("The query string holds a bad percent escape.");
     if (parsed.parameters_.size() == kQueryParametersMax) {
       return unreadable("The query string has too many parameters.");
     }
-    if (parsed.has(pair->name) && (list.empty() || pair->name != list)) {
-      return bad_query("The query parameter " + pair->name + " is given more than once.");
+    if (parsed.has(*pair.name) && (list.empty() || *pair.name != list)) {
+      return bad_query("The query parameter " + *pair.name + " is given more than once.");
     }
-    parsed.with_value_[parsed.parameters_.size()] = pair->has_value;
-    parsed.parameters_.emplace_back(std::move(pair->name), std::move(pair->value));
+    parsed.with_value_[parsed.parameters_.size()] = pair.has_value;
+    parsed.parameters_.emplace_back(std::move(*pair.name), std::move(*pair.value));
   }
   return parsed;
 }
@@ -64,12 +62,12 @@ Result<Form> parse_form(std::string_view text, size_t parameters_max) {
   while (text.starts_with('&')) text.remove_prefix(1);
   Form form;
   while (!text.empty()) {
-    const std::optional<Pair> pair = take_pair(text);
-    if (!pair || !codec::is_utf8(pair->name) || !codec::is_utf8(pair->value)) {
+    const Pair pair = take_pair(text);
+    if (!pair.name || !pair.value || !codec::is_utf8(*pair.name) || !codec::is_utf8(*pair.value)) {
       return bad_query("The request is not a percent-encoded UTF-8 form.");
     }
-    if (form.size() == parameters_max || !form.emplace(pair->name, pair->value).second) {
-      return bad_query("The parameter " + pair->name.substr(0, 64) +
+    if (form.size() == parameters_max || !form.emplace(*pair.name, *pair.value).second) {
+      return bad_query("The parameter " + pair.name->substr(0, 64) +
                        " comes twice, or there are too many.");
     }
   }

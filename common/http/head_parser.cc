@@ -67,7 +67,8 @@ void note_connection(std::string_view list, Control& control) noexcept {
 
 Control gather(const Fields& fields) noexcept {
   Control control;
-  for (const auto& [name, value] : fields.all()) {
+  for (const auto& [lower_name, value] : fields.all()) {
+    const std::string_view name = lower_name;
     if (name == "host") {
       ++control.hosts;
       control.host = value;

@@ -84,8 +84,7 @@ Error RequestExchange::break_off(Error error) noexcept {
 
 async::Task<Status> RequestExchange::send(Bytes first, Bytes second) {
   sent_any_ = true;
-  Status sent = co_await channel_.send(first, second, shard_.common.limits.body_timeout);
-  co_return sent;
+  return channel_.send(first, second, shard_.common.limits.body_timeout);
 }
 
 async::Task<Status> RequestExchange::respond(ResponseHead head, std::string body) {

@@ -23,39 +23,46 @@ bool is_own_field(std::string_view name) noexcept {
   return false;
 }
 
-// Standard names are spelt as the clouds spell them, and the clouds' own ("x-...") stay in lower
-// case: some programs compare names by their bytes.
-void append_name(std::string_view name, std::string& out) {
-  if (name.starts_with("x-")) {
-    out += name;
-  } else if (name == "etag") {
-    out += "ETag";
-  } else if (name == "content-md5") {
-    out += "Content-MD5";
-  } else if (name == "www-authenticate") {
-    out += "WWW-Authenticate";
-  } else {
-    out += name;
-    char* const end = out.data() + out.size();
-    for (char* word = end - name.size(); word < end; word = std::find(word, end - 1, '-') + 1) {
-      if (*word >= 'a' && *word <= 'z') *word = static_cast<char>(*word - 'a' + 'A');
+// Beside the fields, the status text and the date: no head has more.
+constexpr size_t kOwnBytesMax = 160;
+
+// Writes into room that was made before.
+class HeadWriter {
+ public:
+  explicit HeadWriter(char* room) noexcept : end_(room) {}
+  [[nodiscard]] const char* end() const noexcept { return end_; }
+
+  HeadWriter& text(std::string_view bytes) noexcept {
+    end_ = std::copy(bytes.begin(), bytes.end(), end_);
+    return *this;
+  }
+  HeadWriter& number(uint64_t value) noexcept {
+    const fmt::format_int digits(value);
+    return text({digits.data(), digits.size()});
+  }
+  // Standard names are spelt as the clouds spell them, and the clouds' own ("x-...") stay in lower
+  // case: some programs compare names by their bytes.
+  HeadWriter& name(std::string_view lower) noexcept {
+    if (lower.starts_with("x-")) return text(lower);
+    if (lower == "etag") return text("ETag");
+    if (lower == "content-md5") return text("Content-MD5");
+    if (lower == "www-authenticate") return text("WWW-Authenticate");
+    char before = '-';
+    for (const char c : lower) {
+      *end_++ = before == '-' && c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+      before = c;
     }
+    return *this;
   }
-}
-
-void append_value(std::string_view value, std::string& out) {
-  if (syntax::is_field_value(value)) {
-    out += value;
-    return;
+  HeadWriter& value(std::string_view bytes) noexcept {
+    if (syntax::is_field_value(bytes)) return text(bytes);
+    for (const char byte : bytes) *end_++ = syntax::is_field_value_byte(byte) ? byte : ' ';
+    return *this;
   }
-  for (const char byte : value) out += syntax::is_field_value_byte(byte) ? byte : ' ';
-}
 
-template <typename Number>
-void append_number(Number number, std::string& out) {
-  const fmt::format_int text(number);
-  out.append(text.data(), text.size());
-}
+ private:
+  char* end_;
+};
 
 }  // namespace
 
@@ -89,12 +96,12 @@ void write_response_head(const ResponseHead& head, std::optional<uint64_t> lengt
                          ConnectionField connection, std::string_view date, std::string& out,
                          bool chunked) {
   CHECK(head.status >= 100 && head.status <= 999, "an HTTP status has three digits");
-  out.clear();
-  out += "HTTP/1.1 ";
-  append_number(head.status, out);
-  out += ' ';
-  out += status_text(head.status);
-  out += "\r\n";
+  const std::string_view reason = status_text(head.status);
+  size_t room = kOwnBytesMax + reason.size() + date.size();
+  for (const auto& [name, value] : head.fields.all()) room += name.size() + value.size() + 4;
+  out.resize(room);
+  HeadWriter to(out.data());
+  to.text("HTTP/1.1 ").number(head.status).text(" ").text(reason).text("\r\n");
   bool names_server = false;
   for (const auto& [name, value] : head.fields.all()) {
     if (is_own_field(name)) continue;
@@ -103,23 +110,18 @@ void write_response_head(const ResponseHead& head, std::optional<uint64_t> lengt
       continue;
     }
     names_server = names_server || (name.size() == 6 && ascii_iequals(name, "server"));
-    append_name(name, out);
-    out += ": ";
-    append_value(value, out);
-    out += "\r\n";
+    to.name(name).text(": ").value(value).text("\r\n");
   }
-  out += "Date: ";
-  out += date;
-  out += names_server ? "\r\n" : "\r\nServer: Strata\r\n";
-  if (length) {
-    out += "Content-Length: ";
-    append_number(*length, out);
-    out += "\r\n";
-  }
-  if (chunked) out += "Transfer-Encoding: chunked\r\n";
-  if (connection == ConnectionField::kClose) out += "Connection: close\r\n";
-  if (connection == ConnectionField::kKeepAlive) out += "Connection: keep-alive\r\n";
-  out += "\r\n";
+  to.text("Date: ").text(date).text("\r\n");
+  if (!names_server) to.text("Server: Strata\r\n");
+  if (length) to.text("Content-Length: ").number(*length).text("\r\n");
+  if (chunked) to.text("Transfer-Encoding: chunked\r\n");
+  if (connection == ConnectionField::kClose) to.text("Connection: close\r\n");
+  if (connection == ConnectionField::kKeepAlive) to.text("Connection: keep-alive\r\n");
+  to.text("\r\n");
+  const auto written = static_cast<size_t>(to.end() - out.data());
+  CHECK(written <= room);
+  out.resize(written);
 }
 
 }  // namespace strata::http

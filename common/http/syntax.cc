@@ -3,6 +3,8 @@
 #include <array>
 #include <cstdint>
 
+#include "common/base/byte_runs.h"
+
 namespace strata::http::syntax {
 namespace {
 
@@ -50,12 +52,18 @@ bool is_field_value_byte(char byte) noexcept {
   return (kClasses[static_cast<unsigned char>(byte)] & kValue) != 0;
 }
 bool is_field_value(std::string_view text) noexcept {
-  return all_of_class(text, kValue);
+  return all_bytes(text, [](SixteenBytes bytes) {
+    return ((bytes >= ' ') & (bytes != 0x7f)) | (bytes == '\t');
+  });
 }
 bool is_target(std::string_view text) noexcept {
+  const bool usual = all_bytes(text, [](SixteenBytes bytes) {
+    return in_range(bytes, 'a', 'z') | in_range(bytes, '?', 'Z') | in_range(bytes, '$', ';') |
+           (bytes == '=') | (bytes == '_');
+  });
+  if (usual) return !text.empty();
   const std::string_view path = text.substr(0, text.find('?'));
-  return !text.empty() && all_of_class(path, kTarget) &&
-         all_of_class(text.substr(path.size()), kQuery);
+  return all_of_class(path, kTarget) && all_of_class(text.substr(path.size()), kQuery);
 }
 bool is_host(std::string_view text) noexcept {
   return !text.empty() && all_of_class(text, kHost);
