@@ -13,6 +13,7 @@ namespace {
 
 constexpr size_t kHeaderNameBytesMax = 2 * kKiB + 64;  // S3 bounds metadata as a whole: 2 KiB
 constexpr size_t kAmzDateBytes = 16;
+constexpr size_t kUsualSignedHeaders = 8;
 
 Error refuse_header(std::string_view reason, std::string message) {
   return {Code::kInvalidArgument, reason, std::move(message)};
@@ -23,9 +24,9 @@ Error unsupported_algorithm() {
           "only AWS4-HMAC-SHA256 signatures are supported; use Signature Version 4"};
 }
 
-Result<std::vector<std::string>> parse_signed_headers(std::string_view text,
-                                                      std::string_view reason) {
-  std::vector<std::string> names;
+Status read_signed_headers(std::string_view text, std::string_view reason,
+                           std::vector<std::string>& names) {
+  names.reserve(kUsualSignedHeaders);
   while (true) {
     const size_t end = text.find(';');
     const std::string_view name = text.substr(0, end);
@@ -38,50 +39,29 @@ Result<std::vector<std::string>> parse_signed_headers(std::string_view text,
     if (names.size() == kSignedHeadersMax)
       return refuse_header(reason, "SignedHeaders has too many names");
     names.emplace_back(name);
-    if (end == text.npos) return names;
+    if (end == text.npos) return {};
     text.remove_prefix(end + 1);
   }
 }
 
 // The three fields as text, from either place, made into values.
-Result<Authorization> build(std::string_view credential, std::string_view signed_headers,
-                            std::string_view signature, std::string_view reason) {
-  Authorization authorization;
+Status build(std::string_view credential, std::string_view signed_headers,
+             std::string_view signature, std::string_view reason, Authorization& authorization) {
   TRY_ASSIGN(authorization.credential, parse_credential(credential, reason));
-  TRY_ASSIGN(authorization.signed_headers, parse_signed_headers(signed_headers, reason));
+  TRY(read_signed_headers(signed_headers, reason, authorization.signed_headers));
   if (!is_signature(signature)) {
     return refuse_header(reason, "the signature must be 64 lower-case hex digits");
   }
   authorization.signature = signature;
-  return authorization;
+  return {};
 }
 
-// One parameter of a presigned URL, decoded; it keeps its own bytes only if there was something to
-// decode.
-class Parameter {
- public:
-  // False for a bad escape.
-  [[nodiscard]] bool set(std::string_view raw) {
-    text_ = codec::uri_decode_view(raw, room_, true);
-    return text_.has_value();
-  }
-  [[nodiscard]] bool given() const noexcept { return text_.has_value(); }
-  [[nodiscard]] std::string_view text() const noexcept { return *text_; }
-
- private:
-  std::optional<std::string_view> text_;
-  std::string room_;
-};
-
-// The X-Amz-* parameters of a presigned URL, each at most once. Views of the query and of itself.
+// The X-Amz-* parameters of a presigned URL, decoded; null: it is not given.
 struct PresignedFields {
-  PresignedFields() = default;
-  PresignedFields(const PresignedFields&) = delete;
-  PresignedFields& operator=(const PresignedFields&) = delete;
+  using Text = const std::string*;
+  Text algorithm{}, credential{}, date{}, expires{}, signed_headers{}, signature{}, token{};
 
-  Parameter algorithm, credential, date, expires, signed_headers, signature, token;
-
-  Parameter* find(std::string_view name) {
+  Text* find(std::string_view name) {
     if (!name.starts_with("X-Amz-")) return nullptr;
     if (name == "X-Amz-Algorithm") return &algorithm;
     if (name == "X-Amz-Credential") return &credential;
@@ -102,23 +82,6 @@ std::pair<std::string_view, std::string_view> take_parameter(std::string_view& q
   const size_t equals = parameter.find('=');
   if (equals == parameter.npos) return {parameter, {}};
   return {parameter.substr(0, equals), parameter.substr(equals + 1)};
-}
-
-Status read_presigned_fields(std::string_view query, PresignedFields& fields) {
-  std::string room;
-  while (!query.empty()) {
-    const auto [raw_name, raw_value] = take_parameter(query);
-    const auto name = codec::uri_decode_view(raw_name, room, true);
-    Parameter* const field = name ? fields.find(*name) : nullptr;
-    if (field == nullptr) continue;
-    if (field->given()) {
-      return refuse_header(kReasonQueryMalformed, std::string(*name) + " is given twice");
-    }
-    if (!field->set(raw_value)) {
-      return refuse_header(kReasonQueryMalformed, std::string(*name) + " has a bad percent escape");
-    }
-  }
-  return {};
 }
 
 }  // namespace
@@ -155,7 +118,9 @@ Result<Authorization> parse_authorization(std::string_view value) {
     return refuse_header(kReasonHeaderMalformed,
                          "the Authorization header needs Credential, SignedHeaders and Signature");
   }
-  return build(*credential, *signed_headers, *signature, kReasonHeaderMalformed);
+  Authorization authorization;
+  TRY(build(*credential, *signed_headers, *signature, kReasonHeaderMalformed, authorization));
+  return authorization;
 }
 
 bool is_presigned(std::string_view raw_query) noexcept {
@@ -169,38 +134,57 @@ bool is_presigned(std::string_view raw_query) noexcept {
 }
 
 Result<Presigned> parse_presigned(std::string_view raw_query) {
+  std::vector<std::pair<std::string, std::string>> parameters;
+  while (!raw_query.empty()) {
+    const auto [raw_name, raw_value] = take_parameter(raw_query);
+    std::optional<std::string> name = codec::uri_decode(raw_name, true);
+    if (!name || PresignedFields().find(*name) == nullptr) continue;
+    std::optional<std::string> value = codec::uri_decode(raw_value, true);
+    if (!value) return refuse_header(kReasonQueryMalformed, *name + " has a bad percent escape");
+    parameters.emplace_back(std::move(*name), std::move(*value));
+  }
+  return presigned_of(parameters);
+}
+
+Result<Presigned> presigned_of(std::span<const std::pair<std::string, std::string>> parameters) {
   PresignedFields fields;
-  TRY(read_presigned_fields(raw_query, fields));
-  if (fields.algorithm.given() && fields.algorithm.text() != kAlgorithm) {
-    if (!fields.algorithm.text().starts_with("AWS4-")) {
+  for (const auto& [name, value] : parameters) {
+    PresignedFields::Text* const field = fields.find(name);
+    if (field == nullptr) continue;
+    if (*field != nullptr) return refuse_header(kReasonQueryMalformed, name + " is given twice");
+    *field = &value;
+  }
+  if (fields.algorithm != nullptr && *fields.algorithm != kAlgorithm) {
+    if (!fields.algorithm->starts_with("AWS4-")) {
       return refuse_header(kReasonQueryMalformed, "X-Amz-Algorithm only supports AWS4-HMAC-SHA256");
     }
     return unsupported_algorithm();
   }
-  if (!fields.algorithm.given() || !fields.credential.given() || !fields.date.given() ||
-      !fields.expires.given() || !fields.signed_headers.given() || !fields.signature.given()) {
+  if (fields.algorithm == nullptr || fields.credential == nullptr || fields.date == nullptr ||
+      fields.expires == nullptr || fields.signed_headers == nullptr ||
+      fields.signature == nullptr) {
     return refuse_header(kReasonQueryMalformed,
                          "a presigned URL needs X-Amz-Algorithm, X-Amz-Credential, X-Amz-Date, "
                          "X-Amz-Expires, X-Amz-SignedHeaders and X-Amz-Signature");
   }
   Presigned presigned;
-  TRY_ASSIGN(presigned.authorization, build(fields.credential.text(), fields.signed_headers.text(),
-                                            fields.signature.text(), kReasonQueryMalformed));
+  TRY(build(*fields.credential, *fields.signed_headers, *fields.signature, kReasonQueryMalformed,
+            presigned.authorization));
   TRY_ASSIGN(presigned.signed_at,
-             parse_amz_date(fields.date.text(), presigned.authorization.credential.scope,
+             parse_amz_date(*fields.date, presigned.authorization.credential.scope,
                             kReasonQueryMalformed));
-  presigned.amz_date = fields.date.text();
-  const auto expires = parse_u64(fields.expires.text());
+  presigned.amz_date = *fields.date;
+  const auto expires = parse_u64(*fields.expires);
   if (!expires || *expires < 1 || *expires > static_cast<uint64_t>(kPresignedValidityMax.count())) {
     return refuse_header(kReasonQueryMalformed,
                          "X-Amz-Expires must be a number from 1 to 604800 seconds");
   }
   presigned.expires = std::chrono::seconds(*expires);
-  if (fields.token.given()) {
-    if (fields.token.text().size() > kSecurityTokenBytesMax) {
+  if (fields.token != nullptr) {
+    if (fields.token->size() > kSecurityTokenBytesMax) {
       return refuse_header(kReasonQueryMalformed, "X-Amz-Security-Token is too long");
     }
-    presigned.security_token = fields.token.text();
+    presigned.security_token = *fields.token;
   }
   return presigned;
 }

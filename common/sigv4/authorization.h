@@ -5,8 +5,10 @@
 #pragma once
 
 #include <chrono>
+#include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "common/base/bytes.h"
@@ -73,6 +75,9 @@ struct Presigned {
 // The X-Amz-* parameters of a presigned URL from the raw query; each needed one exactly once.
 // kInvalidArgument kReasonQueryMalformed, or kUnsupported kReasonUnsupportedAlgorithm.
 [[nodiscard]] Result<Presigned> parse_presigned(std::string_view raw_query);
+// The same from parameters that are decoded already.
+[[nodiscard]] Result<Presigned> presigned_of(
+    std::span<const std::pair<std::string, std::string>> parameters);
 
 // "20130524T000000Z", whose day must be the scope's. kInvalidArgument with `reason`.
 [[nodiscard]] Result<Time> parse_amz_date(std::string_view text, const Scope& scope,

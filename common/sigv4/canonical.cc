@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <list>
+#include <optional>
 #include <utility>
 #include <vector>
 
+#include "common/base/byte_runs.h"
+#include "common/base/parse.h"
 #include "common/codec/text.h"
 #include "common/sigv4/authorization.h"
+#include "common/sigv4/grammar.h"
 
 namespace strata::sigv4 {
 namespace {
@@ -17,10 +21,6 @@ constexpr size_t kUsualRequestBytes = 512;
 
 Error bad_target(std::string message) {
   return {Code::kInvalidArgument, kReasonBadRequestTarget, std::move(message)};
-}
-
-bool is_space(char c) {
-  return c == ' ' || c == '\t';
 }
 
 // A view of the text in its one spelling. What most clients send has it; what has not is decoded
@@ -41,8 +41,48 @@ Status append_path(std::string& out, std::string_view raw_path) {
   return {};
 }
 
+// The query without its signature, if that comes last and the rest is canonical as it stands, as
+// signers leave it. Says nothing of other queries.
+std::optional<std::string_view> already_canonical(std::string_view query) {
+  constexpr std::string_view kLast = "&X-Amz-Signature=";
+  if (query.size() < kLast.size() + kSignatureBytes) return std::nullopt;
+  const std::string_view last = query.substr(query.size() - kLast.size() - kSignatureBytes);
+  if (!last.starts_with(kLast) || !is_signature(last.substr(kLast.size()))) return std::nullopt;
+  query.remove_suffix(last.size());
+  const auto take_encoded = [](std::string_view& text) {
+    size_t at = 0;
+    while (true) {
+      at += run_length(text.substr(at), [](SixteenBytes bytes) {
+        return in_range(bytes | 0x20, 'a', 'z') | in_range(bytes, '0', '9') |
+               in_range(bytes, '-', '.') | (bytes == '_') | (bytes == '~');
+      });
+      if (at == text.size() || text[at] != '%') break;
+      if (!codec::is_uri_encoded(text.substr(at, 3), true)) break;
+      at += 3;
+    }
+    return std::exchange(text, text.substr(at)).substr(0, at);
+  };
+  std::string_view before;
+  std::string_view rest = query;
+  for (size_t count = 1; count < kQueryParametersMax; ++count) {
+    const std::string_view name = take_encoded(rest);
+    if (name <= before || name == "X-Amz-Signature" || !rest.starts_with('=')) break;
+    rest.remove_prefix(1);
+    (void)take_encoded(rest);
+    if (rest.empty()) return query;
+    if (rest.front() != '&') break;
+    rest.remove_prefix(1);
+    before = name;
+  }
+  return std::nullopt;
+}
+
 Status append_query(std::string& out, std::string_view raw_query) {
   if (raw_query.size() > kQueryBytesMax) return bad_target("the query is too long");
+  if (const std::optional<std::string_view> as_it_is = already_canonical(raw_query)) {
+    out += *as_it_is;
+    return {};
+  }
   std::list<std::string> respelt;
   std::vector<std::pair<std::string_view, std::string_view>> parameters;
   parameters.reserve(kUsualParameters);
@@ -63,27 +103,24 @@ Status append_query(std::string& out, std::string_view raw_query) {
     TRY_ASSIGN(const std::string_view value, normalise(raw_value, true, true, respelt));
     parameters.emplace_back(name, value);
   }
-  std::sort(parameters.begin(), parameters.end());
+  if (!std::ranges::is_sorted(parameters)) std::ranges::sort(parameters);
   bool first = true;
   for (const auto& [name, value] : parameters) {
     if (!std::exchange(first, false)) out += '&';
-    out.append(name).append("=").append(value);
+    out += name;
+    out += '=';
+    out += value;
   }
   return {};
 }
 
 void append_header_value(std::string& out, std::string_view value) {
-  bool pending_space = false;
-  bool any = false;
-  for (const char c : value) {
-    if (is_space(c)) {
-      pending_space = any;
-      continue;
-    }
-    if (pending_space) out += ' ';
-    pending_space = false;
-    any = true;
-    out += c;
+  const auto blank = [](SixteenBytes bytes) { return (bytes == ' ') | (bytes == '\t'); };
+  for (value = trim(value); !value.empty(); value = trim(value)) {
+    const size_t word = run_length(value, [blank](SixteenBytes bytes) { return ~blank(bytes); });
+    out.append(value.substr(0, word));
+    value.remove_prefix(word);
+    if (!value.empty()) out += ' ';
   }
 }
 

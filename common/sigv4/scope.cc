@@ -4,6 +4,8 @@
 #include <array>
 #include <optional>
 
+#include "common/sigv4/grammar.h"
+
 namespace strata::sigv4 {
 namespace {
 
@@ -46,10 +48,7 @@ std::optional<std::array<std::string_view, 5>> split_credential(std::string_view
 }  // namespace
 
 std::string Scope::to_string() const {
-  std::string text;
-  text.reserve(date.size() + region.size() + service.size() + kTerminator.size() + 3);
-  text.append(date).append("/").append(region).append("/").append(service).append("/");
-  return text.append(kTerminator);
+  return joined({date, "/", region, "/", service, "/", kTerminator});
 }
 
 std::string Credential::to_string() const {

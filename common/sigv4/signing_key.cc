@@ -5,6 +5,7 @@
 #include "common/base/check.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
+#include "common/sigv4/grammar.h"
 
 namespace strata::sigv4 {
 namespace {
@@ -13,10 +14,6 @@ namespace {
 void wipe(void* data, size_t bytes) noexcept {
   auto* byte = static_cast<volatile unsigned char*>(data);
   for (size_t i = 0; i < bytes; ++i) byte[i] = 0;
-}
-
-std::string hash_secret(std::string_view secret) {
-  return digest::sha256(as_bytes(secret));
 }
 
 }  // namespace
@@ -39,9 +36,14 @@ SigningKey derive_signing_key(std::string_view secret, const Scope& scope) {
 
 std::string string_to_sign(std::string_view amz_date, const Scope& scope,
                            std::string_view canonical_request) {
-  std::string text(kAlgorithm);
-  text.append("\n").append(amz_date).append("\n").append(scope.to_string()).append("\n");
-  return text.append(codec::to_hex(digest::sha256(as_bytes(canonical_request))));
+  const std::string hash = codec::to_hex(digest::sha256_value(as_bytes(canonical_request)));
+  return joined({kAlgorithm, "\n", amz_date, "\n", scope.to_string(), "\n", hash});
+}
+
+bool ReadyKey::has_signed(std::string_view amz_date, const Scope& scope,
+                          std::string_view canonical_request, std::string_view signature) const {
+  const std::string text = string_to_sign(amz_date, scope, canonical_request);
+  return signatures_equal(codec::to_hex(hmac.sign(as_bytes(text))), signature);
 }
 
 std::string sign(const SigningKey& key, std::string_view text) {
@@ -60,35 +62,33 @@ SigningKeyCache::~SigningKeyCache() {
   while (!entries_.empty()) drop(entries_.begin());
 }
 
-SigningKey SigningKeyCache::get(std::string_view access_key, std::string_view secret,
-                                const Scope& scope) {
-  std::string name(access_key);
+ReadyKey SigningKeyCache::get(std::string_view access_key, std::string_view secret,
+                              const Scope& scope) {
+  const auto fits = [&](const Entry& entry) {
+    return entry.access_key == access_key && entry.scope == scope &&
+           digest::equal_constant_time(entry.secret, secret);
+  };
+  std::unique_lock lock(mutex_);
+  // Most requests have the key of the one before.
+  if (!entries_.empty() && fits(entries_.front())) return entries_.front().ready;
   // None of the parts can hold a line feed where a request was parsed; elsewhere it separates.
-  name.append("\n").append(scope.date).append("\n").append(scope.region);
-  name.append("\n").append(scope.service);
-  std::string secret_hash = hash_secret(secret);
-  {
-    const std::lock_guard lock(mutex_);
-    const auto found = by_name_.find(name);
-    if (found != by_name_.end()) {
-      if (digest::equal_constant_time(found->second->secret_hash, secret_hash)) {
-        entries_.splice(entries_.begin(), entries_, found->second);
-        return found->second->key;
-      }
-      drop(found->second);
-    }
+  std::string name =
+      joined({access_key, "\n", scope.date, "\n", scope.region, "\n", scope.service});
+  auto found = by_name_.find(name);
+  if (found != by_name_.end() && fits(*found->second)) {
+    entries_.splice(entries_.begin(), entries_, found->second);
+    return entries_.front().ready;
   }
-  const SigningKey key = derive_signing_key(secret, scope);
-  const std::lock_guard lock(mutex_);
-  const auto found = by_name_.find(name);
-  if (found != by_name_.end()) drop(found->second);  // another thread was faster
+  lock.unlock();
+  const ReadyKey ready(derive_signing_key(secret, scope));
+  lock.lock();
+  found = by_name_.find(name);
+  if (found != by_name_.end()) drop(found->second);  // of another secret, or a faster thread's
   if (entries_.size() == capacity_) drop(std::prev(entries_.end()));
-  entries_.push_front(Entry{.name = std::move(name),
-                            .access_key = std::string(access_key),
-                            .secret_hash = std::move(secret_hash),
-                            .key = key});
+  entries_.push_front(
+      Entry{std::move(name), std::string(access_key), scope, std::string(secret), ready});
   by_name_.emplace(entries_.front().name, entries_.begin());
-  return key;
+  return ready;
 }
 
 void SigningKeyCache::forget(std::string_view access_key) {
@@ -107,7 +107,8 @@ size_t SigningKeyCache::size() const {
 
 void SigningKeyCache::drop(Entries::iterator entry) {
   by_name_.erase(entry->name);
-  wipe(entry->key.data(), entry->key.size());
+  wipe(entry->ready.key.data(), entry->ready.key.size());
+  wipe(entry->secret.data(), entry->secret.size());
   entries_.erase(entry);
 }
 

@@ -10,6 +10,7 @@
 #include <unordered_map>
 
 #include "common/base/bytes.h"
+#include "common/digest/hmac_key.h"
 #include "common/sigv4/scope.h"
 
 namespace strata::sigv4 {
@@ -30,6 +31,17 @@ using SigningKey = std::array<std::byte, 32>;
 // Whether both are the same, without telling by timing where they differ.
 [[nodiscard]] bool signatures_equal(std::string_view expected, std::string_view given) noexcept;
 
+// A key that is ready to sign many requests.
+struct ReadyKey {
+  explicit ReadyKey(const SigningKey& derived) noexcept : key(derived), hmac(derived) {}
+  // Whether the signature is sign(key, string_to_sign(...)) of these; as signatures_equal.
+  [[nodiscard]] bool has_signed(std::string_view amz_date, const Scope& scope,
+                                std::string_view canonical_request,
+                                std::string_view signature) const;
+  SigningKey key;
+  digest::HmacKey hmac;
+};
+
 // Keeps derived keys, because deriving one costs four HMACs a request.
 //
 // Thread rule: any thread. At most `capacity` keys; the one unused for longest goes first. A call
@@ -42,8 +54,8 @@ class SigningKeyCache {
   SigningKeyCache(const SigningKeyCache&) = delete;
   SigningKeyCache& operator=(const SigningKeyCache&) = delete;
 
-  [[nodiscard]] SigningKey get(std::string_view access_key, std::string_view secret,
-                               const Scope& scope);
+  [[nodiscard]] ReadyKey get(std::string_view access_key, std::string_view secret,
+                             const Scope& scope);
   // Drops every key of this access key: call it when a user is deleted or its secret changes.
   void forget(std::string_view access_key);
   [[nodiscard]] size_t size() const;
@@ -52,8 +64,9 @@ class SigningKeyCache {
   struct Entry {
     std::string name;  // access key, date, region, service
     std::string access_key;
-    std::string secret_hash;  // SHA-256 of the secret, to notice that it changed
-    SigningKey key{};
+    Scope scope;
+    std::string secret;  // to notice that it changed
+    ReadyKey ready;
   };
   using Entries = std::list<Entry>;
   void drop(Entries::iterator entry);  // mutex_ held

@@ -45,11 +45,10 @@ bool has_signed_chunks(const sigv4::Payload& payload) {
 
 }  // namespace
 
-Result<Authenticator::Claim> Authenticator::header_claim(const ParsedRequest& request,
-                                                         std::string_view payload_hash) const {
+Status Authenticator::header_claim(const ParsedRequest& request, Claim& claim,
+                                   std::string_view payload_hash) const {
   const http::Fields& fields = request.head().fields;
   if (fields.count("authorization") != 1) return one_mechanism_only();
-  Claim claim;
   TRY_ASSIGN(claim.authorization, sigv4::parse_authorization(fields.get("authorization")));
   if (const std::string* token = fields.find("x-amz-security-token")) claim.security_token = *token;
 
@@ -77,12 +76,11 @@ Result<Authenticator::Claim> Authenticator::header_claim(const ParsedRequest& re
                  "Missing required header for this request: x-amz-content-sha256");
   }
   claim.payload_hash = payload_hash.empty() ? std::string_view(*hash) : payload_hash;
-  return claim;
+  return {};
 }
 
-Result<Authenticator::Claim> Authenticator::presigned_claim(const ParsedRequest& request) const {
-  Claim claim;
-  TRY_ASSIGN(sigv4::Presigned presigned, sigv4::parse_presigned(request.head().query));
+Status Authenticator::presigned_claim(const ParsedRequest& request, Claim& claim) const {
+  TRY_ASSIGN(sigv4::Presigned && presigned, sigv4::presigned_of(request.query().all()));
   const sigv4::Time now = io::signer_now(clock_, presigned.signed_at);
   // A URL expires whatever is thought of clocks.
   TRY(sigv4::check_presigned_time(presigned,
@@ -106,7 +104,7 @@ Result<Authenticator::Claim> Authenticator::presigned_claim(const ParsedRequest&
   }
   if (in_query != nullptr) claim.payload_hash = *in_query;
   if (in_header != nullptr) claim.payload_hash = *in_header;
-  return claim;
+  return {};
 }
 
 Result<Mechanism> Authenticator::mechanism_of(const ParsedRequest& request) const {
@@ -172,8 +170,7 @@ bool Authenticator::is_unknown_field(std::string_view name) {
 }
 
 Status Authenticator::check_signature(const ParsedRequest& request, const Claim& claim,
-                                      const sigv4::SigningKey& key,
-                                      sigv4::IsIgnored ignored) const {
+                                      const sigv4::ReadyKey& key, sigv4::IsIgnored ignored) const {
   if (is_open(claim.authorization.credential.access_key)) return {};
   const http::RequestHead& head = request.head();
   TRY(sigv4::check_headers_signed(head.fields.all(), claim.authorization.signed_headers, ignored));
@@ -182,9 +179,8 @@ Status Authenticator::check_signature(const ParsedRequest& request, const Claim&
   TRY_ASSIGN(
       const std::string canonical,
       sigv4::canonical_request(view, claim.authorization.signed_headers, claim.payload_hash));
-  const std::string expected = sigv4::sign(
-      key, sigv4::string_to_sign(claim.amz_date, claim.authorization.credential.scope, canonical));
-  if (!sigv4::signatures_equal(expected, claim.authorization.signature)) {
+  const sigv4::Authorization& said = claim.authorization;
+  if (!key.has_signed(claim.amz_date, said.credential.scope, canonical, said.signature)) {
     return signature_does_not_match();
   }
   return {};
@@ -192,8 +188,9 @@ Status Authenticator::check_signature(const ParsedRequest& request, const Claim&
 
 Result<Authenticator::SignedText> Authenticator::signed_text_v4(const ParsedRequest& request,
                                                                 Mechanism mechanism) const {
-  TRY_ASSIGN(const Claim claim,
-             mechanism == Mechanism::kHeader ? header_claim(request) : presigned_claim(request));
+  Claim claim;
+  TRY(mechanism == Mechanism::kHeader ? header_claim(request, claim)
+                                      : presigned_claim(request, claim));
   const sigv4::Authorization& said = claim.authorization;
   const http::RequestHead& head = request.head();
   const sigv4::RequestView view{head.method, head.path, head.query, request.fields().all()};
@@ -229,9 +226,10 @@ Result<VerifiedRequest> Authenticator::verify(ParsedRequest request) {
   }
 }
 
-Result<VerifiedRequest> Authenticator::verify_v4(ParsedRequest request, Mechanism mechanism) {
+Result<VerifiedRequest> Authenticator::verify_v4(ParsedRequest&& request, Mechanism mechanism) {
   const bool in_header = mechanism == Mechanism::kHeader;
-  TRY_ASSIGN(Claim claim, in_header ? header_claim(request) : presigned_claim(request));
+  Claim claim;
+  TRY(in_header ? header_claim(request, claim) : presigned_claim(request, claim));
   const sigv4::Credential& credential = claim.authorization.credential;
   TRY(check_scope(credential.scope,
                   in_header ? code::kAuthorizationHeaderMalformed : code::kAuthorizationQueryError,
@@ -239,7 +237,7 @@ Result<VerifiedRequest> Authenticator::verify_v4(ParsedRequest request, Mechanis
                             : "Error parsing the X-Amz-Credential parameter"));
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,
              known(credential.access_key, claim.security_token ? &*claim.security_token : nullptr));
-  const sigv4::SigningKey key = keys_.get(credential.access_key, owner->secret, credential.scope);
+  const sigv4::ReadyKey key = keys_.get(credential.access_key, owner->secret, credential.scope);
   // The payload's hash is in the canonical request whether or not a URL names its header.
   const sigv4::IsIgnored unsigned_in_url = [](std::string_view name) {
     return name == "x-amz-content-sha256" || is_unknown_field(name);
@@ -253,7 +251,7 @@ Result<VerifiedRequest> Authenticator::verify_v4(ParsedRequest request, Mechanis
   verified.payload_ = std::move(payload);
   verified.signed_region_ = credential.scope.region;
   if (has_signed_chunks(verified.payload_) && !is_open(credential.access_key)) {
-    verified.chunk_seed_ = ChunkSeed{key, std::move(claim.amz_date), credential.scope,
+    verified.chunk_seed_ = ChunkSeed{key.key, std::move(claim.amz_date), credential.scope,
                                      std::move(claim.authorization.signature)};
   }
   return verified;
@@ -265,7 +263,8 @@ Result<access::Caller> Authenticator::verify_query_call(const ParsedRequest& req
   if (mechanism == Mechanism::kAnonymous) return access::Caller::anonymous();
   const bool in_url = mechanism == Mechanism::kQuery;
   if (mechanism != Mechanism::kHeader && !in_url) return one_mechanism_only();
-  TRY_ASSIGN(Claim claim, in_url ? presigned_claim(request) : header_claim(request, body_sha256));
+  Claim claim;
+  TRY(in_url ? presigned_claim(request, claim) : header_claim(request, claim, body_sha256));
   // A URL of these services signs the body, even one that it does not have.
   if (in_url) claim.payload_hash = body_sha256;
   const sigv4::Credential& credential = claim.authorization.credential;
@@ -286,7 +285,7 @@ Result<access::Caller> Authenticator::verify_query_call(const ParsedRequest& req
   }
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,
              known(credential.access_key, claim.security_token ? &*claim.security_token : nullptr));
-  const sigv4::SigningKey key = keys_.get(credential.access_key, owner->secret, scope);
+  const sigv4::ReadyKey key = keys_.get(credential.access_key, owner->secret, scope);
   TRY(check_signature(request, claim, key));
   return owner->caller;
 }
@@ -309,7 +308,8 @@ Result<front::Sender> Authenticator::verify_service_call(const http::RequestHead
     return Error(Code::kInvalidArgument, code::kContentSha256Mismatch,
                  "The provided 'x-amz-content-sha256' header does not match what was computed.");
   }
-  TRY_ASSIGN(const Claim claim, header_claim(request, hash));
+  Claim claim;
+  TRY(header_claim(request, claim, hash));
   const sigv4::Credential& credential = claim.authorization.credential;
   const sigv4::Scope& scope = credential.scope;
   constexpr std::string_view kWhere = "Credential should be scoped to a valid region and service";
@@ -322,7 +322,7 @@ Result<front::Sender> Authenticator::verify_service_call(const http::RequestHead
   }
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,
              known(credential.access_key, claim.security_token ? &*claim.security_token : nullptr));
-  const sigv4::SigningKey key = keys_.get(credential.access_key, owner->secret, scope);
+  const sigv4::ReadyKey key = keys_.get(credential.access_key, owner->secret, scope);
   TRY(check_signature(request, claim, key,
                       [](std::string_view name) { return name == "x-amz-user-agent"; }));
   return front::Sender{owner->caller, scope.region};

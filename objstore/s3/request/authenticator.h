@@ -59,7 +59,7 @@ class VerifiedRequest {
 
  private:
   friend class Authenticator;
-  explicit VerifiedRequest(ParsedRequest parsed) : parsed_(std::move(parsed)) {}
+  explicit VerifiedRequest(ParsedRequest&& parsed) : parsed_(std::move(parsed)) {}
 
   ParsedRequest parsed_;
   access::Caller caller_;
@@ -129,14 +129,14 @@ class Authenticator {
                                                   Mechanism mechanism) const;
   [[nodiscard]] Result<Mechanism> mechanism_of(const ParsedRequest& request) const;
   // payload_hash: of what the header x-amz-content-sha256 would say; empty: it has to be there.
-  [[nodiscard]] Result<Claim> header_claim(const ParsedRequest& request,
-                                           std::string_view payload_hash = {}) const;
-  [[nodiscard]] Result<Claim> presigned_claim(const ParsedRequest& request) const;
+  [[nodiscard]] Status header_claim(const ParsedRequest& request, Claim& claim,
+                                    std::string_view payload_hash = {}) const;
+  [[nodiscard]] Status presigned_claim(const ParsedRequest& request, Claim& claim) const;
   [[nodiscard]] Status check_scope(const sigv4::Scope& scope, std::string_view reason,
                                    std::string_view where) const;
   // ignored: x-amz-* headers that need not be signed.
   [[nodiscard]] Status check_signature(const ParsedRequest& request, const Claim& claim,
-                                       const sigv4::SigningKey& key,
+                                       const sigv4::ReadyKey& key,
                                        sigv4::IsIgnored ignored = is_unknown_field) const;
   [[nodiscard]] static bool is_unknown_field(std::string_view name);
   // Whether the key stands for the owner whatever its secret is.
@@ -150,7 +150,7 @@ class Authenticator {
   [[nodiscard]] Result<std::shared_ptr<const access::Credential>> known(
       std::string_view access_key, const std::string* token) const;
   [[nodiscard]] Result<VerifiedRequest> verify_anonymous(ParsedRequest request) const;
-  [[nodiscard]] Result<VerifiedRequest> verify_v4(ParsedRequest request, Mechanism mechanism);
+  [[nodiscard]] Result<VerifiedRequest> verify_v4(ParsedRequest&& request, Mechanism mechanism);
   // authenticator_v2.cc
   [[nodiscard]] Result<VerifiedRequest> verify_v2(ParsedRequest request, Mechanism mechanism) const;
   // authenticator_form.cc

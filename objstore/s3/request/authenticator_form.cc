@@ -69,7 +69,8 @@ Result<access::Caller> Authenticator::verify_policy(const forms::FormFields& fie
                   "Error parsing the X-Amz-Credential field"));
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,
              known(credential.access_key, fields.find("x-amz-security-token")));
-  const sigv4::SigningKey key = keys_.get(credential.access_key, owner->secret, credential.scope);
+  const sigv4::SigningKey key =
+      keys_.get(credential.access_key, owner->secret, credential.scope).key;
   if (!is_open(credential.access_key) &&
       !sigv4::signatures_equal(sigv4::sign(key, fields.get("policy")), signature)) {
     return signature_does_not_match();

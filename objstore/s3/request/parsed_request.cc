@@ -26,7 +26,9 @@ constexpr std::string_view kSignatureParameters[] = {
 
 bool is_signature_parameter(std::string_view given) {
   return std::any_of(std::begin(kSignatureParameters), std::end(kSignatureParameters),
-                     [given](std::string_view name) { return ascii_iequals(name, given); });
+                     [given](std::string_view name) {
+                       return name.size() == given.size() && ascii_iequals(name, given);
+                     });
 }
 
 bool stands_for_header(std::string_view given) {

@@ -200,5 +200,25 @@ TEST(Differential, canonical_requests_and_signatures_agree_with_a_slow_implement
   }
 }
 
+// A query in its canonical form with the signature at its end is taken as it stands: so these are
+// such queries, and such that only look so.
+TEST(Differential, queries_that_are_nearly_canonical_agree_with_a_slow_implementation) {
+  Inventor invent(20261226);
+  const std::string signature = "&X-Amz-Signature=" + std::string(64, 'e');
+  for (int round = 0; round < 10'000; ++round) {
+    std::string query = slow::query(invent.query());
+    size_t at = invent.below(query.size() + 1);
+    while (query.substr(0, at).find('%', at < 2 ? 0 : at - 2) != std::string::npos) --at;
+    query.insert(at, invent.pick({"&", "=", "+", "/", "%2f", "%2F", "%41", "z", "&a=", "&z", "@",
+                                  "`", ",", signature},
+                                 1));
+    query += signature;
+    ASSERT_EQ(canonical_query(query).value(), slow::query(query)) << query;
+  }
+  for (const char* const bad : {"a=%", "a=%2", "a%=1", "a=%zz&b=1"}) {
+    EXPECT_FALSE(canonical_query(bad + signature).ok()) << bad;
+  }
+}
+
 }  // namespace
 }  // namespace strata::sigv4

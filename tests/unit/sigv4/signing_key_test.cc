@@ -25,7 +25,7 @@ TEST(SigningKeyCache, gives_what_derivation_gives) {
   SigningKeyCache cache;
   for (int round = 0; round < 2; ++round) {
     for (int day = 1; day < 5; ++day) {
-      EXPECT_EQ(cache.get("AKIA", "secret", scope_of_day(day)),
+      EXPECT_EQ(cache.get("AKIA", "secret", scope_of_day(day)).key,
                 derive_signing_key("secret", scope_of_day(day)));
     }
   }
@@ -35,15 +35,15 @@ TEST(SigningKeyCache, gives_what_derivation_gives) {
 TEST(SigningKeyCache, a_changed_secret_replaces_the_key) {
   SigningKeyCache cache;
   const Scope scope = scope_of_day(1);
-  EXPECT_EQ(cache.get("AKIA", "old", scope), derive_signing_key("old", scope));
-  EXPECT_EQ(cache.get("AKIA", "new", scope), derive_signing_key("new", scope));
+  EXPECT_EQ(cache.get("AKIA", "old", scope).key, derive_signing_key("old", scope));
+  EXPECT_EQ(cache.get("AKIA", "new", scope).key, derive_signing_key("new", scope));
   EXPECT_EQ(cache.size(), 1u);
 }
 
 TEST(SigningKeyCache, drops_the_key_unused_for_longest_when_full) {
   SigningKeyCache cache(2);
   for (int day = 1; day < 30; ++day) {
-    EXPECT_EQ(cache.get("AKIA", "s", scope_of_day(day)),
+    EXPECT_EQ(cache.get("AKIA", "s", scope_of_day(day)).key,
               derive_signing_key("s", scope_of_day(day)));
     EXPECT_LE(cache.size(), 2u);
   }
@@ -69,13 +69,28 @@ TEST(SigningKeyCache, serves_many_threads) {
       for (int i = 0; i < 500; ++i) {
         const Scope scope = scope_of_day((i + t) % 6);
         const std::string secret = i % 50 == 0 ? "other" : "secret";
-        ASSERT_EQ(cache.get("AKIA", secret, scope), derive_signing_key(secret, scope));
+        ASSERT_EQ(cache.get("AKIA", secret, scope).key, derive_signing_key(secret, scope));
         if (i % 100 == 0) cache.forget("AKIA");
       }
     });
   }
   for (std::thread& thread : threads) thread.join();
   EXPECT_LE(cache.size(), 3u);
+}
+
+TEST(ReadyKey, knows_its_signature_from_each_that_differs_in_one_digit) {
+  const Scope scope = scope_of_day(24);
+  const ReadyKey ready(derive_signing_key("secret", scope));
+  const std::string date = "20130524T000000Z";
+  const std::string right = sign(ready.key, string_to_sign(date, scope, "request"));
+  EXPECT_TRUE(ready.has_signed(date, scope, "request", right));
+  EXPECT_FALSE(ready.has_signed(date, scope, "another", right));
+  EXPECT_FALSE(ready.has_signed(date, scope, "request", right.substr(0, 48)));
+  for (size_t at = 0; at < right.size(); ++at) {
+    std::string wrong = right;
+    wrong[at] = wrong[at] == '0' ? '1' : '0';
+    EXPECT_FALSE(ready.has_signed(date, scope, "request", wrong)) << at;
+  }
 }
 
 }  // namespace
