@@ -3,6 +3,9 @@
 #include <thread>
 #include <utility>
 
+#include "common/async/in_step.h"
+#include "common/base/log_batch.h"
+
 namespace strata::async {
 namespace {
 thread_local EventLoop* current_loop = nullptr;
@@ -30,9 +33,12 @@ Status EventLoop::run() {
   CHECK(current_loop == nullptr, "one loop a thread");
   current_loop = this;
   const FramePool::Scope frames(frames_);
+  log::Batch lines;
   Status outcome;
   run_posted();
+  take_steps();
   while (!stopping_.load(std::memory_order_acquire)) {
+    lines.flush();
     Deadline until = Deadline::never();
     if (!timers_.empty()) until = Deadline::at(timers_.first_time());
     if (posted_to_itself_) until = Deadline::at(SteadyTime::min());  // only look, do not wait
@@ -40,9 +46,11 @@ Status EventLoop::run() {
     if (!outcome.ok()) break;
     run_posted();
     run_timers();
+    take_steps();
   }
   // What was posted before the stop, but after this turn's look.
   if (outcome.ok()) run_posted();
+  take_steps();
   stopping_.store(false, std::memory_order_release);
   current_loop = nullptr;
   return outcome;

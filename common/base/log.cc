@@ -1,12 +1,16 @@
 #include "common/base/log.h"
 
 #include <fmt/format.h>
+#include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
 #include <atomic>
+#include <cstdio>
 #include <memory>
 
+#include "common/base/byte_runs.h"
+#include "common/base/log_batch.h"
 #include "common/base/shown.h"
 
 namespace strata::log {
@@ -16,6 +20,15 @@ namespace {
 constexpr size_t kFieldBytesMax = 1024;
 // Room made at once: most lines fit.
 constexpr size_t kUsualLineBytes = 384;
+// With one more line of a usual length, a batch is still written to a pipe in one piece.
+constexpr size_t kBatchBytes = 3072;
+
+const char* pattern_of(Format format) {
+  return format == Format::kJson ? "{\"time\":\"%Y-%m-%dT%H:%M:%S.%eZ\",%v"
+                                 : "%Y-%m-%dT%H:%M:%S.%eZ %v";
+}
+
+thread_local Batch* batch_of_thread = nullptr;
 
 struct Sink {
   std::shared_ptr<spdlog::logger> logger;
@@ -28,7 +41,7 @@ Sink& sink() {
   static Sink instance{[] {
     auto logger = spdlog::stderr_logger_mt("strata");
     logger->set_level(spdlog::level::trace);
-    logger->set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %v", spdlog::pattern_time_type::utc);
+    logger->set_pattern(pattern_of(Format::kHuman), spdlog::pattern_time_type::utc);
     return logger;
   }()};
   return instance;
@@ -74,11 +87,10 @@ void append_quoted(std::string& out, std::string_view text) {
   out.push_back('"');
   text = text.substr(0, kFieldBytesMax);
   while (!text.empty()) {
-    size_t literal = 0;  // what needs no escape is copied in runs
-    while (literal < text.size() && is_ascii_text(text[literal]) && text[literal] != '"' &&
-           text[literal] != '\\') {
-      ++literal;
-    }
+    // What needs no escape is copied in runs.
+    const size_t literal = run_length(text, [](SixteenBytes bytes) {
+      return in_range(bytes, ' ', '~') & (bytes != '"') & (bytes != '\\');
+    });
     out.append(text.substr(0, literal));
     text.remove_prefix(literal);
     if (text.empty()) break;
@@ -96,6 +108,9 @@ void append_quoted(std::string& out, std::string_view text) {
 
 bool plain(std::string_view text) {
   if (text.empty() || text.size() > kFieldBytesMax) return false;
+  text.remove_prefix(run_length(text, [](SixteenBytes bytes) {
+    return in_range(bytes, '!', '~') & (bytes != '"') & (bytes != '=');
+  }));
   while (!text.empty()) {
     const char c = text.front();
     if (c == ' ' || c == '"' || c == '=') return false;
@@ -133,10 +148,7 @@ void append_value(std::string& out, const Value& value, bool json) {
 void start(Level level, Format format) {
   sink().level = level;
   sink().format = format;
-  if (format == Format::kJson) {
-    sink().logger->set_pattern("{\"time\":\"%Y-%m-%dT%H:%M:%S.%eZ\",%v",
-                               spdlog::pattern_time_type::utc);
-  }
+  sink().logger->set_pattern(pattern_of(format), spdlog::pattern_time_type::utc);
 }
 
 bool enabled(Level level) noexcept {
@@ -171,11 +183,55 @@ std::string render(Format format, Level level, std::string_view event, Fields fi
 
 void write(Level level, std::string_view event, Fields fields) {
   if (!enabled(level)) return;
+  if (batch_of_thread != nullptr) batch_of_thread->flush();
   // As a text of its own, which spdlog does not look into for places to fill.
   const std::string line =
       render(sink().format.load(std::memory_order_relaxed), level, event, fields);
   sink().logger->log(spdlog::level::info, spdlog::string_view_t(line.data(), line.size()));
   sink().logger->flush();
+}
+
+struct Batch::Lines {
+  explicit Lines(Format wanted)
+      : format(wanted), with_time(pattern_of(wanted), spdlog::pattern_time_type::utc) {}
+  const Format format;
+  spdlog::pattern_formatter with_time;
+  spdlog::memory_buf_t text;
+};
+
+Batch::Batch() {
+  batch_of_thread = this;
+}
+
+Batch::~Batch() {
+  flush();
+  batch_of_thread = nullptr;
+}
+
+void Batch::add(Level level, std::string_view event, Fields fields) {
+  const Format format = sink().format.load(std::memory_order_relaxed);
+  if (!lines_ || lines_->format != format) {
+    flush();
+    lines_ = std::make_unique<Lines>(format);
+  }
+  const std::string line = render(format, level, event, fields);
+  const spdlog::details::log_msg message("", spdlog::level::info,
+                                         spdlog::string_view_t(line.data(), line.size()));
+  lines_->with_time.format(message, lines_->text);
+  if (lines_->text.size() >= kBatchBytes) flush();
+}
+
+// The logger writes to the same stream, whose lock keeps lines apart.
+void Batch::flush() noexcept {
+  if (!lines_ || lines_->text.size() == 0) return;
+  (void)std::fwrite(lines_->text.data(), 1, lines_->text.size(), stderr);
+  (void)std::fflush(stderr);
+  lines_->text.clear();
+}
+
+void write_soon(Level level, std::string_view event, Fields fields) {
+  if (batch_of_thread == nullptr) return write(level, event, fields);
+  if (enabled(level)) batch_of_thread->add(level, event, fields);
 }
 
 }  // namespace strata::log

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "common/async/in_step.h"
 #include "common/base/log.h"
 
 namespace strata::front {
@@ -62,12 +63,15 @@ bool is_for_operators(std::string_view api) {
   return api == "admin" || api == "control" || api == "console";
 }
 
-// All outlive the task.
+// All outlive the task. Requests that came together take each step together, which is cheaper.
 AnswerTask carry(Request& request, Steps& steps, const Admit& admit) {
+  co_await async::in_step();
   CO_TRY(co_await steps.identify());
   if (admit && !is_for_operators(request.summary.api)) CO_TRY(co_await admit());
   if (!request.is_public) {
+    co_await async::in_step();
     CO_TRY(steps.authenticate());
+    co_await async::in_step();
     request.summary.caller = request.caller.principal->arn;
   }
   if (request.treatment != nullptr) {
@@ -95,6 +99,7 @@ async::Task<void> Pipeline::handle(http::Exchange& exchange) {
   const std::unique_ptr<Steps> steps = dialect->begin(request);
   Result<Answer> done = co_await carry(request, *steps, admit_);
   Answer answer = co_await conclude(request, *steps, done);
+  co_await async::in_step();
   if (treatment && exchange.responded()) co_return;  // it was reset
   const Status sent = co_await send(exchange, answer);
   if (sent.ok() || exchange.responded()) co_return;

@@ -1,5 +1,7 @@
 #include "common/front/traffic.h"
 
+#include "common/base/log_batch.h"
+
 namespace strata::front {
 
 Traffic::Traffic(metrics::Registry& registry, std::string wire, log::Level level, Journal* journal)
@@ -64,17 +66,17 @@ void Traffic::exchange_done(const http::ExchangeRecord& record) noexcept {
   if (journal_ != nullptr) journal_->add(record);
   if (!log::enabled(level_)) return;
   const double milliseconds = std::chrono::duration<double, std::milli>(record.elapsed).count();
-  log::write(level_, "request",
-             {{"id", record.request_id},
-              {"wire", wire_},
-              {"operation", operation},
-              {"method", record.method},
-              {"path", record.path},
-              {"status", record.status},
-              {"in", record.request_bytes},
-              {"out", record.response_bytes},
-              {"ms", milliseconds},
-              {"peer", record.peer}});
+  log::write_soon(level_, "request",
+                  {{"id", record.request_id},
+                   {"wire", wire_},
+                   {"operation", operation},
+                   {"method", record.method},
+                   {"path", record.path},
+                   {"status", record.status},
+                   {"in", record.request_bytes},
+                   {"out", record.response_bytes},
+                   {"ms", milliseconds},
+                   {"peer", record.peer}});
 }
 
 }  // namespace strata::front

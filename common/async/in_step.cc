@@ -1,0 +1,35 @@
+#include "common/async/in_step.h"
+
+#include <vector>
+
+#include "common/async/event_loop.h"
+
+namespace strata::async {
+namespace {
+
+struct Steps {
+  std::vector<std::coroutine_handle<>> waiting;
+  std::vector<std::coroutine_handle<>> taking;
+};
+thread_local Steps steps;
+
+}  // namespace
+
+bool StepAwaiter::await_ready() const noexcept {
+  return !EventLoop::inside_any();
+}
+
+void StepAwaiter::await_suspend(std::coroutine_handle<> task) const {
+  steps.waiting.push_back(task);
+}
+
+void take_steps() {
+  Steps& mine = steps;
+  while (!mine.waiting.empty()) {
+    mine.taking.swap(mine.waiting);
+    for (const std::coroutine_handle<> task : mine.taking) task.resume();
+    mine.taking.clear();
+  }
+}
+
+}  // namespace strata::async

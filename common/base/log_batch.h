@@ -1,0 +1,33 @@
+// Lines of the log that come by the thousand, written many at a time.
+//
+// Thread rule: a Batch belongs to the thread that made it, which has one at most.
+#pragma once
+
+#include <memory>
+#include <string_view>
+
+#include "common/base/log.h"
+
+namespace strata::log {
+
+// While it lives, it keeps this thread's lines of write_soon(). They are written by flush(), at its
+// end, when they are about 3 KiB, and before any other line of the thread.
+class Batch {
+ public:
+  Batch();
+  ~Batch();
+  Batch(const Batch&) = delete;
+  Batch& operator=(const Batch&) = delete;
+
+  void add(Level level, std::string_view event, Fields fields);
+  void flush() noexcept;
+
+ private:
+  struct Lines;
+  std::unique_ptr<Lines> lines_;  // made for the first one
+};
+
+// As write(), into the thread's Batch if it has one.
+void write_soon(Level level, std::string_view event, Fields fields);
+
+}  // namespace strata::log
