@@ -75,6 +75,8 @@ async::Task<Result<TakenBody>> take_body(replica::Store& store, Md5Bench& bench,
   TakenBody taken;
   Hashers hashers(bench, plan);
   const std::unique_ptr<encryption::Sealer> sealer = make_sealer(plan.sealing);
+  const bool small = plan.size_bytes && *plan.size_bytes < Md5Bench::kShownBytesMin;
+  const std::shared_ptr<Md5Bench::Text> witness = small ? nullptr : hashers.md5;
   while (true) {
     const bool as_it_is = taken.writer && !sealer;
     async::Task<Result<Bytes>> next = as_it_is ? body.next_into(*taken.writer) : body.next();
@@ -90,16 +92,20 @@ async::Task<Result<TakenBody>> take_body(replica::Store& store, Md5Bench& bench,
       if (plan.size_bytes) stored = stored_bytes(plan, *plan.size_bytes);
       CO_TRY_ASSIGN(taken.writer, co_await store.create_blob(plan.placement, stored));
       // What is stored is the body itself, unless it is encrypted.
-      if (!sealer) taken.writer->set_witness(hashers.md5);
+      if (!sealer && witness) taken.writer->set_witness(witness);
     }
     hashers.update_asked(piece);
+    if (small && hashers.md5) {
+      Md5Bench::Text& md5 = *hashers.md5;
+      co_await md5.add_here(piece);
+    }
     if (!sealer) {
       CO_TRY(co_await taken.writer->append(piece));
       continue;
     }
     async::Completion<bool> seen;
-    if (hashers.md5) {
-      hashers.md5->show(piece, [&seen] { seen.set(true); });
+    if (witness) {
+      witness->show(piece, [&seen] { seen.set(true); });
     } else {
       seen.set(true);
     }

@@ -5,16 +5,29 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/async/in_step.h"
 #include "common/base/thread.h"
 #include "common/digest/md5_lanes.h"
 
 namespace strata::object {
 namespace {
 
-// A piece from here on is worth a change of thread.
-constexpr size_t kShownBytesMin = 32 * kKiB;
 // What is done of each text before others may join.
 constexpr size_t kAtOnceBytes = 16 * kKiB;
+
+// Of the tasks that wait in add_here().
+thread_local std::vector<digest::Md5::Rest> rests_of_turn;
+
+void add_rests_of_turn() {
+  std::vector<digest::Md5::Rest>& rests = rests_of_turn;
+  while (!rests.empty()) {
+    const auto some =
+        rests.end() - static_cast<ptrdiff_t>(std::min(rests.size(), digest::kMd5Lanes));
+    digest::Md5::update_together({some, rests.end()}, kAtOnceBytes);
+    const auto is_done = [](const digest::Md5::Rest& rest) { return rest.bytes.empty(); };
+    rests.erase(std::remove_if(some, rests.end(), is_done), rests.end());
+  }
+}
 
 }  // namespace
 
@@ -45,6 +58,12 @@ void Md5Bench::Text::show(Bytes bytes, std::function<void()> seen) {
   }
   md5_.update(bytes);
   seen();
+}
+
+async::Task<void> Md5Bench::Text::add_here(Bytes bytes) {
+  rests_of_turn.push_back({&md5_, bytes});
+  co_await async::in_step();
+  add_rests_of_turn();  // the first to go on does it for all
 }
 
 bool Md5Bench::take(Text& text) {
@@ -88,7 +107,7 @@ void Md5Bench::run() {
     lock.lock();
     for (size_t i = lanes.texts.size(); i-- > 0;) {
       if (!lanes.rests[i].bytes.empty()) continue;
-      std::deque<Text::Piece>& pieces = lanes.texts[i]->pieces_;
+      std::list<Text::Piece>& pieces = lanes.texts[i]->pieces_;
       seen.push_back(std::move(pieces.front().seen));
       pieces.pop_front();
       if (!pieces.empty()) {

@@ -7,12 +7,14 @@
 #include <condition_variable>
 #include <deque>
 #include <functional>
+#include <list>
 #include <memory>
 #include <mutex>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "common/async/task.h"
 #include "common/digest/md5.h"
 #include "objstore/replica/store.h"
 
@@ -22,11 +24,17 @@ namespace strata::object {
 // has been seen.
 class Md5Bench {
  public:
+  // A piece from here on is worth a change of thread.
+  static constexpr size_t kShownBytesMin = 32 * kKiB;
+
   // Made by text(). The text of one MD5, shown piece by piece, by one thread at a time.
   class Text final : public replica::BlobWitness, public std::enable_shared_from_this<Text> {
    public:
     explicit Text(Md5Bench& bench) : bench_(bench) {}
     void show(Bytes bytes, std::function<void()> seen) override;
+    // In place of show(), for all of a text that is shorter than that: on this thread, side by
+    // side with the others of this turn of the loop. The bytes outlive the task.
+    [[nodiscard]] async::Task<void> add_here(Bytes bytes);
     // The raw digest. Once, after everything that was shown has been seen.
     [[nodiscard]] std::string finish() { return md5_.finish(); }
 
@@ -38,7 +46,7 @@ class Md5Bench {
     };
     Md5Bench& bench_;
     digest::Md5 md5_;
-    std::deque<Piece> pieces_;  // guarded by the bench's mutex; not empty: a thread has the MD5
+    std::list<Piece> pieces_;  // guarded by the bench's mutex; not empty: a thread has the MD5
   };
 
   Md5Bench();

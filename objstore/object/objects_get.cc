@@ -1,6 +1,7 @@
 // get and head: one consistent version, whole or in part.
 #include <fmt/format.h>
 
+#include "common/async/in_step.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/ranges.h"
@@ -13,7 +14,6 @@ namespace strata::object {
 static_assert(reason::kTooFewDrives == replica::kReasonTooFewDrives);
 
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_version(const GetRequest& request) {
-  CO_TRY(check_names(request.bucket, request.key));
   if (request.range && request.part_number) {
     co_return Error(Code::kInvalidArgument, "ask for a range or for a part, not for both");
   }
@@ -34,27 +34,30 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_version(const GetReques
 
 namespace {
 
-// An open version without its bytes. Takes the record's text; its segments stay.
-Result<OpenObject> select(ObjectRecord& record, GetRequest request) {
-  Extent extent{0, record.size_bytes};
-  const Validators validators = validators_of(record);
-  if (request.if_range && !if_range_holds(*request.if_range, validators)) request.range.reset();
-  if (request.range) {
-    TRY_ASSIGN(extent, resolve_range(*request.range, record.size_bytes));
+// The bytes that are asked for. A range whose If-Range does not hold is taken from the request.
+Result<Extent> extent_asked(const ObjectRecord& record, GetRequest& request) {
+  if (request.if_range && !if_range_holds(*request.if_range, validators_of(record))) {
+    request.range.reset();
   }
-  if (request.part_number) {
-    TRY_ASSIGN(extent, resolve_part(record, *request.part_number));
-  }
-  OpenObject open;
+  if (request.range) return resolve_range(*request.range, record.size_bytes);
+  if (request.part_number) return resolve_part(record, *request.part_number);
+  return Extent{0, record.size_bytes};
+}
+
+// Takes the texts of the record and of the request.
+OpenObject opened(ObjectRecord& record, GetRequest& request, Extent extent,
+                  std::unique_ptr<async::ByteSource> body) {
+  OpenObject open{.info = record.take_info(std::move(request.key)),
+                  .first = extent.first,
+                  .length = extent.length,
+                  .partial = request.range.has_value() || request.part_number.has_value(),
+                  .part_checksum = {},
+                  .body = std::move(body)};
   if (request.part_number && record.parts > 0 && record.part_checksum) {
     open.part_checksum.emplace();
     open.part_checksum->algorithm = *record.part_checksum;
     open.part_checksum->value = record.segments[*request.part_number - 1].checksum;
   }
-  open.info = record.take_info(std::move(request.key));
-  open.first = extent.first;
-  open.length = extent.length;
-  open.partial = request.range.has_value() || request.part_number.has_value();
   return open;
 }
 
@@ -73,26 +76,32 @@ async::Task<Result<OpenObject>> ObjectStore::head(GetRequest request) {
   ObjectRecord& record = *found;
   CO_TRY(co_await impl_->vault.unlock(record.extras.encryption, request.customer_key,
                                       request.bucket, request.key));
-  co_return select(record, std::move(request));
+  CO_TRY_ASSIGN(const Extent extent, extent_asked(record, request));
+  co_return opened(record, request, extent, nullptr);
 }
 
 async::Task<Result<OpenObject>> ObjectStore::get(GetRequest request) {
   Impl& impl = *impl_;
+  co_await async::in_step();
   // Before the record is read: its blobs then stay readable whatever happens to the key.
   std::unique_ptr<replica::ReadPin> pin = impl.store.pin();
   CO_TRY_ASSIGN(MaybeRecord found, co_await impl.read_version(request));
+  co_await async::in_step();
   ObjectRecord& record = *found;
   if (!request.from_archive && impl.needs_restore(request.bucket, record)) {
     co_return offline_error(record.attributes);
   }
-  CO_TRY_ASSIGN(std::optional<crypto::Secret> data_key,
-                co_await impl.vault.unlock(record.extras.encryption, request.customer_key,
-                                           request.bucket, request.key));
-  std::string placement = rows::placement(request.bucket, request.key);
-  CO_TRY_ASSIGN(OpenObject open, select(record, std::move(request)));
-  open.body = std::make_unique<BodyStream>(impl.store, std::move(pin), std::move(placement), record,
-                                           Extent{open.first, open.length}, std::move(data_key));
-  co_return std::move(open);
+  std::optional<crypto::Secret> data_key;
+  if (!record.extras.encryption.empty() || request.customer_key) {
+    CO_TRY_ASSIGN(data_key,
+                  co_await impl.vault.unlock(record.extras.encryption, request.customer_key,
+                                             request.bucket, request.key));
+  }
+  CO_TRY_ASSIGN(const Extent extent, extent_asked(record, request));
+  auto body = std::make_unique<BodyStream>(impl.store, std::move(pin),
+                                           rows::placement(request.bucket, request.key), record,
+                                           extent, std::move(data_key));
+  co_return opened(record, request, extent, std::move(body));
 }
 
 }  // namespace strata::object

@@ -38,7 +38,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::put(PutRequest request, async::Byte
   CO_TRY(check_names(request.bucket, request.key));
   CO_TRY(check_attributes(request.attributes));
   CO_TRY(check_extras(request.extras));
-  CO_TRY_ASSIGN(const BucketInfo bucket, co_await impl.buckets.find(request.bucket));
+  CO_TRY_ASSIGN(const BucketInfo& bucket, co_await impl.buckets.find(request.bucket));
   // What already fails now would fail after gigabytes too.
   CO_TRY(check_lock_request(bucket, impl.clock.wall_now(), request.extras));
   if (request.size_bytes.value_or(kWorthAsking) >= kWorthAsking) {

@@ -59,8 +59,13 @@ struct ObjectStore::Impl {
   [[nodiscard]] async::Task<Status> check_seen(const replica::Mutation& change);
   // What stands in the place of the current version: a record, that of a delete marker too, or
   // nothing.
-  [[nodiscard]] async::Task<Result<MaybeRecord>> read_current(std::string bucket, std::string key,
+  [[nodiscard]] async::Task<Result<MaybeRecord>> read_current(std::string_view bucket,
+                                                              std::string_view key,
                                                               replica::Mutation* change = nullptr);
+  // The record in a row, as read_row.
+  [[nodiscard]] async::Task<Result<MaybeRecord>> read_record(std::string placement,
+                                                             std::string row_key,
+                                                             replica::Mutation* change);
   // The named one among the versions of a key whose current one is `current`. Absent: it is not
   // there. kInvalidArgument/invalid_version_id for what cannot be an id. The record outlives the
   // task.
@@ -85,7 +90,7 @@ struct ObjectStore::Impl {
       std::string bucket, std::string key, ObjectRecord record,
       std::unique_ptr<replica::BlobWriter> writer, Conditions conditions, Reason why);
   // One attempt at that; what it is given outlives it. `guess`: it supposes that the key is new.
-  [[nodiscard]] async::Task<Result<ObjectInfo>> try_add_version(
+  [[nodiscard]] async::Task<Status> try_add_version(
       const std::string& bucket, const std::string& key, ObjectRecord& record,
       const std::shared_ptr<replica::BlobWriter>& writer, const Conditions& conditions, Reason why,
       bool guess);

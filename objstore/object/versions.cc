@@ -84,16 +84,22 @@ async::Task<Status> ObjectStore::Impl::check_seen(const replica::Mutation& chang
   co_return Status();
 }
 
-async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_current(std::string bucket,
-                                                                 std::string key,
+async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_record(std::string placement,
+                                                                std::string row_key,
+                                                                replica::Mutation* change) {
+  auto reading = change != nullptr && store.gateways() != nullptr
+                     ? read_row(std::move(placement), std::move(row_key), change)
+                     : store.get(std::move(placement), std::move(row_key));
+  CO_TRY_ASSIGN(const std::optional<replica::Row>& row, co_await std::move(reading));
+  MaybeRecord record;
+  if (row) CO_TRY(decode_object(row->value, ObjectDepth::kWhole, record.emplace()));
+  co_return std::move(record);
+}
+
+async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_current(std::string_view bucket,
+                                                                 std::string_view key,
                                                                  replica::Mutation* change) {
-  std::string row_key = rows::object(bucket, key);
-  std::string placement = rows::placement(bucket, key);
-  CO_TRY_ASSIGN(std::optional<replica::Row> row,
-                co_await read_row(std::move(placement), std::move(row_key), change));
-  if (!row) co_return MaybeRecord();
-  CO_TRY_ASSIGN(ObjectRecord record, decode_object(row->value));
-  co_return MaybeRecord(std::move(record));
+  return read_record(rows::placement(bucket, key), rows::object(bucket, key), change);
 }
 
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::find_version(std::string bucket,
@@ -115,15 +121,13 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::find_version(std::string buc
   std::string row_key =
       tick ? rows::snapshot(bucket, key, *tick) : rows::version(bucket, key, *stamp);
   std::string placement = rows::placement(bucket, key);
-  CO_TRY_ASSIGN(std::optional<replica::Row> row,
-                co_await read_row(std::move(placement), std::move(row_key), change));
+  CO_TRY_ASSIGN(MaybeRecord record,
+                co_await read_record(std::move(placement), std::move(row_key), change));
   // Another process may have made it the current one since that was read.
-  if (!row && change != nullptr) CO_TRY(co_await check_seen(*change));
-  if (!row) co_return MaybeRecord();
-  CO_TRY_ASSIGN(ObjectRecord record, decode_object(row->value));
+  if (!record && change != nullptr) CO_TRY(co_await check_seen(*change));
   // Another's random bytes may happen to hide the same stamp.
-  if (record.version_id != version_id) co_return MaybeRecord();
-  co_return MaybeRecord(std::move(record));
+  if (record && record->version_id != version_id) co_return MaybeRecord();
+  co_return std::move(record);
 }
 
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::named_version(
@@ -146,7 +150,7 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::named_version(
 async::Task<Status> ObjectStore::Impl::check_conditions_early(std::string bucket, std::string key,
                                                               Conditions conditions) {
   if (conditions.empty()) co_return Status();
-  CO_TRY_ASSIGN(const MaybeRecord current, co_await read_current(std::move(bucket), key));
+  CO_TRY_ASSIGN(const MaybeRecord current, co_await read_current(bucket, key));
   Extras nobodys;
   co_return check_replacement(conditions, current, key, nobodys);
 }
@@ -210,27 +214,27 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::add_version(
     std::unique_ptr<replica::BlobWriter> writer, Conditions conditions, Reason why) {
   const std::shared_ptr<replica::BlobWriter> body = std::move(writer);
   if (guesses != nullptr && conditions.empty() && guesses->probably_new()) {
-    Result<ObjectInfo> guessed =
-        co_await try_add_version(bucket, key, record, body, conditions, why, true);
+    Status guessed = co_await try_add_version(bucket, key, record, body, conditions, why, true);
     const bool raced = !guessed.ok() && guessed.error().reason == replica::kReasonRaced;
     if (guessed.ok() || raced) guesses->learn(!raced);
-    if (!raced) co_return std::move(guessed);
+    if (guessed.ok()) co_return record.take_info(std::move(key));
+    if (!raced) co_return std::move(guessed).error();
   }
   const auto attempt = [&] {
     return try_add_version(bucket, key, record, body, conditions, why, false);
   };
-  Result<ObjectInfo> added = co_await until_not_raced(attempt);
-  co_return std::move(added);
+  CO_TRY(co_await until_not_raced(attempt));
+  co_return record.take_info(std::move(key));
 }
 
-async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_add_version(
+async::Task<Status> ObjectStore::Impl::try_add_version(
     const std::string& bucket, const std::string& key, ObjectRecord& record,
     const std::shared_ptr<replica::BlobWriter>& writer, const Conditions& conditions, Reason why,
     bool guess) {
   replica::Mutation mutation;
   mutation.placement = rows::placement(bucket, key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::Visit visit, co_await buckets.visit(bucket));
+  CO_TRY_ASSIGN(const Buckets::Visit& visit, co_await buckets.visit(bucket));
   MaybeRecord current;
   if (guess) {
     mutation.seen.push_back({rows::object(bucket, key), std::nullopt});
@@ -242,8 +246,8 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_add_version(
   CO_TRY(co_await make_current(visit.info, key, current, record, mutation));
   if (writer) mutation.adopts.push_back(writer);
   const Change made{why, key, &record, &current};
-  CO_TRY(co_await buckets.commit(visit, std::move(mutation), made));
-  co_return record.take_info(key);
+  Status committed = co_await buckets.commit(visit, std::move(mutation), made);
+  co_return committed;
 }
 
 }  // namespace strata::object

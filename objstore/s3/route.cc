@@ -1,6 +1,7 @@
 #include "objstore/s3/route.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "common/base/parse.h"
 #include "objstore/s3/query_parameters.h"
@@ -23,6 +24,14 @@ bool matches(const OperationInfo& row, const ParsedRequest& request) {
   }
   if (!row.also.empty() && !request.query().has(row.also)) return false;
   return row.header.empty() || request.fields().find(row.header) != nullptr;
+}
+
+std::vector<const OperationInfo*> rows_to_try(bool with_selectors) {
+  std::vector<const OperationInfo*> rows;
+  for (const OperationInfo& row : operations()) {
+    if (with_selectors || row.selector.empty()) rows.push_back(&row);
+  }
+  return rows;
 }
 
 bool level_has_selector(Level level, std::string_view name) {
@@ -76,8 +85,8 @@ Status refuse_selector(const OperationInfo& row, const std::string& name) {
 // never be done to the object or the bucket itself.
 Status check_parameters(const OperationInfo& row, const ParsedRequest& request) {
   for (const auto& [name, value] : request.query().all()) {
-    if (name == row.selector || name == row.also || is_modifier(name)) continue;
     if (ascii_iequals(std::string_view(name).substr(0, kAmzFields.size()), kAmzFields)) continue;
+    if (name == row.selector || name == row.also || is_modifier(name)) continue;
     if (name == "x-id") {
       TRY(check_operation_id(row, value));
       continue;
@@ -108,11 +117,12 @@ Result<const OperationInfo*> route(const ParsedRequest& request) {
   // Most requests name no subresource: for them only the rows without one are looked at.
   const bool selects = std::ranges::any_of(
       request.query().all(), [](const auto& parameter) { return is_selector(parameter.first); });
-  for (const OperationInfo& row : operations()) {
-    if (!selects && !row.selector.empty()) continue;
-    if (!matches(row, request)) continue;
-    TRY(check_parameters(row, request));
-    return &row;
+  static const std::vector<const OperationInfo*> kAll = rows_to_try(true);
+  static const std::vector<const OperationInfo*> kPlain = rows_to_try(false);
+  for (const OperationInfo* const row : selects ? kAll : kPlain) {
+    if (!matches(*row, request)) continue;
+    TRY(check_parameters(*row, request));
+    return row;
   }
   return Error(Code::kInvalidArgument, code::kMethodNotAllowed,
                "The specified method is not allowed against this resource.");

@@ -38,7 +38,10 @@ void ObjectSteps::name_resource(std::string_view bucket, std::string_view key) {
 
 async::Task<Status> ObjectSteps::find_bucket(std::string name) {
   if (bucket_.info.name != name) {
-    CO_TRY_ASSIGN(bucket_, co_await objects_.find_bucket(std::move(name)));
+    CO_TRY_ASSIGN(object::BucketInfo && info, co_await objects_.store.bucket(std::move(name)));
+    CO_TRY_ASSIGN(bucket_.rules, objects_.rules->rules_of(info));
+    bucket_.parsed = objects_.settings->of(info);
+    bucket_.info = std::move(info);
   }
   co_return Status();
 }

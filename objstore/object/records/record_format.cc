@@ -110,23 +110,21 @@ void write_attributes(RecordWriter& out, const Attributes& attributes) {
   }
 }
 
-Attributes read_attributes(RecordReader& in) {
-  Attributes attributes;
-  attributes.content_type = in.text(kAttributeBytesMax);
-  attributes.content_encoding = in.text(kAttributeBytesMax);
-  attributes.content_language = in.text(kAttributeBytesMax);
-  attributes.content_disposition = in.text(kAttributeBytesMax);
-  attributes.cache_control = in.text(kAttributeBytesMax);
-  attributes.expires = in.text(kAttributeBytesMax);
-  attributes.website_redirect_location = in.text(kAttributeBytesMax);
-  attributes.storage_class = in.text(kAttributeBytesMax);
+// Into attributes that are empty, as most stay.
+void read_attributes(RecordReader& in, Attributes& attributes) {
+  for (std::string* const attribute :
+       {&attributes.content_type, &attributes.content_encoding, &attributes.content_language,
+        &attributes.content_disposition, &attributes.cache_control, &attributes.expires,
+        &attributes.website_redirect_location, &attributes.storage_class}) {
+    const std::string_view text = in.text(kAttributeBytesMax);
+    if (!text.empty()) *attribute = text;
+  }
   const uint64_t entries = in.varint(kUserMetadataEntriesMax);
   for (uint64_t i = 0; i < entries && in.ok(); ++i) {
     std::string name(in.text(kUserMetadataBytesMax));
     std::string value(in.text(kUserMetadataBytesMax));
     attributes.user_metadata.emplace_back(std::move(name), std::move(value));
   }
-  return attributes;
 }
 
 // Passes over all attributes but this one.
@@ -321,15 +319,20 @@ std::string encode(const ObjectRecord& record) {
 }
 
 Result<ObjectRecord> decode_object(std::string_view value, ObjectDepth depth) {
+  ObjectRecord record;
+  TRY(decode_object(value, depth, record));
+  return record;
+}
+
+Status decode_object(std::string_view value, ObjectDepth depth, ObjectRecord& record) {
   RecordReader in(value);
   TRY_ASSIGN(const uint8_t version, read_record_version(in, kRecordVersion, "an object"));
-  ObjectRecord record;
   record.stamp = replica::Sequence(in.varint());
   record.version_id = in.text(kVersionIdBytesMax);
   record.modified = read_time(in);
   record.size_bytes = in.varint(kObjectBytesMax);
   record.etag = in.text(kEtagBytesMax);
-  record.attributes = read_attributes(in);
+  read_attributes(in, record.attributes);
   read_checksums_of_object(in, record);
   record.parts = static_cast<uint32_t>(in.varint(kPartNumberMax));
   if (in.boolean()) record.upload_id = UploadId{std::string(in.raw(UploadId::kBytes))};
@@ -343,7 +346,7 @@ Result<ObjectRecord> decode_object(std::string_view value, ObjectDepth depth) {
     if (!in.at_end()) in.fail();
   }
   if (!in.ok()) return record_corrupt("an object");
-  return record;
+  return {};
 }
 
 Result<ListedObject> decode_listed(std::string_view key, std::string_view value) {
@@ -400,7 +403,7 @@ Result<UploadRecord> decode_upload(std::string_view value) {
     TRY_ASSIGN(version, read_record_version(in, kRecordVersion, "an upload"));
   }
   record.started = read_time(in);
-  record.attributes = read_attributes(in);
+  read_attributes(in, record.attributes);
   record.checksum_algorithm = read_optional_algorithm(in);
   record.checksum_full_object = in.boolean();
   if (version >= kWithExtras) {

@@ -70,6 +70,9 @@ class MaybeRecord {
   MaybeRecord& operator=(MaybeRecord&&) noexcept = default;
   ~MaybeRecord() = default;
 
+  // Puts an empty record in the place of what it has.
+  ObjectRecord& emplace() { return *(record_ = std::make_unique<ObjectRecord>()); }
+
   explicit operator bool() const noexcept { return record_ != nullptr; }
   [[nodiscard]] ObjectRecord& operator*() noexcept { return *record_; }
   [[nodiscard]] const ObjectRecord& operator*() const noexcept { return *record_; }
@@ -111,6 +114,8 @@ enum class ObjectDepth { kSummary, kWhole };
 
 [[nodiscard]] Result<ObjectRecord> decode_object(std::string_view value,
                                                  ObjectDepth depth = ObjectDepth::kWhole);
+// The same in place. The record is a new one, and of no use after a failure.
+[[nodiscard]] Status decode_object(std::string_view value, ObjectDepth depth, ObjectRecord& record);
 [[nodiscard]] Result<UploadRecord> decode_upload(std::string_view value);
 [[nodiscard]] Result<PartRecord> decode_part(std::string_view value);
 

@@ -66,9 +66,8 @@ void add_validators(http::Fields& fields, const object::ObjectInfo& info) {
   fields.add("etag", quoted_etag(info.etag));
 }
 
-Result<object::GetRequest> get_request(const Call& call) {
+Status read_get_request(const Call& call, object::GetRequest& get) {
   const VerifiedRequest& request = call.request;
-  object::GetRequest get;
   get.bucket = request.bucket();
   get.key = request.key();
   TRY_ASSIGN(get.version_id, version_parameter(request.query()));
@@ -85,7 +84,7 @@ Result<object::GetRequest> get_request(const Call& call) {
     }
     TRY_ASSIGN(get.part_number, part_number_parameter(request.query()));
   }
-  return get;
+  return {};
 }
 
 void add_extras(const object::Extras& extras, http::Fields& fields) {
@@ -162,30 +161,28 @@ AnswerTask answer_error(const Call& call, Error error) {
   co_return std::move(answer);
 }
 
-// An open version, with or without its bytes.
-AnswerTask answer_open(const Call& call, Result<object::OpenObject> open) {
-  if (!open.ok()) {
-    Error error = std::move(open).error();
-    Result<Answer> answer = co_await answer_error(call, std::move(error));
-    co_return std::move(answer);
-  }
-  co_return answer_for(call, *open);
+using OpenTask = async::Task<Result<object::OpenObject>>;
+
+// how: with or without its bytes.
+AnswerTask read_object(const Call& call, OpenTask (object::ObjectStore::*how)(object::GetRequest)) {
+  object::GetRequest get;
+  CO_TRY(read_get_request(call, get));
+  OpenTask opening = (call.service.store.*how)(std::move(get));
+  Result<object::OpenObject> open = co_await std::move(opening);
+  if (open.ok()) co_return answer_for(call, *open);
+  Error error = std::move(open).error();
+  Result<Answer> answer = co_await answer_error(call, std::move(error));
+  co_return std::move(answer);
 }
 
 }  // namespace
 
 AnswerTask get_object(const Call& call) {
-  CO_TRY_ASSIGN(object::GetRequest get, get_request(call));
-  Result<object::OpenObject> open = co_await call.service.store.get(std::move(get));
-  Result<Answer> answer = co_await answer_open(call, std::move(open));
-  co_return std::move(answer);
+  return read_object(call, &object::ObjectStore::get);
 }
 
 AnswerTask head_object(const Call& call) {
-  CO_TRY_ASSIGN(object::GetRequest get, get_request(call));
-  Result<object::OpenObject> open = co_await call.service.store.head(std::move(get));
-  Result<Answer> answer = co_await answer_open(call, std::move(open));
-  co_return std::move(answer);
+  return read_object(call, &object::ObjectStore::head);
 }
 
 }  // namespace strata::s3

@@ -29,7 +29,7 @@ AnswerTask put_object(const Call& call) {
   put.size_bytes = upload->size_bytes();
   upload->add_default_checksum();
   put.checksums = upload->checksums_at_end();
-  CO_TRY_ASSIGN(const object::ObjectInfo info,
+  CO_TRY_ASSIGN(const object::ObjectInfo& info,
                 co_await call.service.store.put(std::move(put), *upload));
   Answer answer = empty_answer(200);
   answer.head.fields.add("etag", quoted_etag(info.etag));

@@ -7,6 +7,7 @@
 #include <thread>
 #include <vector>
 
+#include "common/async/event_loop.h"
 #include "common/base/random.h"
 
 namespace strata::object {
@@ -54,6 +55,35 @@ TEST(Md5Bench, gives_each_of_many_texts_its_own_digest) {
 TEST(Md5Bench, knows_the_digest_of_nothing) {
   Md5Bench bench;
   EXPECT_EQ(bench.text()->finish(), digest::md5({}));
+}
+
+async::detail::Detached add_in_pieces(Md5Bench::Text& text, Bytes left, size_t piece_bytes) {
+  while (!left.empty()) {
+    const Bytes piece = left.first(std::min(piece_bytes, left.size()));
+    left = left.subspan(piece.size());
+    co_await text.add_here(piece);
+  }
+}
+
+// More of them than there are lanes, and few begin or end with a block.
+TEST(Md5Bench, gives_each_short_text_of_one_turn_its_own_digest) {
+  SeededRandom random(20261226);
+  Md5Bench bench;
+  std::vector<ByteVector> contents(27);
+  std::vector<std::shared_ptr<Md5Bench::Text>> texts;
+  auto loop = async::EventLoop::create().value();
+  loop->post([&] {
+    for (ByteVector& content : contents) {
+      content.resize(random.below(texts.size() % 3 == 0 ? 200 : Md5Bench::kShownBytesMin));
+      random.fill(content);
+      add_in_pieces(*texts.emplace_back(bench.text()), content, 1 + random.below(20 * kKiB));
+    }
+    loop->stop();
+  });
+  ASSERT_TRUE(loop->run().ok());
+  for (size_t i = 0; i < texts.size(); ++i) {
+    EXPECT_EQ(texts[i]->finish(), digest::md5(contents[i])) << i;
+  }
 }
 
 }  // namespace
