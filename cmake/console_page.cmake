@@ -34,4 +34,6 @@ std::string_view page_missing() {
 endif()
 add_library(console_page STATIC ${page_into}/page_files.cc)
 set_target_properties(console_page PROPERTIES UNITY_BUILD OFF CXX_COMPILER_LAUNCHER "")  # caches don't see .incbin
+# Link-time optimisation could part the labels of that assembler text from the code that names them.
+set_target_properties(console_page PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
 target_link_libraries(console_page PRIVATE strata_flags)

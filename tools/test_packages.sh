@@ -5,7 +5,7 @@ set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
 ensure_packages build packaging packages ceph
-export STRATA_BINARY=$PWD/build/release/strata  # the server that the CSI driver's image talks to
+export STRATA_BINARY=$PWD/build/package/strata  # the server that the CSI driver's image talks to
 passed=0 failed=0
 [ $# -gt 0 ] || set -- archive image ceph_image full_image csi_image compose kubernetes deb wheel arm64
 for name in "$@"; do

@@ -7,7 +7,7 @@ source tools/packages.sh
 source tools/build.sh
 target=$(realpath -m "${1:-build/packages}")
 ensure_packages build packaging
-preset=${STRATA_PRESET:-release}
+preset=${STRATA_PRESET:-package}
 build_preset "$preset" strata
 version=$("build/$preset/strata" version | cut -d ' ' -f 2)
 name=strata-$version-$(uname -m)

@@ -27,7 +27,7 @@ if [ $name = strata-csi ]; then
   ensure_packages csi
   deploy/kubernetes/csi/make_root.sh "$root"
 else
-  preset=${STRATA_PRESET:-release}
+  preset=${STRATA_PRESET:-package}
   ensure_packages build packaging
   build_preset "$preset" strata
   if [ $name = strata ]; then
