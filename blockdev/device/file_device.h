@@ -4,7 +4,8 @@
 // multiples of the block go straight to the disk. Others pass through a buffer, and writes of parts
 // of blocks are read-modify-write under a RangeGuard. Without direct I/O the page cache does that.
 //
-// Flush is fdatasync; FUA is RWF_DSYNC with direct I/O, else a write and fdatasync.
+// Flush is fdatasync, one for all that wait (SharedSyncs), and none if nothing was changed through
+// this device since the last. FUA is RWF_DSYNC with direct I/O, else a write and a flush.
 // Trim and write zeroes deallocate whole filesystem blocks and write zeroes to what is left at the
 // edges, so that both read back as zeroes.
 //
@@ -22,8 +23,8 @@
 
 #include "blockdev/device/block_device.h"
 #include "blockdev/device/extent_scanner.h"
-#include "blockdev/device/open_syncs.h"
 #include "blockdev/device/range_guard.h"
+#include "blockdev/device/shared_syncs.h"
 #include "common/io/file_system.h"
 #include "common/io/space_ledger.h"
 
@@ -87,7 +88,7 @@ class FileDevice final : public BlockDevice {
   io::SpaceShare* const space_;  // null: whoever writes may allocate
   std::atomic<uint64_t> size_;
   RangeGuard guard_;
-  OpenSyncs syncs_;
+  SharedSyncs syncs_;
   ExtentScanner scanner_;
   std::atomic<bool> failed_{false};
 };

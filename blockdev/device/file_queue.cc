@@ -158,7 +158,7 @@ bool FileQueue::aligned(const IoRequest& request) const noexcept {
 
 void FileQueue::next_step(IoRequest& request) noexcept {
   DeviceState& state = request.state;
-  if (request.op == Op::kFlush) return start_sync(request);
+  if (request.op == Op::kFlush) return join_sync(request);
   if (state.progress < request.length) {
     switch (request.op) {
       case Op::kRead:
@@ -174,7 +174,10 @@ void FileQueue::next_step(IoRequest& request) noexcept {
     }
   }
   // Deallocation has no FUA of its own, nor have the writes of some filesystems.
-  if (request.fua && writes(request) && write_flags(request) == 0) return start_sync(request);
+  if (writes(request) && write_flags(request) == 0) {
+    device_.syncs_.note_change();
+    if (request.fua) return join_sync(request);
+  }
   finish(request, 0);
 }
 
@@ -395,7 +398,10 @@ void FileQueue::moved(IoRequest& request, uint64_t bytes) noexcept {
 }
 
 void FileQueue::finish(IoRequest& request, int32_t error) noexcept {
-  if (error != 0) request.error_offset = request.offset + request.state.progress;
+  if (error != 0) {
+    request.error_offset = request.offset + request.state.progress;
+    if (writes(request)) device_.syncs_.note_change();  // part of it may have been done
+  }
   if (request.state.bounce != nullptr) release_bounce(request);
   if (request.state.guard != 0) device_.guard_.leave(lane_, request);
   request.complete(request, error);
@@ -469,10 +475,10 @@ void FileQueue::take_returned() noexcept {
   while (request != nullptr) {
     IoRequest* const following = std::exchange(request->state.next_queued, nullptr);
     --away_;
-    if (request->state.synced) {
-      finish_sync(*request);
-    } else {
+    if (request->op == Op::kBlockStatus) {
       finish(*request, request->state.error);
+    } else {
+      released(*request);
     }
     request = following;
   }

@@ -10,7 +10,7 @@
 //           the rest -> deallocate, or write zeroes if the filesystem cannot;   then sync, if FUA
 //           (after a write too: in the page cache, and where the filesystem may ignore RWF_DSYNC).
 //           A fast zero deallocates first, so that a refusal has changed nothing
-//   flush   sync, then wait for the syncs that ran beside it (OpenSyncs)
+//   flush   join a group that shares a sync (SharedSyncs); so does the sync of FUA
 //   cache   read blocks and drop them
 //   status  ask the device's ExtentScanner
 //
@@ -37,7 +37,7 @@ class FileQueue final : public BlockQueue {
 
   [[nodiscard]] Status start();
   void submit(IoRequest& request) noexcept override;
-  // Takes a request back from the scanner or from OpenSyncs, on any thread.
+  // Takes a request back from the scanner or from SharedSyncs, on any thread.
   static void hand_back(IoRequest& request) noexcept;
 
  private:
@@ -81,9 +81,11 @@ class FileQueue final : public BlockQueue {
   void release_bounce(IoRequest& request) noexcept;
 
   // file_queue_sync.cc
+  void join_sync(IoRequest& request) noexcept;
+  void released(IoRequest& leader) noexcept;
   void start_sync(IoRequest& request) noexcept;
   void synced(IoRequest& request, int32_t result) noexcept;
-  void finish_sync(IoRequest& request) noexcept;
+  void finish_sync(IoRequest& leader, int32_t error) noexcept;
   [[nodiscard]] bool may_be_sync_error(const IoRequest& request, int32_t error) const noexcept;
 
   FileDevice& device_;
@@ -93,7 +95,7 @@ class FileQueue final : public BlockQueue {
   bool registered_ = false;
   RangeGuard::Lane lane_;
   uint32_t parked_ = 0;  // requests that wait for their range
-  uint32_t away_ = 0;    // requests at the scanner, or waiting for other syncs
+  uint32_t away_ = 0;    // requests at the scanner, or leaders that wait for a sync
   std::mutex returned_mutex_;
   IoRequest* returned_ = nullptr;  // by state.next_queued; under returned_mutex_
   bool wakeup_armed_ = false;

@@ -3,15 +3,37 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <utility>
 
 #include "blockdev/device/allocated.h"
 #include "blockdev/device/file_queue.h"
 
 namespace strata::device {
 
-void FileQueue::start_sync(IoRequest& request) noexcept {
+void FileQueue::join_sync(IoRequest& request) noexcept {
+  // Others need not wait for a sync to get its range or its buffer.
   device_.guard_.leave(lane_, request);
-  device_.syncs_.begin(request);
+  if (request.state.bounce != nullptr) release_bounce(request);
+  switch (device_.syncs_.join(request, ring_)) {
+    case SharedSyncs::Role::kCovered:
+      return finish_sync(request, 0);
+    case SharedSyncs::Role::kRunner:
+      return start_sync(request);
+    case SharedSyncs::Role::kLeader:
+      ++away_;
+      return arm_wakeup();
+    case SharedSyncs::Role::kFollower:
+      return;
+  }
+}
+
+void FileQueue::released(IoRequest& leader) noexcept {
+  if (leader.state.synced) return finish_sync(leader, leader.state.error);
+  device_.syncs_.begin();
+  start_sync(leader);
+}
+
+void FileQueue::start_sync(IoRequest& request) noexcept {
   request.state.operation.complete = [](ring::Operation& op, int32_t result) noexcept {
     IoRequest& done = *static_cast<RequestOperation&>(op).request;
     static_cast<FileQueue*>(done.state.queue)->synced(done, result);
@@ -27,15 +49,17 @@ void FileQueue::synced(IoRequest& request, int32_t result) noexcept {
   }
   // ENOSPC too: the kernel has dropped the pages that it could not write.
   if (result < 0) device_.fail(result);
-  request.state.error = result;
-  if (device_.syncs_.end(request)) return finish_sync(request);
-  ++away_;
-  arm_wakeup();
+  device_.syncs_.end(result);
+  finish_sync(request, result);
 }
 
-void FileQueue::finish_sync(IoRequest& request) noexcept {
-  const int32_t own = request.state.error;
-  finish(request, own == 0 && device_.failed_.load() ? -EIO : own);
+// Its followers may be of other queues on this ring.
+void FileQueue::finish_sync(IoRequest& leader, int32_t error) noexcept {
+  if (error == 0 && device_.failed_.load()) error = -EIO;
+  for (IoRequest* next = &leader; next != nullptr;) {
+    IoRequest& request = *std::exchange(next, next->state.next);
+    static_cast<FileQueue*>(request.state.queue)->finish(request, error);
+  }
 }
 
 // A write with RWF_DSYNC has one result for the write and its sync. It counts as the sync's unless

@@ -1,79 +1,22 @@
-// What a FileDevice makes of errors that only a failing disk gives.
+// What a FileDevice makes of errors that only a failing disk gives, and which flushes share a sync.
 #include <gtest/gtest.h>
-#include <poll.h>
 
 #include <deque>
 
 #include "blockdev/device/file_device.h"
 #include "common/io/posix_file_system.h"
 #include "tests/support/block_io.h"
+#include "tests/support/scripted_ring.h"
 #include "tests/support/temp_folder.h"
 
 namespace strata::device {
 namespace {
 
-// Does no I/O: the test says how each operation ends.
-class ScriptedRing final : public ring::Ring {
- public:
-  using Operation = ring::Operation;
-  // Ends the oldest operation, and says what it was.
-  std::string end(int32_t result) {
-    if (started_.empty()) return "nothing";
-    const auto [op, what] = started_.front();
-    started_.pop_front();
-    op->complete(*op, result);
-    return what;
-  }
-  Status run_once(Deadline) noexcept override {
-    if (polling_ != nullptr && ::poll(&polled_, 1, 0) == 1) {
-      Operation& op = *std::exchange(polling_, nullptr);
-      op.complete(op, POLLIN);
-    }
-    return {};
-  }
-  void poll(Operation& op, int fd, uint32_t) noexcept override {
-    polling_ = &op;
-    polled_ = {fd, POLLIN, 0};
-  }
-  void write(Operation& op, int, Bytes, uint64_t, int flags) noexcept override {
-    started_.emplace_back(&op, flags == 0 ? "write" : "durable write");
-  }
-  void sync(Operation& op, int, bool) noexcept override { started_.emplace_back(&op, "sync"); }
-  void allocate(Operation& op, int, int, uint64_t, uint64_t) noexcept override {
-    started_.emplace_back(&op, "allocate");
-  }
-
-  void accept(Operation&, int) noexcept override {}
-  void receive(Operation&, int, MutableBytes, int) noexcept override {}
-  void send(Operation&, int, Bytes, int) noexcept override {}
-  void send_message(Operation&, int, const msghdr*, int) noexcept override {}
-  void read(Operation&, int, MutableBytes, uint64_t) noexcept override {}
-  void read_vector(Operation&, int, const iovec*, uint32_t, uint64_t) noexcept override {}
-  void write_vector(Operation&, int, const iovec*, uint32_t, uint64_t, int) noexcept override {}
-  void read_registered(Operation&, int, ring::BufferPlace, uint64_t, uint64_t) noexcept override {}
-  void write_registered(Operation&, int, ring::BufferPlace, uint64_t, uint64_t,
-                        int) noexcept override {}
-  void cancel(Operation&) noexcept override {}
-  Status register_buffer(MutableBytes) noexcept override { return {}; }
-  void unregister_buffer(const std::byte*) noexcept override {}
-  Status register_file(int) noexcept override { return {}; }
-  void unregister_file(int) noexcept override {}
-  Result<uint32_t> make_room_for_drivers(uint32_t) noexcept override { return 0U; }
-  void submit() noexcept override {}
-  void wake() noexcept override {}
-
- private:
-  void command(Operation&, int, uint32_t, Bytes, uint64_t) noexcept override {}
-  std::deque<std::pair<Operation*, const char*>> started_;
-  Operation* polling_ = nullptr;
-  pollfd polled_{};
-};
-
 class DiskErrors : public ::testing::Test {
  protected:
   using Pending = testing::BlockIo::Pending;
   struct Client {
-    ScriptedRing ring;
+    testing::ScriptedRing ring;
     std::unique_ptr<BlockQueue> queue;
   };
 
@@ -106,6 +49,19 @@ class DiskErrors : public ::testing::Test {
     request.offset = 100;
     request.length = 200'000;
     return request;
+  }
+  // A write without FUA, from its start to its answer. The device is direct.
+  void change(Client& client) {
+    Pending& request = requests_.emplace_back();
+    request.op = Op::kWrite;
+    request.buffer = data_.bytes();
+    request.complete = [](IoRequest&, int32_t) noexcept {};
+    client.queue->submit(request);
+    client.ring.end(client.ring.started().size() - 1, static_cast<int32_t>(request.buffer.size()));
+  }
+  // Both take what they were told.
+  void turn() {
+    for (Client* client : {&one_, &other_}) CHECK(client->ring.run_once(Deadline::never()).ok());
   }
   int32_t real_flush() { return testing::BlockIo(*disk_).flush(); }
 
@@ -155,28 +111,51 @@ TEST_F(DiskErrors, no_space_in_a_durable_write_of_allocated_blocks_sticks) {
   EXPECT_EQ(real_flush(), with_sync ? -EIO : 0);
 }
 
-TEST_F(DiskErrors, a_flush_fails_with_one_that_ran_beside_it) {
-  open(false);
-  const Pending& lucky = start(one_, Op::kFlush);
-  start(other_, Op::kFlush);
-  one_.ring.end(0);
-  other_.ring.end(-EIO);
-  ASSERT_TRUE(one_.ring.run_once(Deadline::never()).ok());
-  EXPECT_EQ(lucky.error, -EIO);
+TEST_F(DiskErrors, a_failed_sync_fails_its_group_and_the_next) {
+  open(true);
+  const Pending& runner = start(one_, Op::kFlush);
+  const Pending& beside = start(other_, Op::kFlush);
+  change(one_);
+  const Pending& next = start(one_, Op::kFlush);
+  EXPECT_EQ(one_.ring.end(-ENOSPC), "sync");
+  turn();
+  one_.ring.end(0);  // Linux reports the loss once
+  EXPECT_EQ(runner.error, -ENOSPC);
+  EXPECT_EQ(beside.error, -ENOSPC);
+  EXPECT_EQ(next.error, -EIO);
 }
 
-TEST_F(DiskErrors, a_flush_does_not_wait_for_one_that_began_after_it_returned) {
-  open(false);
+TEST_F(DiskErrors, a_flush_needs_a_sync_at_first_and_then_only_after_a_change) {
+  open(true);
+  start(one_, Op::kFlush);
+  EXPECT_EQ(one_.ring.end(0), "sync") << "for what an earlier server answered";
+  const Pending& idle = start(other_, Op::kFlush);
+  EXPECT_TRUE(idle.done && idle.error == 0);
+  change(one_);
+  const Pending& flush = start(other_, Op::kFlush);
+  EXPECT_FALSE(flush.done);
+  EXPECT_EQ(other_.ring.end(0), "sync");
+  EXPECT_TRUE(flush.done && flush.error == 0);
+}
+
+TEST_F(DiskErrors, flushes_after_a_change_share_the_next_sync_and_not_the_running_one) {
+  open(true);
   const Pending& first = start(one_, Op::kFlush);
-  start(other_, Op::kFlush);
-  one_.ring.end(0);
-  start(other_, Op::kFlush);
-  other_.ring.end(0);
-  ASSERT_TRUE(one_.ring.run_once(Deadline::never()).ok());
-  EXPECT_TRUE(first.done);
-  other_.ring.end(0);
-  ASSERT_TRUE(other_.ring.run_once(Deadline::never()).ok());
-  for (const Pending& flush : requests_) EXPECT_TRUE(flush.done && flush.error == 0);
+  const Pending& beside = start(other_, Op::kFlush);
+  std::vector<const Pending*> later;
+  for (Client* client : {&other_, &one_, &other_, &one_}) {
+    change(*client);
+    later.push_back(&start(*client, Op::kFlush));
+  }
+  EXPECT_EQ(other_.ring.end(0), "nothing");
+  EXPECT_EQ(one_.ring.end(0), "sync");
+  turn();
+  EXPECT_TRUE(first.done && beside.done);
+  for (const Pending* flush : later) EXPECT_FALSE(flush->done);
+  EXPECT_EQ(other_.ring.end(0), "sync");
+  turn();
+  for (const Pending* flush : later) EXPECT_TRUE(flush->done && flush->error == 0);
+  EXPECT_TRUE(one_.ring.started().empty() && other_.ring.started().empty());
 }
 
 TEST_F(DiskErrors, a_fast_zero_writes_its_edges_only_if_it_is_not_refused) {

@@ -1,0 +1,67 @@
+// SharedSyncs: the requests of all queues that need a sync of one file, in groups that share one.
+//
+// One sync runs at a time. Linux sends a disk one flush at a time anyway, and it reports a failed
+// write-back to only one of the syncs that run together (fsync(2)). A request joins
+//
+//   no group      if the file has not changed since the last sync began, and that has ended;
+//   the running   if the file has not changed since its sync began;
+//   the next      otherwise.
+//
+// In a group the first request of each ring is its leader, and the others of that ring follow it: a
+// ring is woken once for all of them. The group's first leader runs the sync, on its own ring.
+//
+// Invariants
+//   1. A change is noted after the kernel has made it, and before it is answered or joins a group.
+//   2. The note is taken away only before a sync is started. So while there is none, the last sync
+//      that began covers every change that was answered.
+//
+// Thread rule: from any thread.
+#pragma once
+
+#include <atomic>
+#include <mutex>
+
+#include "blockdev/device/block_device.h"
+
+namespace strata::device {
+
+class SharedSyncs {
+ public:
+  // Gives a leader back to its queue, on any thread. With state.synced its group's sync has ended
+  // with state.error. Without, it is its turn: it calls begin() and runs the sync.
+  using Release = void (*)(IoRequest& leader) noexcept;
+  explicit SharedSyncs(Release release) noexcept : release_(release) {}
+
+  enum class Role : uint8_t {
+    kCovered,   // needs no sync
+    kRunner,    // starts the sync now, and calls end()
+    kLeader,    // will be released
+    kFollower,  // is answered with its leader: they are linked by state.next
+  };
+
+  void note_change() noexcept {
+    if (!changed_.load()) changed_.store(true);
+  }
+  // The request is in no other list.
+  [[nodiscard]] Role join(IoRequest& request, ring::Ring& ring) noexcept;
+  void begin() noexcept;
+  // The sync has returned, and the caller has recorded an error. Releases the other leaders of its
+  // group, and the runner of the next.
+  void end(int32_t error) noexcept;
+
+ private:
+  struct Group {
+    IoRequest* runner = nullptr;  // null: the group is empty
+    IoRequest* others = nullptr;  // leaders, by state.next_queued
+    [[nodiscard]] IoRequest* leader_on(const ring::Ring& ring) const noexcept;
+  };
+
+  const Release release_;
+  // At first too: an earlier server may have answered writes and died.
+  std::atomic<bool> changed_{true};
+  std::mutex mutex_;
+  Group running_;  // under mutex_
+  Group next_;     // under mutex_
+};
+
+}  // namespace strata::device
