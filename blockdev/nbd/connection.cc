@@ -33,6 +33,17 @@ Connection* PumpList::pop() noexcept {
   return first;
 }
 
+bool PumpList::start_requests() noexcept {
+  if (head_ == nullptr || head_->next_pump_ == nullptr) return false;
+  bool replies = false;
+  for (Connection* one = head_; one != nullptr; one = one->next_pump_) {
+    one->take_completions();
+    if (one->state_ == Connection::State::kTransmission) one->parse_received();
+    replies = replies || one->ready_first_ != nullptr;
+  }
+  return replies;
+}
+
 Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
     : context_(context),
       socket_(std::move(arrival.socket)),
@@ -95,16 +106,24 @@ void Connection::set_due(SteadyTime due) noexcept {
   context_.next_due = std::min(context_.next_due, due);
 }
 
-void Connection::pump() noexcept {
+void Connection::take_completions() noexcept {
   if (receive_op_.arrived) on_received();
   if (send_op_.arrived) on_sent();
+}
+
+void Connection::parse_received() noexcept {
+  if (secure_ == nullptr) {
+    parse();
+  } else {
+    parse_secure();
+  }
+}
+
+void Connection::pump() noexcept {
+  take_completions();
   if (state_ == State::kHandshake) pump_handshake();
   if (state_ == State::kTransmission) {
-    if (secure_ == nullptr) {
-      parse();
-    } else {
-      parse_secure();
-    }
+    parse_received();
     send_replies();
     // Answers of the protocol itself, to new keys and the like.
     if (secure_ != nullptr && !send_op_.started) (void)send_output();

@@ -57,6 +57,9 @@ class PumpList {
  public:
   void add(Connection& connection) noexcept;
   [[nodiscard]] Connection* pop() noexcept;
+  // If several are listed, they start the requests that have come, and stay listed. True: one of
+  // them has replies to send.
+  [[nodiscard]] bool start_requests() noexcept;
 
  private:
   Connection* head_ = nullptr;
@@ -143,6 +146,8 @@ class Connection {
   };
 
   // connection.cc: life and handshake
+  void take_completions() noexcept;
+  void parse_received() noexcept;
   void on_received() noexcept;
   void pump_handshake() noexcept;
   void feed_handshake() noexcept;

@@ -107,6 +107,9 @@ void QueueThread::run() {
 }
 
 void QueueThread::pump() {
+  // The disk gets its work first. Every send wakes a client, which may take this thread's core, and
+  // the kernel holds back the writes of a submission until it has made all sends of it.
+  if (pumps_.start_requests()) ring_->submit();
   while (Connection* connection = pumps_.pop()) {
     connection->pump();
     if (connection->finished() && !connection->in_pump_list_) destroy(*connection);
