@@ -25,16 +25,19 @@ def parse(text, write):
 
 
 class Job:
-    """One kind of load. rw: randread, randwrite, read or write; block: bytes."""
+    """One kind of load. rw: randread, randwrite, read or write; block: bytes; flush: one after each write."""
 
-    def __init__(self, rw, block, depth, jobs=1, direct=True):
+    def __init__(self, rw, block, depth, jobs=1, direct=True, flush=False):
         self.rw, self.block, self.depth, self.jobs, self.direct = rw, block, depth, jobs, direct
+        self.flush = flush
 
     def options(self, target, size_bytes, seconds):
         common = ["--name=job", f"--rw={self.rw}", f"--bs={self.block}", f"--iodepth={self.depth}",
                   f"--numjobs={self.jobs}", "--group_reporting", f"--size={size_bytes}",
                   "--time_based", f"--runtime={seconds}", "--ramp_time=1", "--norandommap",
                   "--randrepeat=0", "--refill_buffers", "--output-format=json"]
+        if self.flush:
+            common += ["--thread", target.fio_flush]
         return [*common, *target.fio_options(self.direct)]
 
     def run(self, target, size_bytes, folder, seconds):

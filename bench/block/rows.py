@@ -33,6 +33,7 @@ DIRECT = (servers.QemuStorageDaemon, servers.QemuNbd)
 PAGE_CACHE = (servers.NbdkitFile, servers.QemuNbdPageCache)
 # How far the disk itself goes, beside each row that uses it.
 RAW = (servers.RawFile,)
+FLUSHING_WRITERS = Job("randwrite", 4 * KIB, 1, jobs=32, flush=True)
 
 PLANS = (
     Plan("read-32", "random read 4 KiB, direct, depth 32", Job("randread", 4 * KIB, 32), DIRECT, 1.5,
@@ -63,6 +64,13 @@ PLANS = (
          (servers.RawFile,), 0.8),
     Plan("raw-read-32", "random read 4 KiB, direct, depth 32, beside the raw file",
          Job("randread", 4 * KIB, 32), (servers.RawFile,), 0.8),
+    Plan("flush-32", "random write 4 KiB and a flush, direct, depth 32",
+         Job("randwrite", 4 * KIB, 32, flush=True), RAW, 0.9),
+    # The volume in memory tells how far the sockets let these clients go.
+    Plan("flush-32x1", "random write 4 KiB and a flush, direct, 32 connections, depth 1", FLUSHING_WRITERS,
+         RAW, 0.9, beside=(servers.RawFileBlocking, servers.StrataMemory)),
+    Plan("threads-flush-32x1", "without io_uring, random write 4 KiB and a flush, direct, 32 connections, depth 1",
+         FLUSHING_WRITERS, (servers.Strata,), 0.5, ours=servers.StrataThreads),
     Plan("threads-read-32", "without io_uring, random read 4 KiB, direct, depth 32",
          Job("randread", 4 * KIB, 32), (servers.Strata,), 0.5, ours=servers.StrataThreads),
     Plan("threads-write-32", "without io_uring, random write 4 KiB, direct, depth 32",

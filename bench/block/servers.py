@@ -24,6 +24,7 @@ class NbdTarget:
     """A server of its own, with an image file of its own, used with direct I/O."""
 
     name = ""
+    fio_flush = "--fsync=1"  # the only one that fio's nbd engine sends
 
     def __init__(self, folder, size_bytes, profile_path=None):
         self.folder = pathlib.Path(folder) / self.name
@@ -188,9 +189,11 @@ class RawFile:
     """The file itself, as fio's io_uring engine uses it."""
 
     name = "fio on the raw file"
+    engine = "io_uring"
+    fio_flush = "--fdatasync=1"
 
     def __init__(self, folder, size_bytes):
-        self.image = pathlib.Path(folder) / "raw-image"
+        self.image = pathlib.Path(folder) / f"raw-image-{self.engine}"
         self.size_bytes = size_bytes
 
     def __enter__(self):
@@ -205,5 +208,12 @@ class RawFile:
         return []
 
     def fio_options(self, direct):
-        return ["--ioengine=io_uring", f"--filename={self.image}", f"--direct={int(direct)}",
+        return [f"--ioengine={self.engine}", f"--filename={self.image}", f"--direct={int(direct)}",
                 "--allow_file_create=0"]
+
+
+class RawFileBlocking(RawFile):
+    """The same by blocking calls, which have a depth of 1."""
+
+    name = "fio on the raw file, by pwrite"
+    engine = "psync"

@@ -45,6 +45,11 @@ class Fio(unittest.TestCase):
         self.assertIn("--ioengine=nbd", nbd)
         self.assertIn("--direct=1", raw)
 
+    def test_a_flush_is_of_data_only_on_the_file_too(self):
+        job = rows.FLUSHING_WRITERS
+        self.assertIn("--fdatasync=1", job.options(servers.RawFile("/x", 1), 1 << 20, 2))
+        self.assertIn("--fsync=1", job.options(servers.Strata("/x", 1), 1 << 20, 2))
+
 
 class Rows(unittest.TestCase):
     def samples(self, value, cpu, p99):
