@@ -17,6 +17,7 @@
 
 #include "common/base/log.h"
 #include "common/base/unique_fd.h"
+#include "common/io/cached_pages.h"
 #include "common/io/filesystem_traits.h"
 
 namespace strata::io {
@@ -109,7 +110,7 @@ class PosixFile final : public File {
       const ssize_t got = uninterrupted([&] {
         return ::preadv2(fd_.get(), &part, 1, static_cast<off_t>(offset + done), RWF_NOWAIT);
       });
-      // EAGAIN: a page is missing. EOPNOTSUPP: this filesystem cannot say.
+      if (got < 0 && errno == EOPNOTSUPP) return read_if_resident(offset, out);
       if (got < 0) return std::optional<size_t>();
       if (got == 0) break;
       done += static_cast<size_t>(got);
@@ -164,6 +165,15 @@ class PosixFile final : public File {
 
  private:
   enum class Flag : uint8_t { kUnknown, kFlushes, kDoesNot };
+
+  // For a filesystem that has no reads without waiting, as a container's overlay and tmpfs.
+  Result<std::optional<size_t>> read_if_resident(uint64_t offset, MutableBytes out) {
+    if (out.size() > CachedPages::kBytesMax || !CachedPages::map(*this, offset, out.size())) {
+      return std::optional<size_t>();
+    }
+    TRY_ASSIGN(const size_t got, read_at(offset, out));
+    return std::optional<size_t>(got);
+  }
 
   // The filesystem took O_DIRECT, and then no direct transfer.
   bool make_indirect() {
