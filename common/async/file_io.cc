@@ -1,6 +1,11 @@
 #include "common/async/file_io.h"
 
+#include <sys/uio.h>
+
 #include <cerrno>
+#include <utility>
+
+#include "common/async/completion.h"
 
 namespace strata::async {
 namespace {
@@ -47,14 +52,31 @@ class ReadAwaiter final : public FileAwaiter {
 
 class WriteAwaiter final : public FileAwaiter {
  public:
-  WriteAwaiter(int fd, Bytes from, uint64_t offset) noexcept
-      : fd_(fd), from_(from), offset_(offset) {}
+  WriteAwaiter(int fd, Bytes from, uint64_t offset, int flags) noexcept
+      : fd_(fd), from_(from), offset_(offset), flags_(flags) {}
 
  private:
-  void start(ring::Ring& ring) noexcept override { ring.write(*this, fd_, from_, offset_); }
+  void start(ring::Ring& ring) noexcept override { ring.write(*this, fd_, from_, offset_, flags_); }
   int fd_;
   Bytes from_;
   uint64_t offset_;
+  int flags_;
+};
+
+// A read that its task may leave behind: it owns itself until it has ended.
+struct AbandonableRead final : ring::Operation, Timer {
+  std::shared_ptr<const void> keeper;
+  std::shared_ptr<AbandonableRead> self;
+  Completion<std::optional<size_t>>* waiter = nullptr;
+
+  void tell(std::optional<size_t> got) noexcept {
+    if (waiter != nullptr) std::exchange(waiter, nullptr)->set(got);
+  }
+  void expired() noexcept override { tell(std::nullopt); }
+  static void completed(ring::Operation& op, int32_t result) noexcept {
+    const auto read = std::move(static_cast<AbandonableRead&>(op).self);
+    read->tell(result < 0 ? std::nullopt : std::optional(static_cast<size_t>(result)));
+  }
 };
 
 bool try_again(int32_t result) {
@@ -94,24 +116,42 @@ Task<Result<size_t>> read_file_at(BlockingPool& pool, io::File& file, uint64_t o
   co_return done;
 }
 
-Task<Status> write_file_at(BlockingPool& pool, io::File& file, uint64_t offset, Bytes data) {
-  if (file.descriptor() < 0) {
-    auto write = [&file, offset, data] { return file.write_at(offset, data); };
-    co_return co_await pool.run(std::move(write));
-  }
+Task<std::optional<size_t>> try_read_file_at(io::File& file, uint64_t offset, MutableBytes out,
+                                             Deadline deadline,
+                                             std::shared_ptr<const void> keeper) {
+  EventLoop& loop = EventLoop::current();
+  Completion<std::optional<size_t>> outcome;
+  const auto read = std::make_shared<AbandonableRead>();
+  read->complete = &AbandonableRead::completed;
+  read->keeper = std::move(keeper);
+  read->self = read;
+  read->waiter = &outcome;
+  loop.ring().read(*read, file.descriptor(), out, offset);
+  loop.set_timer(*read, deadline);
+  const std::optional<size_t> got = co_await outcome;
+  loop.clear_timer(*read);
+  co_return got;
+}
+
+Task<Status> write_file_at(BlockingPool& pool, io::File& file, uint64_t offset, Bytes data,
+                           Stable stable) {
+  auto blocking = [&file, &offset, &data, stable] {
+    return stable == Stable::kYes ? file.write_stable_at(offset, data)
+                                  : file.write_at(offset, data);
+  };
+  if (file.descriptor() < 0) co_return co_await pool.run(std::move(blocking));
+  const int flags = stable == Stable::kYes ? RWF_DSYNC : 0;
   while (!data.empty()) {
-    WriteAwaiter write(file.descriptor(), data, offset);
+    WriteAwaiter write(file.descriptor(), data, offset, flags);
     const int32_t put = co_await write;
     if (try_again(put)) continue;
-    if (had_no_thread(put)) {
-      auto rest = [&file, offset, data] { return file.write_at(offset, data); };
-      co_return co_await pool.run(std::move(rest));
-    }
+    if (had_no_thread(put)) break;
     if (put <= 0) co_return errno_error(put == 0 ? EIO : -put, "write");
     offset += static_cast<uint64_t>(put);
     data = data.subspan(static_cast<size_t>(put));
   }
-  co_return Status();
+  if (data.empty()) co_return Status();
+  co_return co_await pool.run(std::move(blocking));
 }
 
 }  // namespace strata::async

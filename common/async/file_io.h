@@ -4,8 +4,12 @@
 // Thread rule: inside a task on an event loop. The file, the bytes and the pool outlive the task.
 #pragma once
 
+#include <memory>
+#include <optional>
+
 #include "common/async/blocking_pool.h"
 #include "common/async/task.h"
+#include "common/base/deadline.h"
 #include "common/io/file_system.h"
 
 namespace strata::async {
@@ -14,9 +18,18 @@ namespace strata::async {
 [[nodiscard]] Task<Result<size_t>> read_file_at(BlockingPool& pool, io::File& file, uint64_t offset,
                                                 MutableBytes out);
 
+// One read on the ring, which is not waited for beyond the deadline: how many bytes it gave.
+// nullopt when it is late or failed. The file has a descriptor. keeper: keeps the file and `out`,
+// and is held until the read has ended.
+[[nodiscard]] Task<std::optional<size_t>> try_read_file_at(io::File& file, uint64_t offset,
+                                                           MutableBytes out, Deadline deadline,
+                                                           std::shared_ptr<const void> keeper);
+
+// kYes: as io::File::write_stable_at, for a file of which io::flushes_flagged_writes holds.
+enum class Stable : bool { kNo, kYes };
 // As io::File::write_at. For a file that was opened as direct, offset, address and length are
 // multiples of 4 KiB.
 [[nodiscard]] Task<Status> write_file_at(BlockingPool& pool, io::File& file, uint64_t offset,
-                                         Bytes data);
+                                         Bytes data, Stable stable = Stable::kNo);
 
 }  // namespace strata::async
