@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -12,7 +13,7 @@
 namespace strata::drive {
 
 // Blobs of at most this many bytes live in the index, beside the rows: one flush for both.
-inline constexpr uint64_t kSmallBlobBytesMax = 128 * kKiB;
+inline constexpr uint64_t kSmallBlobBytesMax = kMiB;
 
 struct BlobName {
   Id128 id;
@@ -38,19 +39,29 @@ struct Change {
 
   struct Adopt {
     BlobName blob;
-    ByteVector bytes;     // in_index only
-    uint64_t digest = 0;  // xxh3 of the bytes
+    // in_index only: its record (small_blob.h).
+    std::string header{};
+    Bytes bytes{};
+    std::shared_ptr<const void> keeper{};  // of the bytes
+    bool counted = false;                  // the memory account knows of them
+    size_t read_from = SIZE_MAX;           // the drive whose page cache is to have it
   };
   std::vector<Adopt> adopts;
   std::vector<BlobName> drops;
 
-  // What it takes in memory and, roughly, in the write-ahead log.
+  // What it takes in memory and, roughly, in a segment.
   [[nodiscard]] size_t weight() const noexcept {
     size_t bytes = 256;
     for (const Put& put : puts) bytes += 64 + put.key.size() + put.value.size();
     for (const std::string& key : deletes) bytes += 64 + key.size();
     for (const Adopt& adopt : adopts) bytes += 128 + adopt.bytes.size();
     return bytes + drops.size() * 128;
+  }
+  // The part of that which only the committers' queues bound.
+  [[nodiscard]] size_t uncounted_weight() const noexcept {
+    size_t bytes = weight();
+    for (const Adopt& adopt : adopts) bytes -= adopt.counted ? adopt.bytes.size() : 0;
+    return bytes;
   }
 };
 
@@ -59,7 +70,7 @@ class PendingChange {
  public:
   virtual ~PendingChange() = default;
   [[nodiscard]] virtual const Change& change() const noexcept = 0;
-  // Called once by each committer it was given to, on the committer's thread: the change is flushed
+  // Called once by each committer it was given to, on its thread or loop: the change is flushed
   // on that drive (Durability::kRelaxed: written), or the drive has just gone out of service.
   virtual void ended(size_t drive_tag, const Status& status) noexcept = 0;
   // Durability::kRelaxed only: once behind each ended(), when the change has been flushed on that

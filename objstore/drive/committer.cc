@@ -12,51 +12,11 @@ namespace strata::drive {
 
 namespace {
 constexpr std::string_view kGoneEnd = "c";  // behind every key of kGone
+// How long blobs that are to be freed wait for a commit to go with.
+constexpr Duration kFreeWait = std::chrono::milliseconds(100);
+// Dropped blobs whose records one write removes.
+constexpr size_t kFreedAtOnce = 16'384;
 }  // namespace
-
-std::string gone_row(std::string_view key) {
-  return "a" + std::string(key);
-}
-
-std::string gone_blob(const Id128& id) {
-  return "b" + std::string(id.key());
-}
-
-void add_change(Batch& batch, RecordSeed seed, const Change& change, bool with_gone) {
-  if (with_gone) {
-    for (const std::string& key : change.deletes) batch.put(Table::kGone, gone_row(key), {});
-    for (const BlobName& blob : change.drops) batch.put(Table::kGone, gone_blob(blob.id), {});
-  }
-  for (const Change::Put& put : change.puts) {
-    const std::string header =
-        encode_row_header(seed, put.key, change.sequence, change.placement, put.value_digest);
-    batch.put(Table::kRows, put.key, header, put.value);
-  }
-  for (const std::string& key : change.deletes) batch.remove(Table::kRows, key);
-  for (const Change::Adopt& adopt : change.adopts) {
-    const BlobName& blob = adopt.blob;
-    if (blob.in_index) {
-      const std::string header = encode_small_header(seed, blob.id, blob.size_bytes, adopt.digest);
-      batch.put(Table::kData, blob.id.key(), header, as_text(adopt.bytes));
-    }
-    batch.put(Table::kBlobs, blob.id.key(),
-              encode_blob(seed, blob.id,
-                          BlobRecord{.size_bytes = blob.size_bytes,
-                                     .in_index = blob.in_index,
-                                     .sequence = change.sequence,
-                                     .placement = change.placement}));
-  }
-  for (const BlobName& blob : change.drops) {
-    batch.remove(Table::kBlobs, blob.id.key());
-    batch.put(Table::kDropped, blob.id.key(),
-              encode_blob(seed, blob.id,
-                          BlobRecord{.size_bytes = blob.size_bytes,
-                                     .in_index = blob.in_index,
-                                     .sequence = change.sequence,
-                                     .placement = change.placement}));
-  }
-  batch.put(Table::kLog, encode_log_key(change.sequence), encode_log(seed, log_record_of(change)));
-}
 
 Committer::Committer(Wiring wiring)
     : wiring_(std::move(wiring)), log_start_(wiring_.log_start), batch_(wiring_.index.batch()) {}
@@ -134,16 +94,32 @@ bool Committer::lags() const {
 bool Committer::has_room(size_t weight) const {
   const std::lock_guard lock(mutex_);
   return changes_.size() < kQueuedChangesMax &&
-         (changes_.empty() || queued_bytes_ + weight <= kQueuedBytesMax);
+         (changes_.empty() || uncounted_bytes_ + weight <= kQueuedBytesMax);
 }
 
 void Committer::submit(std::shared_ptr<PendingChange> change) {
-  {
-    const std::lock_guard lock(mutex_);
-    CHECK(!stopping_, "no change after the end");
-    queued_bytes_ += change->change().weight();
-    changes_.push_back(std::move(change));
+  const std::lock_guard lock(mutex_);
+  CHECK(!stopping_, "no change after the end");
+  queued_bytes_ += change->change().weight();
+  uncounted_bytes_ += change->change().uncounted_weight();
+  changes_.push_back(std::move(change));
+  if (writer_ == Writer::kNobody) find_writer();
+}
+
+void Committer::find_writer() {
+  if (suits_loop()) {
+    writer_ = Writer::kLoop;
+    loop_->post([this] { work_on_loop(); });
+  } else {
+    available_.notify_one();
   }
+}
+
+void Committer::free_dropped(const std::vector<BlobName>& blobs) {
+  const std::lock_guard lock(mutex_);
+  to_free_.insert(to_free_.end(), blobs.begin(), blobs.end());
+  if (free_at_ != SteadyTime() && to_free_.size() < kFreedPromptly) return;
+  free_at_ = std::chrono::steady_clock::now() + kFreeWait;
   available_.notify_one();
 }
 
@@ -164,54 +140,91 @@ bool Committer::flush_is_due() const {
          std::chrono::steady_clock::now() >= unflushed_since_ + kRelaxedFlushEvery;
 }
 
+bool Committer::has_work() const {
+  if (stopping_ || !changes_.empty() || !tasks_.empty() || flush_is_due()) return true;
+  return to_free_.size() >= kFreedPromptly || (!to_free_.empty() && free_at_ == SteadyTime());
+}
+
+void Committer::take_group() {
+  size_t bytes = 0;
+  while (!changes_.empty() && group_.size() < kGroupChangesMax) {
+    const Change& change = changes_.front()->change();
+    const size_t weight = change.weight();
+    if (!group_.empty() && bytes + weight > kGroupBytesMax) break;
+    bytes += weight;
+    uncounted_bytes_ -= change.uncounted_weight();
+    group_.push_back(std::move(changes_.front()));
+    changes_.pop_front();
+  }
+  queued_bytes_ -= bytes;
+  const auto freed = static_cast<ptrdiff_t>(std::min(to_free_.size(), kFreedAtOnce));
+  freeing_.assign(to_free_.begin(), to_free_.begin() + freed);
+  to_free_.erase(to_free_.begin(), to_free_.begin() + freed);
+  in_write_ = group_;
+  busy_since_ = std::chrono::steady_clock::now();
+}
+
 void Committer::work() {
   pthread_setname_np(pthread_self(), "committer");
+  std::unique_lock lock(mutex_);
   for (;;) {
-    Group group;
-    std::function<void(Index&)> task;
-    bool flush = false;
-    {
-      std::unique_lock lock(mutex_);
-      const auto has_work = [this] { return stopping_ || !changes_.empty() || !tasks_.empty(); };
-      if (unflushed_.empty()) {
-        available_.wait(lock, has_work);
+    if (free_at_ != SteadyTime() && std::chrono::steady_clock::now() >= free_at_) {
+      free_at_ = SteadyTime();
+    }
+    if (writer_ == Writer::kLoop || (writer_ == Writer::kNobody && !has_work())) {
+      SteadyTime until = free_at_ == SteadyTime() ? SteadyTime::max() : free_at_;
+      if (!unflushed_.empty()) until = std::min(until, unflushed_since_ + kRelaxedFlushEvery);
+      if (until == SteadyTime::max()) {
+        available_.wait(lock);
       } else {
-        available_.wait_until(lock, unflushed_since_ + kRelaxedFlushEvery, has_work);
+        available_.wait_until(lock, until);
       }
-      flush = flush_is_due();
-      if (stopping_ && changes_.empty() && tasks_.empty() && !flush) {
-        ended_ = true;
-        thread_ended_.notify_all();
-        return;
-      }
-      size_t bytes = 0;
-      while (!changes_.empty() && group.size() < kGroupChangesMax) {
-        const size_t weight = changes_.front()->change().weight();
-        if (!group.empty() && bytes + weight > kGroupBytesMax) break;
-        bytes += weight;
-        group.push_back(std::move(changes_.front()));
-        changes_.pop_front();
-      }
-      queued_bytes_ -= bytes;
-      if (!tasks_.empty()) {
-        task = std::move(tasks_.front());
-        tasks_.pop_front();
-      }
-      in_write_ = group;
-      busy_since_ = std::chrono::steady_clock::now();
+    } else if (writer_ == Writer::kHandedToThread) {
+      writer_ = Writer::kThread;
+      lock.unlock();
+      end_group(note_outcome(wiring_.index.finish_write(batch_), true), true);
+      lock.lock();
+    } else if (suits_loop()) {
+      find_writer();
+    } else if (!take_turn(lock)) {
+      ended_ = true;
+      thread_ended_.notify_all();
+      return;
     }
-    if (!group.empty()) {
-      const bool synced =
-          flush || wiring_.durability == Durability::kStrict ||
-          std::ranges::any_of(group, [](const auto& pending) { return pending->change().marker; });
-      end_group(commit_group(group, synced), synced);
-    } else if (flush) {
-      flush_unflushed();
-    }
-    if (task) task(wiring_.index);
-    const std::lock_guard lock(mutex_);
+    if (writer_ != Writer::kThread) continue;
+    writer_ = Writer::kNobody;
     busy_since_ = SteadyTime();
   }
+}
+
+bool Committer::take_turn(std::unique_lock<std::mutex>& lock) {
+  const bool flush = flush_is_due();
+  if (stopping_ && changes_.empty() && tasks_.empty() && to_free_.empty() && !flush) return false;
+  writer_ = Writer::kThread;
+  take_group();
+  std::function<void(Index&)> task;
+  if (!tasks_.empty() && to_free_.size() < kFreedAtOnce) {
+    task = std::move(tasks_.front());
+    tasks_.pop_front();
+  }
+  lock.unlock();
+  if (!group_.empty() || !freeing_.empty()) {
+    const auto is_marker = [](const auto& pending) { return pending->change().marker; };
+    const bool synced = flush || std::ranges::any_of(group_, is_marker) ||
+                        (wiring_.durability == Durability::kStrict && !group_.empty());
+    Status status = wiring_.health();
+    if (status.ok()) {
+      fill_batch();
+      status = note_outcome(wiring_.index.write(batch_, synced), synced);
+    }
+    end_group(status, synced);
+  } else if (flush) {
+    flush_unflushed();
+  }
+  if (task) task(wiring_.index);
+  task = nullptr;
+  lock.lock();
+  return true;
 }
 
 // Whoever takes the group out of in_write_ tells its changes that they have ended.
@@ -221,6 +234,8 @@ void Committer::end_group(const Status& status, bool synced) {
     const std::lock_guard lock(mutex_);
     group = std::exchange(in_write_, Group());
   }
+  batch_.clear();
+  group_.clear();
   for (const auto& pending : group) pending->ended(wiring_.drive_tag, status);
   if (wiring_.durability == Durability::kStrict) return;
   {
@@ -285,35 +300,12 @@ void Committer::abandon(const Error& error) {
     group = std::exchange(in_write_, Group());
     group.insert(group.end(), changes_.begin(), changes_.end());
     changes_.clear();
-    queued_bytes_ = 0;
+    queued_bytes_ = uncounted_bytes_ = 0;
   }
   for (const auto& pending : group) pending->ended(wiring_.drive_tag, error);
   if (wiring_.durability == Durability::kStrict) return;
   for (const auto& pending : group) pending->flushed(wiring_.drive_tag);
   end_unflushed();
-}
-
-Status Committer::commit_group(const Group& group, bool synced) {
-  Status status = wiring_.health();
-  if (status.ok()) {
-    Batch& batch = batch_;
-    batch.clear();
-    uint64_t trim_to = 0;
-    for (const auto& pending : group) {
-      add_change(batch, wiring_.seed, pending->change(), remembers_gone_);
-      trim_to = std::max(trim_to, pending->change().trim_to);
-    }
-    const bool trims = trim_to > log_start_ && trim_to - log_start_ >= kTrimStride;
-    if (trims) {
-      batch.remove_range(Table::kLog, encode_log_key(0), encode_log_key(trim_to + 1));
-      batch.put(Table::kMeta, kLogStartName, encode_number(wiring_.seed, kLogStartName, trim_to));
-    }
-    status = wiring_.index.write(batch, synced);
-    if (synced) ++groups_;
-    if (status.ok() && trims) log_start_ = trim_to;
-    if (!status.ok()) wiring_.failed(status.error());
-  }
-  return status;
 }
 
 }  // namespace strata::drive

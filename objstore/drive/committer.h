@@ -1,8 +1,11 @@
-// Committer: the one thread that writes a drive's index.
+// Committer: the one writer of a drive's index.
 //
 // It gathers what waits in its queue into one batch, writes it with one flush, and tells every
 // change of the batch that it has ended. Changes are applied in the order of submit. After a write
 // that failed every further change ends with that failure; nothing is tried again.
+//
+// It has a thread for that. But to wake it and the thread of every other drive costs more than a
+// small commit does, so a group that needs nothing but one write is written from an event loop.
 //
 // With Durability::kRelaxed a batch is written without a flush, and its changes have ended; one of
 // the next writes, or an empty one when nothing comes, flushes them within kRelaxedFlushEvery, and
@@ -20,6 +23,8 @@
 #include <mutex>
 #include <thread>
 
+#include "common/async/blocking_pool.h"
+#include "common/async/event_loop.h"
 #include "common/base/deadline.h"
 #include "objstore/drive/change.h"
 #include "objstore/drive/durability.h"
@@ -31,8 +36,11 @@ namespace strata::drive {
 inline constexpr size_t kQueuedChangesMax = 8192;
 inline constexpr size_t kQueuedBytesMax = 64 * kMiB;
 inline constexpr size_t kQueuedTasksMax = 1024;
+inline constexpr size_t kChangeBytesMax = kGiB;
 inline constexpr size_t kGroupChangesMax = 1024;
 inline constexpr size_t kGroupBytesMax = 8 * kMiB;
+// So many blobs that are to be freed do not wait for a commit to go with.
+inline constexpr size_t kFreedPromptly = 1024;
 // Log entries are removed in strides, so that the index is not littered with range deletions.
 inline constexpr uint64_t kTrimStride = 16'384;
 inline constexpr std::string_view kLogStartName = "log_start";
@@ -52,17 +60,24 @@ class Committer {
     std::function<Status()> health;
     // A write failed: the drive goes out of service.
     std::function<void(const Error&)> failed;
+    // Small blobs of so many bytes have been removed.
+    std::function<void(uint64_t)> freed;
   };
   explicit Committer(Wiring wiring);
   // Starts its thread: before anything else is asked of it. kBusy when the system has none.
   [[nodiscard]] Status start();
+  // The loop runs until the committer has stopped. The pool is for files that have no descriptor.
+  void use_loop(async::EventLoop& loop, async::BlockingPool& pool);
   ~Committer();
   Committer(const Committer&) = delete;
   Committer& operator=(const Committer&) = delete;
 
-  // Whether a change of this weight has room in the queue now.
+  // Whether a change of this uncounted weight has room in the queue now.
   [[nodiscard]] bool has_room(size_t weight) const;
   void submit(std::shared_ptr<PendingChange> change);
+  // Removes the records of dropped blobs, and the bytes of small ones: with the next group, before
+  // the next task, or in a moment. If that is lost, the next start does it again.
+  void free_dropped(const std::vector<BlobName>& blobs);
   // Runs the function on the committer's thread, between two groups: there it is the only writer.
   // False, and not run, when too many are waiting or after stop.
   [[nodiscard]] bool run(std::function<void(Index&)> task);
@@ -101,8 +116,17 @@ class Committer {
  private:
   using Group = std::vector<std::shared_ptr<PendingChange>>;
   void work();
-  // Writes the group; flushes it, and all before it, if `synced`.
-  [[nodiscard]] Status commit_group(const Group& group, bool synced);
+  async::detail::Detached work_on_loop();
+  // These four with mutex_ held; the last three while nobody else writes.
+  [[nodiscard]] bool has_work() const;
+  void find_writer();
+  [[nodiscard]] bool suits_loop() const;
+  void take_group();
+  // The thread writes a group and runs a task. False: it has stopped, and nothing is left.
+  [[nodiscard]] bool take_turn(std::unique_lock<std::mutex>& lock);
+  // Makes batch_ of group_ and freeing_.
+  void fill_batch();
+  [[nodiscard]] Status note_outcome(Status written, bool synced);
   void end_group(const Status& status, bool synced);
   // Relaxed: flushes what was written without a flush.
   void flush_unflushed();
@@ -128,13 +152,21 @@ class Committer {
   bool stopping_ = false;                          // guarded by mutex_
   bool ended_ = false;                             // guarded by mutex_
   std::condition_variable thread_ended_;
-  bool remembers_gone_ = false;  // touched by the thread only
-  Batch batch_;                  // touched by the thread only: its memory is used again
+  size_t uncounted_bytes_ = 0;    // guarded by mutex_: of queued_bytes_
+  std::deque<BlobName> to_free_;  // guarded by mutex_
+  SteadyTime free_at_{};          // guarded by mutex_: when the thread looks at those; 0: never
+  // kHandedToThread: the loop has begun a group, and the thread is to finish it.
+  enum class Writer : uint8_t { kNobody, kThread, kLoop, kHandedToThread };
+  Writer writer_ = Writer::kNobody;      // guarded by mutex_
+  async::EventLoop* loop_ = nullptr;     // guarded by mutex_; or null
+  async::BlockingPool* pool_ = nullptr;  // set with it
+  // Touched by the writer only.
+  bool remembers_gone_ = false;
+  Group group_;  // batch_ refers to its bytes
+  std::vector<BlobName> freeing_;
+  uint64_t trim_to_ = 0;  // 0: the batch does not trim the log
+  Batch batch_;           // its memory is used again
   std::thread thread_;
 };
-
-// Puts the change's rows, blobs and log entry into the batch; with_gone: and what it removes into
-// kGone.
-void add_change(Batch& batch, RecordSeed seed, const Change& change, bool with_gone = false);
 
 }  // namespace strata::drive

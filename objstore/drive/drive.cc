@@ -11,8 +11,6 @@ namespace strata::drive {
 namespace {
 constexpr std::string_view kBlobsFolder = "blobs";
 constexpr std::string_view kRewriteSuffix = ".new";
-// Dropped blobs whose records one write removes.
-constexpr size_t kFreedAtOnce = 16'384;
 }  // namespace
 
 std::string unanswered(Duration waited) {
@@ -25,8 +23,9 @@ Drive::Drive(Setup setup)
 
 Drive::~Drive() {
   if (reserve_) reserve_->end();
-  committer_.reset();  // its last tasks use the reclaimer
+  if (committer_) committer_->stop();  // each of the two uses the other
   reclaimer_.reset();
+  committer_.reset();
   if (index_ && in_service()) index_->seal();
   index_.reset();  // its threads may report a failure until they have ended
 }
@@ -41,6 +40,8 @@ Result<std::unique_ptr<Drive>> Drive::open(Setup setup) {
 Status Drive::finish_open() {
   TRY(check_index_is_there(setup_.files, path()));
   TRY(open_space());
+  // Before the first segment is written, which an older program would pass over.
+  setup_.identity.format = kDriveFormat;
   TRY_ASSIGN(repaired_at_open_, check_identity());
   const std::string blobs = io::join_path(path(), kBlobsFolder);
   TRY(io::create_directories(setup_.files, blobs));
@@ -61,7 +62,8 @@ Status Drive::finish_open() {
                         .log_start = log_start,
                         .durability = setup_.durability,
                         .health = [this] { return health(); },
-                        .failed = [this](const Error& error) { index_failed(error); }});
+                        .failed = [this](const Error& error) { index_failed(error); },
+                        .freed = [this](uint64_t bytes) { reclaimer_->dropped(bytes); }});
   TRY(committer_->start());
   TRY(start_reclaimer());
   reserve_->begin();
@@ -149,19 +151,19 @@ Result<Drive::RowFound> Drive::get_row(std::string_view key, Tier tier) const {
   return out;
 }
 
-Result<Drive::SmallFound> Drive::get_small(const BlobName& blob, Tier tier) const {
+Result<bool> Drive::read_small(SmallRead& read, Tier tier, MutableBytes buffer) const {
   TRY(health());
-  TRY_ASSIGN(Index::Found found, index_->get(Table::kData, blob.id.key(), tier));
-  SmallFound out;
-  if (found.state == Index::Found::State::kWouldBlock) {
-    out.would_block = true;
-    return out;
-  }
-  if (found.state == Index::Found::State::kAbsent) {
+  return read.run(*index_, seed_, tier, buffer);
+}
+
+Result<std::string> Drive::small_record(const BlobName& blob) const {
+  TRY(health());
+  TRY_ASSIGN(Index::Found found, index_->get(Table::kData, blob.id.key(), Tier::kDisk));
+  if (found.state != Index::Found::State::kFound) {
     return Error(Code::kCorrupt, "a small blob is missing from the index");
   }
-  TRY_ASSIGN(out.bytes, decode_small(seed_, blob, found.value));
-  return out;
+  TRY(decode_small(seed_, blob, found.value));
+  return std::move(found.value);
 }
 
 Result<std::optional<BlobRecord>> Drive::blob_record(const Id128& id) const {
@@ -355,34 +357,7 @@ bool Drive::free_files(const std::vector<BlobName>& blobs) {
 }
 
 void Drive::free_dropped(const std::vector<BlobName>& blobs) {
-  if (blobs.empty() || !free_files(blobs)) return;
-  const std::lock_guard lock(mutex_);
-  to_free_.insert(to_free_.end(), blobs.begin(), blobs.end());
-  // If the committer has no room for the task, the next call takes these along.
-  if (!free_queued_) free_queued_ = committer_->run([this](Index& index) { free_waiting(index); });
-}
-
-// Not flushed: if it is lost, the next start does it again.
-void Drive::free_waiting(Index& index) {
-  std::vector<BlobName> blobs;
-  {
-    const std::lock_guard lock(mutex_);
-    blobs.swap(to_free_);
-    free_queued_ = false;
-  }
-  for (size_t from = 0; from < blobs.size() && in_service(); from += kFreedAtOnce) {
-    Batch batch = index.batch();
-    uint64_t bytes = 0;
-    for (size_t i = from; i < std::min(blobs.size(), from + kFreedAtOnce); ++i) {
-      batch.remove(Table::kDropped, blobs[i].id.key());
-      if (!blobs[i].in_index) continue;
-      batch.remove(Table::kData, blobs[i].id.key());
-      bytes += blobs[i].size_bytes;
-    }
-    const Status written = index.write(batch, false);
-    reclaimer_->dropped(bytes);
-    if (!written.ok()) index_failed(written.error());
-  }
+  if (!blobs.empty() && free_files(blobs)) committer_->free_dropped(blobs);
 }
 
 Status Drive::free_leftovers() {

@@ -32,6 +32,7 @@
 #include "objstore/drive/reclaimer.h"
 #include "objstore/drive/record_format.h"
 #include "objstore/drive/reserve_file.h"
+#include "objstore/drive/small_blob.h"
 
 namespace strata::drive {
 
@@ -115,11 +116,10 @@ class Drive {
     std::optional<RowRecord> row;
   };
   [[nodiscard]] Result<RowFound> get_row(std::string_view key, Tier tier) const;
-  struct SmallFound {
-    bool would_block = false;
-    ByteVector bytes;
-  };
-  [[nodiscard]] Result<SmallFound> get_small(const BlobName& blob, Tier tier) const;
+  // SmallRead::run on this drive.
+  [[nodiscard]] Result<bool> read_small(SmallRead& read, Tier tier, MutableBytes buffer = {}) const;
+  // The record of a small blob (small_blob.h), checked.
+  [[nodiscard]] Result<std::string> small_record(const BlobName& blob) const;
   [[nodiscard]] Result<std::optional<BlobRecord>> blob_record(const Id128& id) const;
 
   // Blob files.
@@ -172,8 +172,8 @@ class Drive {
   [[nodiscard]] Reclaimer& reclaimer() const noexcept { return *reclaimer_; }
   // Frees the bytes of blobs that were dropped, by changes that have ended. Files go at once, or,
   // if these changes are not flushed (Durability::kRelaxed), when they have been; what lies in the
-  // index goes on the committer's thread, all that waits in one write, and without files the call
-  // does not block. Not on the committer's thread.
+  // index goes with a later write of the committer, and without files the call does not block. Not
+  // on the committer's thread.
   void free_dropped(const std::vector<BlobName>& blobs);
 
   // The last sequence in the log and what that entry says was agreed; both 0 for an empty log.
@@ -228,7 +228,7 @@ class Drive {
   [[nodiscard]] Result<uint64_t> repair_log_start();
   [[nodiscard]] Status sweep();
   [[nodiscard]] Status free_leftovers();
-  void free_waiting(Index& index);
+  [[nodiscard]] Status run_as_writer(std::function<Status()> work);
   [[nodiscard]] std::string blob_path(const Id128& id) const;
   [[nodiscard]] std::string blob_folder(uint8_t folder) const;
   [[nodiscard]] Status make_blob_folder(const Id128& id);
@@ -252,8 +252,6 @@ class Drive {
   mutable std::mutex mutex_;
   std::string reason_;             // guarded by mutex_
   std::set<std::string> folders_;  // guarded by mutex_: blob folders known to be flushed
-  std::vector<BlobName> to_free_;  // guarded by mutex_
-  bool free_queued_ = false;       // guarded by mutex_: a task for to_free_ waits at the committer
 };
 
 // Marks. filling: the drive is being filled, what it holds is no state of its own. strays: there

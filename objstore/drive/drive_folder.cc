@@ -58,7 +58,8 @@ Status check_index_is_there(io::FileSystem& files, const std::string& path) {
   if (std::ranges::count(index, "CURRENT") > 0) return {};
   // None of these is made before the index has been opened once.
   const auto holds_data = [](const std::string& name) {
-    return name.ends_with(".sst") || name.ends_with(".blob") || name.ends_with(".log");
+    return name.ends_with(".sst") || name.ends_with(".blob") || name.ends_with(".log") ||
+           segment_number(name).has_value();
   };
   TRY_ASSIGN(const auto top, names_in(path));
   TRY_ASSIGN(const auto blobs, names_in(io::join_path(path, "blobs")));

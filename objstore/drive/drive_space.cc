@@ -1,5 +1,6 @@
 // A drive and the free space: what it lets in, and how it wins space back.
 #include <algorithm>
+#include <future>
 
 #include "common/base/log.h"
 #include "common/io/filesystem_traits.h"
@@ -15,6 +16,8 @@ constexpr uint64_t kChangeSlackBytes = 16 * kKiB;
 constexpr uint64_t kHeldInMemoryDivisor = 4;
 // With less than this many reserves free, a drive is short of space.
 constexpr uint64_t kLowSpaceReserves = 2;
+// How often one who waits for the committer looks whether that can go on.
+constexpr Duration kWriterLookEvery = std::chrono::milliseconds(100);
 
 uint64_t held_bytes(const std::string& path, uint64_t capacity_bytes) {
   const uint64_t bytes = Scale{capacity_bytes}(kReserveFileBytes);
@@ -48,6 +51,25 @@ uint64_t Drive::room_beyond_reserve() {
   return std::max(beyond, reserve_->bytes_left() / 2);
 }
 
+// A committer that waits for room must not keep the reclaimer from making some.
+Status Drive::run_as_writer(std::function<Status()> work) {
+  const auto outcome = std::make_shared<std::promise<Status>>();
+  std::future<Status> done = outcome->get_future();
+  auto task = [this, outcome, work = std::move(work)](Index&) {
+    const Status usable = health();
+    outcome->set_value(usable.ok() ? work() : usable);
+  };
+  if (waits_for_room()) return Error(Code::kNoSpace, "the drive's writes wait for room");
+  if (!committer_->run(std::move(task))) {
+    return Error(Code::kBusy, "the drive takes no more work now");
+  }
+  while (!waits_for_room() && in_service()) {
+    if (done.wait_for(kWriterLookEvery) == std::future_status::ready) return done.get();
+  }
+  TRY(health());
+  return Error(Code::kNoSpace, "the drive's writes wait for room");
+}
+
 Status Drive::start_reclaimer() {
   const auto usable = [this] {
     look_for_folder();
@@ -56,6 +78,9 @@ Status Drive::start_reclaimer() {
   const auto short_of_space = [this] {
     return in_service() &&
            (is_full() || space().available_bytes < kLowSpaceReserves * share_->reserve_bytes());
+  };
+  const auto as_writer = [this](std::function<Status()> work) {
+    return run_as_writer(std::move(work));
   };
   // The index itself reports a write that failed (index_failed).
   const auto failed = [this](const Error& error) {
@@ -68,7 +93,8 @@ Status Drive::start_reclaimer() {
       Reclaimer::Wiring{.collector = {.index = *index_,
                                       .capacity_bytes = space().capacity_bytes,
                                       .room = [this] { return room_beyond_reserve(); },
-                                      .usable = usable},
+                                      .usable = usable,
+                                      .as_writer = as_writer},
                         .short_of_space = short_of_space,
                         .failed = failed});
   return reclaimer_->start();

@@ -25,7 +25,7 @@
 
 namespace strata::drive {
 
-inline constexpr uint32_t kDriveFormat = 1;
+inline constexpr uint32_t kDriveFormat = 2;
 inline constexpr size_t kDrivesMax = 32;
 inline constexpr size_t kIdentityBytesMax = 16 * kKiB;
 inline constexpr std::string_view kIdentityName = "identity";

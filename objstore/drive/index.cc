@@ -1,10 +1,8 @@
 #include "objstore/drive/index.h"
 
 #include <rocksdb/cache.h>
-#include <rocksdb/perf_context.h>
 #include <rocksdb/perf_level.h>
 #include <rocksdb/version.h>
-#include <rocksdb/write_batch.h>
 
 #include <algorithm>
 #include <array>
@@ -14,8 +12,8 @@
 #include "objstore/drive/index_impl.h"
 #include "objstore/drive/index_options.h"
 #include "objstore/drive/log_check.h"
-#include "objstore/drive/log_writer.h"
 #include "objstore/drive/open_room.h"
+#include "objstore/drive/record_format.h"
 #include "objstore/drive/rocksdb_crc32c.h"
 #include "objstore/drive/rocksdb_env.h"
 
@@ -24,12 +22,9 @@ namespace strata::drive {
 namespace {
 
 // What is kept in the cache before anything else: the tables' indexes and filters, up to this share
-// of it; then their blocks. Values get what these leave: they lie in the page cache too.
+// of it; then their blocks. Values are in the page cache only.
 constexpr double kMetadataShare = 0.4;
-constexpr double kTableBlockShare = 0.5;
 constexpr int kCacheShardBits = 4;
-// The memory of a batch that is written again and again is kept up to this size.
-constexpr size_t kBatchBytesKept = kMiB;
 
 // What DB::Open fills in.
 #if ROCKSDB_MAJOR >= 10
@@ -41,11 +36,18 @@ std::unique_ptr<rocksdb::DB> take_database(OpenedDatabase& opened) {
   return std::unique_ptr<rocksdb::DB>(std::exchange(opened, nullptr));
 }
 
-rocksdb::Slice slice(std::string_view text) {
-  return {text.data(), text.size()};
+// Only a drive of format 1 has values in RocksDB, and no more are added. If the last one cannot be
+// read, any key may be one of them.
+std::optional<std::string> last_key_of(rocksdb::Iterator& values) {
+  values.SeekToLast();
+  if (values.Valid()) return values.key().ToString();
+  if (values.status().ok()) return std::nullopt;
+  return std::string(kLogKeyBytesMax, '\xff');
 }
-std::string_view text(const rocksdb::Slice& slice) {
-  return {slice.data(), slice.size()};
+
+Error in_segment(const Error& error, const Place& place) {
+  if (error.code != Code::kNotFound) return error;
+  return Error(Code::kCorrupt, "the segment " + segment_name(place.at.segment) + " is missing");
 }
 
 }  // namespace
@@ -60,130 +62,13 @@ std::string_view table_name(Table table) noexcept {
 
 IndexCache::IndexCache(size_t bytes, size_t write_bytes)
     : impl_(std::make_unique<Impl>(
-          Impl{rocksdb::NewLRUCache(bytes, kCacheShardBits, false, kMetadataShare, nullptr,
-                                    rocksdb::kDefaultToAdaptiveMutex,
-                                    rocksdb::kDefaultCacheMetadataChargePolicy, kTableBlockShare),
-               write_bytes})) {
+          Impl{rocksdb::NewLRUCache(bytes, kCacheShardBits, false, kMetadataShare), write_bytes})) {
   bring_fast_crc32c();
 }
 IndexCache::~IndexCache() = default;
 
-struct Batch::Impl {
-  rocksdb::WriteBatch writes;
-  const std::array<rocksdb::ColumnFamilyHandle*, kTables>& tables;
-  [[nodiscard]] rocksdb::ColumnFamilyHandle* table(Table which) const {
-    return tables[static_cast<size_t>(which)];
-  }
-};
-
-struct Cursor::Impl {
-  explicit Impl(std::shared_ptr<Index::Impl> index) : owner(std::move(index)), use(*owner) {}
-  std::shared_ptr<Index::Impl> owner;
-  Index::Use use;
-  std::string end;        // or empty
-  rocksdb::Slice end_at;  // the iterator's pointer to it
-  uint64_t deleted_passed = 0;
-  std::unique_ptr<rocksdb::Iterator> iterator;  // null when the index has been closed
-};
-
-namespace {
-
-// RocksDB counts some hundred things for each lookup and write, on each thread that does not say
-// that nobody reads them: a twentieth of its time.
 void count_nothing() {
   rocksdb::SetPerfLevel(rocksdb::PerfLevel::kDisable);
-}
-
-// Adds up what RocksDB counts on this thread while it lives.
-class DeletedCount {
- public:
-  explicit DeletedCount(uint64_t& total) : total_(total), before_(now()) {
-    rocksdb::SetPerfLevel(rocksdb::PerfLevel::kEnableCount);
-  }
-  ~DeletedCount() { total_ += now() - before_; }
-  DeletedCount(const DeletedCount&) = delete;
-  DeletedCount& operator=(const DeletedCount&) = delete;
-
- private:
-  static uint64_t now() {
-    // RocksDB's own way to it takes longer than a step of a cursor should.
-    thread_local const rocksdb::PerfContext& context = *rocksdb::get_perf_context();
-    return context.internal_delete_skipped_count;
-  }
-  uint64_t& total_;
-  const uint64_t before_;
-};
-
-}  // namespace
-
-Batch::Batch(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
-Batch::~Batch() = default;
-Batch::Batch(Batch&&) noexcept = default;
-Batch& Batch::operator=(Batch&&) noexcept = default;
-
-// A WriteBatch refuses a write only when it outgrows 4 GiB or a limit that is not set here.
-void Batch::put(Table table, std::string_view key, std::string_view first,
-                std::string_view second) {
-  const rocksdb::Slice key_part = slice(key);
-  const std::array<rocksdb::Slice, 2> parts = {slice(first), slice(second)};
-  const rocksdb::Status added = impl_->writes.Put(
-      impl_->table(table), rocksdb::SliceParts(&key_part, 1), rocksdb::SliceParts(parts.data(), 2));
-  CHECK(added.ok(), "a batch stays within its bounds");
-}
-void Batch::remove(Table table, std::string_view key) {
-  const rocksdb::Status added = impl_->writes.Delete(impl_->table(table), slice(key));
-  CHECK(added.ok(), "a batch stays within its bounds");
-}
-void Batch::remove_range(Table table, std::string_view from, std::string_view to) {
-  const rocksdb::Status added =
-      impl_->writes.DeleteRange(impl_->table(table), slice(from), slice(to));
-  CHECK(added.ok(), "a batch stays within its bounds");
-}
-void Batch::clear() {
-  if (impl_->writes.Data().capacity() > kBatchBytesKept) {
-    impl_->writes = rocksdb::WriteBatch();
-  } else {
-    impl_->writes.Clear();
-  }
-}
-size_t Batch::bytes() const {
-  return impl_->writes.GetDataSize();
-}
-bool Batch::empty() const {
-  return impl_->writes.Count() == 0;
-}
-
-Cursor::Cursor(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
-Cursor::~Cursor() = default;
-Cursor::Cursor(Cursor&&) noexcept = default;
-void Cursor::seek(std::string_view from) {
-  const DeletedCount count(impl_->deleted_passed);
-  if (impl_->iterator) impl_->iterator->Seek(slice(from));
-}
-void Cursor::seek_last() {
-  if (impl_->iterator) impl_->iterator->SeekToLast();
-}
-void Cursor::next() {
-  const DeletedCount count(impl_->deleted_passed);
-  impl_->iterator->Next();
-}
-uint64_t Cursor::deleted_passed() const noexcept {
-  return impl_->deleted_passed;
-}
-bool Cursor::valid() const {
-  return impl_->iterator && impl_->iterator->Valid();
-}
-std::string_view Cursor::key() const {
-  return text(impl_->iterator->key());
-}
-std::string_view Cursor::value() const {
-  return text(impl_->iterator->value());
-}
-Status Cursor::status() const {
-  TRY(impl_->use.status());
-  const rocksdb::Status status = impl_->iterator->status();
-  if (status.ok()) return {};
-  return to_error(status, "reading the index");
 }
 
 Index::Index(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -197,28 +82,27 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
   TRY_ASSIGN(const std::optional<TornEnd> torn, check_logs(files, path));
   TRY(check_manifest(files, path));
   if (torn) TRY(cut_off(files, *torn));
-  auto impl = std::make_shared<Impl>();
-  impl->path = path;
+  auto impl = std::make_shared<Impl>(files, path, open_segments_max());
   impl->reserve = reserve;
-  impl->files = &files;
+  impl->failed = failed;
   const auto space = files.space(path);
   const Scale scale{space.ok() ? space->capacity_bytes : kFullSizeBytes, cache.impl_->write_bytes};
-  impl->env =
-      make_rocksdb_env(files, path, scale(kLogBytesMax), reserve,
-                       [failed](const std::string& reason) { failed(Error(Code::kIo, reason)); });
+  SegmentWriter& writer = impl->writer.emplace(impl->segments, scale(kSegmentBytes), reserve);
+  // No table may become part of the index before the records that it was made from are durable.
+  impl->env = make_rocksdb_env(files, reserve, [&writer] { return writer.flush(); });
   rocksdb::DBOptions options =
       database_options(impl->env.get(), path, scale, impl->merging, std::move(failed));
   if (reserve != nullptr) {
     TRY_ASSIGN(const bool scarce, make_room_to_open(files, path, *reserve));
-    // What the logs hold stays in memory and in them, instead of being written out at once.
+    // What the logs of format 1 hold stays in memory and in them, instead of being written out at
+    // once.
     options.avoid_flush_during_recovery = scarce;
   }
   std::vector<rocksdb::ColumnFamilyDescriptor> tables;
-  tables.reserve(kTables);
-  for (size_t i = 0; i < kTables; ++i) {
+  tables.reserve(kFamilies);
+  for (size_t i = 0; i < kFamilies; ++i) {
     tables.emplace_back(kTableNames[i], table_options(i, scale, cache.impl_->cache));
   }
-  tables[static_cast<size_t>(Table::kData)].options.compaction_filter_factory = impl->mover;
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   OpenedDatabase database = nullptr;
   TRY_ASSIGN(const rocksdb::Status opened, with_threads(impl->env, [&] {
@@ -226,17 +110,18 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
              }));
   if (!opened.ok()) return to_error(opened, "opening the index in " + path);
   impl->database = take_database(database);
-  CHECK(handles.size() == kTables);
+  CHECK(handles.size() == kFamilies);
   std::copy(handles.begin(), handles.end(), impl->tables.begin());
+  impl->last_old_key = last_key_of(*impl->iterator(Table::kData, rocksdb::ReadOptions()));
+  TRY(impl->replay());
   return std::unique_ptr<Index>(new Index(std::move(impl)));
 }
 
 Result<std::unique_ptr<Index>> Index::open_to_read(io::FileSystem& files, const std::string& path,
                                                    IndexCache& cache) {
   TRY(check_table_versions(files, path));
-  auto impl = std::make_shared<Impl>();
-  impl->path = path;
-  impl->env = make_rocksdb_env(files);
+  auto impl = std::make_shared<Impl>(files, path, open_segments_max());
+  impl->env = make_rocksdb_env(files, nullptr, [] { return Status(); });
   rocksdb::DBOptions options = database_options(impl->env.get(), path, Scale{kFullSizeBytes},
                                                 impl->merging, [](const Error&) {});
   options.create_if_missing = false;
@@ -246,7 +131,7 @@ Result<std::unique_ptr<Index>> Index::open_to_read(io::FileSystem& files, const 
   if (!opened.ok()) return to_error(opened, "opening the index in " + path);
   std::vector<rocksdb::ColumnFamilyDescriptor> tables;
   std::vector<size_t> places;
-  for (size_t i = 0; i < kTables; ++i) {
+  for (size_t i = 0; i < kFamilies; ++i) {
     if (std::ranges::find(there, kTableNames[i]) == there.end()) continue;
     tables.emplace_back(kTableNames[i],
                         table_options(i, Scale{kFullSizeBytes}, cache.impl_->cache));
@@ -261,65 +146,132 @@ Result<std::unique_ptr<Index>> Index::open_to_read(io::FileSystem& files, const 
   impl->database = take_database(database);
   CHECK(handles.size() == places.size());
   for (size_t i = 0; i < places.size(); ++i) impl->tables[places[i]] = handles[i];
+  impl->last_old_key = last_key_of(*impl->iterator(Table::kData, rocksdb::ReadOptions()));
+  if (impl->table(Table::kPlaces) != nullptr) TRY(impl->replay());
   return std::unique_ptr<Index>(new Index(std::move(impl)));
+}
+
+Result<Index::Found> Index::Impl::look_up(Table which, std::string_view key, Tier tier) const {
+  count_nothing();
+  const rocksdb::ReadOptions options;
+  Found found;
+  if (table(which) == nullptr) return found;
+  rocksdb::Status got;
+  if (overlay) {
+    const std::unique_ptr<rocksdb::Iterator> both = iterator(which, options);
+    both->Seek(key);
+    if (both->status().ok() && (!both->Valid() || both->key() != key)) return found;
+    got = both->status();
+    if (got.ok()) found.value = both->value().ToString();
+  } else if (tier == Tier::kMemory) {
+    const CachedReadsOnly cached;
+    got = database->Get(options, table(which), key, &found.value);
+  } else {
+    got = database->Get(options, table(which), key, &found.value);
+  }
+  if (got.IsNotFound()) return found;
+  found.state = got.ok() ? Found::State::kFound : Found::State::kWouldBlock;
+  if (got.ok() || got.IsBusy()) return found;
+  Error error = to_error(got, "reading the index");
+  // No descriptor for a file of the index: a thread that may block waits for one.
+  if (tier == Tier::kMemory && error.code == Code::kBusy) return found;
+  return error;
+}
+
+// A value may be moved at any time: out of RocksDB once, and out of a segment that is then removed.
+// So what is not where it was is looked up again.
+Result<std::optional<Index::Value>> Index::Impl::find(std::string_view key, Tier tier,
+                                                      bool& blocked) const {
+  Value value;
+  for (bool asked_old = !may_be_old(key);;) {
+    TRY_ASSIGN(Found found, look_up(Table::kPlaces, key, tier));
+    if (found.state == Found::State::kAbsent) {
+      if (std::exchange(asked_old, true)) return std::optional<Value>();
+      TRY_ASSIGN(found, look_up(Table::kData, key, tier));
+      if (found.state == Found::State::kAbsent) continue;
+      value.bytes_ = std::move(found.value);
+      blocked = found.state == Found::State::kWouldBlock;
+      break;
+    }
+    blocked = found.state == Found::State::kWouldBlock;
+    if (blocked) break;
+    TRY_ASSIGN(const Place place, decode_place(found.value));
+    const bool again = std::exchange(value.place_, place) == place;
+    value.index_ = shared_from_this();
+    if (tier == Tier::kMemory) {
+      value.file_ = segments.opened(place.at.segment);
+      blocked = value.file_ == nullptr;
+      break;
+    }
+    auto file = with_descriptor([&] { return segments.open(place.at.segment); });
+    if (file.ok()) {
+      value.file_ = std::move(file).value();
+      break;
+    }
+    if (again || file.error().code != Code::kNotFound) return in_segment(file.error(), place);
+  }
+  return blocked ? std::nullopt : std::optional(std::move(value));
+}
+
+Result<Index::Found> Index::Impl::get_value(std::string_view key, Tier tier) const {
+  bool blocked = false;
+  TRY_ASSIGN(const std::optional<Value> value, find(key, tier, blocked));
+  Found found;
+  if (value) {
+    found.value.resize(value->size());
+    const MutableBytes all = std::as_writable_bytes(std::span(found.value));
+    TRY_ASSIGN(const bool read, value->read(0, all, tier));
+    found.state = Found::State::kFound;
+    blocked = !read;
+  }
+  if (blocked) found.state = Found::State::kWouldBlock;
+  return found;
 }
 
 Result<Index::Found> Index::get(Table table, std::string_view key, Tier tier) const {
   const Use use(*impl_);
   TRY(use.status());
-  count_nothing();
-  rocksdb::ReadOptions options;
-  options.verify_checksums = true;
-  Found found;
-  if (impl_->table(table) == nullptr) return found;
-  rocksdb::Status got;
-  if (tier == Tier::kMemory) {
-    const CachedReadsOnly cached;
-    got = impl_->database->Get(options, impl_->table(table), slice(key), &found.value);
-  } else {
-    got = impl_->database->Get(options, impl_->table(table), slice(key), &found.value);
-  }
-  if (got.IsNotFound()) return found;
-  if (got.IsBusy()) {
-    found.state = Found::State::kWouldBlock;
-    return found;
-  }
-  if (!got.ok()) {
-    Error error = to_error(got, "reading the index");
-    // No descriptor for a file of the index: a thread that may block waits for one.
-    if (tier != Tier::kMemory || error.code != Code::kBusy) return error;
-    found.state = Found::State::kWouldBlock;
-    return found;
-  }
-  found.state = Found::State::kFound;
-  return found;
+  return table == Table::kData ? impl_->get_value(key, tier) : impl_->look_up(table, key, tier);
 }
 
-Cursor Index::cursor(Table table, Keep keep, std::string_view end) const {
-  rocksdb::ReadOptions options;
-  options.verify_checksums = true;
-  options.fill_cache = keep == Keep::kCache;
-  auto impl = std::make_unique<Cursor::Impl>(impl_);
-  if (!impl->use.status().ok()) return Cursor(std::move(impl));
-  if (!end.empty()) {
-    impl->end = end;
-    impl->end_at = impl->end;
-    options.iterate_upper_bound = &impl->end_at;
+Result<std::optional<Index::Value>> Index::find_value(std::string_view key, Tier tier) const {
+  const Use use(*impl_);
+  TRY(use.status());
+  bool blocked = false;
+  TRY_ASSIGN(std::optional<Value> value, impl_->find(key, tier, blocked));
+  if (!value && !blocked) return Error(Code::kCorrupt, "a small blob is missing from the index");
+  return value;
+}
+
+Index::Value::Rest Index::Value::read_from_memory(uint64_t offset, MutableBytes out) const {
+  CHECK(offset <= size() && out.size() <= size() - offset, "the range lies inside the value");
+  if (!file_) {
+    std::ranges::copy(as_bytes(bytes_).subspan(offset, out.size()), out.begin());
+    return {};
   }
-  rocksdb::ColumnFamilyHandle* const family = impl_->table(table);
-  impl->iterator.reset(family == nullptr ? rocksdb::NewEmptyIterator()
-                                         : impl_->database->NewIterator(options, family));
-  return Cursor(std::move(impl));
+  const SegmentPoint at{place_.at.segment, static_cast<uint32_t>(place_.at.offset + offset)};
+  const size_t left = index_->writer ? index_->writer->read_end(at, out) : out.size();
+  return {.file = file_, .offset = at.offset, .out = out.first(left)};
+}
+
+Result<bool> Index::Value::read(uint64_t offset, MutableBytes out, Tier tier) const {
+  const Rest rest = read_from_memory(offset, out);
+  if (rest.out.empty()) return true;
+  std::optional<size_t> got;
+  if (tier == Tier::kMemory) {
+    TRY_ASSIGN(got, file_->read_cached(rest.offset, rest.out));
+  } else {
+    TRY_ASSIGN(got, file_->read_at(rest.offset, rest.out));
+  }
+  if (!got || *got == rest.out.size()) return got.has_value();
+  return Error(Code::kCorrupt,
+               "the segment " + segment_name(place_.at.segment) + " ends too early");
 }
 
 uint64_t Index::estimated_keys(Table table) const {
   const Use use(*impl_);
   if (!use.status().ok()) return 0;
   return impl_->number(impl_->table(table), rocksdb::DB::Properties::kEstimateNumKeys);
-}
-
-Batch Index::batch() const {
-  return Batch(std::unique_ptr<Batch::Impl>(new Batch::Impl{rocksdb::WriteBatch(), impl_->tables}));
 }
 
 Status Index::verify() const {
@@ -353,35 +305,6 @@ Result<std::vector<IndexFile>> Index::files() const {
   }
   std::ranges::sort(found, {}, &IndexFile::number);
   return found;
-}
-
-void Index::seal() {
-  if (!impl_->all_flushed) {
-    Batch nothing = batch();
-    if (!write(nothing, true).ok()) return;
-  }
-  Batch nothing = batch();
-  (void)write(nothing, true);
-}
-
-Status Index::write(Batch& batch, bool synced) {
-  const Use use(*impl_);
-  TRY(use.status());
-  count_nothing();
-  rocksdb::WriteOptions options;
-  options.sync = synced;
-  rocksdb::WriteBatch& writes = batch.impl_->writes;
-  const rocksdb::Status tagged =
-      writes.PutLogData(slice(impl_->all_flushed ? kAllBeforeFlushed : kAllBeforeNotFlushed));
-  CHECK(tagged.ok(), "a batch stays within its bounds");
-  std::optional<SyncFollows> follows;
-  if (synced) follows.emplace();
-  const rocksdb::Status written = impl_->database->Write(options, &writes);
-  impl_->all_flushed = written.ok() && synced;
-  if (!written.ok()) return to_error(written, "writing the index");
-  impl_->records_written += writes.Count();
-  if (writes.HasDelete()) ++impl_->removing_writes;
-  return {};
 }
 
 Status Index::close(Deadline deadline) {

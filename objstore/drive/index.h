@@ -1,13 +1,17 @@
 // Index: the ordered tables of one drive. RocksDB stays behind this file.
 //
+// A write is one record in a segment (segment_format.h), and that is what makes it durable. RocksDB
+// gets it without a log of its own, and a start replays the records that its files lack. Values of
+// kData are not given to RocksDB: they stay in their record, and it keeps their place.
+//
 // Thread rule: reads and cursors from any thread (a cursor by one at a time); writes from one
 // thread at a time, which keeps the order of changes. Every call may block, except get with
 // Tier::kMemory.
 #pragma once
 
 #include <functional>
-#include <initializer_list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,14 +19,18 @@
 #include "common/base/deadline.h"
 #include "common/base/result.h"
 #include "common/io/file_system.h"
+#include "objstore/drive/segment_format.h"
 
 namespace strata::drive {
 
 // kMeta: numbers by name. kRows: rows. kData: small blobs. kBlobs: owned blobs. kDropped: blobs
 // that no row names any more and whose bytes are still there. kLog: recent changes. kGone: what was
 // deleted while the drive is being filled.
-enum class Table { kMeta, kRows, kData, kBlobs, kDropped, kLog, kGone };
+enum class Table { kMeta, kRows, kData, kBlobs, kDropped, kLog, kGone, kPlaces };
 inline constexpr size_t kTables = 7;
+// RocksDB's tables. kPlaces, the places of kData's values, is for usage() and merge() only. To
+// these two kData is what format 1 wrote: values that RocksDB holds.
+inline constexpr size_t kFamilies = 8;
 
 // The table's name in the index, and in docs/internals/drive-format.md.
 [[nodiscard]] std::string_view table_name(Table table) noexcept;
@@ -34,8 +42,8 @@ enum class Tier { kMemory, kDisk };
 // Memory for index blocks that several drives share.
 class IndexCache {
  public:
-  // write_bytes: what the index of each drive may hold of changes that are in its log and not yet
-  // in its tables; 0: as much as is good for speed.
+  // write_bytes: what the index of each drive may hold of changes that are in its segments and not
+  // yet in its tables; 0: as much as is good for speed.
   explicit IndexCache(size_t bytes, size_t write_bytes = 0);
   ~IndexCache();
   IndexCache(const IndexCache&) = delete;
@@ -55,8 +63,11 @@ class Batch {
   Batch& operator=(Batch&&) noexcept;
   // The value is first followed by second.
   void put(Table table, std::string_view key, std::string_view first, std::string_view second = {});
+  // The same for kData without a copy: both stay as they are until the batch has been written.
+  // prefetch: it will be read from this drive, so the page cache is to have it.
+  void lend_value(std::string_view key, Bytes first, Bytes second, bool prefetch);
   void remove(Table table, std::string_view key);
-  // Every key in [from, to).
+  // Every key in [from, to); not of kData.
   void remove_range(Table table, std::string_view from, std::string_view to);
   void clear();
   [[nodiscard]] size_t bytes() const;
@@ -65,7 +76,7 @@ class Batch {
  private:
   friend class Index;
   struct Impl;
-  explicit Batch(std::unique_ptr<Impl> impl);
+  Batch();
   std::unique_ptr<Impl> impl_;
 };
 
@@ -75,13 +86,16 @@ class Cursor {
   ~Cursor();
   Cursor(Cursor&&) noexcept;
   void seek(std::string_view from);
+  // Not in kData.
   void seek_last();
   void next();
   // False at the end and after an error: ask status() which.
   [[nodiscard]] bool valid() const;
   // Views that the next move ends.
   [[nodiscard]] std::string_view key() const;
+  // Empty for a value of kData that cannot be read; read_value() says why.
   [[nodiscard]] std::string_view value() const;
+  [[nodiscard]] Result<std::string_view> read_value() const;
   [[nodiscard]] Status status() const;
   // Deleted keys that it has walked over: each costs about as much as one that is there, until it
   // is merged away.
@@ -117,7 +131,19 @@ struct TableUsage {
   uint64_t deletions = 0;
 };
 
-// A file with values of kData. A removed value counts as live until the table has been merged.
+// A segment, and the values of kData that are in it.
+struct SegmentUsage {
+  uint32_t number = 0;
+  bool complete = true;  // nothing more is written to it
+  uint64_t bytes = 0;
+  uint64_t values = 0;
+  uint64_t value_bytes = 0;
+  std::string first_key{};
+  std::string last_key{};
+};
+
+// A file in which format 1 keeps values of kData. A removed value counts as live until the table
+// has been merged.
 struct ValueFile {
   std::string name;  // in the index's folder
   uint64_t live_bytes = 0;
@@ -126,8 +152,8 @@ struct ValueFile {
 
 class Index {
  public:
-  // kCorrupt with kReasonIndexDamaged when its files are damaged, its log too: then nothing is
-  // changed, and nothing that had been flushed is passed over.
+  // kCorrupt with kReasonIndexDamaged when its files are damaged, its segments too: nothing that
+  // had been flushed is passed over.
   // failed: called from any thread, more than once maybe, when a write in the background failed;
   // nothing more can be written then, whatever the code.
   // reserve: space for when the disk is full; null: the index fails then. All that is handed in
@@ -153,7 +179,12 @@ class Index {
     std::string value;
   };
   [[nodiscard]] Result<Found> get(Table table, std::string_view key, Tier tier) const;
-  // kNoCache: a walk over everything, which must not push out what readers want.
+  // A value of kData, to be read in parts. It stays readable while this lives.
+  class Value;
+  // Absent with Tier::kMemory: a device would have to be asked. kCorrupt: there is no such value.
+  [[nodiscard]] Result<std::optional<Value>> find_value(std::string_view key, Tier tier) const;
+  // kNoCache: a walk over everything, which must not push out what readers want. It reads the
+  // values of kData from the medium.
   enum class Keep { kCache, kNoCache };
   // end: where the walk ends, exclusive, so that it does not look at what lies behind; empty: the
   // end of the table.
@@ -164,8 +195,23 @@ class Index {
   [[nodiscard]] uint64_t estimated_keys(Table table) const;
   // synced: durable when it returns. After a failure nothing more may be written.
   [[nodiscard]] Status write(Batch& batch, bool synced);
+
+  // A synced write in steps, for a writer that must not block; only finish_write may. Whether a
+  // batch of at most so many bytes can be written in this way now.
+  [[nodiscard]] bool can_stage(size_t bytes) const;
+  // What the caller is to write, as by File::write_stable_at; absent: finish_write does it all.
+  struct Staged {
+    io::File* file = nullptr;
+    uint64_t offset = 0;
+    Bytes bytes;
+  };
+  [[nodiscard]] std::optional<Staged> stage(Batch& batch);
+  // True: the batch is durable and visible. False: finish_write has to do the rest.
+  [[nodiscard]] Result<bool> staged_was_written(Batch& batch, const Status& outcome);
+  [[nodiscard]] Status finish_write(Batch& batch);
+
   // The last write of a life that ends in order: damage to any record before it can then be told
-  // from a torn end (log_check.h).
+  // from a torn end (segment_replay.h).
   void seal();
   // Reads every byte of every table file and compares its checksum; long. kCorrupt with
   // kReasonIndexDamaged.
@@ -173,25 +219,37 @@ class Index {
   // The files that verify() reads, by number: for reading them by and by (index_check.h).
   [[nodiscard]] Result<std::vector<IndexFile>> files() const;
 
-  // Counted since it was opened: records written, and writes that removed some. Does not block.
+  // Counted since it was opened. Does not block.
   struct Activity {
-    uint64_t records = 0;
-    uint64_t removals = 0;
+    uint64_t records = 0;   // written
+    uint64_t removals = 0;  // writes that removed some, or began a segment
+    uint64_t values_put = 0;
+    uint64_t values_removed = 0;
+    uint64_t overhead_bytes = 0;  // written to segments, and not values
   };
   [[nodiscard]] Activity activity() const noexcept;
   [[nodiscard]] Result<TableUsage> usage(Table table) const;
   [[nodiscard]] std::vector<ValueFile> value_files() const;
 
-  // The next three free space, and may take long. One thread at a time; reads and writes go on.
+  // By number; walks over the places of all values.
+  [[nodiscard]] Result<std::vector<SegmentUsage>> segments() const;
+
+  // Runs a function while nobody else writes.
+  using AsWriter = std::function<Status(std::function<Status()>)>;
+  // The next ones free space, and may take long. One thread at a time; reads and writes go on.
   // After kNoSpace or kCorrupt the index works as before.
   //
   // Rewrites the table's files with keys from `from` to `to` (empty: to the last), without what was
   // deleted. Value files with no live value go.
   [[nodiscard]] Status merge(Table table, std::string_view from, std::string_view to);
-  // Moves the live values of these files to new ones. A file that cannot be read stays.
-  [[nodiscard]] Status empty_value_files(const std::vector<std::string>& names);
-  // Writes out what is in memory, and removes the logs that held it and the spare ones.
-  [[nodiscard]] Status release_logs();
+  // Moves the file's live values to the newest segment. A file that cannot be read stays.
+  [[nodiscard]] Status empty_value_file(const std::string& name, const AsWriter& as_writer);
+  // The same for a complete segment, which is then removed.
+  [[nodiscard]] Status remove_segment(const SegmentUsage& segment, const AsWriter& as_writer);
+  // Completes the newest segment.
+  [[nodiscard]] Status end_segment(const AsWriter& as_writer);
+  // Writes out what is in memory: the segments before the newest are not replayed any more.
+  [[nodiscard]] Status checkpoint();
   // From any thread, and for good: merges end early, with kClosed.
   void stop_reclaiming();
 
@@ -205,8 +263,32 @@ class Index {
   friend class Batch;
   struct Impl;
   class Use;
+  class Mover;
   explicit Index(std::shared_ptr<Impl> impl);
-  std::shared_ptr<Impl> impl_;  // cursors hold it too
+  [[nodiscard]] Status move_values_of(const SegmentUsage& segment, const AsWriter& as_writer);
+  std::shared_ptr<Impl> impl_;  // cursors and values hold it too
+};
+
+class Index::Value {
+ public:
+  [[nodiscard]] uint64_t size() const noexcept { return file_ ? place_.bytes : bytes_.size(); }
+  // The range lies inside the value. False with Tier::kMemory: a device would have to be asked.
+  [[nodiscard]] Result<bool> read(uint64_t offset, MutableBytes out, Tier tier) const;
+  // For a reader that asks the device by itself: copies the end of the range if that is in memory,
+  // and says where the rest is.
+  struct Rest {
+    std::shared_ptr<io::File> file;
+    uint64_t offset = 0;
+    MutableBytes out;
+  };
+  [[nodiscard]] Rest read_from_memory(uint64_t offset, MutableBytes out) const;
+
+ private:
+  friend class Index;
+  std::shared_ptr<const Impl> index_;
+  std::shared_ptr<io::File> file_;  // null: it is in bytes_
+  Place place_;
+  std::string bytes_;
 };
 
 }  // namespace strata::drive

@@ -72,7 +72,7 @@ void pin_format(rocksdb::DBOptions& options) {
   options.wal_compression = rocksdb::kNoCompression;
   options.recycle_log_file_num = 0;
   options.allow_2pc = false;
-  options.atomic_flush = false;
+  options.atomic_flush = true;  // all tables are replayed from one point
   options.persist_stats_to_disk = false;
   options.write_dbid_to_manifest = false;
   options.track_and_verify_wals_in_manifest = true;

@@ -1,13 +1,16 @@
-// The open index of a drive, for the files that implement Index (index.cc, index_merge.cc).
+// The open index of a drive, for the files that implement Index (index*.cc).
 //
 // Only .cc files of this room include it: RocksDB stays behind the room's wall.
 #pragma once
 
 #include <rocksdb/db.h>
+#include <rocksdb/utilities/write_batch_with_index.h>
+#include <rocksdb/write_batch.h>
 
 #include <array>
 #include <atomic>
 #include <condition_variable>
+#include <deque>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -15,24 +18,54 @@
 
 #include "common/base/log.h"
 #include "objstore/drive/index.h"
-#include "objstore/drive/index_values.h"
 #include "objstore/drive/reserve_file.h"
+#include "objstore/drive/segment_writer.h"
 
 namespace strata::drive {
 
-struct Index::Impl {
+// RocksDB counts some hundred things for each lookup and write, on each thread that does not say
+// that nobody reads them: a twentieth of its time.
+void count_nothing();
+
+struct Batch::Impl {
+  std::string operations;
+  std::vector<std::string_view> values;  // parts of those of kData, in order
+  std::deque<std::string> copies;        // of those that are not lent
+  uint64_t value_bytes = 0;
+  bool prefetch = false;
+  std::optional<SegmentPoint> appended_at;  // while it is being written
+};
+
+struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
+  Impl(io::FileSystem& files, std::string folder, size_t open_max)
+      : path(std::move(folder)), segments(files, path, open_max) {}
+
+  const std::string path;
+  mutable SegmentFiles segments;
+  std::optional<SegmentWriter> writer;  // absent where nothing is written
   std::unique_ptr<rocksdb::Env> env;
-  std::string path;
   ReserveFile* reserve = nullptr;
-  io::FileSystem* files = nullptr;
-  const std::shared_ptr<ValueMover> mover = std::make_shared<ValueMover>();
+  std::function<void(const Error&)> failed;
   std::atomic<bool> reclaim_ends{false};
   std::atomic<bool> merging{false};  // Index::merge is under way
-  std::atomic<uint64_t> records_written{0};
-  std::atomic<uint64_t> removing_writes{0};
+  struct {
+    std::atomic<uint64_t> records{0};
+    std::atomic<uint64_t> removals{0};
+    std::atomic<uint64_t> values_put{0};
+    std::atomic<uint64_t> values_removed{0};
+    std::atomic<uint64_t> overhead_bytes{0};
+  } counted;
   std::unique_ptr<rocksdb::DB> database;
-  std::array<rocksdb::ColumnFamilyHandle*, kTables> tables{};
-  bool all_flushed = true;  // touched by the writer only: the last write was synced
+  // Under its empty key kPlaces has the point in the segments from which a start replays.
+  std::array<rocksdb::ColumnFamilyHandle*, kFamilies> tables{};
+  // The highest key of the values that format 1 wrote; absent if there are none.
+  std::optional<std::string> last_old_key;
+  // Where nothing is written: the records that RocksDB's files lack.
+  std::unique_ptr<rocksdb::WriteBatchWithIndex> overlay;
+  // Touched by the writer only.
+  rocksdb::WriteBatch writes;  // its memory is used again
+  SegmentPoint replay_from;    // as RocksDB was last told
+  uint32_t checkpointed = 0;   // the segment at whose beginning a checkpoint was last begun
   // Reads, writes and cursors under way; whoever comes when it is closing goes again.
   std::atomic<size_t> uses{0};
   std::atomic<bool> closing{false};
@@ -42,6 +75,7 @@ struct Index::Impl {
   ~Impl() { close_files(); }
   void close_files() {
     if (!database) return;
+    overlay.reset();
     for (rocksdb::ColumnFamilyHandle* table : tables) {
       if (table) database->DestroyColumnFamilyHandle(table);
     }
@@ -50,17 +84,43 @@ struct Index::Impl {
       log::warning("drive.index_close", {{"path", path}, {"text", closed.ToString()}});
     }
     database.reset();
-    // With it ends what it writes by itself: the folder may be somebody else's from here on.
     env.reset();
+    // The folder may be somebody else's from here on.
+    if (writer) writer->close();
+    segments.close_all();
   }
   [[nodiscard]] rocksdb::ColumnFamilyHandle* table(Table which) const {
     return tables[static_cast<size_t>(which)];
   }
-  // Adds the file's keys that are not deleted, if all their values can be read. Returns its first
-  // and last key.
-  using KeyRange = std::pair<Id128, Id128>;
-  [[nodiscard]] Result<KeyRange> live_keys(const std::string& value_file,
-                                           std::vector<Id128>& into) const;
+  // For the outcome of a write that no commit waits for.
+  Status reported(Status outcome) const {
+    if (!outcome.ok() && outcome.error().code != Code::kClosed) failed(outcome.error());
+    return outcome;
+  }
+  [[nodiscard]] bool may_be_old(std::string_view key) const {
+    return last_old_key && key <= *last_old_key;
+  }
+
+  // index.cc. What RocksDB holds under the key.
+  [[nodiscard]] Result<Found> look_up(Table which, std::string_view key, Tier tier) const;
+  // Absent if there is no such value, or with `blocked` set.
+  [[nodiscard]] Result<std::optional<Value>> find(std::string_view key, Tier tier,
+                                                  bool& blocked) const;
+  [[nodiscard]] Result<Found> get_value(std::string_view key, Tier tier) const;
+  // index_cursor.cc
+  [[nodiscard]] std::unique_ptr<rocksdb::Iterator> iterator(
+      Table which, const rocksdb::ReadOptions& options) const;
+  // index_write.cc. Gives RocksDB, or the overlay, the records that its files lack.
+  [[nodiscard]] Status replay();
+  [[nodiscard]] Result<std::optional<SegmentPoint>> stored_replay_from(
+      rocksdb::ReadTier tier) const;
+  [[nodiscard]] Status translate(std::string_view operations, SegmentPoint values,
+                                 rocksdb::WriteBatchBase& into);
+  [[nodiscard]] Status append(Batch::Impl& batch);
+  // Makes a batch visible that is in the segment. False, unless may_block: not now.
+  [[nodiscard]] Result<bool> apply(Batch::Impl& batch, bool may_block);
+  [[nodiscard]] Status write(Batch::Impl& batch, bool synced);
+  [[nodiscard]] rocksdb::Status flush_tables(bool wait) const;
   // A property that is a number; 0 if it is not known.
   [[nodiscard]] uint64_t number(rocksdb::ColumnFamilyHandle* of, const std::string& name) const {
     uint64_t value = 0;

@@ -22,7 +22,12 @@ Status merge_outcome(const rocksdb::Status& done) {
 }  // namespace
 
 Index::Activity Index::activity() const noexcept {
-  return {.records = impl_->records_written.load(), .removals = impl_->removing_writes.load()};
+  const auto& counted = impl_->counted;
+  return {.records = counted.records,
+          .removals = counted.removals,
+          .values_put = counted.values_put,
+          .values_removed = counted.values_removed,
+          .overhead_bytes = counted.overhead_bytes};
 }
 
 Result<TableUsage> Index::usage(Table table) const {
@@ -85,64 +90,10 @@ Status Index::merge(Table table, std::string_view from, std::string_view to) {
   return merge_outcome(done);
 }
 
-Result<Index::Impl::KeyRange> Index::Impl::live_keys(const std::string& value_file,
-                                                     std::vector<Id128>& into) const {
-  TRY_ASSIGN(const std::vector<Id128> keys,
-             keys_of_value_file(*files, io::join_path(path, value_file)));
-  rocksdb::ReadOptions options;
-  options.fill_cache = false;
-  std::vector<Id128> live;
-  std::string value;
-  for (const Id128& key : keys) {
-    const rocksdb::Status got = database->Get(options, table(Table::kData), key.key(), &value);
-    if (got.IsNotFound()) continue;
-    TRY(merge_outcome(got));
-    live.push_back(key);
-  }
-  into.insert(into.end(), live.begin(), live.end());
-  return KeyRange{keys.front(), keys.back()};
-}
-
-Status Index::empty_value_files(const std::vector<std::string>& names) {
+Status Index::checkpoint() {
   const Use use(*impl_);
   TRY(use.status());
-  std::vector<Id128> keys;
-  std::vector<std::pair<std::string, Impl::KeyRange>> ranges;
-  for (const std::string& name : names) {
-    if (impl_->reclaim_ends) return merge_outcome(rocksdb::Status::Incomplete());
-    const auto range = impl_->live_keys(name, keys);
-    if (range.ok()) {
-      ranges.emplace_back(name, *range);
-    } else if (range.error().code == Code::kBusy) {
-      return range.error();
-    } else if (range.error().code != Code::kNotFound) {
-      log::warning("drive.reclaim", {{"path", impl_->path}, {"error", range.error().message}});
-    }
-  }
-  impl_->mover->choose(std::move(keys));
-  Status done;
-  while (done.ok() && !ranges.empty()) {
-    const Impl::KeyRange range = ranges.back().second;
-    ranges.pop_back();
-    done = merge(Table::kData, range.first.key(), range.second.key());
-    // A merge rewrites whole table files, so it has mostly emptied the neighbours too.
-    const std::vector<ValueFile> left = value_files();
-    std::erase_if(ranges, [&](const auto& one) {
-      return std::ranges::find(left, one.first, &ValueFile::name) == left.end();
-    });
-  }
-  impl_->mover->choose({});
-  return done;
-}
-
-Status Index::release_logs() {
-  const Use use(*impl_);
-  TRY(use.status());
-  rocksdb::FlushOptions flush;
-  flush.allow_write_stall = true;
-  const std::vector<rocksdb::ColumnFamilyHandle*> all(impl_->tables.begin(), impl_->tables.end());
-  release_spare_logs(*impl_->env);
-  return merge_outcome(impl_->database->Flush(flush, all));
+  return merge_outcome(impl_->flush_tables(true));
 }
 
 void Index::stop_reclaiming() {

@@ -21,31 +21,30 @@ namespace strata::drive {
 namespace {
 
 // What a table gathers in memory before it is written out, on a drive of kFullSizeBytes or more.
-constexpr std::array<size_t, kTables> kWriteBufferBytes = {1 * kMiB, 8 * kMiB, 16 * kMiB, 4 * kMiB,
-                                                           1 * kMiB, 4 * kMiB, 1 * kMiB};
+// When one is full, all are written out.
+constexpr std::array<size_t, kFamilies> kWriteBufferBytes = {
+    1 * kMiB, 12 * kMiB, 2 * kMiB, 4 * kMiB, 4 * kMiB, 6 * kMiB, 1 * kMiB, 4 * kMiB};
 // The least for one.
 constexpr size_t kWriteBufferBytesMin = 64 * kKiB;
 constexpr size_t kArenaBlockBytes = 128 * kKiB;
 // Most rows and small blobs that requests look up are not among the newest changes. A filter of
 // this share of their memory tells so, instead of a search through all of them.
 constexpr double kNewestFilterShare = 0.02;
-constexpr size_t kValueFileBytes = 64 * kMiB;
-// Files that stay open: beyond, a lookup may have to open one, which reads its ends. A value file
+// Files that stay open: beyond, a lookup may have to open one, which reads its ends. A segment
 // holds some thousands of small objects, so this is about ten million of them. A drive takes this
 // share of the files that the process may have open; where these are few, more of them, and never
-// fewer than RocksDB can do with.
+// fewer than RocksDB can do with. RocksDB gets a quarter of them, and the segments the rest.
 constexpr uint64_t kOpenFilesMax = 4096;
 constexpr uint64_t kOpenFilesShare = 32;
 constexpr uint64_t kOpenFilesFew = 256;
 constexpr uint64_t kOpenFilesShareOfFew = 16;
 constexpr uint64_t kOpenFilesMin = 20;
+constexpr uint64_t kOpenTablesDivisor = 4;
+constexpr uint64_t kOpenSegmentsMin = 4;
 constexpr size_t kTableBlockBytes = 8 * kKiB;
 // A lookup of a value wants one key of a block.
 constexpr size_t kValueTableBlockBytes = 4 * kKiB;
 constexpr size_t kMetadataBlockBytes = 4 * kKiB;
-// Small blobs from this size on are kept beside the table, in files of their own, so that merging
-// the table's files does not copy them again and again.
-constexpr size_t kValueBytesMin = 512;
 // The tables' own files: what one merge of them may take meanwhile is a small multiple.
 constexpr size_t kTableFileBytes = 16 * kMiB;
 // A part of a merge takes this share of the disk, a quarter of what is kept free, within bounds.
@@ -86,6 +85,7 @@ class FailureListener final : public rocksdb::EventListener {
     thread_flushes = false;
   }
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* status) override {
+    if (status->IsShutdownInProgress()) return;
     // Nothing is lost: what was to be merged is still there, and RocksDB tries again. A merge that
     // we asked for can be done without, so damage that it meets does not stop the index either.
     const bool harmless = status->IsNoSpace() || (merging_ && status->IsCorruption());
@@ -106,17 +106,6 @@ class FailureListener final : public rocksdb::EventListener {
   std::atomic<bool> told_{false};
 };
 
-// Small blobs lie in files beside their table.
-void keep_values_apart(rocksdb::ColumnFamilyOptions& options, Scale scale,
-                       const std::shared_ptr<rocksdb::Cache>& cache) {
-  options.enable_blob_files = true;
-  options.min_blob_size = kValueBytesMin;
-  options.blob_file_size = scale(kValueFileBytes);
-  options.blob_cache = cache;
-  // A blob is asked for by an id that is there: only the levels above the last are worth a filter.
-  options.optimize_filters_for_hits = true;
-}
-
 // A second one fills while the first is written out, so a drive's tables hold up to twice this.
 size_t write_buffer_bytes(size_t table, Scale scale) {
   const size_t full = scale(kWriteBufferBytes[table]);
@@ -127,14 +116,22 @@ size_t write_buffer_bytes(size_t table, Scale scale) {
   return std::min(full, std::max(part, kWriteBufferBytesMin));
 }
 
-int open_files_max() {
+uint64_t open_files_max() {
   const uint64_t allowed = descriptors_max();
   const uint64_t few = std::min(kOpenFilesFew, allowed / kOpenFilesShareOfFew);
   const uint64_t share = std::max(allowed / kOpenFilesShare, few);
-  return static_cast<int>(std::clamp(share, kOpenFilesMin, kOpenFilesMax));
+  return std::clamp(share, kOpenFilesMin, kOpenFilesMax);
+}
+
+uint64_t open_tables_max() {
+  return std::max(kOpenFilesMin, open_files_max() / kOpenTablesDivisor);
 }
 
 }  // namespace
+
+size_t open_segments_max() {
+  return std::max(kOpenSegmentsMin, open_files_max() - open_tables_max());
+}
 
 uint64_t merge_bytes_max(Scale scale) {
   const uint64_t file = scale(kTableFileBytes);
@@ -151,12 +148,13 @@ rocksdb::ColumnFamilyOptions table_options(size_t table, Scale scale,
   options.target_file_size_base = scale(kTableFileBytes);
   options.max_bytes_for_level_base = 4 * options.target_file_size_base;
   options.max_compaction_bytes = merge_bytes_max(scale);
-  options.periodic_compaction_seconds = 0;  // a compaction filter would turn it on
+  options.periodic_compaction_seconds = 0;
   pin_format(options);
   rocksdb::BlockBasedTableOptions blocks;
   pin_format(blocks);
   blocks.block_cache = cache;
-  const bool values = table == static_cast<size_t>(Table::kData);
+  const bool values =
+      table == static_cast<size_t>(Table::kData) || table == static_cast<size_t>(Table::kPlaces);
   if (values || table == static_cast<size_t>(Table::kRows)) {
     options.memtable_prefix_bloom_size_ratio = kNewestFilterShare;
     options.memtable_whole_key_filtering = true;
@@ -167,7 +165,8 @@ rocksdb::ColumnFamilyOptions table_options(size_t table, Scale scale,
   blocks.metadata_block_size = kMetadataBlockBytes;
   blocks.pin_top_level_index_and_filter = true;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(blocks));
-  if (values) keep_values_apart(options, scale, cache);
+  // A blob is asked for by an id that is there: only the levels above the last are worth a filter.
+  options.optimize_filters_for_hits = values;
   return options;
 }
 
@@ -183,9 +182,11 @@ rocksdb::DBOptions database_options(rocksdb::Env* env, const std::string& path, 
   options.listeners.push_back(std::make_shared<FailureListener>(merging, std::move(failed)));
   options.max_bgerror_resume_count = 0;
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
-  options.max_total_wal_size = scale(kLogBytesMax);
+  // One thread writes at a time, and keys that grow are then inserted without a search.
+  options.allow_concurrent_memtable_write = false;
+  options.avoid_flush_during_shutdown = true;  // the segments have it
   options.max_manifest_file_size = scale(kManifestBytesMax);
-  options.max_open_files = open_files_max();
+  options.max_open_files = static_cast<int>(open_tables_max());
   options.max_file_opening_threads = 1;
   options.max_background_jobs = 2;
   options.max_subcompactions = 1;
@@ -194,7 +195,6 @@ rocksdb::DBOptions database_options(rocksdb::Env* env, const std::string& path, 
   options.skip_stats_update_on_db_open = true;
   options.allow_fallocate = false;
   options.writable_file_max_buffer_size = 256 * kKiB;
-  options.manual_wal_flush = false;
   pin_format(options);
   return options;
 }

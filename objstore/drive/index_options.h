@@ -17,13 +17,19 @@
 
 namespace strata::drive {
 
-inline constexpr std::array<const char*, kTables> kTableNames = {"default", "rows", "data", "blobs",
-                                                                 "dropped", "log",  "gone"};
+inline constexpr std::array<const char*, kFamilies> kTableNames = {
+    "default", "rows", "data", "blobs", "dropped", "log", "gone", "places"};
 
-// All write-ahead logs together, on a drive of kFullSizeBytes or more.
-inline constexpr size_t kLogBytesMax = 64 * kMiB;
+// A full segment, on a drive of kFullSizeBytes or more. Half of a drive's reserve (reserve_file.h)
+// holds its values, so any one can be emptied on a full disk.
+inline constexpr size_t kSegmentBytes = 16 * kMiB;
+// The tables are written out at least once in so many segments, which bounds what a start replays.
+inline constexpr uint32_t kSegmentsPerCheckpoint = 8;
+// So many segments stay open for reading.
+[[nodiscard]] size_t open_segments_max();
 
-// A small drive gets smaller buffers, logs and files, so that they do not fill it by themselves.
+// A small drive gets smaller buffers, segments and files, so that they do not fill it by
+// themselves.
 inline constexpr uint64_t kFullSizeBytes = 4 * kGiB;
 inline constexpr uint64_t kSmallestShare = 64;
 struct Scale {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <utility>
 
 #include "common/base/bytes.h"
 
@@ -35,50 +34,6 @@ Result<std::vector<Id128>> keys_of_value_file(io::FileSystem& files, const std::
     return Error(Code::kCorrupt, "the records of " + path + " cannot be read");
   }
   return keys;
-}
-
-class ValueMover::Filter final : public rocksdb::CompactionFilter {
- public:
-  explicit Filter(ValueMover& mover) : mover_(mover) {}
-  [[nodiscard]] const char* Name() const override { return mover_.Name(); }
-
-  // After kUndetermined RocksDB reads the value and calls FilterV2.
-  Decision FilterBlobByKey(int, const rocksdb::Slice& key, std::string*,
-                           std::string*) const override {
-    const auto id = Id128::from_key({key.data(), key.size()});
-    return id && mover_.take(*id) ? Decision::kUndetermined : Decision::kKeep;
-  }
-  // Values that lie in the table itself come here too, and stay there.
-  Decision FilterV2(int, const rocksdb::Slice&, ValueType, const rocksdb::Slice& value,
-                    std::string* changed, std::string*) const override {
-    changed->assign(value.data(), value.size());
-    return Decision::kChangeValue;
-  }
-
- private:
-  ValueMover& mover_;
-};
-
-void ValueMover::choose(std::vector<Id128> keys) {
-  std::ranges::sort(keys);
-  const std::lock_guard lock(mutex_);
-  keys_ = std::move(keys);
-  taken_.assign(keys_.size(), false);
-}
-
-bool ValueMover::take(const Id128& key) {
-  const std::lock_guard lock(mutex_);
-  const auto found = std::ranges::lower_bound(keys_, key);
-  const auto at = static_cast<size_t>(found - keys_.begin());
-  if (found == keys_.end() || *found != key || taken_[at]) return false;
-  taken_[at] = true;
-  return true;
-}
-
-std::unique_ptr<rocksdb::CompactionFilter> ValueMover::CreateCompactionFilter(
-    const rocksdb::CompactionFilter::Context&) {
-  const std::lock_guard lock(mutex_);
-  return keys_.empty() ? nullptr : std::make_unique<Filter>(*this);
 }
 
 }  // namespace strata::drive

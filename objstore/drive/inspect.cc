@@ -8,7 +8,7 @@
 #include "common/digest/checksum.h"
 #include "objstore/drive/drive.h"
 #include "objstore/drive/identity.h"
-#include "objstore/drive/log_spares.h"
+#include "objstore/drive/small_blob.h"
 
 namespace strata::drive {
 namespace {
@@ -80,7 +80,7 @@ void describe_blob_record(RecordSeed seed, const Id128& id, std::string_view rec
 
 void describe_small(RecordSeed seed, const Id128& id, std::string_view record, Description& out) {
   out.what = "small blob";
-  const uint64_t bytes = record.size() - std::min(record.size(), kSmallHeaderBytes);
+  const uint64_t bytes = small_bytes_of_record(record.size());
   out.add_number("bytes", bytes);
   const auto content =
       decode_small(seed, {.id = id, .size_bytes = bytes, .in_index = true}, record);
@@ -183,6 +183,7 @@ std::optional<std::string_view> index_file_kind(std::string_view name) {
   if (numbered && dot != std::string_view::npos) {
     const std::string_view kind = name.substr(dot);
     if (kind == ".sst") return "a sorted table of the index (RocksDB)";
+    if (kind == ".seg") return "a segment of the index: its changes, and small blobs";
     if (kind == ".log") return "the index's write-ahead log (RocksDB)";
     if (kind == ".blob") return "values kept beside a table of the index (RocksDB)";
     return std::nullopt;
@@ -191,7 +192,7 @@ std::optional<std::string_view> index_file_kind(std::string_view name) {
   if (name == "IDENTITY") return "the index's own id (RocksDB)";
   if (name == "LOCK") return "the index's lock (RocksDB)";
   if (name.starts_with("MANIFEST-")) return "which files make up the index (RocksDB)";
-  if (name.starts_with(kSparePrefix)) return "zeros, kept for a write-ahead log to come";
+  if (name.starts_with("spare-")) return "zeros that an older program kept for a write-ahead log";
   if (name.starts_with("OPTIONS-")) return "the options of the index (RocksDB)";
   return std::nullopt;
 }

@@ -15,6 +15,8 @@ namespace {
 
 constexpr size_t kCacheBytes = 8 * kMiB;
 constexpr int kOpenTries = 5;  // a server may remove files while they are being opened
+// For values that cannot be read: a server has moved them, or they are damaged.
+constexpr int kReopenedMax = 100;
 constexpr size_t kBlobFilesMax = 50'000'000;
 
 std::string index_path(const std::string& path) {
@@ -81,7 +83,7 @@ Result<std::unique_ptr<DriveInspection>> DriveInspection::open(io::FileSystem& f
 }
 
 Status DriveInspection::for_each(Table table, const Each& each) const {
-  Cursor cursor = index_->cursor(table);
+  Cursor cursor = index_->cursor(table, Index::Keep::kNoCache);
   for (cursor.seek(""); cursor.valid(); cursor.next()) {
     if (!each(cursor.key(), cursor.value())) return {};
   }
@@ -94,11 +96,33 @@ void DriveInspection::report(Description description, Totals& totals) const {
   (*totals.bad)(description);
 }
 
+// A server may have removed the value's segment since the index was opened. Absent: the value too.
+std::optional<std::string> DriveInspection::value_now(std::string_view key,
+                                                      std::unique_ptr<Index>& later) {
+  for (bool fresh = false;; fresh = true) {
+    if (later) {
+      auto found = later->get(Table::kData, key, Tier::kDisk);
+      if (found.ok() && found->state == Index::Found::State::kAbsent) return std::nullopt;
+      if (found.ok()) return std::move(found->value);
+    }
+    if (fresh || ++reopened_ > kReopenedMax) return "";
+    auto opened = open_index(files_, path_, cache_);
+    if (opened.ok()) later = std::move(opened).value();
+  }
+}
+
 Status DriveInspection::count_table(Table table, bool verify, Totals& totals) {
   Totals::Count& count = totals.tables[table];
   // Counted from their records; to read them all would be to read half of the drive.
   if (table == Table::kData && !verify) return {};
+  std::unique_ptr<Index> later;
   const Status read = for_each(table, [&](std::string_view key, std::string_view record) {
+    std::optional<std::string> moved;
+    if (table == Table::kData && record.empty()) {
+      moved = value_now(key, later);
+      if (!moved) return true;
+      record = *moved;
+    }
     ++count.records;
     RecordDescription one = describe_record(seed_, table, key, record);
     const bool good = !one.description.damaged();

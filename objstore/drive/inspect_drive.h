@@ -42,6 +42,8 @@ class DriveInspection {
  private:
   DriveInspection(io::FileSystem& files, std::string path);
   struct Totals;
+  [[nodiscard]] std::optional<std::string> value_now(std::string_view key,
+                                                     std::unique_ptr<Index>& later);
   [[nodiscard]] Status count_table(Table table, bool verify, Totals& totals);
   [[nodiscard]] Status look_at_blob_files(bool verify, Totals& totals);
   [[nodiscard]] Status look_at_blob_folder(const std::string& folder, bool verify, Totals& totals);
@@ -56,6 +58,7 @@ class DriveInspection {
   RecordSeed seed_;
   IndexCache cache_;
   std::unique_ptr<Index> index_;
+  int reopened_ = 0;
 };
 
 // The table of that name ("default" is called "meta" too), or nullopt.

@@ -170,7 +170,7 @@ Result<std::optional<TornEnd>> check_logs(io::FileSystem& files, const std::stri
     if (!bad_at && walk.bad_at()) bad_path = path;
     bad_at = walk.bad_at();
   }
-  // Only the newest can be torn: the ones before it were whole when it began (rocksdb_env.cc).
+  // Only the newest can be torn: the ones before it were whole when it began.
   if (bad_at && bad_path == logs.back().second) torn = {.path = bad_path, .offset = *bad_at};
   return torn;
 }

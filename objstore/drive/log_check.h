@@ -1,4 +1,5 @@
-// Whether the write-ahead log of an index was damaged after it had been flushed.
+// Whether the write-ahead log that format 1 has left was damaged after it had been flushed; and the
+// same for the manifest.
 //
 // A crash leaves a log whose end is torn; RocksDB reads up to the first bad record and takes what
 // follows for never written. That is right for a tear, and silent loss when a flushed record has
@@ -21,9 +22,8 @@
 
 namespace strata::drive {
 
-// What Index puts behind every batch, as RocksDB's log data: kept in the log only.
+// What format 1 has behind every batch, as RocksDB's log data: kept in the log only.
 inline constexpr std::string_view kAllBeforeFlushed = "strataF";
-inline constexpr std::string_view kAllBeforeNotFlushed = "strataN";
 
 // The most that is read of one log file; a longer one is not checked beyond.
 inline constexpr uint64_t kCheckedLogBytesMax = uint64_t{1} << 30;

@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "common/base/parse.h"
-#include "objstore/drive/log_writer.h"
 #include "objstore/drive/reserve_file.h"
+#include "objstore/drive/segment_format.h"
 
 namespace strata::drive {
 
@@ -59,7 +59,7 @@ Status cut_zeros(io::FileSystem& files, const std::string& log) {
     }
     end = from;
   }
-  end = round_up(end, LogWriter::kBlockBytes);
+  end = round_up(end, kSegmentBlockBytes);
   if (end >= size) return {};
   TRY(file->truncate(end));
   return file->sync();
@@ -71,6 +71,10 @@ Result<bool> make_room_to_open(io::FileSystem& files, const std::string& index_p
                                ReserveFile& reserve) {
   const auto names = files.list(index_path);
   if (!names.ok()) return false;  // a new index
+  for (const std::string& name : *names) {
+    // Zeros that a program of format 1 kept for its next logs.
+    if (name.starts_with("spare-")) TRY(files.remove_file(io::join_path(index_path, name)));
+  }
   TRY_ASSIGN(const Logs logs, look_at_logs(files, index_path, *names));
   TRY_ASSIGN(const io::Space space, files.space(index_path));
   const uint64_t room = space.available_bytes + reserve.bytes_left();

@@ -1,7 +1,7 @@
 // Room to open an index on a full disk.
 //
 // An opening writes a new manifest and begins a log. Where there is next to no space left, the
-// index has some itself: files that only save time, and the end of the newest log, which is zeros.
+// index has some itself: files that only save time, and the zeros at the end of a log of format 1.
 #pragma once
 
 #include <string>

@@ -65,8 +65,9 @@ Status Reclaimer::start() {
 }
 
 void Reclaimer::report(const Status& done) const {
-  if (done.ok() || done.error().code == Code::kClosed || done.error().code == Code::kNoSpace)
-    return;
+  if (done.ok()) return;
+  const Code code = done.error().code;
+  if (code == Code::kClosed || code == Code::kNoSpace || code == Code::kBusy) return;
   wiring_.failed(done.error());
 }
 

@@ -133,27 +133,8 @@ Result<RowRecord> decode_row(RecordSeed seed, std::string_view key, std::string_
   return row;
 }
 
-std::string encode_small_header(RecordSeed seed, const Id128& id, uint64_t size_bytes,
-                                uint64_t digest) {
-  std::string header;
-  append_u64(header, checksum_of(seed, Kind::kSmall, id.key(), in_a_row(size_bytes, digest)));
-  return header;
-}
-
-Result<ByteVector> decode_small(RecordSeed seed, const BlobName& blob, std::string_view record) {
-  if (record.size() != kSmallHeaderBytes + blob.size_bytes) {
-    return corrupt("small blob", fmt::format("{} bytes stored, {} expected", record.size(),
-                                             kSmallHeaderBytes + blob.size_bytes));
-  }
-  const Bytes bytes = as_bytes(record.substr(kSmallHeaderBytes));
-  const uint64_t stored = load_little<uint64_t>(as_bytes(record).data());
-  const uint64_t computed = checksum_of(seed, Kind::kSmall, blob.id.key(),
-                                        in_a_row(blob.size_bytes, digest::xxh3(bytes)));
-  if (stored != computed) {
-    return corrupt("small blob",
-                   fmt::format("checksum {:016x} stored, {:016x} computed", stored, computed));
-  }
-  return ByteVector(bytes.begin(), bytes.end());
+uint64_t small_checksum(RecordSeed seed, const Id128& id, uint64_t size_bytes, uint64_t digest) {
+  return checksum_of(seed, Kind::kSmall, id.key(), in_a_row(size_bytes, digest));
 }
 
 std::string encode_blob(RecordSeed seed, const Id128& id, const BlobRecord& blob) {

@@ -38,12 +38,9 @@ inline constexpr size_t kRowHeaderBytes = 24;
 [[nodiscard]] Result<RowRecord> decode_row(RecordSeed seed, std::string_view key,
                                            std::string_view record);
 
-// A small blob's record: eight bytes of checksum, then the blob.
-inline constexpr size_t kSmallHeaderBytes = 8;
-[[nodiscard]] std::string encode_small_header(RecordSeed seed, const Id128& id, uint64_t size_bytes,
-                                              uint64_t digest);
-[[nodiscard]] Result<ByteVector> decode_small(RecordSeed seed, const BlobName& blob,
-                                              std::string_view record);
+// Of a small blob that has one checksum (small_blob.h). digest: xxh3 of its bytes.
+[[nodiscard]] uint64_t small_checksum(RecordSeed seed, const Id128& id, uint64_t size_bytes,
+                                      uint64_t digest);
 
 // What the index knows of an owned blob.
 struct BlobRecord {

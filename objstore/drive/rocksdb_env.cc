@@ -2,16 +2,13 @@
 
 #include <rocksdb/file_system.h>
 
-#include <chrono>
-#include <mutex>
+#include <atomic>
 #include <thread>
 
-#include "common/base/deadline.h"
 #include "common/base/thread.h"
 #include "objstore/drive/index.h"
-#include "objstore/drive/log_spares.h"
-#include "objstore/drive/log_writer.h"
 #include "objstore/drive/reserve_file.h"
+#include "objstore/drive/rocksdb_no_rest.h"
 #include "objstore/drive/rocksdb_options_file.h"
 
 namespace strata::drive {
@@ -28,17 +25,9 @@ Bytes bytes_of(const Slice& slice) {
   return as_bytes(std::string_view(slice.data(), slice.size()));
 }
 
-bool names_log(const std::string& path) {
-  return path.ends_with(".log");
-}
 bool names_manifest(const std::string& path) {
   return path.find("/MANIFEST-") != std::string::npos;
 }
-
-// How long an open waits for a descriptor: RocksDB takes no second try, and a file that it cannot
-// write in the background is the end of the index.
-constexpr Duration kDescriptorWait = std::chrono::seconds(10);
-constexpr Duration kDescriptorLookEvery = std::chrono::milliseconds(10);
 
 class SequentialFile final : public rocksdb::FSSequentialFile {
  public:
@@ -87,20 +76,23 @@ class RandomFile final : public rocksdb::FSRandomAccessFile {
   std::unique_ptr<io::File> file_;
 };
 
-enum class Flushing { kWhenAsked, kEachRecord };
-
-// Flushing::kEachRecord is for the manifest. RocksDB writes some of its records together and
-// flushes them together; a torn write of two may leave the second one only, which looks like damage
-// (check_manifest). Behind each record it calls Flush.
+// before_record: only of the manifest, whose records are flushed one by one. RocksDB writes some of
+// them together and flushes them together; a torn write of two may leave the second one only, which
+// looks like damage (check_manifest). Behind each record it calls Flush.
 //
 // reserve: for when the disk is full; null: a write then fails.
 class WritableFile final : public rocksdb::FSWritableFile {
  public:
-  WritableFile(std::unique_ptr<io::File> file, uint64_t size, Flushing flushing,
+  WritableFile(std::unique_ptr<io::File> file, uint64_t size, std::function<Status()> before_record,
                ReserveFile* reserve)
-      : file_(std::move(file)), size_(size), flushing_(flushing), reserve_(reserve) {}
+      : file_(std::move(file)),
+        size_(size),
+        before_record_(std::move(before_record)),
+        reserve_(reserve) {}
   using rocksdb::FSWritableFile::Append;
   IOStatus Append(const Slice& data, const IOOptions&, IODebugContext*) override {
+    const Status ready = before_record_ ? before_record_() : Status();
+    if (!ready.ok()) return to_io_status(ready);
     flushed_ = false;
     const auto write = [&] { return file_->write_at(size_, bytes_of(data)); };
     const Status written =
@@ -119,10 +111,10 @@ class WritableFile final : public rocksdb::FSWritableFile {
     return IOStatus::OK();
   }
   IOStatus Flush(const IOOptions& options, IODebugContext* debug) override {
-    return flushing_ == Flushing::kEachRecord ? Sync(options, debug) : IOStatus::OK();
+    return before_record_ ? Sync(options, debug) : IOStatus::OK();
   }
   IOStatus Sync(const IOOptions&, IODebugContext*) override {
-    if (flushing_ == Flushing::kEachRecord && flushed_) return IOStatus::OK();
+    if (before_record_ && flushed_) return IOStatus::OK();
     const Status flushed = file_->sync_data();
     flushed_ = flushed.ok();
     return to_io_status(flushed);
@@ -145,31 +137,9 @@ class WritableFile final : public rocksdb::FSWritableFile {
 
   std::unique_ptr<io::File> file_;
   uint64_t size_;
-  const Flushing flushing_;
+  const std::function<Status()> before_record_;  // or null
   ReserveFile* const reserve_;
   bool flushed_ = false;
-};
-
-class LogFile final : public rocksdb::FSWritableFile {
- public:
-  explicit LogFile(std::shared_ptr<LogWriter> log) : log_(std::move(log)) {}
-  using rocksdb::FSWritableFile::Append;
-  IOStatus Append(const Slice& data, const IOOptions&, IODebugContext*) override {
-    return to_io_status(log_->append(bytes_of(data)));
-  }
-  IOStatus Close(const IOOptions&, IODebugContext*) override {
-    return to_io_status(log_->hand_over());
-  }
-  IOStatus Flush(const IOOptions&, IODebugContext*) override {
-    return to_io_status(log_->hand_over());
-  }
-  IOStatus Sync(const IOOptions&, IODebugContext*) override { return to_io_status(log_->sync()); }
-  IOStatus Fsync(const IOOptions&, IODebugContext*) override { return to_io_status(log_->sync()); }
-  [[nodiscard]] bool IsSyncThreadSafe() const override { return true; }
-  uint64_t GetFileSize(const IOOptions&, IODebugContext*) override { return log_->size(); }
-
- private:
-  const std::shared_ptr<LogWriter> log_;
 };
 
 class RandomRWFile final : public rocksdb::FSRandomRWFile {
@@ -218,16 +188,19 @@ class HeldLock final : public rocksdb::FileLock {
   std::unique_ptr<io::FileLock> lock_;
 };
 
+std::atomic<int> open_indexes{0};
+
 class SeamFileSystem final : public rocksdb::FileSystem {
  public:
-  SeamFileSystem(io::FileSystem& files, std::unique_ptr<LogSpares> spares, ReserveFile* reserve)
-      : files_(files), spares_(std::move(spares)), reserve_(reserve) {}
-  [[nodiscard]] const char* Name() const override { return "strata"; }
-  void release_spares() {
-    spares_->release();
-    const std::lock_guard lock(log_mutex_);
-    if (log_) log_->trim();
+  SeamFileSystem(io::FileSystem& files, ReserveFile* reserve,
+                 std::function<Status()> before_manifest)
+      : files_(files), reserve_(reserve), before_manifest_(std::move(before_manifest)) {
+    ++open_indexes;
   }
+  ~SeamFileSystem() override { --open_indexes; }
+  SeamFileSystem(const SeamFileSystem&) = delete;
+  SeamFileSystem& operator=(const SeamFileSystem&) = delete;
+  [[nodiscard]] const char* Name() const override { return "strata"; }
 
   IOStatus NewSequentialFile(const std::string& path, const FileOptions&,
                              std::unique_ptr<rocksdb::FSSequentialFile>* result,
@@ -247,7 +220,6 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   IOStatus NewWritableFile(const std::string& path, const FileOptions&,
                            std::unique_ptr<rocksdb::FSWritableFile>* result,
                            IODebugContext*) override {
-    if (names_log(path)) return open_log(path, result);
     return open_writable(path, io::OpenOptions{.write = true, .create = true, .truncate = true},
                          result);
   }
@@ -274,9 +246,6 @@ class SeamFileSystem final : public rocksdb::FileSystem {
     return IOStatus::OK();
   }
   IOStatus DeleteFile(const std::string& path, const IOOptions&, IODebugContext*) override {
-    // A full disk needs the space more.
-    const bool keep = spares_ && (reserve_ == nullptr || reserve_->is_whole());
-    if (keep && names_log(path) && spares_->give(path)) return IOStatus::OK();
     const Status removed = files_.remove_file(path);
     if (reserve_ != nullptr) reserve_->refill();
     return to_io_status(removed);
@@ -360,16 +329,12 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   }
 
  private:
-  // Waits for descriptors, where the thread may block.
+  // Waits for a descriptor where the thread may block: RocksDB takes no second try, and a file that
+  // it cannot write in the background is the end of the index.
   Result<std::unique_ptr<io::File>> open_patiently(const std::string& path,
                                                    io::OpenOptions options) {
-    const Deadline end = Deadline::after(kDescriptorWait);
-    for (;;) {
-      auto file = files_.open(path, options);
-      if (file.ok() || file.error().code != Code::kBusy || cached_reads_only) return file;
-      if (end.passed(std::chrono::steady_clock::now())) return file;
-      std::this_thread::sleep_for(kDescriptorLookEvery);
-    }
+    const auto open = [&] { return files_.open(path, options); };
+    return cached_reads_only ? open() : with_descriptor(open);
   }
   template <typename Wrapper, typename Base>
   IOStatus open_as(const std::string& path, io::OpenOptions options,
@@ -383,7 +348,7 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   template <typename Change>
   Status with_room(Change change) {
     if (reserve_ == nullptr) return change();
-    return reserve_->with_room(ReserveFile::Use::kTable, LogWriter::kBlockBytes, change);
+    return reserve_->with_room(ReserveFile::Use::kTable, kSegmentBlockBytes, change);
   }
   Status make_file(const std::string& path, io::OpenOptions options,
                    std::unique_ptr<io::File>& file) {
@@ -400,38 +365,13 @@ class SeamFileSystem final : public rocksdb::FileSystem {
     const auto size = file->size();
     if (!size.ok()) return to_io_status(size.error());
     *result = std::make_unique<WritableFile>(
-        std::move(file), *size, names_manifest(path) ? Flushing::kEachRecord : Flushing::kWhenAsked,
-        reserve_);
+        std::move(file), *size, names_manifest(path) ? before_manifest_ : nullptr, reserve_);
     return IOStatus::OK();
-  }
-  // A log never takes the place of a file: its name is new.
-  IOStatus open_log(const std::string& path, std::unique_ptr<rocksdb::FSWritableFile>* result) {
-    const std::lock_guard lock(log_mutex_);
-    const Status flushed = flush_last_log(path);
-    if (!flushed.ok()) return to_io_status(flushed);
-    const bool spare = spares_ && spares_->take(path);
-    std::unique_ptr<io::File> file;
-    const Status opened = make_file(
-        path, {.write = true, .create = !spare, .truncate = !spare, .direct = true}, file);
-    if (!opened.ok()) return to_io_status(opened);
-    log_ = std::make_shared<LogWriter>(std::move(file), reserve_);
-    *result = std::make_unique<LogFile>(log_);
-    return IOStatus::OK();
-  }
-  // RocksDB begins a log without having flushed the end of the one before. A power cut that takes
-  // that end, and leaves what came later, would leave a gap that nobody sees: so no log begins
-  // before the last one is whole.
-  Status flush_last_log(const std::string& path) {
-    if (!log_ || log_->flushed()) return {};
-    TRY(log_->sync());
-    return files_.sync_directory(io::parent_path(path));
   }
 
   io::FileSystem& files_;
-  const std::unique_ptr<LogSpares> spares_;  // null where nothing is written
-  ReserveFile* const reserve_;               // or null
-  std::mutex log_mutex_;
-  std::shared_ptr<LogWriter> log_;  // the newest; guarded by log_mutex_
+  ReserveFile* const reserve_;  // or null
+  const std::function<Status()> before_manifest_;
 };
 
 }  // namespace
@@ -443,8 +383,10 @@ Result<rocksdb::Status> with_threads(std::unique_ptr<rocksdb::Env>& env,
   TRY_ASSIGN(std::thread trial, start_thread("an index", [] {}));
   trial.join();
   try {
-    env->IncBackgroundThreadsIfNeeded(1, rocksdb::Env::Priority::LOW);
-    env->IncBackgroundThreadsIfNeeded(1, rocksdb::Env::Priority::HIGH);
+    // One of each for every index, which runs no more at a time: a drive whose disk hangs or is
+    // full keeps its own waiting, and no other's.
+    env->IncBackgroundThreadsIfNeeded(open_indexes, rocksdb::Env::Priority::LOW);
+    env->IncBackgroundThreadsIfNeeded(open_indexes, rocksdb::Env::Priority::HIGH);
     return open();
   } catch (const std::system_error& refusal) {
     [[maybe_unused]] const rocksdb::Env* const used_yet = env.release();
@@ -459,22 +401,11 @@ CachedReadsOnly::~CachedReadsOnly() {
   cached_reads_only = false;
 }
 
-std::unique_ptr<rocksdb::Env> make_rocksdb_env(io::FileSystem& files, const std::string& path,
-                                               uint64_t spare_bytes_max, ReserveFile* reserve,
-                                               std::function<void(const std::string&)> failed) {
-  auto spares = std::make_unique<LogSpares>(files, path, spare_bytes_max, std::move(failed));
-  spares->release();  // the logs of the last run are not kept: this one may stay idle
-  return rocksdb::NewCompositeEnv(std::make_shared<WithoutOptionsFile>(
-      std::make_shared<SeamFileSystem>(files, std::move(spares), reserve), reserve));
-}
-
-std::unique_ptr<rocksdb::Env> make_rocksdb_env(io::FileSystem& files) {
-  return rocksdb::NewCompositeEnv(std::make_shared<SeamFileSystem>(files, nullptr, nullptr));
-}
-
-void release_spare_logs(rocksdb::Env& env) {
-  rocksdb::FileSystem* const seam = static_cast<WithoutOptionsFile&>(*env.GetFileSystem()).target();
-  static_cast<SeamFileSystem*>(seam)->release_spares();
+std::unique_ptr<rocksdb::Env> make_rocksdb_env(io::FileSystem& files, ReserveFile* reserve,
+                                               std::function<Status()> before_manifest) {
+  auto env = rocksdb::NewCompositeEnv(std::make_shared<WithoutOptionsFile>(
+      std::make_shared<SeamFileSystem>(files, reserve, std::move(before_manifest)), reserve));
+  return std::make_unique<WithoutRestAfterFailure>(std::move(env));
 }
 
 }  // namespace strata::drive

@@ -6,11 +6,14 @@
 #include <rocksdb/env.h>
 #include <rocksdb/io_status.h>
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <thread>
 
+#include "common/base/deadline.h"
 #include "common/base/result.h"
 #include "common/io/file_system.h"
 
@@ -18,17 +21,23 @@ namespace strata::drive {
 
 class ReserveFile;
 
-// An Env for the index in the folder `path`, whose files live on `files`, which outlives it;
-// threads and time are RocksDB's own. Logs that have ended are kept for new ones, spare_bytes_max
-// of them in all. reserve: space for when the disk is full, or null; outlives the Env. failed: as
-// LogSpares has it (log_spares.h).
+// An Env for an index whose files live on `files`, which outlives it; threads and time are
+// RocksDB's own. reserve: space for when the disk is full, or null; outlives the Env.
+// before_manifest: called before each write to the manifest, which fails if this does.
 [[nodiscard]] std::unique_ptr<rocksdb::Env> make_rocksdb_env(
-    io::FileSystem& files, const std::string& path, uint64_t spare_bytes_max, ReserveFile* reserve,
-    std::function<void(const std::string&)> failed);
-// The same for one that only reads.
-[[nodiscard]] std::unique_ptr<rocksdb::Env> make_rocksdb_env(io::FileSystem& files);
-// LogSpares::release, and LogWriter::trim of the newest log; for an Env that writes.
-void release_spare_logs(rocksdb::Env& env);
+    io::FileSystem& files, ReserveFile* reserve, std::function<Status()> before_manifest);
+
+// Calls open() again while it ends with kBusy, for some seconds: there may be a descriptor by then.
+template <typename Open>
+[[nodiscard]] auto with_descriptor(Open open) {
+  const Deadline end = Deadline::after(std::chrono::seconds(10));
+  for (;;) {
+    auto file = open();
+    if (file.ok() || file.error().code != Code::kBusy) return file;
+    if (end.passed(std::chrono::steady_clock::now())) return file;
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  }
+}
 
 // What RocksDB understands of our errors, and the way back: kNoSpace and kBusy come through it.
 // Damage, and a file that another one names and that is not there, is kCorrupt with

@@ -1,5 +1,8 @@
 #include "objstore/replica/blob_source.h"
 
+#include <algorithm>
+
+#include "common/async/file_io.h"
 #include "common/async/take_memory.h"
 #include "objstore/replica/ask_in_turn.h"
 #include "objstore/replica/file_source.h"
@@ -11,49 +14,112 @@ namespace {
 using async::ByteSource;
 using async::Task;
 
-class OwnedSource final : public ByteSource {
+// A blob that lives in the index, a piece at a time: from the first drive if it has the piece in
+// memory; else with one read on the loop's ring; else from threads of the pool.
+class SmallSource final : public ByteSource {
  public:
-  OwnedSource(MemoryLease memory, ByteVector bytes, uint64_t offset, uint64_t length)
-      : memory_(std::move(memory)),
-        bytes_(std::move(bytes)),
-        left_(Bytes(bytes_).subspan(offset, length)) {}
-  Task<Result<Bytes>> next() override { co_return std::exchange(left_, Bytes()); }
-  [[nodiscard]] bool ended() const noexcept override { return left_.empty(); }
+  SmallSource(Core& core, uint64_t placement, const drive::BlobName& blob, uint64_t offset,
+              uint64_t length)
+      : core_(core), placement_(placement), blob_(blob), position_(offset), end_(offset + length) {}
+
+  Task<Status> fill() {
+    const bool tight = core_.memory_is_tight();
+    const uint64_t left = (end_ - 1) / drive::kBlockBytes - position_ / drive::kBlockBytes + 1;
+    // As many as stay in the processor's cache from the copy through the check to the socket.
+    const uint64_t blocks = std::min(left, tight ? 1 : RunBuffers::kFewBytes / drive::kBlockBytes);
+    read_ = std::make_shared<drive::SmallRead>(blob_, position_, blocks);
+    if (read_->bytes() >= MemoryAccount::kCountedBytesMin) CO_TRY(co_await make_room());
+    std::vector<BadCopy> bad;
+    std::vector<size_t> drives = core_.in_service(placement_);
+    bool done = false;
+    while (!drives.empty()) {
+      const drive::Drive& drive = core_.drive(drives.front());
+      Result<bool> read = drive.read_small(*read_, drive::Tier::kMemory,
+                                           buffer_ ? buffer_.bytes() : MutableBytes());
+      if (read.ok() && !*read) read = co_await read_on_ring(drives);
+      done = read.ok() && *read;
+      if (read.ok()) break;
+      bad.push_back(BadCopy{drives.front(), read.error()});
+      drives.erase(drives.begin());
+    }
+    if (!done) CO_TRY(co_await ask_drives(std::move(drives), blocks, bad));
+    if (!bad.empty()) heal_blob(core_, bad, placement_, blob_);
+    const Bytes data = read_->data().subspan(position_ - read_->offset());
+    piece_ = data.first(std::min<uint64_t>(data.size(), end_ - position_));
+    position_ += piece_.size();
+    co_return Status();
+  }
+
+  Task<Result<Bytes>> next() override {
+    if (piece_.empty() && position_ < end_) CO_TRY(co_await fill());
+    co_return std::exchange(piece_, Bytes());
+  }
+  [[nodiscard]] bool ended() const noexcept override { return piece_.empty() && position_ == end_; }
 
  private:
-  MemoryLease memory_;
-  ByteVector bytes_;
-  Bytes left_;
-};
+  // What is held is given back first: nobody waits for more while holding some.
+  Task<Status> make_room() {
+    const bool blocks = blob_.size_bytes > drive::kWholeBlobBytesMax;
+    const uint64_t bytes = blocks ? RunBuffers::size_for(read_->bytes()) : read_->bytes();
+    if (buffer_ && buffer_.bytes().size() == bytes) co_return Status();
+    buffer_ = BufferPool::Buffer();
+    memory_.shrink_to(0);
+    CO_TRY_ASSIGN(memory_, co_await async::take_memory(core_.memory, bytes));
+    if (blocks) buffer_ = core_.buffers.take(bytes);
+    co_return Status();
+  }
 
-// The small blob: at once if the first drive has it in memory, else from pool threads.
-Task<Result<ByteVector>> read_small_anywhere(Core& core, uint64_t placement, drive::BlobName blob) {
-  std::vector<BadCopy> bad;
-  std::vector<size_t> drives = core.in_service(placement);
-  while (!drives.empty()) {
-    auto quick = core.drive(drives.front()).get_small(blob, drive::Tier::kMemory);
-    if (quick.ok() && quick->would_block) break;
-    if (quick.ok()) {
-      if (!bad.empty()) heal_blob(core, bad, placement, blob);
-      co_return std::move(quick->bytes);
+  // False: it is left to the threads. A drive that keeps it waiting is then asked last.
+  Task<Result<bool>> read_on_ring(std::vector<size_t>& drives) {
+    const drive::Index::Value::Rest rest = read_->lacking();
+    if (!rest.file || rest.file->descriptor() < 0) co_return false;
+    const Deadline late = Deadline::after(core_.suspects.read_wait_max());
+    const std::shared_ptr<const void> keeper = read_;
+    const std::optional<size_t> got =
+        co_await async::try_read_file_at(*rest.file, rest.offset, rest.out, late, keeper);
+    if (got == rest.out.size()) {
+      CO_TRY(read_->check(core_.seed()));
+      co_return true;
     }
-    bad.push_back(BadCopy{drives.front(), quick.error()});
-    drives.erase(drives.begin());
+    if (late.passed(std::chrono::steady_clock::now())) {
+      detail::note_waiting(core_, {drives.front()});
+      std::ranges::rotate(drives, drives.begin() + 1);
+      if (drives.size() > 1) ++core_.suspects.hedged_reads;
+    }
+    co_return false;
   }
-  std::function<Result<ByteVector>(size_t)> ask = [&core,
-                                                   blob](size_t member) -> Result<ByteVector> {
-    TRY_ASSIGN(auto found, core.drive(member).get_small(blob, drive::Tier::kDisk));
-    return std::move(found.bytes);
-  };
-  auto asked = co_await ask_in_turn<ByteVector>(core, std::move(drives), std::move(ask));
-  asked.bad.insert(asked.bad.begin(), bad.begin(), bad.end());
-  if (asked.value) {
-    if (!asked.bad.empty()) heal_blob(core, asked.bad, placement, blob);
-    co_return std::move(*asked.value);
+
+  // Each reads into memory of its own: one that is slow may outlive this.
+  Task<Status> ask_drives(std::vector<size_t> drives, uint64_t blocks, std::vector<BadCopy>& bad) {
+    using Read = std::shared_ptr<drive::SmallRead>;
+    buffer_ = BufferPool::Buffer();
+    std::function<Result<Read>(size_t)> ask = [&core = core_, blob = blob_, at = position_,
+                                               blocks](size_t member) -> Result<Read> {
+      auto read = std::make_shared<drive::SmallRead>(blob, at, blocks);
+      TRY(core.drive(member).read_small(*read, drive::Tier::kDisk));
+      return read;
+    };
+    auto asked = co_await ask_in_turn<Read>(core_, std::move(drives), std::move(ask));
+    bad.insert(bad.end(), asked.bad.begin(), asked.bad.end());
+    if (asked.value) {
+      read_ = std::move(*asked.value);
+      co_return Status();
+    }
+    report_bad(core_, bad, "blob", blob_.id.to_hex());
+    asked.bad = bad;
+    co_return nobody_has_it(core_, asked, placement_, "no drive has a good copy of the data");
   }
-  report_bad(core, asked.bad, "blob", blob.id.to_hex());
-  co_return nobody_has_it(core, asked, placement, "no drive has a good copy of the data");
-}
+
+  Core& core_;
+  const uint64_t placement_;
+  const drive::BlobName blob_;
+  uint64_t position_;
+  const uint64_t end_;
+  MemoryLease memory_;
+  BufferPool::Buffer buffer_;               // for a blob of several blocks
+  std::shared_ptr<drive::SmallRead> read_;  // of piece_
+  Bytes piece_;
+};
 
 }  // namespace
 
@@ -65,17 +131,9 @@ Task<Result<std::unique_ptr<ByteSource>>> open_blob_source(Core& core, uint64_t 
   }
   std::unique_ptr<ByteSource> source;
   if (blob.in_index || length == 0) {
-    MemoryLease memory;
-    ByteVector bytes;
-    if (length > 0) {
-      if (blob.size_bytes >= MemoryAccount::kCountedBytesMin) {
-        CO_TRY_ASSIGN(memory, co_await async::take_memory(core.memory, blob.size_bytes));
-      }
-      CO_TRY_ASSIGN(bytes, co_await read_small_anywhere(core, placement, blob));
-    } else {
-      offset = 0;
-    }
-    source = std::make_unique<OwnedSource>(std::move(memory), std::move(bytes), offset, length);
+    auto small = std::make_unique<SmallSource>(core, placement, blob, offset, length);
+    if (length > 0) CO_TRY(co_await small->fill());
+    source = std::move(small);
   } else {
     CO_TRY_ASSIGN(source, co_await open_file_source(core, placement, blob, offset, length));
   }

@@ -32,6 +32,7 @@ Core::Core(Members opened, const Recovered& recovered, Ground ground)
       durability(ground.durability),
       ledger(std::move(ground.ledger)),
       reserve_file_bytes_max(ground.reserve_file_bytes_max),
+      small_blob_bytes_max(ground.small_blob_bytes_max),
       record_seed(drive::RecordSeed::of_cluster(opened.cluster)),
       left_out(std::move(opened.left_out)),
       pool(ground.pool),
@@ -155,6 +156,7 @@ Core::~Core() {
 void Core::add_seat(Seat seat) {
   const size_t number = seat_count_.load();
   CHECK(number < kSeatsMax, "who adds a seat looks whether there is room");
+  if (seat.drive) seat.drive->committer().use_loop(drive_loop(), pool);
   seats_[number] = std::make_unique<Seat>(std::move(seat));
   seat_count_.store(number + 1);
 }

@@ -62,6 +62,7 @@ struct Core {
     drive::Durability durability;
     std::shared_ptr<io::SpaceLedger> ledger;
     uint64_t reserve_file_bytes_max;
+    uint64_t small_blob_bytes_max;
     MemoryAccount* memory;  // or null
   };
   Core(Members opened, const Recovered& recovered, Ground ground);
@@ -70,7 +71,7 @@ struct Core {
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
 
-  // The loop on which blob files are written; it is always running.
+  // The loop on which blob files and small commits are written; it is always running.
   [[nodiscard]] async::EventLoop& drive_loop() const { return drive_thread->loop(); }
 
   // Seats: from any thread. A number from in_service() or a view's place that was in service once
@@ -120,6 +121,7 @@ struct Core {
   const drive::Durability durability;
   const std::shared_ptr<io::SpaceLedger> ledger;
   const uint64_t reserve_file_bytes_max;
+  const uint64_t small_blob_bytes_max;
   const drive::RecordSeed record_seed;
   const std::vector<LeftOut> left_out;
   async::BlockingPool& pool;

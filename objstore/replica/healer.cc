@@ -106,13 +106,10 @@ void heal_small_now(Core& core, size_t member, uint64_t placement, const drive::
   std::string bad = raw_of(core.drive(member), Table::kData, blob.id.key());
   for (const size_t source : core.in_service(placement)) {
     if (source == member) continue;
-    const auto good = core.drive(source).get_small(blob, Tier::kDisk);
-    if (!good.ok() || good->would_block) continue;
-    std::string record = drive::encode_small_header(core.seed(), blob.id, blob.size_bytes,
-                                                    digest::xxh3(good->bytes)) +
-                         to_string(Bytes(good->bytes));
+    auto record = core.drive(source).small_record(blob);
+    if (!record.ok()) continue;
     replace_record(core, member, Table::kData, std::string(blob.id.key()), std::move(bad),
-                   std::move(record), std::move(claim), "blob");
+                   std::move(record).value(), std::move(claim), "blob");
     return;
   }
 }

@@ -48,6 +48,8 @@ struct ReplicaSetOptions {
   std::shared_ptr<io::SpaceLedger> ledger{};
   // The most that each drive holds for its index (reserve_file.h).
   uint64_t reserve_file_bytes_max = drive::kReserveFileBytes;
+  // Longer blobs get files. From drive::kWholeBlobBytesMax to this default.
+  uint64_t small_blob_bytes_max = drive::kSmallBlobBytesMax;
   // Called with the folder of each drive that has been drained or replaced, when it has left, and
   // once more by a start that is given it all the same. From a thread that may block; null: nobody.
   std::function<void(const std::string& path)> drive_left{};

@@ -32,8 +32,10 @@ Result<bool> PendingCommit::submit(const std::shared_ptr<PendingCommit>& commit,
   const auto serving = std::ranges::count_if(targets, [](const Target& t) { return t.serving; });
   if (static_cast<size_t>(serving) < core.quorum()) return core.too_few_drives(change.placement);
   const size_t weight = change.weight();
+  if (weight > drive::kChangeBytesMax) return Error(Code::kTooLarge, "too much in one commit");
+  const size_t uncounted = change.uncounted_weight();
   for (const Target& target : targets) {
-    if (!core.drive(target.seat).committer().has_room(weight)) {
+    if (!core.drive(target.seat).committer().has_room(uncounted)) {
       return Error(Code::kBusy, "too many changes are waiting for the drives; try again");
     }
     TRY(core.drive(target.seat).check_change(weight));

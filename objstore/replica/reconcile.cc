@@ -92,11 +92,9 @@ Status Reconciler::copy_blob(const drive::BlobName& blob, const drive::BlobRecor
   for (const size_t source : sources) {
     Status copied;
     if (blob.in_index) {
-      const auto small = drive(source).get_small(blob, drive::Tier::kDisk);
+      const auto small = drive(source).small_record(blob);
       if (small.ok()) {
-        const std::string header = drive::encode_small_header(
-            target.seed(), blob.id, blob.size_bytes, digest::xxh3(small->bytes));
-        batch_.put(Table::kData, blob.id.key(), header, as_text(small->bytes));
+        batch_.put(Table::kData, blob.id.key(), *small);
       } else {
         copied = small.error();
       }

@@ -7,7 +7,6 @@
 
 #include "common/async/file_io.h"
 #include "common/async/take_memory.h"
-#include "common/digest/checksum.h"
 #include "objstore/replica/blob_lane.h"
 
 namespace strata::replica {
@@ -15,7 +14,7 @@ namespace strata::replica {
 using async::Task;
 
 namespace {
-constexpr uint64_t kSmallReserveMax = drive::kSmallBlobBytesMax;
+static_assert(drive::kSmallBlobBytesMax <= drive::kRunBytesMax);
 // Runs under way at once while memory is tight.
 constexpr size_t kTightRunsMax = 2;
 // A client that sent nothing between two looks has paused.
@@ -151,6 +150,8 @@ async::detail::Detached ReplicaBlobWriter::run_lane(std::shared_ptr<Files> files
   if (result.ok() && !step->unneeded[lane]) {
     if (step->kind == StepKind::kOpen) {
       result = co_await open_file(core, file.member, files->id, file.writer);
+    } else if (!file.writer) {
+      result = Error(Code::kBusy, "the blob's file could not be made");
     } else if (step->kind == StepKind::kWrite) {
       const uint64_t offset = drive::BlobLayout::block_offset(step->first_block);
       if (files->expected_bytes) {
@@ -197,21 +198,36 @@ Task<Status> ReplicaBlobWriter::append(Bytes bytes) {
                     fmt::format("a blob holds at most {} bytes", drive::kBlobBytesMax));
   }
   size_bytes_ += bytes.size();
-  if (!files_) {
-    if (size_bytes_ <= drive::kSmallBlobBytesMax) {
-      // If files are needed after all, nobody waits for more while holding some.
-      if (size_bytes_ >= MemoryAccount::kCountedBytesMin && run_.memory.bytes() == 0) {
-        CO_TRY(co_await take_run_memory(RunBuffers::kFewBytes));
-      }
-      if (small_.empty()) small_.reserve(std::min(expected_bytes_.value_or(0), kSmallReserveMax));
-      small_.insert(small_.end(), bytes.begin(), bytes.end());
-      co_return Status();
+  if (stays_short()) {
+    // If a run is needed after all, nobody waits for more while holding some.
+    if (size_bytes_ >= MemoryAccount::kCountedBytesMin && run_.memory.bytes() == 0) {
+      CO_TRY(co_await take_run_memory(RunBuffers::kFewBytes));
     }
+    if (small_.empty()) {
+      small_.reserve(std::min(expected_bytes_.value_or(0), drive::kWholeBlobBytesMax));
+    }
+    small_.insert(small_.end(), bytes.begin(), bytes.end());
+    co_return Status();
+  }
+  if (!files_ && std::max(size_bytes_, expected_bytes_.value_or(0)) > core_.small_blob_bytes_max) {
     CO_TRY(co_await open_files());
+  }
+  if (!small_.empty()) {
+    if (!files_ && run_.memory.bytes() > 0 && !core_.memory_is_tight() &&
+        run_.memory.grow_to(core_.memory, drive::kRunBytesMax)) {
+      run_room_ = drive::kRunBytesMax;
+    }
     const ByteVector begun = std::exchange(small_, ByteVector());
     CO_TRY(co_await gather(begun));
   }
   co_return co_await gather(bytes);
+}
+
+// One that is known to fill a part of a run is received there from its first byte on.
+bool ReplicaBlobWriter::stays_short() const noexcept {
+  const uint64_t expected = expected_bytes_.value_or(0);
+  return size_bytes_ <= drive::kWholeBlobBytesMax &&
+         (expected <= drive::kWholeBlobBytesMax || expected > core_.small_blob_bytes_max);
 }
 
 MutableBytes ReplicaBlobWriter::room() noexcept {
@@ -227,9 +243,12 @@ Task<Status> ReplicaBlobWriter::gather(Bytes bytes) {
     const Bytes now = bytes.first(std::min(room.size(), bytes.size()));
     if (now.data() != room.data()) std::memcpy(room.data(), now.data(), now.size());
     run_bytes_ += now.size();
-    sum_blocks(Bytes(run_.buffer.bytes()).first(round_down(run_bytes_, drive::kBlockBytes)));
+    if (files_) {
+      sum_blocks(Bytes(run_.buffer.bytes()).first(round_down(run_bytes_, drive::kBlockBytes)));
+    }
     bytes = bytes.subspan(now.size());
-    if (now.size() == room.size()) CO_TRY(co_await write_run());
+    // The first run may be the whole blob.
+    if (now.size() == room.size() && (files_ || !bytes.empty())) CO_TRY(co_await write_run());
   }
   co_return Status();
 }
@@ -281,6 +300,8 @@ void ReplicaBlobWriter::expired() noexcept {
     return look_later();
   }
   const uint64_t whole = round_down(run_bytes_, drive::kBlockBytes);
+  if (whole > 0 && !files_) start_opening();
+  if (opening_ && !steps_.front()->done.await_ready()) return look_later();
   const Bytes rest = Bytes(run_.buffer.bytes()).subspan(whole, run_bytes_ - whole);
   rest_.assign(rest.begin(), rest.end());
   if (core_.memory != nullptr) {
@@ -292,7 +313,8 @@ void ReplicaBlobWriter::expired() noexcept {
   if (whole > 0) start_run(std::move(run), whole);
 }
 
-Task<Status> ReplicaBlobWriter::open_files() {
+void ReplicaBlobWriter::start_opening() {
+  opening_ = true;
   files_ = std::make_shared<Files>(core_, id_);
   files_->expected_bytes = expected_bytes_;
   for (const size_t member : core_.writers(placement_)) {
@@ -300,6 +322,11 @@ Task<Status> ReplicaBlobWriter::open_files() {
     claims_.emplace_back(core_.drive(member).share());
   }
   start_step(std::make_shared<Step>(StepKind::kOpen, files_->all.size()));
+}
+
+Task<Status> ReplicaBlobWriter::open_files() {
+  const During gathering(gathering_);
+  start_opening();
   co_return co_await await_steps(0);
 }
 
@@ -341,6 +368,8 @@ Task<Status> ReplicaBlobWriter::claim_room_or_give_way(uint64_t bytes) {
 }
 
 Task<Status> ReplicaBlobWriter::write_run() {
+  if (!files_) start_opening();
+  if (opening_) CO_TRY(co_await await_steps(0));
   CO_TRY(co_await await_steps((core_.memory_is_tight() ? kTightRunsMax : kRunsUnderWayMax) - 1));
   const uint64_t bytes = round_up(run_bytes_, drive::kBlobAlignment);
   if (!claim_room(bytes).ok()) CO_TRY(co_await claim_room_or_give_way(bytes));
@@ -363,22 +392,29 @@ void ReplicaBlobWriter::start_run(Run run, uint64_t bytes) {
   if (witness_) witness_->show(content, [step, drives] { step->lane_ended(drives, Status()); });
 }
 
+Task<Status> ReplicaBlobWriter::finish_in_memory() {
+  const std::vector<size_t> members = core_.in_service(placement_);
+  for (const size_t member : members) CO_TRY(core_.drive(member).check_space(size_bytes_));
+  // Longer ones would push out of the page cache what is read often.
+  if (!members.empty() && size_bytes_ <= drive::kWholeBlobBytesMax) read_from_ = members.front();
+  if (witness_) {
+    async::Completion<bool> seen;
+    witness_->show(run_.buffer ? run_.buffer.bytes().first(run_bytes_) : Bytes(small_),
+                   [&seen] { seen.set(true); });
+    (void)co_await seen;
+  }
+  co_return Status();
+}
+
 Task<Result<BlobRef>> ReplicaBlobWriter::finish() {
   CHECK(!finished_, "a blob is finished once");
   BlobRef ref{.id = BlobId{id_.bytes}, .size_bytes = size_bytes_, .in_index = false};
+  const During gathering(gathering_);
+  if (!rest_.empty()) CO_TRY(co_await begin_run());
   if (!files_) {
-    for (const size_t member : core_.in_service(placement_)) {
-      CO_TRY(core_.drive(member).check_space(size_bytes_));
-    }
-    if (witness_) {
-      async::Completion<bool> seen;
-      witness_->show(small_, [&seen] { seen.set(true); });
-      (void)co_await seen;
-    }
+    CO_TRY(co_await finish_in_memory());
     ref.in_index = true;
   } else {
-    const During gathering(gathering_);
-    if (!rest_.empty()) CO_TRY(co_await begin_run());
     if (run_bytes_ > 0) CO_TRY(co_await write_run());
     CO_TRY(co_await await_steps(0));
     const auto step = std::make_shared<Step>(StepKind::kFinish, files_->all.size());
@@ -436,9 +472,18 @@ drive::Change::Adopt ReplicaBlobWriter::adopt() {
   CHECK(finished_, "only a finished blob can be owned");
   drive::Change::Adopt adopt;
   adopt.blob = drive::BlobName{.id = id_, .size_bytes = size_bytes_, .in_index = !files_};
-  adopt.digest = digest::xxh3(small_);
-  adopt.bytes = std::move(small_);
-  if (files_) files_->adopted = true;
+  if (files_) {
+    files_->adopted = true;
+    return adopt;
+  }
+  adopt.counted = run_.memory.bytes() > 0;
+  adopt.read_from = read_from_;
+  const auto kept =
+      std::make_shared<std::pair<Run, ByteVector>>(std::move(run_), std::move(small_));
+  const auto& [run, bytes] = *kept;
+  adopt.bytes = run.buffer ? run.buffer.bytes().first(run_bytes_) : Bytes(bytes);
+  adopt.header = drive::encode_small_header(core_.seed(), id_, adopt.bytes);
+  adopt.keeper = kept;
   return adopt;
 }
 
@@ -468,6 +513,7 @@ Task<Status> ReplicaBlobWriter::await_steps(size_t left) {
       (void)co_await done;
     }
     steps_.pop_front();
+    opening_ = false;
     for (size_t lane = 0; lane < files_->all.size(); ++lane) {
       File& file = files_->all[lane];
       if (file.status.ok()) file.status = step->results[lane];

@@ -1,11 +1,12 @@
 // ReplicaBlobWriter: one blob on its way to every drive of its placement.
 //
-// Up to drive::kSmallBlobBytesMax bytes stay in memory and travel with the commit. Beyond, files
-// are written in runs of blocks, each run to all drives at once, some runs under way while the next
-// one gathers. A drive that does not answer in time goes out of service, and the others go on.
+// A blob that ends within its first run of blocks stays in memory and travels with the commit. For
+// a longer one files are written, each run to all drives at once, some runs under way while the
+// next one gathers. A drive that does not answer in time goes out of service, and the others go on.
 //
 // Memory for a run is taken when there is something to put into it. When the client then pauses,
-// the blocks that are whole are written, and what is left of the last one is all that is held.
+// the blocks that are whole are written to files, and what is left of the last one is all that is
+// held.
 #pragma once
 
 #include <deque>
@@ -54,7 +55,11 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   };
   static async::detail::Detached run_lane(std::shared_ptr<Files> files, std::shared_ptr<Step> step,
                                           size_t lane);
+  void start_opening();
   [[nodiscard]] async::Task<Status> open_files();
+  // Whether the bytes go to small_ while they are so many.
+  [[nodiscard]] bool stays_short() const noexcept;
+  [[nodiscard]] async::Task<Status> finish_in_memory();
   // Appends to the run that gathers; a full one is on its way when this returns.
   [[nodiscard]] async::Task<Status> gather(Bytes bytes);
   // Computes the checksums of those blocks of the run that have none yet. As soon as they are
@@ -89,8 +94,9 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   std::shared_ptr<BlobWitness> witness_;  // or null
   uint64_t size_bytes_ = 0;
   uint64_t blocks_started_ = 0;
-  ByteVector small_;  // the blob while it may live in the index
-  Run run_;           // what gathers, once there are files; its memory is for small_ too
+  ByteVector small_;             // the blob while it is short
+  Run run_;                      // what gathers after that; its memory is for small_ too
+  size_t read_from_ = SIZE_MAX;  // of a short blob
   size_t run_bytes_ = 0;
   uint64_t run_room_ = 0;  // of its buffer
   MemoryLease rest_memory_;
@@ -102,6 +108,7 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   std::shared_ptr<Files> files_;          // null while everything is in memory
   std::vector<io::SpaceClaim> claims_;    // one a file
   std::deque<std::shared_ptr<Step>> steps_;
+  bool opening_ = false;  // the first of them opens the files
   bool finished_ = false;
 };
 

@@ -94,9 +94,9 @@ class KnownStore {
  public:
   explicit KnownStore(size_t drives) : drives_(drives) {}
 
-  // Rows, blobs in tables, in files of values and in files of their own, some replaced and some
-  // deleted, over two starts, and a scrub that has begun: so that tables, files of values, logs and
-  // manifest of the index all hold something. Every drive has everything, and the first one is
+  // Rows, blobs in a segment and in files of their own, some replaced and some deleted, over two
+  // starts, and a scrub that has begun: so that tables, segment and manifest of the index all hold
+  // something. Every drive has everything, and the first one is
   // asked first for every key.
   void fill(Disks& disks) {
     for (size_t i = 0; i < drives_; ++i) disks.push_back(std::make_unique<io::MemoryFileSystem>());
@@ -105,11 +105,12 @@ class KnownStore {
     choose_keys(fixture.store().status());
     for (size_t i = 0; i < 6; ++i) put(fixture, i, "first");
     blob(fixture, 6, 300);
-    blob(fixture, 7, drive::kSmallBlobBytesMax + 20'000);
+    blob(fixture, 7, drive::kWholeBlobBytesMax + 20'000);
     blob(fixture, 8, 200);
-    blob(fixture, 9, drive::kSmallBlobBytesMax + 1);
+    blob(fixture, 9, drive::kWholeBlobBytesMax + 1);
     blob(fixture, 12, 900);
     fixture.stop();
+    for (size_t i = 0; i < drives_; ++i) write_tables(*disks[i], "/d" + std::to_string(i));
     ASSERT_TRUE(fixture.start().ok());
     for (size_t i = 3; i < 5; ++i) put(fixture, i, "second");
     remove(fixture, 5);
@@ -170,6 +171,14 @@ class KnownStore {
     std::string content;
   };
 
+  // A start replays only what follows.
+  static void write_tables(io::FileSystem& disk, const std::string& path) {
+    drive::IndexCache cache(kMiB);
+    const auto index =
+        drive::Index::open(disk, path + "/index", cache, [](const Error&) {}).value();
+    ASSERT_TRUE(index->end_segment([](const auto& work) { return work(); }).ok());
+    ASSERT_TRUE(index->checkpoint().ok());
+  }
   void choose_keys(const StoreStatus& status) {
     std::vector<Slot> slots;
     for (const DriveStatus& one : status.drives) {

@@ -12,6 +12,7 @@
 #include "objstore/drive/blob_format.h"
 #include "objstore/drive/identity.h"
 #include "objstore/drive/record_format.h"
+#include "objstore/drive/small_blob.h"
 
 namespace {
 
@@ -37,7 +38,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
   const drive::RecordSeed seed{42};
   const drive::Id128 id;
-  switch (data[0] % 6) {
+  switch (data[0] % 7) {
     case 0: {
       const auto entry = drive::decode_log(seed, kSequence, sealed_log(seed, bytes));
       if (!entry.ok()) break;
@@ -61,6 +62,20 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       if (identity.ok()) {
         CHECK(drive::parse_identity(drive::render_identity(*identity)).value() == *identity,
               "an identity has one meaning");
+      }
+      break;
+    }
+    case 6: {
+      static_cast<void>(drive::decode_header(as_bytes(bytes), {}).has_value());
+      static_cast<void>(drive::decode_place(bytes).ok());
+      std::string_view left = bytes;
+      while (const auto one = drive::take_operation(left)) {
+        std::string encoded;
+        drive::append_operation(encoded, *one);
+        std::string_view all = encoded;
+        const auto again = drive::take_operation(all);
+        CHECK(again && all.empty() && again->key == one->key && again->value == one->value,
+              "an operation comes back as it was written");
       }
       break;
     }

@@ -35,6 +35,7 @@ class ReplicaFixture {
     options.durability = durability;
     options.ledger = ledger;
     options.reserve_file_bytes_max = reserve_file_bytes;
+    options.small_blob_bytes_max = small_blob_bytes_max;
     options.memory = memory;
     return options;
   }
@@ -106,6 +107,8 @@ class ReplicaFixture {
   drive::Durability durability = drive::Durability::kStrict;
   std::shared_ptr<io::SpaceLedger> ledger;  // null: each start has one of its own
   uint64_t reserve_file_bytes = kMiB;       // of each drive: simulated disks are copied often
+  // For the same reason, shorter blobs than in a server get files.
+  uint64_t small_blob_bytes_max = drive::kWholeBlobBytesMax;
   MemoryAccount* memory = nullptr;
 
  private:

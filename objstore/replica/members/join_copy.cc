@@ -28,12 +28,10 @@ void Join::report_bad_source(size_t source, const drive::BlobName& blob, const E
 Status Join::copy_small(const std::vector<size_t>& from, Item& item) {
   Status unread;
   for (const size_t source : from) {
-    const auto small = core_.drive(source).get_small(item.blob, drive::Tier::kDisk);
+    auto small = core_.drive(source).small_record(item.blob);
     bytes_ += 2 * item.blob.size_bytes;
     if (small.ok()) {
-      item.small = drive::encode_small_header(core_.seed(), item.blob.id, item.blob.size_bytes,
-                                              digest::xxh3(small->bytes)) +
-                   to_string(Bytes(small->bytes));
+      item.small = std::move(small).value();
       return {};
     }
     report_bad_source(source, item.blob, small.error());

@@ -172,6 +172,7 @@ Result<std::unique_ptr<ReplicaSet>> ReplicaSet::open(ReplicaSetOptions options,
                       .durability = options.durability,
                       .ledger = options.ledger,
                       .reserve_file_bytes_max = options.reserve_file_bytes_max,
+                      .small_blob_bytes_max = options.small_blob_bytes_max,
                       .memory = options.memory};
   auto core = std::make_unique<Core>(std::move(members), recovered, std::move(ground));
   core->corrupt_found = rebuilt;

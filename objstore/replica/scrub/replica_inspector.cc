@@ -98,12 +98,12 @@ Status ReplicaInspector::look_at_blob(Target& target, const drive::BlobName& blo
   if (!*record) return {};
   report.sequence = (*record)->sequence;
   if (blob.in_index) {
-    const auto small = drive.get_small(blob, drive::Tier::kDisk);
+    const auto small = drive.small_record(blob);
     if (!small.ok()) {
       bad(report, small.error());
       return {};
     }
-    if (!data(small->bytes)) return stopped();
+    if (!data(as_bytes(*small).last(blob.size_bytes))) return stopped();
   } else {
     bool go_on = true;
     const auto read_all = [&]() -> Status {

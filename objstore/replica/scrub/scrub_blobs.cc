@@ -66,13 +66,15 @@ void BlobVerifier::small(const drive::BlobName& blob, uint64_t placement,
     if (std::ranges::find(owners, walk.member) == owners.end()) continue;
     std::optional<Error> error;
     if (walk.cursor.valid() && walk.cursor.key() == blob.id.key()) {
-      const auto bytes = drive::decode_small(core_.seed(), blob, walk.cursor.value());
-      bytes_ += walk.cursor.value().size();
+      const auto record = walk.cursor.read_value();
+      const auto bytes = record.ok() ? drive::decode_small(core_.seed(), blob, *record)
+                                     : Result<Bytes>(record.error());
+      bytes_ += record.ok() ? record->size() : 0;
       if (!bytes.ok()) error = bytes.error();
       walk.cursor.next();
     } else {
       // Not there when the walk began, or the walk stopped at damage: asked for by name.
-      const auto found = core_.drive(walk.member).get_small(blob, Tier::kDisk);
+      const auto found = core_.drive(walk.member).small_record(blob);
       if (!found.ok()) error = found.error();
       bytes_ += blob.size_bytes;
       if (!walk.cursor.valid() && !walk.cursor.status().ok()) {
@@ -93,7 +95,7 @@ void BlobVerifier::small(const drive::BlobName& blob, uint64_t placement,
 // Data under keys that no blob has.
 void BlobVerifier::pass_over(DataWalk& walk, std::string_view until) {
   while (walk.cursor.valid() && (until.empty() || walk.cursor.key() < until)) {
-    bytes_ += walk.cursor.value().size();
+    bytes_ += walk.cursor.key().size();
     remove_orphan(walk.member, std::string(walk.cursor.key()));
     walk.cursor.next();
   }

@@ -42,17 +42,14 @@ Status copy_data_from(Core& core, const drive::BlobName& name, size_t source, si
     TRY_ASSIGN(drive::BlobFileReader reader, core.drive(source).open_blob(name));
     return core.drive(target).rewrite_blob(name, reader);
   }
-  TRY_ASSIGN(const auto small, core.drive(source).get_small(name, drive::Tier::kDisk));
+  TRY_ASSIGN(std::string small, core.drive(source).small_record(name));
   const std::string key(name.id.key());
-  TRY(repair_record(
-      core, RecordRepair{.member = target,
-                         .table = Table::kData,
-                         .key = key,
-                         .judged = raw_record(core.drive(target), Table::kData, key),
-                         .record = drive::encode_small_header(core.seed(), name.id, name.size_bytes,
-                                                              digest::xxh3(small.bytes)) +
-                                   to_string(Bytes(small.bytes)),
-                         .judged_at = judged_at}));
+  TRY(repair_record(core, RecordRepair{.member = target,
+                                       .table = Table::kData,
+                                       .key = key,
+                                       .judged = raw_record(core.drive(target), Table::kData, key),
+                                       .record = std::move(small),
+                                       .judged_at = judged_at}));
   return {};
 }
 

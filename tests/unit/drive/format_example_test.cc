@@ -3,9 +3,11 @@
 
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
+#include "common/digest/crc32c.h"
 #include "objstore/drive/blob_format.h"
 #include "objstore/drive/identity.h"
 #include "objstore/drive/record_format.h"
+#include "objstore/drive/small_blob.h"
 
 namespace strata::drive {
 namespace {
@@ -64,6 +66,31 @@ TEST(FormatExample, a_blob_file_is_as_documented) {
             "0000000000000000");
 }
 
+TEST(FormatExample, a_record_of_a_segment_is_as_documented) {
+  std::string operations;
+  append_operation(operations, {.kind = Operation::Kind::kRemove, .table = 1, .key = "k"});
+  append_operation(
+      operations,
+      {.kind = Operation::Kind::kValue, .table = 2, .key = kBlob.key(), .value_bytes = 9});
+  const std::string value = encode_small(kExampleSeed, kBlob, as_bytes("a"));
+  const EncodedHeader header =
+      encode_header({.operation_bytes = static_cast<uint32_t>(operations.size()),
+                     .value_bytes = 9,
+                     .flushed = 32,
+                     .operation_sum = digest::crc32c(as_bytes(operations)),
+                     .value_sum = digest::crc32c(as_bytes(value))},
+                    {.segment = 1, .offset = 32});
+  EXPECT_EQ(codec::to_hex(Bytes(header)),
+            "45ba2ea1d4e50a31"
+            "44415441"
+            "160000000900000020000000"
+            "0fe80174a1e1d908");
+  EXPECT_EQ(codec::to_hex(operations),
+            "21016b"
+            "4210f0f1f2f3f4f5f6f7f8f9fafbfcfdfeff09");
+  EXPECT_EQ(codec::to_hex(value), "fed5d7d88960262861");
+}
+
 TEST(FormatExample, an_identity_file_is_as_documented) {
   Identity identity;
   identity.cluster = kCluster;
@@ -73,13 +100,13 @@ TEST(FormatExample, an_identity_file_is_as_documented) {
   identity.members = {{kCluster, kBlob, 1024}};
   EXPECT_EQ(render_identity(identity),
             "strata drive\n"
-            "format 1\n"
+            "format 2\n"
             "cluster 000102030405060708090a0b0c0d0e0f\n"
             "drive f0f1f2f3f4f5f6f7f8f9fafbfcfdfeff\n"
             "replicas 1\n"
             "layout 3\n"
             "member 000102030405060708090a0b0c0d0e0f f0f1f2f3f4f5f6f7f8f9fafbfcfdfeff 1024\n"
-            "checksum 453ae06a7aad8fc6\n");
+            "checksum c0c49923bee51344\n");
 }
 
 }  // namespace

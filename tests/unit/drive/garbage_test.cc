@@ -6,13 +6,14 @@
 #include <algorithm>
 
 #include "tests/disk/memory_file_system.h"
+#include "tests/support/format1_index.h"
 
 namespace strata::drive {
 namespace {
 
 class Garbage : public ::testing::Test {
  protected:
-  static constexpr uint64_t kDiskBytes = 256 * kMiB;  // value files of 1 MiB
+  static constexpr uint64_t kDiskBytes = 256 * kMiB;  // segments of 1 MiB
   static constexpr size_t kLarge = 32 * kKiB;
 
   void SetUp() override {
@@ -47,7 +48,8 @@ class Garbage : public ::testing::Test {
     GarbageCollector collector({.index = *index_,
                                 .capacity_bytes = kDiskBytes,
                                 .room = [room] { return room; },
-                                .usable = [] { return Status(); }});
+                                .usable = [] { return Status(); },
+                                .as_writer = [](const auto& work) { return work(); }});
     for (int steps = 0; steps < 100; ++steps) {
       TRY_ASSIGN(const bool worked, collector.step(urgency));
       if (!worked) return steps;
@@ -61,8 +63,15 @@ class Garbage : public ::testing::Test {
     reopen();
     return used;
   }
-  bool has_file(const std::string& name) {
-    return std::ranges::count(index_->value_files(), name, &ValueFile::name) > 0;
+  static std::string path(const SegmentUsage& segment) {
+    return "/index/" + segment_name(segment.number);
+  }
+  bool has_file(const SegmentUsage& segment) { return disk_.info(path(segment)).ok(); }
+  void expect_odd_ones(size_t count) {
+    for (size_t i = 0; i < count; ++i) {
+      ASSERT_EQ(index_->get(Table::kData, key(i), Tier::kDisk).value().value,
+                i % 2 == 0 ? "" : value(i, kLarge));
+    }
   }
 
   io::MemoryFileSystem disk_{{.capacity_bytes = kDiskBytes}};
@@ -70,7 +79,7 @@ class Garbage : public ::testing::Test {
   std::unique_ptr<Index> index_;
 };
 
-TEST_F(Garbage, from_before_a_restart_goes_from_tables_value_files_and_logs) {
+TEST_F(Garbage, from_before_a_restart_goes_from_tables_and_segments) {
   for (const size_t bytes : {size_t{400}, kLarge}) {
     put(4 * kMiB / bytes, bytes);
     remove(0, 4 * kMiB / bytes, 1);
@@ -86,20 +95,17 @@ TEST_F(Garbage, between_live_values_goes_with_little_room) {
   EXPECT_EQ(collect(Urgency::kShortOfSpace, 0).error().code, Code::kNoSpace);
   ASSERT_TRUE(collect(Urgency::kShortOfSpace, 2 * kMiB).ok());
   EXPECT_LT(used_when_closed(), 128 * kLarge + kMiB / 2);
-  for (size_t i = 0; i < 256; ++i) {
-    ASSERT_EQ(index_->get(Table::kData, key(i), Tier::kDisk).value().value,
-              i % 2 == 0 ? "" : value(i, kLarge));
-  }
+  expect_odd_ones(256);
 }
 
 TEST_F(Garbage, in_young_files_goes_on_a_busy_drive_and_old_files_are_not_copied) {
   put(320, kLarge);
   reopen();
-  const std::vector<ValueFile> before = index_->value_files();
+  const std::vector<SegmentUsage> before = index_->segments().value();
   remove(128, 320, 2);
   ASSERT_TRUE(collect(Urgency::kBusy).ok());
-  EXPECT_TRUE(has_file(before.front().name));
-  EXPECT_FALSE(has_file(before.back().name));
+  EXPECT_TRUE(has_file(before.front()));
+  EXPECT_FALSE(has_file(before.end()[-2]));
 }
 
 TEST_F(Garbage, of_a_few_deletes_among_many_keys_rewrites_nothing) {
@@ -108,16 +114,88 @@ TEST_F(Garbage, of_a_few_deletes_among_many_keys_rewrites_nothing) {
   EXPECT_EQ(collect(Urgency::kIdle).value(), 0);
 }
 
-TEST_F(Garbage, stays_in_a_damaged_file_and_goes_from_the_others) {
+TEST_F(Garbage, of_commits_beside_live_values_is_not_worth_a_second_write) {
+  for (size_t i = 0; i < 2'000; ++i) {
+    Batch batch = index_->batch();
+    batch.put(Table::kRows, key(i), std::string(500, 'r'));
+    batch.put(Table::kData, key(i), value(i, 2'000));
+    ASSERT_TRUE(index_->write(batch, true).ok());
+  }
+  EXPECT_EQ(collect(Urgency::kIdle).value(), 0);
+}
+
+TEST_F(Garbage, of_rows_alone_leaves_no_segment_behind) {
+  for (size_t i = 0; i < 256; ++i) {
+    Batch batch = index_->batch();
+    batch.put(Table::kRows, "row", value(i, kLarge));
+    ASSERT_TRUE(index_->write(batch, true).ok());
+  }
+  ASSERT_TRUE(collect(Urgency::kIdle).ok());
+  EXPECT_LT(used_when_closed(), kMiB / 2);
+  EXPECT_EQ(index_->get(Table::kRows, "row", Tier::kDisk).value().value, value(255, kLarge));
+}
+
+TEST_F(Garbage, goes_from_a_damaged_segment_and_the_damage_stays_visible) {
   put(256, kLarge);
-  reopen();
-  const std::vector<ValueFile> before = index_->value_files();
-  const auto file = disk_.open("/index/" + before.front().name, {.write = true}).value();
-  ASSERT_TRUE(file->write_at(kLarge / 2, as_bytes(key(0))).ok());
-  remove(1, 256, 2);
+  ASSERT_TRUE(index_->checkpoint().ok());
+  const SegmentUsage first = index_->segments().value().front();
+  const auto file = disk_.open(path(first), {.write = true}).value();
+  ASSERT_TRUE(file->write_at(kLarge + kLarge / 2, as_bytes("damage")).ok());
+  remove(0, 256, 2);
   ASSERT_TRUE(collect(Urgency::kShortOfSpace).ok());
-  EXPECT_TRUE(has_file(before.front().name));
-  EXPECT_FALSE(has_file(before.back().name));
+  EXPECT_FALSE(has_file(first));
+  EXPECT_NE(index_->get(Table::kData, key(1), Tier::kDisk).value().value.find("damage"),
+            std::string::npos);
+}
+
+TEST_F(Garbage, a_value_that_is_removed_or_repaired_while_it_is_moved_is_left_alone) {
+  put(64, kLarge);
+  remove(0, 64, 2);
+  bool first = true;
+  const Index::AsWriter after_others = [&](const auto& work) -> Status {
+    Batch batch = index_->batch();
+    batch.remove(Table::kData, key(1));
+    batch.put(Table::kData, key(3), "repaired");
+    if (std::exchange(first, false)) TRY(index_->write(batch, true));
+    return work();
+  };
+  ASSERT_TRUE(index_->remove_segment(index_->segments().value().front(), after_others).ok());
+  EXPECT_EQ(index_->get(Table::kData, key(1), Tier::kDisk).value().value, "");
+  EXPECT_EQ(index_->get(Table::kData, key(3), Tier::kDisk).value().value, "repaired");
+  EXPECT_EQ(index_->get(Table::kData, key(5), Tier::kDisk).value().value, value(5, kLarge));
+}
+
+TEST_F(Garbage, readers_that_began_before_a_segment_went_still_get_its_values) {
+  put(64, kLarge);
+  remove(0, 64, 2);
+  const SegmentUsage first = index_->segments().value().front();
+  const Index::Value found = index_->find_value(key(1), Tier::kDisk).value().value();
+  Cursor walk = index_->cursor(Table::kData, Index::Keep::kNoCache);
+  ASSERT_TRUE(collect(Urgency::kShortOfSpace).ok());
+  ASSERT_FALSE(has_file(first));
+  ByteVector bytes(kLarge);
+  ASSERT_TRUE(found.read(0, bytes, Tier::kDisk).value());
+  EXPECT_EQ(as_text(Bytes(bytes)), value(1, kLarge));
+  walk.seek("");
+  EXPECT_EQ(walk.value(), value(1, kLarge));
+}
+
+TEST_F(Garbage, in_value_files_of_format_1_goes_too) {
+  index_.reset();
+  const std::vector<std::string> names = disk_.list("/index").value();
+  for (const std::string& name : names) ASSERT_TRUE(disk_.remove_file("/index/" + name).ok());
+  {
+    tests::Format1Index old(disk_, "/index");
+    for (size_t i = 0; i < 256; ++i) old.put(Table::kData, key(i), value(i, kLarge));
+    old.write_out();
+  }
+  reopen();
+  ASSERT_FALSE(index_->value_files().empty());
+  remove(0, 256, 2);
+  ASSERT_TRUE(collect(Urgency::kIdle).ok());
+  EXPECT_TRUE(index_->value_files().empty());
+  EXPECT_LT(used_when_closed(), 128 * kLarge + kMiB / 2);
+  expect_odd_ones(256);
 }
 
 }  // namespace

@@ -186,14 +186,12 @@ TEST_F(DriveInspectionTest, a_damaged_and_a_missing_blob_file_are_found) {
 TEST_F(DriveInspectionTest, damage_to_the_index_itself_is_found) {
   fixture.stop();
   for (const std::string& name : std::vector<std::string>(disk.list("/d0/index").value())) {
-    if (!name.ends_with(".log")) continue;
+    if (!name.ends_with(".seg")) continue;
     const std::string log = "/d0/index/" + name;
-    // Behind the end of a log there are zeros.
-    ByteVector written = io::read_file(disk, log, kGiB).value();
-    while (!written.empty() && written.back() == std::byte{0}) written.pop_back();
-    flip(disk, log, written.size() / 2);
+    constexpr uint64_t kSecondRecord = kRecordHeaderBytes;
+    flip(disk, log, kSecondRecord);
     EXPECT_FALSE(DriveInspection::open(disk, "/d0").ok());
-    flip(disk, log, written.size() / 2);
+    flip(disk, log, kSecondRecord);
   }
   EXPECT_FALSE(look(true).damaged());
   ASSERT_TRUE(io::write_file_atomic(disk, "/d0/index.damaged", as_bytes("why")).ok());
@@ -232,7 +230,7 @@ TEST_F(DriveInspectionTest, a_folder_without_an_index_or_identity_is_refused) {
 
 TEST(IndexFiles, are_told_by_their_names) {
   for (const char* name : {"000012.sst", "000004.log", "000009.blob", "CURRENT", "MANIFEST-000005",
-                           "OPTIONS-000007", "IDENTITY", "LOCK", "spare-3"}) {
+                           "OPTIONS-000007", "IDENTITY", "LOCK", "spare-3", "000001.seg"}) {
     EXPECT_TRUE(index_file_kind(name).has_value()) << name;
   }
   for (const char* name : {"", ".", "x.sst", "000012.txt", "000012", "identity"}) {

@@ -5,9 +5,9 @@
 #include <array>
 
 #include "common/base/log.h"
-#include "common/base/random.h"
 #include "objstore/drive/index.h"
 #include "tests/disk/memory_file_system.h"
+#include "tests/support/format1_index.h"
 
 namespace strata::drive {
 namespace {
@@ -19,10 +19,12 @@ class LogCheck : public ::testing::Test {
   std::unique_ptr<Index> open() {
     return Index::open(disk_, "/index", cache_, [](const Error&) {}).value();
   }
-  static void write(Index& index, const std::string& key, size_t bytes, bool synced = true) {
-    Batch batch = index.batch();
-    batch.put(Table::kRows, key, std::string(bytes, 'v'));
-    ASSERT_TRUE(index.write(batch, synced).ok());
+  std::unique_ptr<tests::Format1Index> open_format1() {
+    return std::make_unique<tests::Format1Index>(disk_, "/index");
+  }
+  static void write(tests::Format1Index& index, const std::string& key, size_t bytes,
+                    bool synced = true) {
+    index.put(Table::kRows, key, std::string(bytes, 'v'), synced);
   }
   // The file with this ending that was made last.
   std::string file(std::string_view part) {
@@ -53,16 +55,16 @@ class LogCheck : public ::testing::Test {
 
 TEST_F(LogCheck, any_damaged_byte_in_front_of_a_flushed_record_is_found) {
   {
-    auto index = open();
+    auto index = open_format1();
     // Records within a block, over several blocks, and over the files' whole length.
     for (const size_t bytes : {10u, 40'000u, 10u, 70'000u, 300u}) {
       write(*index, "k" + std::to_string(bytes), bytes);
     }
-    index->seal();
+    write(*index, "", 0);
   }
   const std::string log = file(".log");
   ASSERT_TRUE(check_logs(disk_, "/index").ok());
-  const uint64_t sealed = end_of(log) - 30;
+  const uint64_t sealed = end_of(log) - 40;
   for (uint64_t at = 0; at < sealed; at += at < 100 || at > sealed - 200 ? 1 : 997) {
     flip(log, at);
     const auto checked = check_logs(disk_, "/index");
@@ -70,49 +72,6 @@ TEST_F(LogCheck, any_damaged_byte_in_front_of_a_flushed_record_is_found) {
     EXPECT_EQ(checked.error().reason, kReasonIndexDamaged);
     EXPECT_NE(checked.error().message.find(log), std::string::npos);
     flip(log, at);
-  }
-}
-
-TEST_F(LogCheck, damage_in_an_older_log_file_shows_in_front_of_a_newer_one) {
-  std::string older;
-  {
-    auto index = open();
-    write(*index, "a", 10);
-    older = file(".log");
-    // Fills the table's memory, so that another log is begun; the first one is kept for "b".
-    for (int i = 0; i < 12; ++i) {
-      Batch batch = index->batch();
-      batch.put(Table::kLog, "l" + std::to_string(i), std::string(kMiB, 'l'));
-      ASSERT_TRUE(index->write(batch, true).ok());
-    }
-    ASSERT_NE(file(".log"), older);
-  }
-  if (!disk_.info(older).ok()) GTEST_SKIP() << "RocksDB has removed the older log already";
-  ASSERT_TRUE(check_logs(disk_, "/index").ok());
-  flip(older, end_of(older) - 1);
-  EXPECT_FALSE(check_logs(disk_, "/index").ok());
-}
-
-TEST_F(LogCheck, a_torn_end_is_not_damage) {
-  SeededRandom random(3);
-  for (const io::Survival survival :
-       {io::Survival::kNothing, io::Survival::kRandom, io::Survival::kEverything}) {
-    for (uint64_t cut = 0; cut < 40; cut += 3) {
-      io::MemoryFileSystem disk;
-      {
-        auto index = Index::open(disk, "/index", cache_, [](const Error&) {}).value();
-        disk.cut_after(cut);
-        for (int i = 0; i < 30; ++i) {
-          Batch batch = index->batch();
-          batch.put(Table::kRows, "k" + std::to_string(i), std::string(1 + (i % 5) * 9'000, 'v'));
-          if (!index->write(batch, i % 3 != 1).ok()) break;
-        }
-      }
-      disk.crash(random, {.survival = survival, .sector_bytes = 512});
-      const auto checked = check_logs(disk, "/index");
-      ASSERT_TRUE(checked.ok()) << "cut after " << cut << ": " << checked.error().to_string();
-      ASSERT_TRUE(check_manifest(disk, "/index").ok());
-    }
   }
 }
 
@@ -124,7 +83,7 @@ TEST_F(LogCheck, what_follows_a_write_that_was_lost_does_not_come_back) {
   std::string log;
   uint64_t first_end = 0;
   {
-    auto index = open();
+    auto index = open_format1();
     write(*index, "a", 100);
     log = file(".log");
     first_end = end_of(log);
@@ -151,7 +110,7 @@ TEST_F(LogCheck, what_follows_a_write_that_was_lost_does_not_come_back) {
 TEST_F(LogCheck, a_lost_write_in_front_of_a_flushed_one_is_damage) {
   std::string log;
   {
-    auto index = open();
+    auto index = open_format1();
     for (const char* key : {"a", "b", "c", "d"}) write(*index, key, 30'000);
     log = file(".log");
   }

@@ -4,6 +4,7 @@
 
 #include "common/digest/checksum.h"
 #include "objstore/drive/identity.h"
+#include "objstore/drive/small_blob.h"
 
 namespace strata::drive {
 namespace {
@@ -52,9 +53,7 @@ TEST(RecordFormat, a_row_under_another_key_or_of_another_cluster_is_refused) {
 TEST(RecordFormat, a_small_blob_comes_back_and_any_changed_byte_of_it_is_found) {
   const std::string content = "small blob";
   const BlobName name{.id = record_id(3), .size_bytes = content.size(), .in_index = true};
-  const std::string good =
-      encode_small_header(kRecordSeed, name.id, name.size_bytes, digest::xxh3(as_bytes(content))) +
-      content;
+  const std::string good = encode_small(kRecordSeed, name.id, as_bytes(content));
   EXPECT_EQ(as_text(decode_small(kRecordSeed, name, good).value()), content);
   for_each_damage(good, [&](const std::string& bad, size_t at) {
     EXPECT_FALSE(decode_small(kRecordSeed, name, bad).ok()) << at;

@@ -74,57 +74,22 @@ INSTANTIATE_TEST_SUITE_P(ReplicaSet, FailingCall,
                            return std::string(fault::operation_name(one.param));
                          });
 
-// Logs of the index that have ended are filled with zeros in the background: nobody waits for that,
-// but a disk that failed there has failed.
-class FailingSpareLog : public ::testing::TestWithParam<FaultRule> {
- protected:
-  FailingSpareLog() {
-    for (auto& disk : disks_.memory) disk.set_capacity(256 * kMiB);  // so that logs are short
-  }
-  void SetUp() override {
-    FaultRule rule = GetParam();
-    rule.path_contains = "/spare-";
-    const uint64_t times = rule.times;
-    ASSERT_TRUE(fixture_.start().ok());
-    disks_.fail(1, std::move(rule));
-    const std::string content = random_text(9, 100'000);
-    constexpr size_t kPutsMax = 600;
-    for (size_t i = 0; i < kPutsMax && disks_.faulty[1].injected() < times; ++i) {
-      ASSERT_TRUE(fixture_.put_blob("k", content).ok());
+// Each of the calls that end a segment, begin the next and prepare its space.
+TEST(ReplicaSet, a_failure_around_the_end_of_a_segment_takes_the_drive_out) {
+  for (const Operation operation : {Operation::kWrite, Operation::kSync}) {
+    for (uint64_t skip = 0; skip < 12; ++skip) {
+      FaultyDisks disks(3);
+      for (auto& disk : disks.memory) disk.set_capacity(64 * kMiB);  // so that segments are short
+      ReplicaFixture fixture(disks.pointers(), 3);
+      ASSERT_TRUE(fixture.start().ok());
+      disks.fail(1, {.operation = operation, .path_contains = ".seg", .skip = skip, .times = 1});
+      for (size_t i = 0; i < 50 && disks.faulty[1].injected() == 0; ++i) {
+        ASSERT_TRUE(fixture.put_blob("k", random_text(9, i % 3 == 0 ? 100 : 100'000)).ok());
+      }
+      expect_out(fixture.store().status(), 1);
     }
-    ASSERT_EQ(disks_.faulty[1].injected(), times);
   }
-  FaultyDisks disks_{3};
-  ReplicaFixture fixture_{disks_.pointers(), 3};
-};
-
-class BrokenSpareLog : public FailingSpareLog {};
-TEST_P(BrokenSpareLog, takes_the_drive_out) {
-  const Deadline deadline = Deadline::after(std::chrono::seconds(30));
-  while (fixture_.store().status().drives_in_service() == 3 &&
-         !deadline.passed(std::chrono::steady_clock::now())) {
-    std::this_thread::yield();
-  }
-  expect_out(fixture_.store().status(), 1);
-  EXPECT_TRUE(fixture_.put("a", "1").ok());
 }
-INSTANTIATE_TEST_SUITE_P(ReplicaSet, BrokenSpareLog,
-                         ::testing::Values(FaultRule{.operation = Operation::kWrite, .times = 1},
-                                           FaultRule{.operation = Operation::kSync, .times = 1}),
-                         [](const auto& one) {
-                           return std::string(fault::operation_name(one.param.operation));
-                         });
-
-class SpareLogWithoutRoom : public FailingSpareLog {};
-TEST_P(SpareLogWithoutRoom, leaves_the_drive_in_service) {
-  // One after the other: what the first one did has been done when the second one fails.
-  EXPECT_EQ(fixture_.store().status().drives_in_service(), 3u);
-  EXPECT_TRUE(fixture_.put("a", "1").ok());
-}
-INSTANTIATE_TEST_SUITE_P(ReplicaSet, SpareLogWithoutRoom,
-                         ::testing::Values(FaultRule{
-                             .operation = Operation::kWrite, .times = 2, .code = Code::kNoSpace}),
-                         [](const auto&) { return std::string("write"); });
 
 TEST(ReplicaSet, without_a_majority_a_commit_is_an_error_and_reads_go_on) {
   FaultyDisks disks(3);

@@ -48,7 +48,7 @@ class JoinByLog : public ::testing::Test {
   void fail(size_t disk) {
     fault::FaultPlan plan;
     plan.rules.push_back(
-        {.operation = fault::Operation::kSync, .path_contains = ".log", .times = 1});
+        {.operation = fault::Operation::kSync, .path_contains = ".seg", .times = 1});
     ASSERT_TRUE(faulty_[disk].set_plan(std::move(plan)).ok());
     ASSERT_TRUE(fixture_->put("to-notice", "the failure").ok());
     fixture_->store().settle();  // nobody waits for a drive that is being filled

@@ -48,7 +48,7 @@ TEST(ReplicaSet, blobs_of_every_size_come_back_whole_and_in_ranges) {
   MemoryDisks disks(3);
   ReplicaFixture fixture(disks.pointers(), 3);
   ASSERT_TRUE(fixture.start().ok());
-  const uint64_t kSmall = drive::kSmallBlobBytesMax;
+  const uint64_t kSmall = drive::kWholeBlobBytesMax;
   for (const uint64_t size : {uint64_t{0}, uint64_t{1}, kSmall - 1, kSmall, kSmall + 1, 196'608ul,
                               1'048'576ul, 1'048'577ul, 3'333'333ul}) {
     const std::string content = random_text(size, size);

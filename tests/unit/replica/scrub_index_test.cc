@@ -1,5 +1,6 @@
 // The scrub's last part: files of the index that no lookup may ever read, and the drive's identity.
 #include "objstore/drive/identity.h"
+#include "tests/support/format1_index.h"
 #include "tests/unit/replica/scrub_fixture.h"
 
 namespace strata::replica {
@@ -14,7 +15,7 @@ class ScrubIndex : public ScrubTest {
     for (size_t i = 0; i < kKeys; ++i) {
       ASSERT_TRUE(fixture_.put_blob("key" + std::to_string(i), std::string(2'000, 'x')).ok());
     }
-    // Started anew, the tables and values are in files.
+    // Started anew, the tables are in files.
     fixture_.stop();
     ASSERT_TRUE(fixture_.start().ok());
   }
@@ -39,7 +40,6 @@ TEST_F(ScrubIndex, files_that_are_well_are_counted_and_nothing_is_found) {
   pass();
   EXPECT_EQ(counts().findings(), 0u);
   EXPECT_GE(counts().index_files, kDrives * index_files(0, ".sst").size());
-  EXPECT_GE(index_files(0, ".blob").size(), 1u);
 }
 
 TEST_F(ScrubIndex, a_damaged_file_is_found_and_the_next_start_makes_the_index_anew) {
@@ -58,11 +58,24 @@ TEST_F(ScrubIndex, a_damaged_file_is_found_and_the_next_start_makes_the_index_an
   EXPECT_EQ(counts().findings(), 0u);
 }
 
-TEST_F(ScrubIndex, a_damaged_file_of_values_is_found) {
-  const std::string path = index_files(2, ".blob").front();
-  flip(2, path, 3);
+TEST_F(ScrubIndex, a_damaged_value_file_of_format_1_is_found) {
+  fixture_.stop();
+  tests::rewrite_as_format1(disks_[2], folder(2), 0);
+  ASSERT_TRUE(fixture_.start().ok());
+  flip(2, index_files(2, ".blob").at(0), 3);
   pass();
   EXPECT_EQ(counts().index, 1u);
+}
+
+TEST_F(ScrubIndex, a_value_that_is_bad_on_the_medium_is_found_though_memory_has_it) {
+  ASSERT_TRUE(fixture_.put_blob("new", std::string(2'000, 'n')).ok());
+  ASSERT_TRUE(fixture_.put_blob("next block", std::string(5'000, 'x')).ok());
+  const std::string path = index_files(1, ".seg").at(0);
+  flip(1, path, as_text(Bytes(content(1, path))).rfind(std::string(100, 'n')));
+  pass();
+  EXPECT_EQ(counts().bad, 1u);
+  pass();
+  EXPECT_EQ(counts().findings(), 1u) << "it was repaired, and is not found again";
 }
 
 TEST_F(ScrubIndex, a_damaged_identity_is_written_anew) {

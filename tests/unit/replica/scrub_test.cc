@@ -220,7 +220,7 @@ TEST_F(ScrubFinds, damage_of_every_copy_is_reported_and_nothing_is_made_up) {
 
 // Every byte of the tables of a drive's index, not only the records' own.
 TEST_F(ScrubFinds, a_damaged_block_of_the_index) {
-  // A start writes what is in the write-ahead log into files.
+  // A start writes what is in the segments into tables.
   for (size_t i = 0; i < 60; ++i) {
     ASSERT_TRUE(fixture_.put("bulk" + std::to_string(i), random_text(i, 200'000)).ok());
   }

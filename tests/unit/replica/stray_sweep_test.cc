@@ -88,7 +88,7 @@ TEST_F(SweepingStrays, what_a_slow_drive_has_still_to_write_of_a_move_given_up_i
   ASSERT_TRUE(fixture.store().drain_drive("/d0").ok());
   fault::FaultPlan slow;
   slow.rules.push_back({.operation = fault::Operation::kSync,
-                        .path_contains = ".log",
+                        .path_contains = ".seg",
                         .effect = fault::Effect::kDelay,
                         .delay = std::chrono::milliseconds(100)});
   ASSERT_TRUE(faulty_[1].set_plan(std::move(slow)).ok());

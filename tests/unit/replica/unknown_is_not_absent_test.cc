@@ -49,7 +49,7 @@ TEST_F(UnknownIsNotAbsent, a_move_waits_for_a_file_that_cannot_be_read) {
 }
 
 TEST_F(UnknownIsNotAbsent, a_move_waits_for_a_small_blob_that_cannot_be_read) {
-  expect_blob_is_moved(20'000, ".blob");
+  expect_blob_is_moved(20'000, ".seg");
 }
 
 TEST_F(UnknownIsNotAbsent, a_move_skips_no_rows_when_a_walk_fails_half_way) {

@@ -1,5 +1,5 @@
-// The index alone on a small disk, where its logs end after some hundred writes and come back as
-// spares: the power is cut again and again, also while spares are filled and taken. What was
+// The index alone on a small disk, where a segment ends after some dozen writes: the power is cut
+// again and again, also while tables are written out and segments are emptied and removed. What was
 // acknowledged is there; the batch under way is there whole or absent.
 #include <gtest/gtest.h>
 
@@ -7,17 +7,16 @@
 #include <map>
 
 #include "common/base/log.h"
-#include "objstore/drive/index.h"
-#include "objstore/drive/log_spares.h"
+#include "objstore/drive/garbage.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/seeds.h"
 
 namespace strata::drive {
 namespace {
 
-constexpr uint64_t kSmallDisk = 128 * kMiB;  // the smallest logs
+constexpr uint64_t kSmallDisk = 128 * kMiB;  // segments of 512 KiB
 constexpr int kLives = 12;
-constexpr int kKeys = 200;
+constexpr int kKeys = 100;
 constexpr size_t kValueBytesMax = 12'000;
 constexpr int kBatchesMax = 1'500;
 constexpr uint64_t kMutationsMax = 2'000;
@@ -26,7 +25,7 @@ struct Batched {
   std::map<std::string, std::string> rows;  // empty value: removed
 };
 
-class LogCrash : public ::testing::Test {
+class SegmentCrash : public ::testing::Test {
  protected:
   void SetUp() override { log::start(log::Level::kOff, log::Format::kHuman); }
   void TearDown() override { log::start(log::Level::kWarning, log::Format::kHuman); }
@@ -35,7 +34,8 @@ class LogCrash : public ::testing::Test {
     Batched out;
     const uint64_t rows = 1 + random_.below(4);
     for (uint64_t i = 0; i < rows; ++i) {
-      const std::string key = "k" + std::to_string(random_.below(kKeys));
+      const std::string key =
+          (random_.below(2) == 0 ? "r" : "d") + std::to_string(random_.below(kKeys));
       const bool removed = random_.below(5) == 0;
       out.rows[key] = removed ? "" : std::string(1 + random_.below(kValueBytesMax), letter());
     }
@@ -46,8 +46,9 @@ class LogCrash : public ::testing::Test {
   static Status write(Index& index, const Batched& drawn, bool synced) {
     Batch batch = index.batch();
     for (const auto& [key, value] : drawn.rows) {
-      if (value.empty()) batch.remove(Table::kRows, key);
-      if (!value.empty()) batch.put(Table::kRows, key, value);
+      const Table table = key.starts_with('r') ? Table::kRows : Table::kData;
+      if (value.empty()) batch.remove(table, key);
+      if (!value.empty()) batch.put(table, key, value);
     }
     return index.write(batch, synced);
   }
@@ -59,20 +60,15 @@ class LogCrash : public ::testing::Test {
   }
   static std::map<std::string, std::string> content(const Index& index) {
     std::map<std::string, std::string> out;
-    Cursor cursor = index.cursor(Table::kRows);
-    for (cursor.seek(""); cursor.valid(); cursor.next()) {
-      out.emplace(cursor.key(), cursor.value());
+    for (const Table table : {Table::kRows, Table::kData}) {
+      Cursor cursor = index.cursor(table);
+      for (cursor.seek(""); cursor.valid(); cursor.next()) {
+        out.emplace(cursor.key(), cursor.value());
+      }
+      EXPECT_TRUE(cursor.status().ok());
     }
-    EXPECT_TRUE(cursor.status().ok());
     return out;
   }
-  static bool has_spare(io::FileSystem& disk) {
-    const auto names = disk.list("/index");
-    return names.ok() && std::ranges::any_of(*names, [](const std::string& name) {
-             return name.starts_with(kSparePrefix);
-           });
-  }
-
   void live_and_die(uint64_t synced_of_8);
 
   uint64_t seed_ = tests::test_seed();
@@ -81,12 +77,12 @@ class LogCrash : public ::testing::Test {
 };
 
 // synced_of_8: of eight batches, so many are flushed.
-void LogCrash::live_and_die(uint64_t synced_of_8) {
+void SegmentCrash::live_and_die(uint64_t synced_of_8) {
   SCOPED_TRACE("STRATA_TEST_SEED=" + std::to_string(seed_));
   io::MemoryFileSystem disk({.capacity_bytes = kSmallDisk});
   ASSERT_TRUE(io::create_directories(disk, "/index").ok());
   std::map<std::string, std::string> acknowledged;
-  int spares_seen = 0;
+  int cleanings = 0;
   for (int life = 0; life < kLives; ++life) {
     std::vector<std::map<std::string, std::string>> possible = {acknowledged};
     {
@@ -94,6 +90,11 @@ void LogCrash::live_and_die(uint64_t synced_of_8) {
       ASSERT_TRUE(opened.ok()) << "life " << life << ": " << opened.error().to_string();
       Index& index = **opened;
       ASSERT_EQ(content(index), acknowledged) << "life " << life;
+      GarbageCollector collector({.index = index,
+                                  .capacity_bytes = kSmallDisk,
+                                  .room = [] { return kSmallDisk; },
+                                  .usable = [] { return Status(); },
+                                  .as_writer = [](const auto& work) { return work(); }});
       disk.cut_after(random_.below(kMutationsMax));
       for (int i = 0; i < kBatchesMax && disk.powered(); ++i) {
         const Batched drawn = draw();
@@ -104,7 +105,9 @@ void LogCrash::live_and_die(uint64_t synced_of_8) {
         if (!written.ok()) break;
         // What is flushed takes everything before it along.
         if (synced) possible.erase(possible.begin(), possible.end() - 1);
-        if (i % 40 == 0 && disk.powered() && has_spare(disk)) ++spares_seen;
+        if (i % 40 != 0) continue;
+        const Result<bool> cleaned = collector.step(Urgency::kShortOfSpace);
+        if (cleaned.ok() && *cleaned) ++cleanings;
       }
       disk.cut_after(0);
     }
@@ -116,15 +119,16 @@ void LogCrash::live_and_die(uint64_t synced_of_8) {
     ASSERT_NE(std::ranges::find(possible, found), possible.end()) << "life " << life;
     acknowledged = found;
   }
-  EXPECT_GT(spares_seen, 0) << "the disk is small enough for logs to end";
+  EXPECT_GT(cleanings, 0);
+  EXPECT_FALSE(disk.info("/index/" + segment_name(1)).ok());
 }
 
-TEST_F(LogCrash, logs_over_spares_keep_what_was_acknowledged) {
+TEST_F(SegmentCrash, segments_keep_what_was_acknowledged) {
   live_and_die(7);
 }
 
 // A later batch that a crash left must not be there without an earlier one that it took.
-TEST_F(LogCrash, of_batches_that_were_not_flushed_the_first_ones_are_there) {
+TEST_F(SegmentCrash, of_batches_that_were_not_flushed_the_first_ones_are_there) {
   live_and_die(1);
 }
 

@@ -1,0 +1,166 @@
+// Index: walks over a table.
+#include <rocksdb/perf_context.h>
+#include <rocksdb/perf_level.h>
+
+#include "objstore/drive/index_impl.h"
+#include "objstore/drive/rocksdb_env.h"
+
+namespace strata::drive {
+
+namespace {
+
+// Adds up what RocksDB counts on this thread while it lives.
+class DeletedCount {
+ public:
+  explicit DeletedCount(uint64_t& total) : total_(total), before_(now()) {
+    rocksdb::SetPerfLevel(rocksdb::PerfLevel::kEnableCount);
+  }
+  ~DeletedCount() { total_ += now() - before_; }
+  DeletedCount(const DeletedCount&) = delete;
+  DeletedCount& operator=(const DeletedCount&) = delete;
+
+ private:
+  static uint64_t now() {
+    // RocksDB's own way to it takes longer than a step of a cursor should.
+    thread_local const rocksdb::PerfContext& context = *rocksdb::get_perf_context();
+    return context.internal_delete_skipped_count;
+  }
+  uint64_t& total_;
+  const uint64_t before_;
+};
+
+}  // namespace
+
+struct Cursor::Impl {
+  explicit Impl(std::shared_ptr<Index::Impl> index) : owner(std::move(index)), use(*owner) {}
+
+  // Points `current` at the lower key.
+  void choose() {
+    current = records.get();
+    if (!places) return;
+    if (places->Valid() && places->key().empty()) places->Next();  // the point to replay from
+    if (!records->status().ok()) return;
+    if (!places->status().ok() || !records->Valid() ||
+        (places->Valid() && places->key().compare(records->key()) <= 0)) {
+      current = places.get();
+    }
+  }
+
+  Result<std::string_view> value_at_place() {
+    if (!medium) return looked_up();
+    TRY_ASSIGN(const Place place, decode_place(places->value().ToStringView()));
+    const auto bytes = medium->read(place.at, place.bytes);
+    if (!bytes.ok() && bytes.error().code != Code::kNotFound) return bytes.error();
+    if (bytes.ok() && bytes->size() == place.bytes) return as_text(*bytes);
+    return looked_up();  // it has been moved since the walk began, or this says what is wrong
+  }
+  Result<std::string_view> looked_up() {
+    TRY_ASSIGN(Index::Found found, owner->get_value(places->key().ToStringView(), Tier::kDisk));
+    if (found.state != Index::Found::State::kFound) {
+      return Error(Code::kNotFound, "the small blob has been removed");
+    }
+    value = std::move(found.value);
+    return std::string_view(value);
+  }
+
+  std::shared_ptr<Index::Impl> owner;
+  Index::Use use;
+  std::string end;        // or empty
+  rocksdb::Slice end_at;  // the iterators' pointer to it
+  uint64_t deleted_passed = 0;
+  std::unique_ptr<rocksdb::Iterator> records;  // null when the index has been closed
+  rocksdb::Iterator* current = nullptr;
+  // Of kData only.
+  std::unique_ptr<rocksdb::Iterator> places;
+  std::optional<MediumReader> medium;
+  std::string value;
+};
+
+Cursor::Cursor(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+Cursor::~Cursor() = default;
+Cursor::Cursor(Cursor&&) noexcept = default;
+
+void Cursor::seek(std::string_view from) {
+  if (!impl_->records) return;
+  const DeletedCount count(impl_->deleted_passed);
+  impl_->records->Seek(from);
+  if (impl_->places) impl_->places->Seek(from);
+  impl_->choose();
+}
+
+void Cursor::seek_last() {
+  CHECK(!impl_->places, "kData is walked from the front");
+  if (impl_->records) impl_->records->SeekToLast();
+}
+
+void Cursor::next() {
+  const DeletedCount count(impl_->deleted_passed);
+  // A value that was moved while the cursor was made is in both.
+  rocksdb::Iterator& records = *impl_->records;
+  if (impl_->current != &records && records.Valid() && records.key() == impl_->current->key()) {
+    records.Next();
+  }
+  impl_->current->Next();
+  impl_->choose();
+}
+
+uint64_t Cursor::deleted_passed() const noexcept {
+  return impl_->deleted_passed;
+}
+
+bool Cursor::valid() const {
+  return impl_->current != nullptr && impl_->current->Valid();
+}
+
+std::string_view Cursor::key() const {
+  return impl_->current->key().ToStringView();
+}
+
+Result<std::string_view> Cursor::read_value() const {
+  if (impl_->current == impl_->places.get()) return impl_->value_at_place();
+  return impl_->current->value().ToStringView();
+}
+
+std::string_view Cursor::value() const {
+  if (!impl_->places) return impl_->current->value().ToStringView();
+  const Result<std::string_view> value = read_value();
+  return value.ok() ? *value : std::string_view();
+}
+
+Status Cursor::status() const {
+  TRY(impl_->use.status());
+  const rocksdb::Status status = impl_->current->status();
+  if (status.ok()) return {};
+  return to_error(status, "reading the index");
+}
+
+std::unique_ptr<rocksdb::Iterator> Index::Impl::iterator(
+    Table which, const rocksdb::ReadOptions& options) const {
+  rocksdb::ColumnFamilyHandle* const family = table(which);
+  rocksdb::Iterator* made =
+      family == nullptr ? rocksdb::NewEmptyIterator() : database->NewIterator(options, family);
+  if (family != nullptr && overlay) made = overlay->NewIteratorWithBase(family, made, &options);
+  return std::unique_ptr<rocksdb::Iterator>(made);
+}
+
+Cursor Index::cursor(Table table, Keep keep, std::string_view end) const {
+  rocksdb::ReadOptions options;
+  options.fill_cache = keep == Keep::kCache;
+  auto impl = std::make_unique<Cursor::Impl>(impl_);
+  if (!impl->use.status().ok()) return Cursor(std::move(impl));
+  if (!end.empty()) {
+    impl->end = end;
+    impl->end_at = impl->end;
+    options.iterate_upper_bound = &impl->end_at;
+  }
+  // In this order, because values move from the first to the second.
+  impl->records = impl_->iterator(table, options);
+  if (table == Table::kData) {
+    impl->places = impl_->iterator(Table::kPlaces, options);
+    if (keep == Keep::kNoCache) impl->medium.emplace(impl_->segments);
+  }
+  impl->current = impl->records.get();
+  return Cursor(std::move(impl));
+}
+
+}  // namespace strata::drive

@@ -1,0 +1,279 @@
+// Index: batches, their way into a segment and into RocksDB, and their replay.
+#include <utility>
+
+#include "objstore/drive/index_impl.h"
+#include "objstore/drive/index_options.h"
+#include "objstore/drive/rocksdb_env.h"
+#include "objstore/drive/segment_replay.h"
+
+namespace strata::drive {
+
+namespace {
+
+// The memory of a batch that is written again and again is kept up to this size.
+constexpr size_t kBatchBytesKept = kMiB;
+// RocksDB is told a new point to replay from after so many bytes. Records that it has already do no
+// harm when they are replayed, since all later ones are too.
+constexpr uint32_t kReplayStrideBytes = 256 * kKiB;
+
+uint8_t number_of(Table table) {
+  return static_cast<uint8_t>(table);
+}
+
+rocksdb::WriteOptions without_log(bool may_block) {
+  rocksdb::WriteOptions options;
+  options.disableWAL = true;
+  options.no_slowdown = !may_block;
+  return options;
+}
+
+// A WriteBatch refuses a write only when it outgrows 4 GiB or a limit that is not set here.
+void must_fit(const rocksdb::Status& added) {
+  CHECK(added.ok(), "a batch stays within its bounds");
+}
+
+Error unknown_operation(SegmentPoint near) {
+  return Error(Code::kCorrupt, kReasonIndexDamaged,
+               "the segment " + segment_name(near.segment) + " has an unknown operation");
+}
+
+}  // namespace
+
+Batch::Batch() : impl_(std::make_unique<Impl>()) {}
+Batch::~Batch() = default;
+Batch::Batch(Batch&&) noexcept = default;
+Batch& Batch::operator=(Batch&&) noexcept = default;
+
+void Batch::put(Table table, std::string_view key, std::string_view first,
+                std::string_view second) {
+  if (table == Table::kData) {
+    lend_value(key, as_bytes(impl_->copies.emplace_back(first).append(second)), {}, false);
+    return;
+  }
+  append_operation(
+      impl_->operations,
+      {.kind = Operation::Kind::kPut, .table = number_of(table), .key = key, .value = first},
+      second);
+}
+
+void Batch::lend_value(std::string_view key, Bytes first, Bytes second, bool prefetch) {
+  const uint64_t bytes = first.size() + second.size();
+  CHECK(!key.empty() && bytes <= kValueBytesMax, "a value has a key, and is small");
+  append_operation(impl_->operations, {.kind = Operation::Kind::kValue,
+                                       .table = number_of(Table::kData),
+                                       .key = key,
+                                       .value_bytes = static_cast<uint32_t>(bytes)});
+  impl_->values.insert(impl_->values.end(), {as_text(first), as_text(second)});
+  impl_->value_bytes += bytes;
+  impl_->prefetch = impl_->prefetch || prefetch;
+}
+
+void Batch::remove(Table table, std::string_view key) {
+  append_operation(impl_->operations,
+                   {.kind = Operation::Kind::kRemove, .table = number_of(table), .key = key});
+}
+
+void Batch::remove_range(Table table, std::string_view from, std::string_view to) {
+  CHECK(table != Table::kData, "values are removed one by one");
+  append_operation(
+      impl_->operations,
+      {.kind = Operation::Kind::kRemoveRange, .table = number_of(table), .key = from, .value = to});
+}
+
+void Batch::clear() {
+  impl_->operations.clear();
+  if (impl_->operations.capacity() > kBatchBytesKept) impl_->operations.shrink_to_fit();
+  impl_->values.clear();
+  impl_->copies.clear();
+  impl_->value_bytes = 0;
+  impl_->prefetch = false;
+  impl_->appended_at.reset();
+}
+
+size_t Batch::bytes() const {
+  return impl_->operations.size() + impl_->value_bytes;
+}
+
+bool Batch::empty() const {
+  return impl_->operations.empty();
+}
+
+Batch Index::batch() const {
+  return {};
+}
+
+Status Index::Impl::translate(std::string_view operations, SegmentPoint values,
+                              rocksdb::WriteBatchBase& into) {
+  while (!operations.empty()) {
+    const std::optional<Operation> one = take_operation(operations);
+    if (!one || one->table >= kTables) return unknown_operation(values);
+    const auto which = static_cast<Table>(one->table);
+    if (which == Table::kData) {
+      if (one->key.empty()) continue;  // that is where the point to replay from is kept
+      if (one->kind == Operation::Kind::kValue) {
+        const EncodedPlace place = encode_place({.at = values, .bytes = one->value_bytes});
+        must_fit(into.Put(table(Table::kPlaces), one->key, as_text(Bytes(place))));
+        values.offset += one->value_bytes;
+        ++counted.values_put;
+      } else {
+        must_fit(into.Delete(table(Table::kPlaces), one->key));
+        ++counted.values_removed;
+      }
+      if (may_be_old(one->key)) must_fit(into.Delete(table(which), one->key));
+    } else if (one->kind == Operation::Kind::kPut) {
+      must_fit(into.Put(table(which), one->key, one->value));
+    } else if (one->kind == Operation::Kind::kRemove) {
+      must_fit(into.Delete(table(which), one->key));
+    } else if (!overlay) {
+      must_fit(into.DeleteRange(table(which), one->key, one->value));
+    } else {  // an overlay knows no ranges
+      std::vector<std::string> keys;
+      const auto walk = iterator(which, rocksdb::ReadOptions());
+      for (walk->Seek(one->key); walk->Valid() && walk->key().compare(one->value) < 0;
+           walk->Next()) {
+        keys.push_back(walk->key().ToString());
+      }
+      for (const std::string& key : keys) must_fit(into.Delete(table(which), key));
+    }
+  }
+  return {};
+}
+
+Result<std::optional<SegmentPoint>> Index::Impl::stored_replay_from(rocksdb::ReadTier tier) const {
+  rocksdb::ReadOptions options;
+  options.read_tier = tier;
+  std::string stored;
+  const rocksdb::Status got = database->Get(options, table(Table::kPlaces), "", &stored);
+  if (got.IsNotFound()) return std::optional<SegmentPoint>();
+  if (!got.ok()) return to_error(got, "reading the index");
+  TRY_ASSIGN(const Place place, decode_place(stored));
+  return std::optional(place.at);
+}
+
+Status Index::Impl::replay() {
+  TRY_ASSIGN(const std::optional<SegmentPoint> from, stored_replay_from(rocksdb::kReadAllTier));
+  if (!writer) {
+    overlay =
+        std::make_unique<rocksdb::WriteBatchWithIndex>(rocksdb::BytewiseComparator(), 0, true);
+    TRY(replay_segments(segments, from, [this](std::string_view operations, SegmentPoint values) {
+      return translate(operations, values, *overlay);
+    }));
+    return {};
+  }
+  // A process that was killed leaves records that are not flushed, in one of the last two segments.
+  TRY_ASSIGN(const std::vector<uint32_t> numbers, segments.numbers());
+  for (size_t i = numbers.size() - std::min<size_t>(2, numbers.size()); i < numbers.size(); ++i) {
+    TRY_ASSIGN(const auto file, segments.files().open(segments.path(numbers[i]), {.write = true}));
+    TRY(file->sync_data());
+  }
+  count_nothing();
+  uint64_t replayed_bytes = 0;
+  const auto each = [&](std::string_view operations, SegmentPoint values) -> Status {
+    replayed_bytes += operations.size();
+    writes.Clear();
+    TRY(translate(operations, values, writes));
+    const rocksdb::Status written = database->Write(without_log(true), &writes);
+    return written.ok() ? Status() : to_error(written, "replaying the index's segments");
+  };
+  TRY_ASSIGN(const SegmentPoint end, replay_segments(segments, from, each));
+  TRY(writer->start(end));
+  replay_from = end;
+  checkpointed = end.segment;
+  const EncodedPlace point = encode_place({.at = end});
+  rocksdb::Status written =
+      database->Put(without_log(true), table(Table::kPlaces), "", as_text(Bytes(point)));
+  // Then the next start need not replay this again, and an index that has lost its segments is not
+  // taken for a new one. On a full disk that waits.
+  TRY_ASSIGN(const io::Space space, segments.files().space(path));
+  const uint64_t room = space.available_bytes + (reserve == nullptr ? 0 : reserve->bytes_left());
+  const bool scarce = reserve != nullptr && reserve->is_scarce();
+  if (written.ok() && !scarce && room >= 2 * replayed_bytes + kMiB) written = flush_tables(true);
+  return written.ok() ? Status() : to_error(written, "writing the index");
+}
+
+rocksdb::Status Index::Impl::flush_tables(bool wait) const {
+  rocksdb::FlushOptions flush;
+  flush.allow_write_stall = true;
+  flush.wait = wait;
+  return database->Flush(flush, std::vector(tables.begin(), tables.end()));
+}
+
+Status Index::Impl::append(Batch::Impl& batch) {
+  if (batch.appended_at) return {};
+  TRY_ASSIGN(batch.appended_at, writer->append({batch.operations, batch.values, batch.prefetch}));
+  return {};
+}
+
+Result<bool> Index::Impl::apply(Batch::Impl& batch, bool may_block) {
+  count_nothing();
+  SegmentPoint values = *batch.appended_at;
+  values.offset += static_cast<uint32_t>(kRecordHeaderBytes + batch.operations.size());
+  writes.Clear();
+  TRY(translate(batch.operations, values, writes));
+  const uint32_t records = writes.Count();
+  const SegmentPoint end = writer->newest();
+  const bool next_segment = end.segment != replay_from.segment;
+  const bool tells = next_segment || end.offset >= replay_from.offset + kReplayStrideBytes;
+  if (tells) {
+    const EncodedPlace point = encode_place({.at = end});
+    must_fit(writes.Put(table(Table::kPlaces), "", as_text(Bytes(point))));
+  }
+  const rocksdb::Status written = database->Write(without_log(may_block), &writes);
+  if (!may_block && written.IsIncomplete()) return false;
+  if (!written.ok()) return to_error(written, "writing the index");
+  batch.appended_at.reset();
+  if (tells) replay_from = end;
+  counted.records += records;
+  counted.overhead_bytes += record_bytes(batch.operations.size(), 0);
+  if (next_segment || writes.HasDelete()) ++counted.removals;
+  if (writes.Data().capacity() > kBatchBytesKept) writes = rocksdb::WriteBatch();
+  if (may_block && end.segment - checkpointed >= kSegmentsPerCheckpoint) {
+    checkpointed = end.segment;
+    flush_tables(false).PermitUncheckedError();  // the next write meets a failure
+  }
+  return true;
+}
+
+Status Index::Impl::write(Batch::Impl& batch, bool synced) {
+  Status written = append(batch);
+  if (written.ok()) written = writer->write_out(synced);
+  if (!written.ok()) return written.error().with_context("writing the index");
+  TRY(apply(batch, true));
+  return {};
+}
+
+Status Index::write(Batch& batch, bool synced) {
+  const Use use(*impl_);
+  TRY(use.status());
+  return impl_->write(*batch.impl_, synced);
+}
+
+bool Index::can_stage(size_t bytes) const {
+  return impl_->writer->takes_at_once(record_bytes(bytes, 0));
+}
+
+std::optional<Index::Staged> Index::stage(Batch& batch) {
+  if (!can_stage(batch.bytes()) || !impl_->append(*batch.impl_).ok()) return std::nullopt;
+  const SegmentWriter::Blocks blocks = impl_->writer->unwritten();
+  return Staged{.file = blocks.file, .offset = blocks.offset, .bytes = blocks.bytes};
+}
+
+Result<bool> Index::staged_was_written(Batch& batch, const Status& outcome) {
+  const Use use(*impl_);
+  TRY(use.status());
+  const Result<bool> durable = impl_->writer->wrote(outcome);
+  if (!durable.ok()) return durable.error().with_context("writing the index");
+  return *durable ? impl_->apply(*batch.impl_, false) : false;
+}
+
+Status Index::finish_write(Batch& batch) {
+  return write(batch, true);
+}
+
+// Its record says that all before it were flushed.
+void Index::seal() {
+  Batch nothing = batch();
+  if (impl_->writer->flush().ok()) (void)write(nothing, true);
+}
+
+}  // namespace strata::drive

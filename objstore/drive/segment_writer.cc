@@ -1,0 +1,294 @@
+#include "objstore/drive/segment_writer.h"
+
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
+#include "common/digest/crc32c.h"
+#include "common/io/filesystem_traits.h"
+
+namespace strata::drive {
+
+namespace {
+
+constexpr uint64_t kSegmentBufferBytes = kMiB;
+// What is prepared at a time: as much as has been written, from this up to a quarter of a segment
+// or the size of the buffer. So a store that is hardly used stays small.
+constexpr uint64_t kPreparedBytesMin = 64 * kKiB;
+// Records that are smaller than this on average are written over zeros.
+constexpr uint64_t kZeroedRecordBytesMax = 24 * kKiB;
+// What is allocated beyond a write that found the disk full, for those that follow.
+constexpr uint64_t kAheadOnFullDiskBytes = 128 * kKiB;
+
+// Never written, so it takes no memory.
+alignas(kSegmentBlockBytes) std::array<std::byte, kSegmentBufferBytes> segment_zeros;
+
+constexpr uint64_t blocks_up(uint64_t bytes) {
+  return round_up(bytes, kSegmentBlockBytes);
+}
+constexpr uint64_t blocks_down(uint64_t bytes) {
+  return round_down(bytes, kSegmentBlockBytes);
+}
+
+uint64_t sum_of_sizes(std::span<const std::string_view> values) {
+  uint64_t bytes = 0;
+  for (const std::string_view value : values) bytes += value.size();
+  return bytes;
+}
+
+bool may_pass(const Error& error) {
+  return error.code == Code::kNoSpace || error.code == Code::kBusy;
+}
+
+}  // namespace
+
+SegmentWriter::SegmentWriter(SegmentFiles& segments, uint64_t segment_bytes, ReserveFile* reserve)
+    : segments_(segments),
+      segment_bytes_(segment_bytes),
+      buffer_bytes_(std::min(kSegmentBufferBytes, blocks_up(segment_bytes))),
+      reserve_(reserve),
+      buffer_(allocate_aligned(buffer_bytes_)) {}
+
+Result<std::shared_ptr<io::File>> SegmentWriter::open(uint32_t number) {
+  std::shared_ptr<io::File> file;
+  const auto make = [&]() -> Status {
+    TRY_ASSIGN(file, segments_.files().open(segments_.path(number),
+                                            {.write = true, .create = true, .direct = true}));
+    return {};
+  };
+  TRY(reserve_ == nullptr ? make()
+                          : reserve_->with_room(ReserveFile::Use::kFile, kSegmentBlockBytes, make));
+  TRY(segments_.files().sync_directory(segments_.folder()));
+  return file;
+}
+
+Status SegmentWriter::start(SegmentPoint end) {
+  TRY_ASSIGN(std::shared_ptr<io::File> file, open(end.segment));
+  if (end.offset > 0) {
+    const MutableBytes last_block(buffer_.get(), kSegmentBlockBytes);
+    TRY(file->read_at(blocks_down(end.offset), last_block));
+  }
+  TRY(file->truncate(end.offset));
+  TRY(file->sync());
+  flag_flushes_ = file->descriptor() < 0 || io::flushes_flagged_writes(file->descriptor());
+  begin(end.segment, std::move(file), end.offset);
+  return {};
+}
+
+void SegmentWriter::begin(uint32_t number, std::shared_ptr<io::File> file, uint64_t end) {
+  segments_.set_newest(number);
+  started_at_ = handed_ = allocated_ = prepared_ = end;
+  const std::lock_guard lock(mutex_);
+  file_.swap(file);
+  number_ = number;
+  base_ = blocks_down(end);
+  end_ = written_ = flushed_ = end;
+}
+
+void SegmentWriter::close() {
+  const std::lock_guard lock(mutex_);
+  file_.reset();
+  failure_ = Error(Code::kClosed, "the index has been closed");
+}
+
+Status SegmentWriter::checked(Status outcome) {
+  const std::lock_guard lock(mutex_);
+  if (failure_.ok()) failure_ = std::move(outcome);
+  return failure_;
+}
+
+Result<SegmentPoint> SegmentWriter::append(const Record& record) {
+  TRY(checked({}));
+  const uint64_t bytes = record_bytes(record.operations.size(), sum_of_sizes(record.values));
+  if (end_ >= segment_bytes_) {
+    TRY(end_segment());
+    busy_ = true;
+  }
+  if (end_ + bytes + kRecordHeaderBytes > kSegmentBytesLimit) {
+    return Error(Code::kBusy, "no file can be made for the next segment");
+  }
+  recent_bytes_ += bytes;
+  ++recent_records_;
+  if (end_ + bytes > base_ + buffer_bytes_) make_room_in_buffer();
+  if (end_ + bytes > prepared_) TRY(prepare(bytes));
+  const SegmentPoint at = newest();
+  TRY(add(record, false));
+  return at;
+}
+
+Status SegmentWriter::add(const Record& record, bool last) {
+  RecordHeader header{.last = last,
+                      .operation_bytes = static_cast<uint32_t>(record.operations.size()),
+                      .value_bytes = static_cast<uint32_t>(sum_of_sizes(record.values)),
+                      .operation_sum = digest::crc32c(as_bytes(record.operations))};
+  for (const std::string_view value : record.values) {
+    header.value_sum = digest::crc32c(as_bytes(value), header.value_sum);
+  }
+  {
+    const std::lock_guard lock(mutex_);
+    header.flushed = static_cast<uint32_t>(flushed_);
+  }
+  TRY(copy(encode_header(header, newest())));
+  TRY(copy(as_bytes(record.operations)));
+  prefetch_ = prefetch_ || record.prefetch;
+  for (const std::string_view value : record.values) TRY(copy(as_bytes(value)));
+  return copy(Bytes(segment_zeros).first(round_up(end_, kRecordAlignment) - end_));
+}
+
+Status SegmentWriter::copy(Bytes bytes) {
+  while (!bytes.empty()) {
+    if (end_ == base_ + buffer_bytes_) {
+      const bool prefetch = prefetch_;
+      TRY(write_blocks(false));
+      make_room_in_buffer();
+      prefetch_ = prefetch;
+    }
+    const uint64_t fits = std::min<uint64_t>(bytes.size(), base_ + buffer_bytes_ - end_);
+    std::memcpy(buffer_.get() + (end_ - base_), bytes.data(), fits);
+    bytes = bytes.subspan(fits);
+    const std::lock_guard lock(mutex_);
+    end_ += fits;
+  }
+  return {};
+}
+
+// All that the buffer holds has been written. Its whole blocks never change again.
+void SegmentWriter::make_room_in_buffer() {
+  const uint64_t kept_from = blocks_down(end_);
+  if (std::exchange(prefetch_, false)) segments_.prefetch(number_, base_, kept_from);
+  const std::lock_guard lock(mutex_);
+  std::memmove(buffer_.get(), buffer_.get() + (kept_from - base_), end_ - kept_from);
+  base_ = kept_from;
+}
+
+// None of this is needed, so a full disk does without it.
+Status SegmentWriter::prepare(uint64_t bytes) {
+  const bool small = recent_bytes_ < recent_records_ * kZeroedRecordBytesMax;
+  recent_bytes_ = recent_records_ = 0;
+  const uint64_t ahead_max = std::min(buffer_bytes_, segment_bytes_ / 4);
+  const uint64_t ahead =
+      busy_ ? ahead_max : std::min(std::max(end_ - started_at_, kPreparedBytesMin), ahead_max);
+  const uint64_t from = blocks_up(std::max(prepared_, end_));
+  prepared_ = blocks_up(std::max(end_ + bytes, std::min(end_ + ahead, segment_bytes_)));
+  if (reserve_ != nullptr && !reserve_->is_whole()) return {};
+  Status done;
+  if (prepared_ > allocated_) {
+    // All of a busy segment at once, so that the filesystem has few extents to keep track of.
+    const uint64_t to = ahead == ahead_max ? std::max(prepared_, segment_bytes_) : prepared_;
+    const uint64_t at = std::max(allocated_, end_);
+    done = file_->allocate(at, to - at);
+    if (done.ok()) allocated_ = to;
+  }
+  if (done.ok() && small && prepared_ > from && prepared_ - from <= segment_zeros.size()) {
+    done = file_->write_at(from, Bytes(segment_zeros).first(prepared_ - from));
+    if (done.ok()) {
+      const std::lock_guard flushing(flush_mutex_);
+      return checked(file_->sync_data());
+    }
+  }
+  return done.ok() || may_pass(done.error()) ? Status() : checked(done);
+}
+
+bool SegmentWriter::takes_at_once(uint64_t bytes) const {
+  const std::lock_guard lock(mutex_);
+  return flag_flushes_ && failure_.ok() && flushed_ == end_ && end_ < segment_bytes_ &&
+         end_ + bytes <= std::min(prepared_, base_ + buffer_bytes_);
+}
+
+SegmentWriter::Blocks SegmentWriter::unwritten() {
+  const uint64_t from = blocks_down(handed_);
+  std::memset(buffer_.get() + (end_ - base_), 0, blocks_up(end_) - end_);
+  return {.file = file_.get(),
+          .offset = from,
+          .bytes = Bytes(buffer_.get() + (from - base_), blocks_up(end_) - from)};
+}
+
+void SegmentWriter::note_written(bool stable) {
+  handed_ = end_;
+  const std::lock_guard lock(mutex_);
+  written_ = end_;
+  if (stable) flushed_ = end_;
+}
+
+Result<bool> SegmentWriter::wrote(const Status& outcome) {
+  if (!outcome.ok() && outcome.error().code == Code::kNoSpace) return false;
+  TRY(checked(outcome));
+  note_written(true);
+  return true;
+}
+
+Status SegmentWriter::write_out(bool stable) {
+  if (written_ == end_) return stable ? flush() : checked({});
+  // A write that is stable by itself says nothing of those before it, which a cache of the device
+  // may still hold.
+  bool alone = false;
+  {
+    const std::lock_guard lock(mutex_);
+    TRY(failure_);
+    alone = stable && flushed_ == handed_;
+  }
+  TRY(write_blocks(alone));
+  note_written(alone);
+  return stable && !alone ? flush() : Status();
+}
+
+Status SegmentWriter::write_blocks(bool stable) {
+  if (handed_ == end_) return {};
+  const Blocks blocks = unwritten();
+  const uint64_t wanted = blocks.bytes.size() + kAheadOnFullDiskBytes;
+  bool again = false;
+  const auto write = [&] {
+    // What the reserve gave up is allocated at once, before another program can take it.
+    if (std::exchange(again, true)) (void)file_->allocate(blocks.offset, wanted);
+    return stable ? file_->write_stable_at(blocks.offset, blocks.bytes)
+                  : file_->write_at(blocks.offset, blocks.bytes);
+  };
+  TRY(checked(reserve_ == nullptr ? write()
+                                  : reserve_->with_room(ReserveFile::Use::kLog, wanted, write)));
+  handed_ = end_;
+  return {};
+}
+
+Status SegmentWriter::flush() {
+  const std::lock_guard flushing(flush_mutex_);
+  std::unique_lock lock(mutex_);
+  if (!failure_.ok() || flushed_ == written_) return failure_;
+  const std::shared_ptr<io::File> file = file_;
+  const uint64_t covered = written_;
+  lock.unlock();
+  TRY(checked(file->sync_data()));
+  lock.lock();
+  if (file == file_) flushed_ = std::max(flushed_, covered);
+  return {};
+}
+
+// The next file comes first: a last record without one shows that a segment is missing.
+Status SegmentWriter::end_segment() {
+  TRY(write_out(true));
+  auto next = open(number_ + 1);
+  if (!next.ok()) return may_pass(next.error()) ? Status() : checked(next.error());
+  TRY(add({}, true));
+  TRY(write_out(true));
+  // Space behind the records is only wasted if this fails or is lost.
+  (void)file_->truncate(blocks_up(end_));
+  if (std::exchange(prefetch_, false)) segments_.prefetch(number_, base_, end_);
+  busy_ = false;
+  begin(number_ + 1, std::move(next).value(), 0);
+  return {};
+}
+
+SegmentPoint SegmentWriter::newest() const {
+  const std::lock_guard lock(mutex_);
+  return {number_, static_cast<uint32_t>(end_)};
+}
+
+size_t SegmentWriter::read_end(SegmentPoint at, MutableBytes out) const {
+  const std::lock_guard lock(mutex_);
+  const uint64_t to = at.offset + out.size();
+  if (at.segment != number_ || to <= base_ || to > end_) return out.size();
+  const uint64_t from = std::max<uint64_t>(at.offset, base_);
+  std::memcpy(out.data() + (from - at.offset), buffer_.get() + (from - base_), to - from);
+  return from - at.offset;
+}
+
+}  // namespace strata::drive

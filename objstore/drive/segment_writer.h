@@ -1,0 +1,107 @@
+// SegmentWriter: appends records to the newest segment of an index, past the page cache.
+//
+// It writes whole blocks from memory of its own. The block that the segment ends in is written
+// again with the next record, with the same bytes in front, so a torn write leaves what had been
+// flushed. What is still in that memory is read from there.
+//
+// The first write to a block changes the filesystem's metadata, which each flush must then write
+// too. For small records that costs more than the record, so for them the space ahead is filled
+// with zeros first. For others it is only allocated.
+//
+// Thread rule: one writer at a time, which may block unless a method says otherwise. flush(),
+// newest() and read_end() from any thread. After a write or flush that failed nothing is written.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <span>
+
+#include "common/base/aligned_memory.h"
+#include "objstore/drive/reserve_file.h"
+#include "objstore/drive/segment_files.h"
+
+namespace strata::drive {
+
+class SegmentWriter {
+ public:
+  // segment_bytes: from this length on a segment is full. reserve: for when the disk is full; null:
+  // a write fails then. All outlives this.
+  SegmentWriter(SegmentFiles& segments, uint64_t segment_bytes, ReserveFile* reserve);
+
+  // Goes on at the end of the last whole record, and cuts off what lies behind it. Makes the
+  // segment if it is missing.
+  [[nodiscard]] Status start(SegmentPoint end);
+  void close();
+
+  struct Record {
+    std::string_view operations;
+    std::span<const std::string_view> values{};
+    bool prefetch = false;  // the values are to be in the page cache
+  };
+  // Where the record begins. write_out follows.
+  [[nodiscard]] Result<SegmentPoint> append(const Record& record);
+  // What was appended is the kernel's when it returns; stable: it is on stable media.
+  [[nodiscard]] Status write_out(bool stable);
+  // Completes the segment and begins the next. If no file can be made now, this one goes on.
+  [[nodiscard]] Status end_segment();
+
+  // For a writer that must not block. Whether a record of this length can be appended without a
+  // call to the disk, and is durable after one stable write of unwritten(). wrote() follows that.
+  [[nodiscard]] bool takes_at_once(uint64_t bytes) const;
+  struct Blocks {
+    io::File* file = nullptr;
+    uint64_t offset = 0;
+    Bytes bytes;
+  };
+  [[nodiscard]] Blocks unwritten();
+  // False: there was no room, and write_out has to do it.
+  [[nodiscard]] Result<bool> wrote(const Status& outcome);
+
+  // What has been written out is on stable media when it returns.
+  [[nodiscard]] Status flush();
+  // The end of the last record.
+  [[nodiscard]] SegmentPoint newest() const;
+  // Copies the part of these bytes that is in memory, which is their end. Returns how many in front
+  // of it are not.
+  [[nodiscard]] size_t read_end(SegmentPoint at, MutableBytes out) const;
+
+ private:
+  [[nodiscard]] Result<std::shared_ptr<io::File>> open(uint32_t number);
+  void begin(uint32_t number, std::shared_ptr<io::File> file, uint64_t end);
+  [[nodiscard]] Status add(const Record& record, bool last);
+  [[nodiscard]] Status copy(Bytes bytes);
+  [[nodiscard]] Status prepare(uint64_t bytes);
+  void make_room_in_buffer();
+  [[nodiscard]] Status write_blocks(bool stable);
+  void note_written(bool stable);
+  [[nodiscard]] Status checked(Status outcome);
+
+  SegmentFiles& segments_;
+  const uint64_t segment_bytes_;
+  const uint64_t buffer_bytes_;
+  ReserveFile* const reserve_;
+  const AlignedMemory buffer_;  // the segment's bytes from base_ to end_
+
+  std::mutex flush_mutex_;    // held during a flush, so that only one of them is told of a failure
+  mutable std::mutex mutex_;  // guards the next group; the writer reads its own changes without it
+  std::shared_ptr<io::File> file_;
+  uint32_t number_ = 0;
+  uint64_t base_ = 0;  // a multiple of kSegmentBlockBytes
+  uint64_t end_ = 0;
+  uint64_t written_ = 0;  // this and the next are ends of records
+  uint64_t flushed_ = 0;
+  Status failure_;
+
+  // The writer's alone.
+  bool flag_flushes_ = false;  // a write with RWF_DSYNC is durable on this filesystem
+  bool busy_ = false;          // the segment before this one got full
+  bool prefetch_ = false;      // for what is in the buffer
+  uint64_t started_at_ = 0;    // where this run began to write in the segment
+  uint64_t handed_ = 0;  // the kernel has what lies in front of this: maybe a part of a record
+  uint64_t allocated_ = 0;
+  uint64_t prepared_ = 0;      // up to here nothing is to be done before a record is written
+  uint64_t recent_bytes_ = 0;  // of the records since the last preparation
+  uint64_t recent_records_ = 0;
+};
+
+}  // namespace strata::drive
