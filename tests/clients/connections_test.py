@@ -30,7 +30,8 @@ class Signer(Wire):
 
 def descriptors_of(pid):
     """Without the tables of the index, which has more of them the more was written."""
-    return sum(not os.path.realpath(f"/proc/{pid}/fd/{one}").endswith(".sst") for one in os.listdir(f"/proc/{pid}/fd"))
+    return sum(not os.path.realpath(f"/proc/{pid}/fd/{one}").endswith((".sst", ".seg"))
+               for one in os.listdir(f"/proc/{pid}/fd"))
 
 
 def resident_bytes(pid):

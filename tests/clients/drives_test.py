@@ -254,7 +254,7 @@ class TypedCommands(unittest.TestCase):
     def test_a_move_that_cannot_go_on_ends_with_the_reason(self):
         with StrataServer(arguments=["--buckets", "box"]) as server:
             s3, move = server.boto3(), ["move", "--to", str(server.folder / "there")]
-            s3.put_object(Bucket="box", Key="lost", Body=bytes(200_000))
+            s3.put_object(Bucket="box", Key="lost", Body=bytes(2_000_000))
             for file in server.data.glob("drive*/blobs/*/*"):
                 file.unlink()
             for action, reason in (("pause", "is paused"), ("resume", "the move failed")):

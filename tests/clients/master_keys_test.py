@@ -59,7 +59,7 @@ class MasterKeys(unittest.TestCase):
         server = self.start(*PORTS)
         s3 = server.boto3()
         s3.put_bucket_website(Bucket="box", WebsiteConfiguration={"IndexDocument": {"Suffix": "i"}})
-        s3.put_object(Bucket="box", Key="large", Body=bytes(1 << 20))
+        s3.put_object(Bucket="box", Key="large", Body=bytes(2 << 20))
         for copy in server.data.glob("drive*/blobs/*/*"):
             copy.unlink()
         self.assertEqual(self.statuses(server, "large"), {500})

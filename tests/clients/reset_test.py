@@ -93,15 +93,15 @@ class Reset(unittest.TestCase):
         self.start()
         s3, keys = self.s3, self.server.run_verb("key", "list").stdout
         s3.create_bucket(Bucket="locked", ObjectLockEnabledForBucket=True)
-        s3.put_object(Bucket="locked", Key="k", Body=os.urandom(MIB), ObjectLockMode="COMPLIANCE",
+        s3.put_object(Bucket="locked", Key="k", Body=os.urandom(2 * MIB), ObjectLockMode="COMPLIANCE",
                       ObjectLockRetainUntilDate=datetime.datetime(2100, 1, 1, tzinfo=datetime.timezone.utc))
         s3.put_bucket_versioning(Bucket="photos", VersioningConfiguration={"Status": "Enabled"})
         self.server.run_verb("key", "create", "made")
         for _ in range(2):
-            s3.put_object(Bucket="photos", Key="k", Body=os.urandom(MIB), ServerSideEncryption="aws:kms",
+            s3.put_object(Bucket="photos", Key="k", Body=os.urandom(2 * MIB), ServerSideEncryption="aws:kms",
                           SSEKMSKeyId="alias/made")
         upload = s3.create_multipart_upload(Bucket="photos", Key="parts")["UploadId"]
-        s3.upload_part(Bucket="photos", Key="parts", UploadId=upload, PartNumber=1, Body=os.urandom(MIB))
+        s3.upload_part(Bucket="photos", Key="parts", UploadId=upload, PartNumber=1, Body=os.urandom(2 * MIB))
         s3.delete_object(Bucket="assets", Key="index.html")
         session = self.http("gcs", "POST", "/upload/storage/v1/b/photos/o?uploadType=resumable&name=r")[2]["location"]
         client(self.server, "iam").create_user(UserName="made")

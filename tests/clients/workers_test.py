@@ -13,7 +13,7 @@ class Workers(unittest.TestCase):
         with StrataServer(environment={"STRATA_BUCKETS": "box"}) as server:
             s3 = server.boto3()
             for i in range(5):
-                s3.put_object(Bucket="box", Key=f"large{i}", Body=os.urandom(300_000))
+                s3.put_object(Bucket="box", Key=f"large{i}", Body=os.urandom(1_100_000))
                 s3.put_object(Bucket="box", Key=f"small{i}", Body=os.urandom(3_000))
             self.assertIn("10 objects", server.run_verb("verify", "box").stdout)
             file = sorted((server.data / "drive2" / "blobs").glob("*/*"))[0]
