@@ -168,9 +168,10 @@ class PosixFile final : public File {
 
   // For a filesystem that has no reads without waiting, as a container's overlay and tmpfs.
   Result<std::optional<size_t>> read_if_resident(uint64_t offset, MutableBytes out) {
-    if (out.size() > CachedPages::kBytesMax || !CachedPages::map(*this, offset, out.size())) {
-      return std::optional<size_t>();
-    }
+    if (out.size() > CachedPages::kBytesMax) return std::optional<size_t>();
+    CachedPages pages(*this, offset + out.size());
+    TRY_ASSIGN(const bool resident, pages.look_at(offset, out.size(), [](Bytes) { return true; }));
+    if (!resident) return std::optional<size_t>();
     TRY_ASSIGN(const size_t got, read_at(offset, out));
     return std::optional<size_t>(got);
   }
