@@ -115,6 +115,11 @@ void Drive::note_index_damage(const Error& error) {
 }
 
 void Drive::index_failed(const Error& error) {
+  // A file that could not be made: the folder may be gone, and then nothing has been lost.
+  if (error.code == Code::kNotFound || error.code == Code::kInvalidArgument ||
+      error.reason == kReasonIndexDamaged) {
+    look_for_folder();
+  }
   // Too many open files, or no space left: the index can be opened again when that has passed.
   if (error.code == Code::kBusy || error.code == Code::kNoSpace) {
     let_wait(error.message);
