@@ -15,6 +15,7 @@
 #include "common/digest/crc_polynomial.h"
 #include "common/digest/md5.h"
 #include "common/digest/openssl_hashers.h"
+#include "common/digest/wide_registers.h"
 #include "common/digest/xxhash_hashers.h"
 
 namespace strata::digest {
@@ -38,7 +39,9 @@ struct Crc32 {
   using Word = uint32_t;
   static Word extend(Word crc, Bytes bytes) {
     // ISA-L inverts before and after, like zlib.
-    return crc32_gzip_refl(crc, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+    crc = crc32_gzip_refl(crc, reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+    clear_wide_registers();
+    return crc;
   }
 };
 struct Crc32c {
@@ -188,7 +191,9 @@ std::string combine(ChecksumAlgorithm algorithm, std::string_view a, std::string
 // about three times as fast. The result is the same.
 uint64_t xxh3(Bytes bytes, uint64_t seed) noexcept {
 #ifdef STRATA_XXH_DISPATCH
-  return XXH3_64bits_withSeed_dispatch(bytes.data(), bytes.size(), seed);
+  const uint64_t value = XXH3_64bits_withSeed_dispatch(bytes.data(), bytes.size(), seed);
+  clear_wide_registers();
+  return value;
 #else
   return XXH3_64bits_withSeed(bytes.data(), bytes.size(), seed);
 #endif
@@ -211,6 +216,7 @@ void Xxh3::update(Bytes bytes) noexcept {
   if (bytes.empty()) return;
 #ifdef STRATA_XXH_DISPATCH
   (void)XXH3_64bits_update_dispatch(impl_->state, bytes.data(), bytes.size());
+  clear_wide_registers();
 #else
   (void)XXH3_64bits_update(impl_->state, bytes.data(), bytes.size());
 #endif

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "common/digest/wide_registers.h"
+
 namespace strata::digest {
 
 uint32_t crc32c(Bytes bytes, uint32_t before) {
@@ -17,6 +19,7 @@ uint32_t crc32c(Bytes bytes, uint32_t before) {
     crc = crc32_iscsi(data, static_cast<int>(piece.size()), crc);
     bytes = bytes.subspan(piece.size());
   }
+  clear_wide_registers();
   return ~crc;
 }
 

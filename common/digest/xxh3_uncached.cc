@@ -9,6 +9,7 @@
 #include <memory>
 
 #include "common/base/check.h"
+#include "common/digest/wide_registers.h"
 
 namespace strata::digest {
 
@@ -32,6 +33,7 @@ uint64_t xxh3_uncached(Bytes bytes, uint64_t seed) noexcept {
       __builtin_prefetch(reinterpret_cast<const void*>(ahead + line), 0, 2);
     }
     (void)XXH3_64bits_update(state.get(), slice.data(), slice.size());
+    clear_wide_registers();
     bytes = bytes.subspan(slice.size());
   }
   return XXH3_64bits_digest(state.get());

@@ -7,6 +7,7 @@
 
 #include "common/base/check.h"
 #include "common/base/parse.h"
+#include "common/digest/wide_registers.h"
 
 namespace strata::digest {
 namespace {
@@ -70,6 +71,7 @@ class Xxh3Hasher final : public Hasher {
     if (bytes.empty()) return;
     CHECK((wide_ ? update_xxh128(state_.get(), bytes) : update_xxh3(state_.get(), bytes)) ==
           XXH_OK);
+    clear_wide_registers();
   }
   std::string finish() override {
     if (wide_) {
