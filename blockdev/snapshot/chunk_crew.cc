@@ -13,18 +13,15 @@
 namespace strata::snapshot {
 namespace {
 
-// A place far away is waited for most of the time.
-constexpr size_t kCrewThreads = 4;
-
 class ChunkCrew {
  public:
   ChunkCrew(size_t count, const std::function<Result<ChunkWork>()>& make_work)
       : count_(count), make_work_(make_work) {}
 
-  [[nodiscard]] Status run(const std::function<Status()>& renew) {
+  [[nodiscard]] Status run(const std::function<Status()>& renew, size_t threads_max) {
     std::vector<std::thread> threads;
     std::unique_lock lock(mutex_);
-    for (size_t i = 0; i < std::min(kCrewThreads, count_); ++i) {
+    for (size_t i = 0; i < std::min(threads_max, count_); ++i) {
       auto thread = start_thread("copying chunks", [this] { work(); });
       if (thread.ok()) {
         threads.push_back(std::move(thread).value());
@@ -76,8 +73,8 @@ class ChunkCrew {
 }  // namespace
 
 Status run_chunk_crew(size_t count, const std::function<Result<ChunkWork>()>& make_work,
-                      const std::function<Status()>& renew) {
-  return ChunkCrew(count, make_work).run(renew);
+                      const std::function<Status()>& renew, size_t threads) {
+  return ChunkCrew(count, make_work).run(renew, threads);
 }
 
 }  // namespace strata::snapshot

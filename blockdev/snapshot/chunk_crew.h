@@ -9,6 +9,9 @@
 
 namespace strata::snapshot {
 
+// A place far away is waited for most of the time.
+inline constexpr size_t kCrewThreads = 4;
+
 // What one thread does with one item; buffer: a chunk's, its own.
 using ChunkWork = std::function<Status(size_t item, MutableBytes buffer)>;
 
@@ -16,6 +19,7 @@ using ChunkWork = std::function<Status(size_t item, MutableBytes buffer)>;
 // error ends the rest. make_work: called once on each thread. renew: called every kClaimRenewal.
 [[nodiscard]] Status run_chunk_crew(size_t count,
                                     const std::function<Result<ChunkWork>()>& make_work,
-                                    const std::function<Status()>& renew);
+                                    const std::function<Status()>& renew,
+                                    size_t threads = kCrewThreads);
 
 }  // namespace strata::snapshot

@@ -136,13 +136,14 @@ Status CopySet::put_over(const KeptChunk& kept, uint64_t chunk, MutableBytes byt
 }
 
 // Chunks of which blocks are kept come first: each write to them takes longer until they are
-// copied.
+// copied. Those that nobody writes to come last, after those in the scratch file.
 std::optional<uint64_t> CopySet::choose() {
   while (!partly_kept_order_.empty()) {
     const uint64_t chunk = partly_kept_order_.front();
     partly_kept_order_.pop_front();
     if (pending_->test(chunk)) return chunk;
   }
+  if (!in_scratch_.empty()) return std::nullopt;
   const auto chunk = pending_->find({cursor_, chunks::chunks_of(size_bytes_)}, true);
   if (chunk) cursor_ = *chunk + 1;
   return chunk;
@@ -154,13 +155,13 @@ Result<std::optional<uint64_t>> CopySet::next(BlockingIo& image, MutableBytes in
   std::optional<uint64_t> chunk;
   // One that is being preserved right now is neither pending nor kept yet; it comes.
   changed_.wait(lock, [&] {
-    if (error_ || !in_memory_.empty() || !in_scratch_.empty()) return true;
+    if (error_ || !in_memory_.empty()) return true;
     chunk = choose();
-    return chunk.has_value() || preserving_ == 0;
+    return chunk.has_value() || !in_scratch_.empty() || preserving_ == 0;
   });
   if (error_) return *error_;
-  if (!in_memory_.empty() || !in_scratch_.empty()) return next_preserved(lock, into);
-  if (!chunk) return chunk;
+  if (!chunk && in_memory_.empty() && in_scratch_.empty()) return chunk;
+  if (!chunk) return next_preserved(lock, into);
   pending_->clear(*chunk);
   being_read_.push_back(*chunk);
   lock.unlock();
@@ -195,6 +196,11 @@ Result<std::optional<uint64_t>> CopySet::next_preserved(std::unique_lock<std::mu
   TRY_ASSIGN(const size_t got, scratch_->read_at(preserved.offset, into));
   if (got != into.size()) return Error(Code::kIo, std::string(kTooShort));
   return std::optional(preserved.chunk);
+}
+
+void CopySet::empty_scratch() {
+  const std::lock_guard lock(scratch_mutex_);
+  if (scratch_ != nullptr) (void)scratch_->truncate(0);
 }
 
 void CopySet::end() {

@@ -122,8 +122,12 @@ class CopySet {
   void keep_blocks(const std::vector<BlockRun>& runs, BlockingIo& image);
   // When it returns nothing in the range needs copying any more.
   void preserve(ChunkRange range, BlockingIo& image);
-  // The next chunk and its bytes; nullopt when all are copied.
+  // The next chunk and its bytes; nullopt when all are copied. Chunks that writers wait for come
+  // before those in the scratch file: each one that is taken from the image need not be kept.
   [[nodiscard]] Result<std::optional<uint64_t>> next(BlockingIo& image, MutableBytes into);
+  // After the last next(): gives the scratch file's space back. That takes long for a large one,
+  // and during end() writers would wait for it.
+  void empty_scratch();
   void end();
 
   [[nodiscard]] uint64_t total() const;

@@ -206,7 +206,8 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
                                .data_key = info.data_key,
                                .full = options.full || untracked,
                                .lock = options.ties.lock.get(),
-                               .resumed = options.resumed};
+                               .resumed = options.resumed,
+                               .urgent = options.urgent};
   if (name.empty()) {
     const auto seconds = std::chrono::floor<std::chrono::seconds>(ground_.clock.wall_now());
     request.name = fmt::format("{}-{}-{}", info.name, seconds.time_since_epoch().count(),

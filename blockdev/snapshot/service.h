@@ -64,6 +64,7 @@ struct SnapshotOptions {
   std::string id = {};                         // 32 hexadecimal digits; empty: random
   std::shared_ptr<CommonInstant> common = {};  // with the snapshots of other volumes; or null
   bool full = false;                           // as Snapshotter::Request::full
+  bool urgent = false;                         // as Snapshotter::Request::urgent
   bool resumed = false;                        // see SnapshotService::can_resume()
   JobTies ties = {};
 };

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <thread>
 
+#include "blockdev/snapshot/chunk_crew.h"
+#include "common/base/check.h"
 #include "common/base/log.h"
 #include "common/base/thread.h"
 
@@ -19,6 +21,14 @@ constexpr std::chrono::minutes kCollectorWaitMax{10};
 constexpr std::chrono::minutes kReadyWaitMax{1};
 // How soon a cancel takes effect, and a copier that its rate holds back looks again.
 constexpr std::chrono::milliseconds kLook{50};
+// For so long the clients of a volume in use are watched before the instant.
+constexpr std::chrono::milliseconds kWatch{100};
+// Chunks under way at once: what is stored together shares the flushes of the disk.
+constexpr size_t kCopiers = 16;
+// Where there is no idle core, who uses the volume goes before who copies it: a copier's own
+// thread gets about a tenth of what they get, and all that they leave. The place and the disk do
+// not know: hence the pauses.
+constexpr int kCopierNice = 10;
 
 }  // namespace
 
@@ -50,6 +60,7 @@ std::optional<Manifest> Snapshotter::find_base(const DataKey& data_key) {
 }
 
 Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::string& claim) {
+  const ClientUse before = device_.use();
   TRY_ASSIGN(const bool taken, repository_.store().has_manifest(request.name));
   if (taken) {
     return Error(Code::kAlreadyExists, "there is a snapshot '" + request.name + "' already");
@@ -65,6 +76,8 @@ Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::str
   if (const Status present = make_present(base == nullptr); !present.ok()) {
     return present.error().with_context("cannot fetch the rest of the restored volume");
   }
+  std::optional<CopierGate> gate;
+  if (!request.urgent) gate.emplace(watch_clients(before), [this] { return device_.use(); });
   if (request.common && !request.common->ready.meet(Deadline::after(kReadyWaitMax))) {
     return Error(Code::kTimeout, "another of the volumes is not ready for a snapshot; try again");
   }
@@ -74,7 +87,7 @@ Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::str
   bucket_.set_rate(request.rate, std::chrono::steady_clock::now());
   Status done = leave_out_zeroes();
   progress_.total_bytes.store(volume.copies().total() * chunks::kChunkBytes);
-  if (done.ok()) done = copy(base, request, claim);
+  if (done.ok()) done = copy(base, request, claim, gate ? &*gate : nullptr);
   if (done.ok()) done = flush_image();
   Manifest manifest;
   if (done.ok()) {
@@ -118,6 +131,12 @@ Status Snapshotter::make_present(bool whole) {
   return {};
 }
 
+Pace Snapshotter::watch_clients(const ClientUse& before) {
+  const ClientUse from = device_.use();
+  if (from.writing || from.requests != before.requests) std::this_thread::sleep_for(kWatch);
+  return {from, device_.use()};
+}
+
 Status Snapshotter::leave_out_zeroes() {
   TRY_ASSIGN(const auto image, BlockingIo::open(device_.image()));
   std::optional<uint64_t> at = 0;
@@ -128,42 +147,31 @@ Status Snapshotter::leave_out_zeroes() {
   return {};
 }
 
-Status Snapshotter::copy(const Manifest* base, const Request& request, const std::string& claim) {
-  const size_t wanted = std::clamp<size_t>(device_.slow_path().copies().total(), 1, kCopiers);
-  for (size_t i = wanted; i < kCopiers; ++i) round_.arrive_and_drop();
-  std::vector<std::thread> copiers;
-  copiers.reserve(wanted);
-  copiers_left_.store(static_cast<uint32_t>(wanted));
-  round_began_ = std::chrono::steady_clock::now();
-  round_passed_ = device_.use().passed;
-  for (size_t i = 0; i < wanted; ++i) {
-    auto copier = start_thread("copying a snapshot", [this, base] { copy_some(base); });
-    if (copier.ok()) {
-      copiers.push_back(std::move(copier).value());
-      continue;
+Status Snapshotter::copy(const Manifest* base, const Request& request, const std::string& claim,
+                         CopierGate* gate) {
+  CopySet& copies = device_.slow_path().copies();
+  const auto make_work = [&]() -> Result<ChunkWork> {
+    std::shared_ptr<CopierGate::Copier> copier;
+    if (gate != nullptr) {
+      copier = std::make_shared<CopierGate::Copier>(*gate);
+      // On Linux a thread has a priority of its own. Refused, it copies at the usual one.
+      (void)setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), kCopierNice);
     }
-    // Those that there are do it; without any it cannot be done.
-    if (copiers.empty()) return std::move(copier).error();
-    copiers_left_.fetch_sub(1);
-    round_.arrive_and_drop();
-  }
-  // Without it every write keeps what it overwrites by itself.
-  auto keeper = start_thread("keeping for a snapshot", [this] { keep_ahead(); });
-  {
-    std::unique_lock lock(mutex_);
-    while (!copied_.wait_for(lock, chunks::kClaimRenewal,
-                             [this] { return copiers_left_.load() == 0; })) {
-      lock.unlock();
-      const Status renewed = repository_.claims().renew(claim, as_bytes(request.name));
-      lock.lock();
-      if (!renewed.ok() && !error_) error_ = renewed.error();
-    }
-  }
-  for (std::thread& copier : copiers) copier.join();
-  device_.slow_path().copies().end_keeping_ahead();
-  if (keeper.ok()) keeper->join();
-  const std::lock_guard lock(mutex_);
-  return error_ ? Status(*error_) : Status();
+    TRY_ASSIGN(const std::shared_ptr<BlockingIo> image, BlockingIo::open(device_.image()));
+    return ChunkWork([this, base, image, copier](size_t, MutableBytes buffer) {
+      return copy_chunk(base, *image, copier.get(), buffer);
+    });
+  };
+  // Without it every write keeps what it overwrites by itself. Copiers that never pause take the
+  // chunks that are written to about as soon as it would.
+  Result<std::thread> keeper = std::thread();
+  if (gate != nullptr) keeper = start_thread("keeping for a snapshot", [this] { keep_ahead(); });
+  const auto renew = [&] { return repository_.claims().renew(claim, as_bytes(request.name)); };
+  Status copied = run_chunk_crew(copies.total(), make_work, renew, kCopiers);
+  copies.end_keeping_ahead();
+  if (keeper.ok() && keeper->joinable()) keeper->join();
+  copies.empty_scratch();
+  return copied;
 }
 
 // What was copied may be in a cache of the disk's only. Lost with the power, it would be in the
@@ -173,50 +181,28 @@ Status Snapshotter::flush_image() {
   return image->flush();
 }
 
-void Snapshotter::fail(const Error& error) {
-  const std::lock_guard lock(mutex_);
-  if (!error_) error_ = error;
-}
-
 void Snapshotter::keep_ahead() {
   const auto image = BlockingIo::open(device_.image());
   if (image.ok()) device_.slow_path().copies().keep_ahead(**image);
 }
 
-void Snapshotter::copy_some(const Manifest* base) {
-  const auto work = [&]() -> Status {
-    // On Linux a thread has a priority of its own. Refused, it copies at the usual one.
-    (void)setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), kCopierNice);
-    TRY_ASSIGN(const auto image, BlockingIo::open(device_.image()));
-    TRY_ASSIGN(ChunkBuffer buffer, ChunkBuffer::create());
-    for (;;) {
-      TRY(pause_for_rate());
-      TRY_ASSIGN(const auto chunk, device_.slow_path().copies().next(*image, buffer.bytes()));
-      if (!chunk) return {};
-      TRY(copy_chunk(base, *chunk, buffer.bytes()));
-      progress_.done_bytes.fetch_add(chunks::kChunkBytes);
-      round_.arrive_and_wait();
-    }
-  };
-  const Status done = work();
-  if (!done.ok()) fail(done.error());
-  round_.arrive_and_drop();
-  const std::lock_guard lock(mutex_);
-  copiers_left_.fetch_sub(1);
-  copied_.notify_all();
-}
-
-Status Snapshotter::copy_chunk(const Manifest* base, uint64_t chunk, Bytes bytes) {
-  if (chunks::is_zero(bytes)) return {};
-  const chunks::ChunkId id = chunks::chunk_id(bytes);
-  const chunks::ChunkId* before = base == nullptr ? nullptr : base->find(chunk);
+Status Snapshotter::copy_chunk(const Manifest* base, BlockingIo& image, CopierGate::Copier* copier,
+                               MutableBytes buffer) {
+  TRY(pause_for_rate());
+  TRY_ASSIGN(const auto chunk, device_.slow_path().copies().next(image, buffer));
+  CHECK(chunk.has_value(), "a snapshot has as many chunks to copy as were counted");
+  std::optional<chunks::ChunkId> id;
+  if (!chunks::is_zero(buffer)) id = chunks::chunk_id(buffer);
+  if (copier != nullptr) copier->pass();
+  const chunks::ChunkId* before = base == nullptr ? nullptr : base->find(*chunk);
   bool stored = false;
-  if (before == nullptr || *before != id ||
-      std::binary_search(suspects_.begin(), suspects_.end(), chunk)) {
-    TRY_ASSIGN(stored, repository_.store().put_chunk(id, bytes));
+  if (id &&
+      (before == nullptr || *before != *id || std::ranges::binary_search(suspects_, *chunk))) {
+    TRY_ASSIGN(stored, repository_.store().put_chunk(*id, buffer));
   }
+  progress_.done_bytes.fetch_add(chunks::kChunkBytes);
   const std::lock_guard lock(mutex_);
-  entries_.push_back({static_cast<uint32_t>(chunk), id});
+  if (id) entries_.push_back({static_cast<uint32_t>(*chunk), *id});
   if (stored) new_bytes_ += chunks::kChunkBytes;
   return {};
 }
@@ -226,7 +212,6 @@ Status Snapshotter::pause_for_rate() {
   SteadyTime ready;
   {
     const std::lock_guard lock(mutex_);
-    if (error_) return *error_;
     ready = bucket_.ready();
     bucket_.take(chunks::kChunkBytes, std::chrono::steady_clock::now());
   }
@@ -236,16 +221,6 @@ Status Snapshotter::pause_for_rate() {
     if (now >= ready) return {};
     std::this_thread::sleep_for(std::min<Duration>(kLook, ready - now));
   }
-}
-
-void Snapshotter::pause_for_users() noexcept {
-  const TrackedDevice::Use use = device_.use();
-  const Duration worked = std::chrono::steady_clock::now() - round_began_;
-  const auto passed = static_cast<int64_t>(use.passed - round_passed_);
-  const bool in_use = use.writing || passed * std::chrono::seconds(1) > worked * kUsedPerSecond;
-  if (in_use) std::this_thread::sleep_for(copier_pause(worked));
-  round_began_ = std::chrono::steady_clock::now();
-  round_passed_ = device_.use().passed;
 }
 
 Manifest Snapshotter::make_manifest(const Request& request, const Manifest* base,

@@ -33,12 +33,13 @@ Result<std::unique_ptr<device::BlockQueue>> TrackedDevice::open_queue(ring::Ring
   return std::unique_ptr<device::BlockQueue>(std::move(queue));
 }
 
-TrackedDevice::Use TrackedDevice::use() {
-  Use out;
+ClientUse TrackedDevice::use() {
+  ClientUse out{.at = std::chrono::steady_clock::now()};
   const std::lock_guard lock(lanes_mutex_);
   for (const Lane* lane : lanes_) {
     out.writing |= lane->writing.load(std::memory_order_relaxed) != 0;
-    out.passed += lane->passed.load(std::memory_order_relaxed);
+    out.held += lane->held.load(std::memory_order_relaxed);
+    out.requests += lane->passed.load(std::memory_order_relaxed);
   }
   return out;
 }

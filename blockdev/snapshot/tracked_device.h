@@ -44,6 +44,7 @@
 #include "blockdev/device/block_device.h"
 #include "blockdev/snapshot/bitmap.h"
 #include "blockdev/snapshot/chunk_fetcher.h"
+#include "blockdev/snapshot/pace.h"
 #include "blockdev/snapshot/recoding.h"
 #include "blockdev/snapshot/volume_state.h"
 #include "common/base/memory_account.h"
@@ -56,7 +57,8 @@ class SlowPath;
 // One queue's side of the device.
 struct alignas(64) Lane {
   std::atomic<uint32_t> writing{0};      // writes under way in the image
-  std::atomic<uint64_t> passed{0};       // reads and flushes so far; only the owner adds
+  std::atomic<uint64_t> passed{0};       // requests so far; only the owner adds
+  std::atomic<uint64_t> held{0};         // writes that found their chunk closed; as passed
   UniqueFd signal;                       // readable when `granted` may hold requests
   device::IoRequest* granted = nullptr;  // by state.next_queued; under the device's mutex
 };
@@ -90,11 +92,7 @@ class TrackedDevice final : public device::BlockDevice {
   // The bytes as they are, past everything that is done here: for copying.
   [[nodiscard]] device::BlockDevice& image() noexcept { return *image_; }
   // What the device is used for right now: for those who stand back from it.
-  struct Use {
-    bool writing = false;  // a write is under way
-    uint64_t passed = 0;   // reads and flushes so far, of the queues that there are
-  };
-  [[nodiscard]] Use use();
+  [[nodiscard]] ClientUse use();
   // Whether some chunks have not been fetched yet.
   [[nodiscard]] bool hydrating() const noexcept {
     return hydrating_.load(std::memory_order_acquire);

@@ -21,6 +21,11 @@ bool writes(const IoRequest& request) noexcept {
   return request.op == Op::kWrite || request.op == Op::kTrim || request.op == Op::kWriteZeroes;
 }
 
+// For a counter that only this thread changes.
+void count_one(std::atomic<uint64_t>& counter) noexcept {
+  counter.store(counter.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+}
+
 }  // namespace
 
 TrackedQueue::TrackedQueue(TrackedDevice& device, ring::Ring& ring,
@@ -57,10 +62,8 @@ Status TrackedQueue::start() {
 }
 
 void TrackedQueue::submit(IoRequest& request) noexcept {
-  if (writes(request)) {
-    return start_write(request);
-  }
-  lane_.passed.store(lane_.passed.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+  count_one(lane_.passed);
+  if (writes(request)) return start_write(request);
   if (request.op == Op::kFlush || !device_.hydrating()) {
     image_->submit(request);
   } else if (request.op == Op::kBlockStatus) {
@@ -99,15 +102,10 @@ void TrackedQueue::start_write(IoRequest& request) noexcept {
     return;
   }
   lane_.writing.fetch_add(1, std::memory_order_seq_cst);
-  switch (device_.way_to_write(chunks_touched(request.offset, length_of(request)))) {
-    case TrackedDevice::Way::kOpen:
-      return submit_write(take_slot(request));
-    case TrackedDevice::Way::kMarked:
-      if (keep_and_write(request)) return;
-      break;
-    case TrackedDevice::Way::kOffice:
-      break;
-  }
+  const auto way = device_.way_to_write(chunks_touched(request.offset, length_of(request)));
+  if (way == TrackedDevice::Way::kOpen) return submit_write(take_slot(request));
+  count_one(lane_.held);
+  if (way == TrackedDevice::Way::kMarked && keep_and_write(request)) return;
   end_of_write();
   keep(request, true);
 }

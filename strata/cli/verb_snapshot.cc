@@ -24,6 +24,7 @@ struct SnapshotArguments {
   std::string place;
   std::string rate;
   bool full = false;
+  bool urgent = false;
   bool wait = false;
   bool no_wait = false;
   bool json = false;
@@ -101,6 +102,7 @@ ExitCode create_snapshot(const SnapshotArguments& arguments) {
   nlohmann::json request = request_of(arguments, "create");
   request["volume"] = arguments.volume;
   request["full"] = arguments.full;
+  request["urgent"] = arguments.urgent;
   if (!arguments.rate.empty()) {
     const Result<uint64_t> rate = parse_size(arguments.rate);
     if (!rate.ok()) {
@@ -270,6 +272,8 @@ void add_create(CLI::App& verb, const SharedSnapshotArguments& arguments, VerbAc
   create->add_option("--rate", arguments->rate, "Bytes a second to copy at most, as in 50M");
   create->add_flag("--full", arguments->full,
                    "Read the whole volume, and replace stored chunks that differ from it");
+  create->add_flag("--urgent", arguments->urgent,
+                   "Copy without pauses, however much that slows the volume's clients");
   create->add_flag("--no-wait", arguments->no_wait, "Do not wait for its end");
 }
 

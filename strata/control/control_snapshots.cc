@@ -66,7 +66,9 @@ Answer answer_create(const SnapshotRooms& rooms, const json& request) {
     TRY_ASSIGN(rate, codec::json_u64(request, "rate"));
   }
   TRY_ASSIGN(const bool full, codec::json_flag(request, "full"));
-  return job_begun(rooms.snapshots.create(volume, name, place, rate, {.full = full}));
+  TRY_ASSIGN(const bool urgent, codec::json_flag(request, "urgent"));
+  return job_begun(
+      rooms.snapshots.create(volume, name, place, rate, {.full = full, .urgent = urgent}));
 }
 
 Answer answer_list(const SnapshotRooms& rooms, const json& request) {

@@ -2,7 +2,7 @@
 //
 //   POST /v1/snapshots
 //     {"action": "create", "volume": "db", "name": "db-1", "place": "own", "rate": 0,
-//      "full": false}                                            202 {"job": 1}
+//      "full": false, "urgent": false}                           202 {"job": 1}
 //     {"action": "list"}                                         {"snapshots": [snapshot ...]}
 //     {"action": "show", "name": "db-1"}                         the snapshot
 //     {"action": "delete", "name": "db-1"}                       {}

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <functional>
 
+#include "blockdev/chunks/chunk_store.h"
 #include "blockdev/chunks/claims.h"
 #include "common/base/check.h"
 #include "common/codec/text.h"
@@ -18,10 +19,15 @@ namespace {
 using object::ObjectStore;
 
 constexpr int kUpdateAttemptsMax = 200;
+constexpr size_t kEtagDigits = 32;
 
 // Of the form that S3 gives to objects that came in parts, so that no client takes it for an MD5,
 // which would cost several times as much as the rest of a chunk's way.
-std::string quick_etag(Bytes bytes) {
+std::string quick_etag(const std::string& key, Bytes bytes) {
+  // A chunk's key ends with the hash of its bytes.
+  if (key.starts_with(chunks::kChunksPrefix) && key.size() > kEtagDigits) {
+    return key.substr(key.size() - kEtagDigits) + "-1";
+  }
   const auto hasher = digest::make_hasher(digest::ChecksumAlgorithm::kXxhash128);
   hasher->update(bytes);
   return codec::to_hex(std::string_view(hasher->finish())) + "-1";
@@ -108,7 +114,7 @@ class OwnPlace final : public chunks::ObjectPlace {
     request.bucket = bucket_;
     request.key = prefix_ + key;
     request.size_bytes = bytes.size();
-    request.etag = quick_etag(bytes);
+    request.etag = quick_etag(key, bytes);
     if (if_absent) request.conditions.if_none_match = "*";
     Status put = loops_.run(put_object(objects_, std::move(request), bytes));
     if (!put.ok() && if_absent && put.error().code == Code::kPreconditionFailed) {

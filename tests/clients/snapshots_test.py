@@ -56,7 +56,7 @@ class Snapshots(unittest.TestCase):
         second = bytearray(first)
         second[30 * MIB:30 * MIB + 5] = b"hello"
         self.write("db", "b", second)
-        self.verb("create", "db", "--name", "two")
+        self.verb("create", "db", "--name", "two", "--urgent")
         self.assertEqual(self.read("snap:one"), first)
         self.assertEqual(self.read("snap:two"), bytes(second))
         listed = json.loads(self.verb("list", "--json").stdout)["snapshots"]

@@ -13,7 +13,7 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT))
 
-from bench.block import fio, rows, rows_guest, rows_volume, rows_wires, servers  # noqa: E402
+from bench.block import fio, rows, rows_guest, rows_snapshot, rows_volume, rows_wires, servers  # noqa: E402
 from bench.common import nbd_wire  # noqa: E402
 from bench.common.processes import BenchError  # noqa: E402
 from bench.common.stats import Sample  # noqa: E402
@@ -66,7 +66,7 @@ class Rows(unittest.TestCase):
         self.assertIn("other 50 ops/s", made[0].notes[0])
 
     def test_names_are_unique(self):
-        names = rows.NAMES + rows_wires.NAMES + rows_guest.NAMES + rows_volume.NAMES
+        names = rows.NAMES + rows_wires.NAMES + rows_guest.NAMES + rows_snapshot.NAMES + rows_volume.NAMES
         self.assertEqual(len(set(names)), len(names))
 
     def test_what_the_load_of_a_guest_says_is_read(self):

@@ -259,6 +259,23 @@ TEST_F(CopySetTest, what_memory_has_no_room_for_goes_to_the_scratch_file_and_roo
   EXPECT_EQ(files_.info("small").error().code, Code::kNotFound);
 }
 
+TEST_F(CopySetTest, a_chunk_that_writers_wait_for_is_copied_before_those_in_the_scratch_file) {
+  fill(0, kCopySize, 1);
+  MemoryAccount none(0);
+  CopySet copies(files_, "scratch", KeptRoom::kSlabsMax, &none);
+  ASSERT_TRUE(copies.begin(nullptr, kCopySize).ok());
+  EXPECT_EQ(overwrite(copies, kChunkBytes, kChunkBytes, 2), Keep::kChunk);
+  EXPECT_EQ(overwrite(copies, 2 * kChunkBytes, kBlock, 2), Keep::kBlocks);
+  for (const uint64_t chunk : {2U, 1U, 0U}) {
+    EXPECT_EQ(copies.next(*image_, room_.bytes()).value(), chunk);
+    EXPECT_EQ(std::ranges::count(room_.bytes(), std::byte{1}),
+              static_cast<ptrdiff_t>(chunks::bytes_of_chunk(chunk, kCopySize)));
+  }
+  EXPECT_EQ(files_.info("scratch")->size_bytes, kChunkBytes + kBlock);
+  copies.empty_scratch();
+  EXPECT_EQ(files_.info("scratch")->size_bytes, 0U);
+}
+
 TEST_F(CopySetTest, of_two_who_keep_the_same_block_the_first_one_counts) {
   fill(0, kCopySize, 1);
   ASSERT_TRUE(copies_.begin(nullptr, kCopySize).ok());

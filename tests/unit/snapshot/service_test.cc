@@ -443,8 +443,6 @@ TEST_F(SnapshotTest, whatever_is_written_while_it_is_made_the_snapshot_is_the_in
 
 // The writers never pause: the copiers do, for a bounded time.
 TEST_F(SnapshotTest, ends_while_its_volume_is_written_to_without_a_break) {
-  static_assert(copier_pause(std::chrono::milliseconds(1)) == std::chrono::milliseconds(2));
-  static_assert(copier_pause(std::chrono::hours(1)) == kPauseMax);
   fill("db", 0, kServiceSize, 1);
   std::atomic<bool> stop{false};
   std::atomic<uint64_t> written{0};

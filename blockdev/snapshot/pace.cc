@@ -1,0 +1,85 @@
+#include "blockdev/snapshot/pace.h"
+
+#include <algorithm>
+
+namespace strata::snapshot {
+namespace {
+
+using Seconds = std::chrono::duration<double>;
+
+// Seconds. What was lost long ago is forgotten, and good times do not pay for bad ones.
+constexpr double kOwedMax = 3;
+constexpr double kOwedMin = -0.1;
+// Seconds of pauses in which the known speed follows a new one. A short pause still feels the work
+// before it, so a lower speed counts for less, and for much less if the clients wait for old data
+// to be kept.
+constexpr double kFollowUpSeconds = 0.5;
+constexpr double kFollowDownSeconds = 1;
+constexpr double kFollowHeldSeconds = 30;
+// They do if one of so many requests is held. That explains a fall to a quarter, and no further.
+constexpr double kRequestsPerHeld = 16;
+constexpr double kHeldShareMin = 0.25;
+// So many requests in a pause, at twice the known speed, are a new load and not chance.
+constexpr double kRequestsToTell = 32;
+
+double seconds_between(const ClientUse& from, const ClientUse& to) {
+  return Seconds(to.at - from.at).count();
+}
+
+double gain(uint64_t from, uint64_t to) {
+  return to > from ? static_cast<double>(to - from) : 0;
+}
+
+double speed_between(const ClientUse& from, const ClientUse& to) {
+  return to.at > from.at ? gain(from.requests, to.requests) / seconds_between(from, to) : 0;
+}
+
+}  // namespace
+
+Pace::Pace(const ClientUse& from, const ClientUse& to) noexcept
+    : last_(to), resumed_(to), speed_(speed_between(from, to)) {}
+
+void Pace::account(const ClientUse& now) noexcept {
+  if (speed_ > 0) {
+    owed_ +=
+        kClientShare * seconds_between(last_, now) - gain(last_.requests, now.requests) / speed_;
+    owed_ = std::clamp(owed_, kOwedMin, kOwedMax);
+  }
+  last_ = now;
+}
+
+bool Pace::pause_is_due(const ClientUse& now) noexcept {
+  account(now);
+  return owed_ > 0 || (now.at - resumed_.at >= kProbeEvery && now.requests != resumed_.requests);
+}
+
+Duration Pace::begin_pause(const ClientUse& now) noexcept {
+  account(now);
+  const auto pays_back = std::chrono::duration_cast<Duration>(Seconds(owed_ / (1 - kClientShare)));
+  return std::min<Duration>({std::max<Duration>(pays_back, kProbe),
+                             (now.at - resumed_.at) * kPausePerWorkMax, kPauseMax});
+}
+
+void Pace::end_pause(const ClientUse& now) noexcept {
+  const double seconds = seconds_between(last_, now);
+  const double requests = gain(last_.requests, now.requests);
+  const double seen = speed_between(last_, now);
+  const bool held = now.writing && gain(last_.held, now.held) * kRequestsPerHeld >= requests;
+  account(now);
+  resumed_ = now;
+  const bool came = speed_ == 0 || (requests >= kRequestsToTell && seen > 2 * speed_);
+  const bool left = requests == 0 && !now.writing;
+  if (came || left) {
+    speed_ = seen;
+    owed_ = 0;
+    return;
+  }
+  const double down =
+      held && seen >= kHeldShareMin * speed_ ? kFollowHeldSeconds : kFollowDownSeconds;
+  const double weight = seconds / (seconds + (seen < speed_ ? down : kFollowUpSeconds));
+  // The load or the disk has changed: what was counted as lost since then was not.
+  if (seen < speed_ / 2) owed_ -= owed_ * weight;
+  speed_ += (seen - speed_) * weight;
+}
+
+}  // namespace strata::snapshot
