@@ -176,9 +176,10 @@ class Faults(unittest.TestCase):
         self.place = "own"
         self.create("one")
         mark = self.content[:64]
-        blob, = [path for path in self.server.data.rglob("*") if "volumes" not in path.parts and path.is_file()
-                 and CHUNK <= path.stat().st_size < 2 * CHUNK and mark in path.read_bytes()]
-        blob.write_bytes(blob.read_bytes().replace(mark, bytes(64)))
+        segment, = [path for path in self.server.data.rglob("*.seg") if mark in path.read_bytes()]
+        with open(segment, "r+b") as file:
+            file.seek(file.read().rindex(mark))
+            file.write(bytes(64))
 
         def scrub_found_it():
             scrub = json.loads(self.server.run_verb("scrub", "status", "--json").stdout)["worker"]
