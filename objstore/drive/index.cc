@@ -21,9 +21,9 @@ namespace strata::drive {
 
 namespace {
 
-// What is kept in the cache before anything else: the tables' indexes and filters, up to this share
-// of it; then their blocks. Values are in the page cache only.
-constexpr double kMetadataShare = 0.4;
+// Half of the cache is for single records. In the other half the tables' indexes and filters go
+// before their blocks, up to this share of it. Values are in the page cache only.
+constexpr double kMetadataShare = 0.6;
 constexpr int kCacheShardBits = 4;
 
 // What DB::Open fills in.
@@ -54,18 +54,26 @@ Error in_segment(const Error& error, const Place& place) {
 
 struct IndexCache::Impl {
   std::shared_ptr<rocksdb::Cache> cache;
+  std::shared_ptr<RecordCache> records;
   size_t write_bytes = 0;
 };
+
 std::string_view table_name(Table table) noexcept {
   return kTableNames[static_cast<size_t>(table)];
 }
 
 IndexCache::IndexCache(size_t bytes, size_t write_bytes)
     : impl_(std::make_unique<Impl>(
-          Impl{rocksdb::NewLRUCache(bytes, kCacheShardBits, false, kMetadataShare), write_bytes})) {
+          Impl{rocksdb::NewLRUCache(bytes / 2, kCacheShardBits, false, kMetadataShare),
+               std::make_shared<RecordCache>(bytes / 2), write_bytes})) {
   bring_fast_crc32c();
 }
 IndexCache::~IndexCache() = default;
+
+uint64_t new_cache_space() {
+  static std::atomic<uint64_t> next{0};
+  return next.fetch_add(kFamilies);
+}
 
 void count_nothing() {
   rocksdb::SetPerfLevel(rocksdb::PerfLevel::kDisable);
@@ -85,6 +93,7 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
   auto impl = std::make_shared<Impl>(files, path, open_segments_max());
   impl->reserve = reserve;
   impl->failed = failed;
+  impl->records = cache.impl_->records;
   const auto space = files.space(path);
   const Scale scale{space.ok() ? space->capacity_bytes : kFullSizeBytes, cache.impl_->write_bytes};
   SegmentWriter& writer = impl->writer.emplace(impl->segments, scale(kSegmentBytes), reserve);
@@ -178,13 +187,26 @@ Result<Index::Found> Index::Impl::look_up(Table which, std::string_view key, Tie
   return error;
 }
 
+Result<Index::Found> Index::Impl::look_up_cached(Table which, std::string_view key,
+                                                 Tier tier) const {
+  if (!records || tier == Tier::kDisk) return look_up(which, key, tier);
+  if (!has_cached) has_cached = true;  // before RocksDB is asked: from now on writes tell the cache
+  const RecordCache::Key name = cache_key(which, key);
+  Found found{.state = Found::State::kFound, .value = {}};
+  const std::optional<RecordCache::Miss> miss = records->find(name, found.value);
+  if (!miss) return found;
+  TRY_ASSIGN(found, look_up(which, key, tier));
+  if (found.state == Found::State::kFound) records->fill(name, found.value, *miss);
+  return found;
+}
+
 // A value may be moved at any time: out of RocksDB once, and out of a segment that is then removed.
 // So what is not where it was is looked up again.
 Result<std::optional<Index::Value>> Index::Impl::find(std::string_view key, Tier tier,
                                                       bool& blocked) const {
   Value value;
   for (bool asked_old = !may_be_old(key);;) {
-    TRY_ASSIGN(Found found, look_up(Table::kPlaces, key, tier));
+    TRY_ASSIGN(Found found, look_up_cached(Table::kPlaces, key, tier));
     if (found.state == Found::State::kAbsent) {
       if (std::exchange(asked_old, true)) return std::optional<Value>();
       TRY_ASSIGN(found, look_up(Table::kData, key, tier));
@@ -231,6 +253,7 @@ Result<Index::Found> Index::Impl::get_value(std::string_view key, Tier tier) con
 Result<Index::Found> Index::get(Table table, std::string_view key, Tier tier) const {
   const Use use(*impl_);
   TRY(use.status());
+  if (table == Table::kRows) return impl_->look_up_cached(table, key, tier);
   return table == Table::kData ? impl_->get_value(key, tier) : impl_->look_up(table, key, tier);
 }
 

@@ -39,7 +39,7 @@ inline constexpr size_t kFamilies = 8;
 // cache.
 enum class Tier { kMemory, kDisk };
 
-// Memory for index blocks that several drives share.
+// Memory for records and index blocks that several drives share.
 class IndexCache {
  public:
   // write_bytes: what the index of each drive may hold of changes that are in its segments and not
@@ -67,7 +67,7 @@ class Batch {
   // prefetch: it will be read from this drive, so the page cache is to have it.
   void lend_value(std::string_view key, Bytes first, Bytes second, bool prefetch);
   void remove(Table table, std::string_view key);
-  // Every key in [from, to); not of kData.
+  // Every key in [from, to); not of kRows or kData.
   void remove_range(Table table, std::string_view from, std::string_view to);
   void clear();
   [[nodiscard]] size_t bytes() const;

@@ -18,6 +18,7 @@
 
 #include "common/base/log.h"
 #include "objstore/drive/index.h"
+#include "objstore/drive/record_cache.h"
 #include "objstore/drive/reserve_file.h"
 #include "objstore/drive/segment_writer.h"
 
@@ -26,6 +27,9 @@ namespace strata::drive {
 // RocksDB counts some hundred things for each lookup and write, on each thread that does not say
 // that nobody reads them: a twentieth of its time.
 void count_nothing();
+
+// For RecordCache: one that nobody has had, with room for a number for each table.
+[[nodiscard]] uint64_t new_cache_space();
 
 struct Batch::Impl {
   std::string operations;
@@ -62,10 +66,21 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   std::optional<std::string> last_old_key;
   // Where nothing is written: the records that RocksDB's files lack.
   std::unique_ptr<rocksdb::WriteBatchWithIndex> overlay;
+  // Rows and places that requests have read, or are likely to; null where nothing is written.
+  std::shared_ptr<RecordCache> records;
+  const uint64_t cache_space = new_cache_space();
+  mutable std::atomic<bool> has_cached{false};
   // Touched by the writer only.
-  rocksdb::WriteBatch writes;  // its memory is used again
-  SegmentPoint replay_from;    // as RocksDB was last told
-  uint32_t checkpointed = 0;   // the segment at whose beginning a checkpoint was last begun
+  struct Touched {
+    Table table;
+    std::string_view key;
+    std::optional<std::string_view> row{};
+    std::optional<EncodedPlace> place{};
+  };
+  std::vector<Touched> touched;  // by the operations that were translated last
+  rocksdb::WriteBatch writes;    // its memory is used again
+  SegmentPoint replay_from;      // as RocksDB was last told
+  uint32_t checkpointed = 0;     // the segment at whose beginning a checkpoint was last begun
   // Reads, writes and cursors under way; whoever comes when it is closing goes again.
   std::atomic<size_t> uses{0};
   std::atomic<bool> closing{false};
@@ -103,6 +118,12 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
 
   // index.cc. What RocksDB holds under the key.
   [[nodiscard]] Result<Found> look_up(Table which, std::string_view key, Tier tier) const;
+  // The same through the cache, of kRows and kPlaces. Tier::kDisk, by which records are also
+  // compared and repaired, always asks RocksDB.
+  [[nodiscard]] Result<Found> look_up_cached(Table which, std::string_view key, Tier tier) const;
+  [[nodiscard]] RecordCache::Key cache_key(Table which, std::string_view key) const {
+    return {cache_space + static_cast<uint64_t>(which), key};
+  }
   // Absent if there is no such value, or with `blocked` set.
   [[nodiscard]] Result<std::optional<Value>> find(std::string_view key, Tier tier,
                                                   bool& blocked) const;
@@ -116,6 +137,8 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
       rocksdb::ReadTier tier) const;
   [[nodiscard]] Status translate(std::string_view operations, SegmentPoint values,
                                  rocksdb::WriteBatchBase& into);
+  // keep: what was put is likely to be read from this drive.
+  void tell_cache(bool keep);
   [[nodiscard]] Status append(Batch::Impl& batch);
   // Makes a batch visible that is in the segment. False, unless may_block: not now.
   [[nodiscard]] Result<bool> apply(Batch::Impl& batch, bool may_block);

@@ -74,7 +74,7 @@ void Batch::remove(Table table, std::string_view key) {
 }
 
 void Batch::remove_range(Table table, std::string_view from, std::string_view to) {
-  CHECK(table != Table::kData, "values are removed one by one");
+  CHECK(table != Table::kData && table != Table::kRows, "these are removed one by one");
   append_operation(
       impl_->operations,
       {.kind = Operation::Kind::kRemoveRange, .table = number_of(table), .key = from, .value = to});
@@ -104,15 +104,18 @@ Batch Index::batch() const {
 
 Status Index::Impl::translate(std::string_view operations, SegmentPoint values,
                               rocksdb::WriteBatchBase& into) {
+  touched.clear();
   while (!operations.empty()) {
     const std::optional<Operation> one = take_operation(operations);
     if (!one || one->table >= kTables) return unknown_operation(values);
     const auto which = static_cast<Table>(one->table);
     if (which == Table::kData) {
       if (one->key.empty()) continue;  // that is where the point to replay from is kept
+      touched.push_back({Table::kPlaces, one->key});
       if (one->kind == Operation::Kind::kValue) {
         const EncodedPlace place = encode_place({.at = values, .bytes = one->value_bytes});
         must_fit(into.Put(table(Table::kPlaces), one->key, as_text(Bytes(place))));
+        touched.back().place = place;
         values.offset += one->value_bytes;
         ++counted.values_put;
       } else {
@@ -122,8 +125,10 @@ Status Index::Impl::translate(std::string_view operations, SegmentPoint values,
       if (may_be_old(one->key)) must_fit(into.Delete(table(which), one->key));
     } else if (one->kind == Operation::Kind::kPut) {
       must_fit(into.Put(table(which), one->key, one->value));
+      if (which == Table::kRows) touched.push_back({which, one->key, one->value});
     } else if (one->kind == Operation::Kind::kRemove) {
       must_fit(into.Delete(table(which), one->key));
+      if (which == Table::kRows) touched.push_back({which, one->key});
     } else if (!overlay) {
       must_fit(into.DeleteRange(table(which), one->key, one->value));
     } else {  // an overlay knows no ranges
@@ -198,6 +203,17 @@ rocksdb::Status Index::Impl::flush_tables(bool wait) const {
   return database->Flush(flush, std::vector(tables.begin(), tables.end()));
 }
 
+// Until this has returned, readers may get what was there before: the write has not ended.
+void Index::Impl::tell_cache(bool keep) {
+  if (keep) has_cached = true;
+  if (!has_cached) return;
+  for (const Touched& one : touched) {
+    std::optional<std::string_view> value = one.row;
+    if (one.place) value = as_text(Bytes(*one.place));
+    records->changed(cache_key(one.table, one.key), keep ? value : std::nullopt);
+  }
+}
+
 Status Index::Impl::append(Batch::Impl& batch) {
   if (batch.appended_at) return {};
   TRY_ASSIGN(batch.appended_at, writer->append({batch.operations, batch.values, batch.prefetch}));
@@ -210,7 +226,7 @@ Result<bool> Index::Impl::apply(Batch::Impl& batch, bool may_block) {
   values.offset += static_cast<uint32_t>(kRecordHeaderBytes + batch.operations.size());
   writes.Clear();
   TRY(translate(batch.operations, values, writes));
-  const uint32_t records = writes.Count();
+  const uint32_t written_records = writes.Count();
   const SegmentPoint end = writer->newest();
   const bool next_segment = end.segment != replay_from.segment;
   const bool tells = next_segment || end.offset >= replay_from.offset + kReplayStrideBytes;
@@ -221,9 +237,10 @@ Result<bool> Index::Impl::apply(Batch::Impl& batch, bool may_block) {
   const rocksdb::Status written = database->Write(without_log(may_block), &writes);
   if (!may_block && written.IsIncomplete()) return false;
   if (!written.ok()) return to_error(written, "writing the index");
+  tell_cache(batch.prefetch);
   batch.appended_at.reset();
   if (tells) replay_from = end;
-  counted.records += records;
+  counted.records += written_records;
   counted.overhead_bytes += record_bytes(batch.operations.size(), 0);
   if (next_segment || writes.HasDelete()) ++counted.removals;
   if (writes.Data().capacity() > kBatchBytesKept) writes = rocksdb::WriteBatch();

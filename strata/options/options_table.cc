@@ -139,7 +139,7 @@ constexpr std::array<OptionSpec, kOptionCount> kTable = {{
      .usual = true, .apply = apply_memory},
     {.name = "index-cache", .value_name = "SIZE", .default_value = "",
      .default_note = "1/8 of `--memory`, 16M to 1G",
-     .help = "Cache for records and small objects, for all drives together",
+     .help = "Cache for the records of objects, for all drives together",
      .apply = apply_index_cache},
     {.name = "buckets", .value_name = "NAME", .default_value = "", .default_note = "none",
      .help = "Buckets to make at start unless they are there; everybody may read NAME:public, read "

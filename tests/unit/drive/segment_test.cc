@@ -165,10 +165,16 @@ TEST_F(Segments, a_reader_beside_the_writer_sees_what_the_tables_lack) {
   ASSERT_TRUE(index_->checkpoint().ok());
   write("d", 100);
   Batch batch = index_->batch();
-  batch.remove_range(Table::kRows, "b", "d");
+  batch.remove(Table::kRows, "b");
+  batch.remove(Table::kRows, "c");
+  for (const char* key : {"1", "2", "3"}) batch.put(Table::kLog, key, "entry");
+  batch.remove_range(Table::kLog, "1", "3");
   ASSERT_TRUE(index_->write(batch, true).ok());
   const auto reader = Index::open_to_read(disk_, "/index", cache_).value();
   EXPECT_EQ(keys(*reader), "ad");
+  Cursor entries = reader->cursor(Table::kLog);
+  entries.seek("");
+  EXPECT_EQ(entries.key(), "3");
   EXPECT_EQ(reader->get(Table::kData, "d", Tier::kDisk).value().value, std::string(100, 'd'));
 }
 
