@@ -1,0 +1,120 @@
+// The files of a ReplicaBlobWriter, and the steps in which all drives write them at once.
+//
+// Only replica_blob_writer.cc includes it.
+#pragma once
+
+#include <atomic>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include "objstore/replica/replica_blob_writer.h"
+
+namespace strata::replica {
+
+// One drive's file. `writer` belongs to the lanes (opening is awaited before any other step),
+// `status` to the blob's writer.
+struct ReplicaBlobWriter::File {
+  size_t member = 0;
+  std::optional<drive::BlobFileWriter> writer;
+  Status status;
+  uint64_t allocated_bytes = 0;  // touched on the drives' loop only
+};
+
+// All of them. Whoever lets go of it last removes the files, unless a commit owns them.
+struct ReplicaBlobWriter::Files {
+  Core& core;
+  drive::Id128 id;
+  std::optional<uint64_t> expected_bytes;
+  std::atomic<bool> adopted{false};
+  std::vector<File> all;
+  std::vector<size_t> copied_to;  // seats that came later
+  bool gives_way = false;         // it has set Core::upload_gives_way
+  Files(Core& owner, const drive::Id128& blob) : core(owner), id(blob) {}
+  Files(const Files&) = delete;
+  Files& operator=(const Files&) = delete;
+  ~Files() {
+    if (!adopted) remove();
+    if (gives_way) core.upload_gives_way = false;
+  }
+  void remove() {
+    for (File& file : all) {
+      file.writer.reset();
+      core.drive(file.member).remove_blob_file(id);
+    }
+    for (const size_t seat : copied_to) core.drive(seat).remove_blob_file(id);
+  }
+};
+
+// Something done on every drive at the same time, a lane each; of a write the witness has the last.
+struct ReplicaBlobWriter::Step {
+  Step(StepKind what, size_t lanes)
+      : kind(what), left(lanes), ended(lanes), results(lanes), unneeded(lanes) {}
+  StepKind kind;
+  Run run;
+  Bytes padded;  // in its buffer
+  uint64_t first_block = 0;
+  uint64_t size_bytes = 0;
+  std::vector<uint64_t> checksums;  // for kFinish: all of them
+
+  std::mutex mutex;
+  size_t left;                  // guarded by mutex
+  bool announced = false;       // guarded by mutex: done has been set
+  bool given_up = false;        // guarded by mutex: a drive may still write from the run
+  std::vector<bool> ended;      // guarded by mutex
+  std::vector<Status> results;  // guarded by mutex until done
+  std::vector<bool> unneeded;   // set before the start: the drive has failed before
+  async::Completion<bool> done;
+
+  void lane_ended(size_t lane, Status result) {
+    const std::lock_guard lock(mutex);
+    if (ended[lane]) return;
+    ended[lane] = true;
+    results[lane] = std::move(result);
+    if (--left > 0) return;
+    // Nobody needs it any more, and the next step may be long in coming.
+    if (!given_up) run = Run();
+    announce();
+  }
+
+  // The lanes that have not ended are not waited for any more; their drives go out of service.
+  void give_up(const Files& files) {
+    const std::lock_guard lock(mutex);
+    if (announced) return;
+    given_up = true;
+    for (size_t lane = 0; lane < files.all.size(); ++lane) {
+      if (ended[lane]) continue;
+      ended[lane] = true;
+      --left;
+      drive::Drive& drive = files.core.drive(files.all[lane].member);
+      drive.take_out(drive::unanswered(files.core.drive_answer_max));
+      results[lane] = drive.health();
+    }
+    // A witness needs no drive, so it will not be long.
+    if (left == 0) announce();
+  }
+
+ private:
+  void announce() {
+    announced = true;
+    done.set(true);
+  }
+};
+
+// Gives a step up when the drives have had time enough.
+class ReplicaBlobWriter::StepTimer final : public async::Timer {
+ public:
+  StepTimer(Step& step, const Files& files) : step_(step), files_(files) {
+    async::EventLoop::current().set_timer(*this, Deadline::after(files.core.drive_answer_max));
+  }
+  ~StepTimer() { async::EventLoop::current().clear_timer(*this); }
+  StepTimer(const StepTimer&) = delete;
+  StepTimer& operator=(const StepTimer&) = delete;
+  void expired() noexcept override { step_.give_up(files_); }
+
+ private:
+  Step& step_;
+  const Files& files_;
+};
+
+}  // namespace strata::replica
