@@ -82,7 +82,7 @@ class FailureListener final : public rocksdb::EventListener {
   // Both are called on the thread that then does the job.
   void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { thread_flushes = true; }
   void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
-    thread_flushes = false;
+    thread_flushes = thread_failed_for_good = false;
   }
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* status) override {
     if (status->IsShutdownInProgress()) return;
@@ -93,6 +93,7 @@ class FailureListener final : public rocksdb::EventListener {
       *status = rocksdb::Status::OK();
       return;
     }
+    thread_failed_for_good = true;
     if (!told_.exchange(true)) failed_(to_error(*status, "the index could not be written"));
   }
   void OnErrorRecoveryBegin(rocksdb::BackgroundErrorReason, rocksdb::Status,

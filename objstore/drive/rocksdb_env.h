@@ -64,5 +64,7 @@ class CachedReadsOnly {
 // Whether the job that this thread of RocksDB began last is a flush, not a merge. On a full disk a
 // flush waits for room, and a merge fails. The index's listener sets it.
 inline thread_local bool thread_flushes = false;
+// Whether that job has ended all writing to its index.
+inline thread_local bool thread_failed_for_good = false;
 
 }  // namespace strata::drive

@@ -1,5 +1,5 @@
-// RocksDB's thread rests for a second after it could not write a table out, before it would try
-// again. Here nothing is tried again, and closing the index would wait for that rest.
+// RocksDB's thread rests for a second after a job has failed, before it would try again. Here only
+// a merge that found no room is tried again, and closing the index would wait for that rest.
 //
 // Only .cc files of this room include it: RocksDB stays behind the room's wall.
 #pragma once
@@ -20,7 +20,8 @@ class WithoutRestAfterFailure final : public rocksdb::EnvWrapper {
   }
   [[nodiscard]] const char* Name() const override { return "strata.WithoutRestAfterFailure"; }
   void SleepForMicroseconds(int microseconds) override {
-    if (!thread_flushes) target()->SleepForMicroseconds(microseconds);
+    if (!std::exchange(thread_failed_for_good, false) && !thread_flushes)
+      target()->SleepForMicroseconds(microseconds);
   }
 };
 
