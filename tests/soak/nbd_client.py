@@ -1,9 +1,13 @@
 """An NBD client that has many requests under way, speaks TLS, and can leave without a word."""
 
+import fcntl
 import itertools
+import select
 import os
 import socket
 import struct
+import termios
+import time
 
 from bench.common import nbd_wire
 
@@ -40,6 +44,17 @@ class Disk:
 
     def __exit__(self, *_):
         self.socket.close()
+
+    def wait_until_its_end_would_show(self) -> None:
+        """A close then resets the connection, for a reply is unread, or its FIN waits behind nothing. Else the server
+        could not know that the client is gone: the gap on TCP that docs/reference/nbd.md names."""
+        def would_show() -> bool:
+            unsent, = struct.unpack("i", fcntl.ioctl(self.socket, termios.TIOCOUTQ, bytes(4)))
+            return unsent == 0 or bool(select.select([self.socket], [], [], 0.001)[0])
+        end = time.monotonic() + PATIENCE_SECONDS
+        while self.socket.family == socket.AF_INET and not would_show():
+            if time.monotonic() > end:
+                raise TimeoutError("the NBD server neither reads nor answers")
 
     def _take(self, count):
         data = bytearray()

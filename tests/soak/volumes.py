@@ -76,6 +76,7 @@ class Volumes:
         sent = self.send_writes(disk, ranges)
         if self.chance.random() < 0.6:
             self.abandoned = ranges
+            disk.wait_until_its_end_would_show()
             self.system.counts["killed clients"] += 1
             return
         disk.send(nbd_wire.DISCONNECT)  # what was sent before must still be done and answered
