@@ -12,7 +12,7 @@ from strata_server import ACCESS_KEY, SECRET_KEY, StrataServer, wait_for
 
 SMALL = b"s" * 300
 LARGE = os.urandom(300_000)
-PART = os.urandom(200_000)
+PART = os.urandom(1_100_000)  # long enough for files
 
 
 class Tap(Wire):
