@@ -28,7 +28,7 @@ class Pace {
  public:
   static constexpr double kClientShare = 0.8;
   // A pause is at most so many times as long as the work before it, and at most kPauseMax.
-  static constexpr int kPausePerWorkMax = 5;
+  static constexpr int kPausePerWorkMax = 8;
   static constexpr std::chrono::milliseconds kPauseMax{500};
   // While nothing is owed, a pause of kProbe after every kProbeEvery finds the clients' speed.
   static constexpr std::chrono::milliseconds kProbe{25};

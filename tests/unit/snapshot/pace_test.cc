@@ -92,7 +92,7 @@ TEST_F(PaceTest, pays_back_what_the_keeping_of_old_data_has_cost) {
 
 TEST_F(PaceTest, goes_on_when_no_pause_helps) {
   begin(50'000);
-  EXPECT_GE(run(seconds(10), {.held = true}).worked, 0.16);
+  EXPECT_GE(run(seconds(10), {.held = true}).worked, 0.11);
   EXPECT_GE(run(seconds(10), {.held = true}, seconds(2)).worked, 0.8);
 }
 
