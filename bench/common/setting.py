@@ -5,6 +5,7 @@ import os
 import pathlib
 import shutil
 import time
+from collections.abc import Callable
 
 from bench.common.processes import BenchError, others_share
 from bench.common.stats import BUSY_SHARE_MAX, busy_share
@@ -28,7 +29,7 @@ class Setting:
     wait_quiet_seconds: int  # at most, before each measurement
     patience: int  # rounds that may be done again because others kept the machine busy
     profile: bool  # of each server, beside the results
-    say: object  # a function of a text: progress
+    say: Callable[[str], None]  # progress
 
     def profile_path(self, name):
         """Where the profile of a server of this name goes; none: it is not wanted."""

@@ -73,5 +73,7 @@ def run(setting: ObjectSetting, wanted: Collection[str]) -> Iterator[Row]:
                 functools.partial(Loads(server, setting.seconds).put_small, clients=clients) for server in servers))
         other = others[0] if others else []
         for name in names:
-            if name in wanted:
-                yield _disk_row(ours, other) if name == "put-disk" else _cpu_row(name, who, setting.beside, ours, other)
+            if name in wanted and name == "put-disk":
+                yield _disk_row(ours, other)
+            elif name in wanted and setting.beside:
+                yield _cpu_row(name, who, setting.beside, ours, other)

@@ -1,10 +1,12 @@
 """The same loads on two servers: without io_uring and with it; this build and another one; Strata and versitygw."""
 
+import functools
 import types
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 
 from bench.common.row import Row
 from bench.common.setting import GIB
+from bench.common.stats import Sample
 from bench.object import baselines
 from bench.object.loads import Loads
 from bench.object.presign import Presigner
@@ -15,7 +17,7 @@ from bench.peers.objects import VersityGateway
 
 DISK_BYTES_MAX = 24 * GIB  # what the two servers write, in three copies
 # In the order in which they run: the listing first, while the bucket holds only its keys.
-LOADS = {
+LOADS: dict[str, tuple[str, str, Callable[..., Sample]]] = {
     "list": ("LIST of 10,000 keys, 1 client", "keys/s", Loads.list_keys),
     "get-small": ("GET 4 KiB, 64 clients", "ops/s", Loads.get_small),
     "get-range": ("GET 4 KiB of 1 MiB, 16 clients", "ops/s", Loads.get_range),
@@ -37,7 +39,7 @@ def _pairs(setting: ObjectSetting, wanted: Collection[str], prefix: str, servers
     for name, (title, unit, load) in LOADS.items():
         if prefix + name not in wanted:
             continue
-        runs = [types.MethodType(load, side) for side in sides]
+        runs: list[Callable[[int], Sample]] = [functools.partial(load, side) for side in sides]
         if name in BOUND_BY_THE_DISK:
             runs = baselines.after_the_burst(setting.folder, runs)
         row = Row(prefix + name, f"{words[0]}, {title}", words[1], unit, asked)

@@ -91,7 +91,7 @@ inline void rewrite_as_format1(io::FileSystem& files, const std::string& path, s
     }
   }
   const std::vector<std::string> names = files.list(folder).value();
-  for (const std::string& name : names) CHECK(files.remove_file(folder + "/" + name).ok());
+  for (const std::string& name : names) CHECK(files.remove_file(io::join_path(folder, name)).ok());
   Format1Index old(files, folder);
   for (const bool late : {false, true}) {
     for (size_t i = 0; i < drive::kTables; ++i) {

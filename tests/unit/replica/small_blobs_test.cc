@@ -111,9 +111,9 @@ TEST_F(SmallBlobs, a_bad_block_costs_only_ranges_that_have_it_and_is_repaired_fr
 TEST_F(SmallBlobs, more_at_once_than_a_queue_of_changes_holds_are_all_taken) {
   const std::string content = tests::random_text(1, kMiB);
   std::vector<async::Task<Result<BlobRef>>> uploads;
-  for (size_t i = 0; i < drive::kQueuedBytesMax / kMiB + 24; ++i) {
-    uploads.push_back(upload("k", content, true));
-  }
+  constexpr size_t kUploads = drive::kQueuedBytesMax / kMiB + 24;
+  uploads.reserve(kUploads);
+  for (size_t i = 0; i < kUploads; ++i) uploads.push_back(upload("k", content, true));
   for (const Result<BlobRef>& ref : store_.run(async::when_all(std::move(uploads)))) {
     ASSERT_TRUE(ref.ok()) << ref.error().to_string();
   }
