@@ -7,7 +7,9 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <utility>
 
+#include "common/base/descriptors.h"
 #include "objstore/drive/index_format.h"
 #include "objstore/drive/index_impl.h"
 #include "objstore/drive/index_options.h"
@@ -24,6 +26,8 @@ namespace {
 // Half of the cache is for single records. In the other half the tables' indexes and filters go
 // before their blocks, up to this share of it. Values are in the page cache only.
 constexpr double kMetadataShare = 0.6;
+// An inspection has up to so many indexes open, and needs descriptors for other files too.
+constexpr uint64_t kReadersMax = 4;
 constexpr int kCacheShardBits = 4;
 
 // What DB::Open fills in.
@@ -135,6 +139,13 @@ Result<std::unique_ptr<Index>> Index::open_to_read(io::FileSystem& files, const 
                                                 impl->merging, [](const Error&) {});
   options.create_if_missing = false;
   options.create_missing_column_families = false;
+  // All tables at once if they fit: one that is open stays readable when a server merges it away.
+  const auto names = files.list(path);
+  const auto is_table = [](const std::string& name) { return name.ends_with(".sst"); };
+  if (names.ok() &&
+      std::cmp_less(std::ranges::count_if(*names, is_table), descriptors_max() / kReadersMax)) {
+    options.max_open_files = -1;
+  }
   std::vector<std::string> there;
   rocksdb::Status opened = rocksdb::DB::ListColumnFamilies(options, path, &there);
   if (!opened.ok()) return to_error(opened, "opening the index in " + path);

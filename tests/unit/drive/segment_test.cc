@@ -159,6 +159,24 @@ TEST_F(Segments, tables_are_not_written_ahead_of_records_that_are_not_flushed) {
   EXPECT_EQ(index_->get(Table::kData, "a", Tier::kDisk).value().value, std::string(100, 'a'));
 }
 
+TEST_F(Segments, a_reader_keeps_the_tables_that_the_writer_merges_away) {
+  for (const char* key : {"a", "b", "c"}) {
+    Batch batch = index_->batch();
+    for (size_t table = 0; table < kTables; ++table) batch.put(static_cast<Table>(table), key, "v");
+    ASSERT_TRUE(index_->write(batch, true).ok());
+    ASSERT_TRUE(index_->checkpoint().ok());
+  }
+  const auto reader = Index::open_to_read(disk_, "/index", cache_).value();
+  const std::vector<IndexFile> tables = index_->files().value();
+  index_.reset();
+  for (const IndexFile& table : tables) (void)disk_.remove_file("/index/" + table.name);
+  for (size_t table = 0; table < kTables; ++table) {
+    const auto found = reader->get(static_cast<Table>(table), "a", Tier::kDisk);
+    ASSERT_TRUE(found.ok()) << found.error().to_string();
+    EXPECT_EQ(found->value, "v");
+  }
+}
+
 TEST_F(Segments, a_reader_beside_the_writer_sees_what_the_tables_lack) {
   for (const char* key : {"a", "b", "c"}) write(key, 100);
   end_segment();
