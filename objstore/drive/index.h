@@ -5,8 +5,8 @@
 // kData are not given to RocksDB: they stay in their record, and it keeps their place.
 //
 // Thread rule: reads and cursors from any thread (a cursor by one at a time); writes from one
-// thread at a time, which keeps the order of changes. Every call may block, except get with
-// Tier::kMemory.
+// thread at a time, which keeps the order of changes. Every call may block, except reads with
+// Tier::kMemory and those that say otherwise.
 #pragma once
 
 #include <functional>
