@@ -1,7 +1,5 @@
 #include "objstore/drive/committer.h"
 
-#include <pthread.h>
-
 #include <algorithm>
 #include <future>
 
@@ -14,8 +12,6 @@ namespace {
 constexpr std::string_view kGoneEnd = "c";  // behind every key of kGone
 // How long blobs that are to be freed wait for a commit to go with.
 constexpr Duration kFreeWait = std::chrono::milliseconds(100);
-// Dropped blobs whose records one write removes.
-constexpr size_t kFreedAtOnce = 16'384;
 }  // namespace
 
 Committer::Committer(Wiring wiring)
@@ -23,7 +19,12 @@ Committer::Committer(Wiring wiring)
 
 Status Committer::start() {
   TRY_ASSIGN(thread_, start_thread("writing a drive", [this] { work(); }));
+  wiring_.index.release_writer();  // nobody can have given the thread work yet
   return {};
+}
+
+bool Committer::is_own_thread() const noexcept {
+  return thread_id_.load() == std::this_thread::get_id();
 }
 
 Committer::~Committer() {
@@ -133,100 +134,6 @@ bool Committer::run(std::function<void(Index&)> task) {
   return true;
 }
 
-bool Committer::flush_is_due() const {
-  if (unflushed_.empty()) return false;
-  return stopping_ || unflushed_bytes_ >= kRelaxedBytesMax ||
-         unflushed_.size() >= kRelaxedChangesMax ||
-         std::chrono::steady_clock::now() >= unflushed_since_ + kRelaxedFlushEvery;
-}
-
-bool Committer::has_work() const {
-  if (stopping_ || !changes_.empty() || !tasks_.empty() || flush_is_due()) return true;
-  return to_free_.size() >= kFreedPromptly || (!to_free_.empty() && free_at_ == SteadyTime());
-}
-
-void Committer::take_group() {
-  size_t bytes = 0;
-  while (!changes_.empty() && group_.size() < kGroupChangesMax) {
-    const Change& change = changes_.front()->change();
-    const size_t weight = change.weight();
-    if (!group_.empty() && bytes + weight > kGroupBytesMax) break;
-    bytes += weight;
-    uncounted_bytes_ -= change.uncounted_weight();
-    group_.push_back(std::move(changes_.front()));
-    changes_.pop_front();
-  }
-  queued_bytes_ -= bytes;
-  const auto freed = static_cast<ptrdiff_t>(std::min(to_free_.size(), kFreedAtOnce));
-  freeing_.assign(to_free_.begin(), to_free_.begin() + freed);
-  to_free_.erase(to_free_.begin(), to_free_.begin() + freed);
-  in_write_ = group_;
-  busy_since_ = std::chrono::steady_clock::now();
-}
-
-void Committer::work() {
-  pthread_setname_np(pthread_self(), "committer");
-  std::unique_lock lock(mutex_);
-  for (;;) {
-    if (free_at_ != SteadyTime() && std::chrono::steady_clock::now() >= free_at_) {
-      free_at_ = SteadyTime();
-    }
-    if (writer_ == Writer::kLoop || (writer_ == Writer::kNobody && !has_work())) {
-      SteadyTime until = free_at_ == SteadyTime() ? SteadyTime::max() : free_at_;
-      if (!unflushed_.empty()) until = std::min(until, unflushed_since_ + kRelaxedFlushEvery);
-      if (until == SteadyTime::max()) {
-        available_.wait(lock);
-      } else {
-        available_.wait_until(lock, until);
-      }
-    } else if (writer_ == Writer::kHandedToThread) {
-      writer_ = Writer::kThread;
-      lock.unlock();
-      end_group(note_outcome(wiring_.index.finish_write(batch_), true), true);
-      lock.lock();
-    } else if (suits_loop()) {
-      find_writer();
-    } else if (!take_turn(lock)) {
-      ended_ = true;
-      thread_ended_.notify_all();
-      return;
-    }
-    if (writer_ != Writer::kThread) continue;
-    writer_ = Writer::kNobody;
-    busy_since_ = SteadyTime();
-  }
-}
-
-bool Committer::take_turn(std::unique_lock<std::mutex>& lock) {
-  const bool flush = flush_is_due();
-  if (stopping_ && changes_.empty() && tasks_.empty() && to_free_.empty() && !flush) return false;
-  writer_ = Writer::kThread;
-  take_group();
-  std::function<void(Index&)> task;
-  if (!tasks_.empty() && to_free_.size() < kFreedAtOnce) {
-    task = std::move(tasks_.front());
-    tasks_.pop_front();
-  }
-  lock.unlock();
-  if (!group_.empty() || !freeing_.empty()) {
-    const auto is_marker = [](const auto& pending) { return pending->change().marker; };
-    const bool synced = flush || std::ranges::any_of(group_, is_marker) ||
-                        (wiring_.durability == Durability::kStrict && !group_.empty());
-    Status status = wiring_.health();
-    if (status.ok()) {
-      fill_batch();
-      status = note_outcome(wiring_.index.write(batch_, synced), synced);
-    }
-    end_group(status, synced);
-  } else if (flush) {
-    flush_unflushed();
-  }
-  if (task) task(wiring_.index);
-  task = nullptr;
-  lock.lock();
-  return true;
-}
-
 // Whoever takes the group out of in_write_ tells its changes that they have ended.
 void Committer::end_group(const Status& status, bool synced) {
   Group group;
@@ -273,7 +180,10 @@ void Committer::end_unflushed() {
 
 bool Committer::stuck(Duration answer_max) const {
   const std::lock_guard lock(mutex_);
-  return busy_since_ != SteadyTime() && std::chrono::steady_clock::now() - busy_since_ > answer_max;
+  const auto is_overdue = [&](SteadyTime since) {
+    return since != SteadyTime() && std::chrono::steady_clock::now() - since > answer_max;
+  };
+  return is_overdue(busy_since_) || is_overdue(noting_since_);
 }
 
 void Committer::tell_overdue() {

@@ -64,7 +64,8 @@ class Committer {
     std::function<void(uint64_t)> freed;
   };
   explicit Committer(Wiring wiring);
-  // Starts its thread: before anything else is asked of it. kBusy when the system has none.
+  // Starts its thread, and takes the role of the index's writer from the calling one: before
+  // anything else is asked of it. kBusy when the system has no thread.
   [[nodiscard]] Status start();
   // The loop runs until the committer has stopped. The pool is for files that have no descriptor.
   void use_loop(async::EventLoop& loop, async::BlockingPool& pool);
@@ -81,6 +82,8 @@ class Committer {
   // Runs the function on the committer's thread, between two groups: there it is the only writer.
   // False, and not run, when too many are waiting or after stop.
   [[nodiscard]] bool run(std::function<void(Index&)> task);
+
+  [[nodiscard]] bool is_own_thread() const noexcept;
 
   // Only from a task on its thread. While it is on, every row deleted and every blob dropped leaves
   // an entry in kGone, so that a copy which is made at the same time does not bring it back. Both
@@ -124,6 +127,12 @@ class Committer {
   void take_group();
   // The thread writes a group and runs a task. False: it has stopped, and nothing is left.
   [[nodiscard]] bool take_turn(std::unique_lock<std::mutex>& lock);
+  void finish_handed_group();
+  // Has the index note how far it is flushed, if that is due. False: it was not.
+  [[nodiscard]] bool note_flushed(std::unique_lock<std::mutex>& lock);
+  void wait_for_work(std::unique_lock<std::mutex>& lock);
+  // With mutex_ held, after a write.
+  void note_flushed_soon();
   // Makes batch_ of group_ and freeing_.
   void fill_batch();
   [[nodiscard]] Status note_outcome(Status written, bool synced);
@@ -155,6 +164,8 @@ class Committer {
   size_t uncounted_bytes_ = 0;    // guarded by mutex_: of queued_bytes_
   std::deque<BlobName> to_free_;  // guarded by mutex_
   SteadyTime free_at_{};          // guarded by mutex_: when the thread looks at those; 0: never
+  SteadyTime note_at_{};          // guarded by mutex_: when note_flushed is due; 0: never
+  SteadyTime noting_since_{};     // guarded by mutex_; 0: it is not under way
   // kHandedToThread: the loop has begun a group, and the thread is to finish it.
   enum class Writer : uint8_t { kNobody, kThread, kLoop, kHandedToThread };
   Writer writer_ = Writer::kNobody;      // guarded by mutex_
@@ -167,6 +178,7 @@ class Committer {
   uint64_t trim_to_ = 0;  // 0: the batch does not trim the log
   Batch batch_;           // its memory is used again
   std::thread thread_;
+  std::atomic<std::thread::id> thread_id_{};
 };
 
 }  // namespace strata::drive

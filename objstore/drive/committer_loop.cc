@@ -31,10 +31,13 @@ bool Committer::suits_loop() const {
 
 // While writer_ is kLoop the committer does not end; after that this must not touch it.
 async::detail::Detached Committer::work_on_loop() {
-  for (;;) {
+  wiring_.index.take_writer();
+  for (bool wrote = false;; wrote = true) {
     {
       const std::lock_guard lock(mutex_);
+      if (wrote) note_flushed_soon();
       if (!suits_loop()) {
+        wiring_.index.release_writer();
         writer_ = Writer::kNobody;
         busy_since_ = SteadyTime();
         if (has_work()) available_.notify_one();
@@ -54,6 +57,7 @@ async::detail::Detached Committer::work_on_loop() {
     }
     if (health.ok() && done.ok() && !*done) {
       const std::lock_guard lock(mutex_);
+      wiring_.index.release_writer();
       writer_ = Writer::kHandedToThread;
       available_.notify_one();
       co_return;

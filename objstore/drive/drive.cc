@@ -8,11 +8,6 @@
 
 namespace strata::drive {
 
-namespace {
-constexpr std::string_view kBlobsFolder = "blobs";
-constexpr std::string_view kRewriteSuffix = ".new";
-}  // namespace
-
 std::string unanswered(Duration waited) {
   return fmt::format("it did not answer within {} ms",
                      std::chrono::duration_cast<std::chrono::milliseconds>(waited).count());
@@ -25,16 +20,21 @@ Drive::~Drive() {
   if (reserve_) reserve_->end();
   if (committer_) committer_->stop();  // each of the two uses the other
   reclaimer_.reset();
+  const bool was_open = committer_ != nullptr;
   committer_.reset();
-  if (index_ && in_service()) index_->seal();
+  if (was_open && in_service()) {
+    if (!index_->is_writer()) index_->take_writer();
+    index_->seal();
+  }
   index_.reset();  // its threads may report a failure until they have ended
 }
 
 Result<std::unique_ptr<Drive>> Drive::open(Setup setup) {
   std::unique_ptr<Drive> drive(new Drive(std::move(setup)));
   const Status opened = drive->finish_open();
-  if (!opened.ok()) return opened.error().with_context("drive " + drive->path());
-  return drive;
+  if (opened.ok()) return drive;
+  if (drive->reserve_) drive->note_index_damage(opened.error());
+  return opened.error().with_context("drive " + drive->path());
 }
 
 Status Drive::finish_open() {
@@ -47,11 +47,9 @@ Status Drive::finish_open() {
   TRY(io::create_directories(setup_.files, blobs));
   const std::string index_path = io::join_path(path(), kIndexFolder);
   TRY(io::create_directories(setup_.files, index_path));
-  auto index = Index::open(
-      setup_.files, index_path, setup_.cache, [this](const Error& error) { index_failed(error); },
-      reserve_.get());
-  if (!index.ok()) note_index_damage(index.error());
-  TRY_ASSIGN(index_, std::move(index));
+  const auto failed = [this](const Error& error) { index_failed(error); };
+  TRY_ASSIGN(index_, Index::open(setup_.files, index_path, setup_.cache, failed, reserve_.get()));
+  note_damage_at_open();
   TRY(free_leftovers());
   TRY(sweep());
   TRY_ASSIGN(const uint64_t log_start, repair_log_start());
@@ -62,17 +60,24 @@ Status Drive::finish_open() {
                         .log_start = log_start,
                         .durability = setup_.durability,
                         .health = [this] { return health(); },
-                        .failed = [this](const Error& error) { index_failed(error); },
+                        .failed = failed,
                         .freed = [this](uint64_t bytes) { reclaimer_->dropped(bytes); }});
   TRY(committer_->start());
-  TRY(start_reclaimer());
-  reserve_->begin();
-  if (!setup_.others_follow) reserve_->hold();
-  return {};
+  return start_reclaimer();
 }
 
-void Drive::hold_room() {
+void Drive::note_damage_at_open() {
+  for (const Error& damage : index_->damage_at_open()) {
+    log::error("corrupt", {{"drive", path()}, {"error", damage.to_string()}});
+    note_index_damage(damage);
+    if (damage.reason != kReasonIndexDamaged) ++repaired_at_open_;
+  }
+}
+
+void Drive::begin_background_work() {
+  reserve_->begin();
   reserve_->hold();
+  reclaimer_->begin();
 }
 
 Status Drive::health() const {
@@ -140,9 +145,19 @@ Error Drive::write_failed(const Error& error) {
 
 Status Drive::write_now(Batch& batch) {
   TRY(health());
-  const Status written = index_->write(batch, true);
-  if (!written.ok()) index_failed(written.error());
-  return written;
+  const auto owned = std::make_shared<Batch>(std::exchange(batch, index_->batch()));
+  const auto write = [this, owned] {
+    Status written = index_->write(*owned, true);
+    if (!written.ok()) index_failed(written.error());
+    return written;
+  };
+  const bool is_writer = !committer_ || committer_->is_own_thread();
+  return is_writer ? write() : run_as_writer(write);
+}
+
+Status Drive::checkpoint() {
+  return index_->checkpoint(
+      [this](std::function<Status()> work) { return run_as_writer(std::move(work)); });
 }
 
 Result<Drive::RowFound> Drive::get_row(std::string_view key, Tier tier) const {
@@ -345,63 +360,6 @@ Result<BlobCopy> Drive::begin_copy(const BlobName& blob) {
 Status Drive::rewrite_blob(const BlobName& blob, BlobFileReader& from) {
   TRY_ASSIGN(BlobCopy copy, begin_copy(blob));
   TRY(copy.step(from, blob.size_bytes + kRunBytesMax));
-  return {};
-}
-
-// A file that the change which dropped it may yet be lost without, and then is needed, stays. False
-// when some do: their records wait for the next start.
-bool Drive::free_files(const std::vector<BlobName>& blobs) {
-  const auto is_file = [](const BlobName& blob) { return !blob.in_index; };
-  if (std::ranges::none_of(blobs, is_file)) return true;
-  if (!committer_->flush_ended(Deadline::after(kDriveAnswerMax)).ok()) return false;
-  for (const BlobName& blob : blobs) {
-    if (is_file(blob)) remove_blob_file(blob.id);
-  }
-  reserve_->refill();
-  return true;
-}
-
-void Drive::free_dropped(const std::vector<BlobName>& blobs) {
-  if (!blobs.empty() && free_files(blobs)) committer_->free_dropped(blobs);
-}
-
-Status Drive::free_leftovers() {
-  Batch batch = index_->batch();
-  Cursor cursor = index_->cursor(Table::kDropped);
-  for (cursor.seek(""); cursor.valid(); cursor.next()) {
-    if (const auto id = Id128::from_key(cursor.key())) {
-      TRY_ASSIGN(const std::optional<BlobRecord> owned, blob_record(*id));
-      if (!owned) {
-        batch.remove(Table::kData, id->key());
-        remove_blob_file(*id);
-      }
-    }
-    batch.remove(Table::kDropped, cursor.key());
-  }
-  TRY(cursor.status());
-  return batch.empty() ? Status() : write_now(batch);
-}
-
-Status Drive::sweep() {
-  const std::string blobs = io::join_path(path(), kBlobsFolder);
-  TRY_ASSIGN(const std::vector<std::string> folders, setup_.files.list(blobs));
-  uint64_t removed = 0;
-  for (const std::string& folder : folders) {
-    const std::string folder_path = io::join_path(blobs, folder);
-    TRY_ASSIGN(const std::vector<std::string> names, setup_.files.list(folder_path));
-    for (const std::string& name : names) {
-      const auto id = Id128::from_hex(name);
-      if (id) {
-        const auto owned = blob_record(*id);
-        if (!owned.ok() || *owned) continue;  // a damaged record may well own the file
-      } else if (!name.ends_with(kRewriteSuffix)) {
-        continue;  // not ours
-      }
-      TRY(setup_.files.remove_file(io::join_path(folder_path, name)));
-      ++removed;
-    }
-  }
-  if (removed > 0) log::info("drive.sweep", {{"path", path()}, {"removed", removed}});
   return {};
 }
 

@@ -7,6 +7,7 @@
 //      comes back as another Drive.
 //   3. What the log holds is a prefix of the changes meant for this drive, and its rows and blobs
 //      are what these changes made.
+//   4. Once it is open only its committer writes to the index: all others get a const Index.
 //
 // Thread rule: every method from any thread, except where it says otherwise. Calls may block unless
 // they say that they do not.
@@ -56,10 +57,16 @@ inline constexpr std::string_view kReasonForeignFolder = "foreign_folder";
 [[nodiscard]] Status check_index_is_there(io::FileSystem& files, const std::string& path);
 // Whether the index is missing, or was found damaged (Drive::note_index_damage).
 [[nodiscard]] bool is_index_damaged(io::FileSystem& files, const std::string& path);
+// For a drive that others cannot fill, and whose folder is locked: corrects single flipped bits in
+// the index's files (flipped_bits.h) and returns how many. If all of them are good then, the mark
+// of Drive::note_index_damage goes.
+[[nodiscard]] Result<size_t> repair_index(io::FileSystem& files, const std::string& path);
 // Puts the index aside, so that the drive opens as one that holds nothing. For a drive whose folder
 // is locked, and that others can fill.
 [[nodiscard]] Status discard_index(io::FileSystem& files, const std::string& path);
 inline constexpr std::string_view kIndexFolder = "index";
+inline constexpr std::string_view kBlobsFolder = "blobs";
+inline constexpr std::string_view kRewriteSuffix = ".new";
 inline constexpr std::string_view kIndexDamagedName = "index.damaged";
 
 class Drive {
@@ -75,13 +82,12 @@ class Drive {
     // Shared by all who write to the same filesystems; null: the drive is alone on its own.
     io::SpaceLedger* ledger = nullptr;
     uint64_t reserve_file_bytes_max = kReserveFileBytes;
-    // More drives are opened after it, maybe on the same filesystem: hold_room() follows.
-    bool others_follow = false;
   };
   // Opens the index, frees what was dropped, removes blob files that no record owns.
   [[nodiscard]] static Result<std::unique_ptr<Drive>> open(Setup setup);
-  // Begins to allocate what the drive holds for its index on a full disk.
-  void hold_room();
+  // When the start has ended, for all drives: from now on it cleans, allocates what it holds for
+  // its index on a full disk, and lets writes wait for room.
+  void begin_background_work();
   ~Drive();
   Drive(const Drive&) = delete;
   Drive& operator=(const Drive&) = delete;
@@ -121,6 +127,8 @@ class Drive {
   // The record of a small blob (small_blob.h), checked.
   [[nodiscard]] Result<std::string> small_record(const BlobName& blob) const;
   [[nodiscard]] Result<std::optional<BlobRecord>> blob_record(const Id128& id) const;
+  // Whether two different reads of the index agree that the blob has no record.
+  [[nodiscard]] Result<bool> is_unowned(const Id128& id) const;
 
   // Blob files.
   [[nodiscard]] Result<BlobFileWriter> create_blob(const Id128& id);
@@ -164,9 +172,6 @@ class Drive {
   [[nodiscard]] const io::SpaceShare& share() const noexcept { return *share_; }
 
   [[nodiscard]] Committer& committer() noexcept { return *committer_; }
-  // Only before the first submit, by one thread, or from a task on the committer's thread.
-  [[nodiscard]] Index& index() noexcept { return *index_; }
-  // For reading: any thread.
   [[nodiscard]] const Index& index() const noexcept { return *index_; }
   // Who scans rows tells it what it walked over.
   [[nodiscard]] Reclaimer& reclaimer() const noexcept { return *reclaimer_; }
@@ -191,7 +196,7 @@ class Drive {
   [[nodiscard]] Result<bool> filling() const;
   // Whether it is set because a start was cut short that compared the drive with others.
   [[nodiscard]] Result<bool> is_filled_at_start() const;
-  // Marks under a name, in kMeta: flushed; on the committer's thread or before the first submit.
+  // Marks under a name, in kMeta; written by write_now.
   [[nodiscard]] Status set_mark(std::string_view name, bool on);
   [[nodiscard]] Result<bool> has_mark(std::string_view name) const;
   // Reads a little from the medium, past the page cache.
@@ -207,8 +212,11 @@ class Drive {
   // is asked of it afterwards fails. kBusy when something under way has not ended by the deadline.
   [[nodiscard]] Status close(const std::string& reason, Deadline deadline);
 
-  // Writes, flushed; a failure takes the drive out. Only before the first submit.
+  // Has the committer write it, flushed, and leaves it empty; a failure takes the drive out. It has
+  // no lent values. From a task of the committer too.
   [[nodiscard]] Status write_now(Batch& batch);
+  // Afterwards a start replays nothing that has been written so far.
+  [[nodiscard]] Status checkpoint();
 
   // A failure of a write on this drive, from wherever: out of service unless it is kNoSpace or
   // kBusy (too many open files), which say nothing of the drive.
@@ -226,6 +234,7 @@ class Drive {
   void leave(const std::string& reason, bool waits);
   [[nodiscard]] bool is_folder_gone() const;
   [[nodiscard]] Result<uint64_t> repair_log_start();
+  void note_damage_at_open();
   [[nodiscard]] Status sweep();
   [[nodiscard]] Status free_leftovers();
   [[nodiscard]] Status run_as_writer(std::function<Status()> work);

@@ -6,10 +6,6 @@
 
 namespace strata::drive {
 
-namespace {
-constexpr std::string_view kRewritingSuffix = ".new";
-}  // namespace
-
 std::string Drive::blob_folder(uint8_t folder) const {
   return fmt::format("{}/blobs/{:02x}", path(), folder);
 }
@@ -44,7 +40,7 @@ Result<std::vector<Drive::BlobEntry>> Drive::list_blobs(uint8_t folder) const {
   }
   for (std::string& name : *names) {
     const std::optional<Id128> id = Id128::from_hex(name);
-    const bool ours = id || name.ends_with(kRewritingSuffix);
+    const bool ours = id || name.ends_with(kRewriteSuffix);
     if (ours) entries.push_back(BlobEntry{.name = std::move(name), .id = id});
   }
   return entries;

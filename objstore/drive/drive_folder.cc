@@ -3,7 +3,10 @@
 
 #include <algorithm>
 
+#include "common/base/log.h"
 #include "objstore/drive/drive.h"
+#include "objstore/drive/flipped_bits.h"
+#include "objstore/drive/manifest_check.h"
 
 namespace strata::drive {
 
@@ -14,6 +17,19 @@ constexpr std::string_view kLockName = "lock";
 // written when the power went.
 bool counts_as_nothing(std::string_view name) {
   return name == kLockName || name == "lost+found" || name.starts_with(kIdentityName);
+}
+
+Status remove_damage_mark(io::FileSystem& files, const std::string& path) {
+  Status unmarked = files.remove_file(io::join_path(path, kIndexDamagedName));
+  if (!unmarked.ok() && unmarked.error().code != Code::kNotFound) return unmarked;
+  return files.sync_directory(path);
+}
+
+bool is_index_good(io::FileSystem& files, const std::string& index_path) {
+  if (!check_manifest(files, index_path).ok()) return false;
+  IndexCache cache(kMiB);
+  const auto index = Index::open_to_read(files, index_path, cache);
+  return index.ok() && (*index)->verify().ok();
 }
 }  // namespace
 
@@ -77,6 +93,17 @@ bool is_index_damaged(io::FileSystem& files, const std::string& path) {
   return !there.ok() && there.error().reason == kReasonIndexDamaged;
 }
 
+Result<size_t> repair_index(io::FileSystem& files, const std::string& path) {
+  const std::string index = io::join_path(path, kIndexFolder);
+  const std::vector<FlippedBit> bits = find_flipped_bits(files, index);
+  TRY(correct_bits(files, bits));
+  for (const FlippedBit& bit : bits) {
+    log::warning("healed", {{"drive", path}, {"file", bit.path}, {"byte", bit.offset}});
+  }
+  if (is_index_good(files, index)) TRY(remove_damage_mark(files, path));
+  return bits.size();
+}
+
 // The mark goes last: a start that is cut begins again.
 Status discard_index(io::FileSystem& files, const std::string& path) {
   const std::string index = io::join_path(path, kIndexFolder);
@@ -86,9 +113,7 @@ Status discard_index(io::FileSystem& files, const std::string& path) {
   TRY(files.sync_directory(index));
   IndexCache cache(kMiB);
   TRY(Index::open(files, index, cache, [](const Error&) {}));  // an empty one is not a missing one
-  Status unmarked = files.remove_file(io::join_path(path, kIndexDamagedName));
-  if (!unmarked.ok() && unmarked.error().code != Code::kNotFound) return unmarked;
-  return files.sync_directory(path);
+  return remove_damage_mark(files, path);
 }
 
 }  // namespace strata::drive

@@ -82,6 +82,12 @@ Status Drive::start_reclaimer() {
   const auto as_writer = [this](std::function<Status()> work) {
     return run_as_writer(std::move(work));
   };
+  const auto check_value = [seed = seed_](std::string_view key, std::string_view value) -> Status {
+    const std::optional<Id128> id = Id128::from_key(key);
+    if (!id) return Error(Code::kCorrupt, "its key is no id");
+    TRY(decode_small(seed, {.id = *id, .size_bytes = small_bytes_of_record(value.size())}, value));
+    return {};
+  };
   // The index itself reports a write that failed (index_failed).
   const auto failed = [this](const Error& error) {
     look_for_folder();
@@ -94,7 +100,9 @@ Status Drive::start_reclaimer() {
                                       .capacity_bytes = space().capacity_bytes,
                                       .room = [this] { return room_beyond_reserve(); },
                                       .usable = usable,
-                                      .as_writer = as_writer},
+                                      .as_writer = as_writer,
+                                      .check_value = check_value,
+                                      .damaged = failed},
                         .short_of_space = short_of_space,
                         .failed = failed});
   return reclaimer_->start();

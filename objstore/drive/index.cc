@@ -2,20 +2,13 @@
 
 #include <rocksdb/cache.h>
 #include <rocksdb/perf_level.h>
-#include <rocksdb/version.h>
 
 #include <algorithm>
 #include <array>
 #include <optional>
 #include <utility>
 
-#include "common/base/descriptors.h"
-#include "objstore/drive/index_format.h"
 #include "objstore/drive/index_impl.h"
-#include "objstore/drive/index_options.h"
-#include "objstore/drive/log_check.h"
-#include "objstore/drive/open_room.h"
-#include "objstore/drive/record_format.h"
 #include "objstore/drive/rocksdb_crc32c.h"
 #include "objstore/drive/rocksdb_env.h"
 
@@ -26,28 +19,7 @@ namespace {
 // Half of the cache is for single records. In the other half the tables' indexes and filters go
 // before their blocks, up to this share of it. Values are in the page cache only.
 constexpr double kMetadataShare = 0.6;
-// An inspection has up to so many indexes open, and needs descriptors for other files too.
-constexpr uint64_t kReadersMax = 4;
 constexpr int kCacheShardBits = 4;
-
-// What DB::Open fills in.
-#if ROCKSDB_MAJOR >= 10
-using OpenedDatabase = std::unique_ptr<rocksdb::DB>;
-#else
-using OpenedDatabase = rocksdb::DB*;
-#endif
-std::unique_ptr<rocksdb::DB> take_database(OpenedDatabase& opened) {
-  return std::unique_ptr<rocksdb::DB>(std::exchange(opened, nullptr));
-}
-
-// Only a drive of format 1 has values in RocksDB, and no more are added. If the last one cannot be
-// read, any key may be one of them.
-std::optional<std::string> last_key_of(rocksdb::Iterator& values) {
-  values.SeekToLast();
-  if (values.Valid()) return values.key().ToString();
-  if (values.status().ok()) return std::nullopt;
-  return std::string(kLogKeyBytesMax, '\xff');
-}
 
 Error in_segment(const Error& error, const Place& place) {
   if (error.code != Code::kNotFound) return error;
@@ -55,12 +27,6 @@ Error in_segment(const Error& error, const Place& place) {
 }
 
 }  // namespace
-
-struct IndexCache::Impl {
-  std::shared_ptr<rocksdb::Cache> cache;
-  std::shared_ptr<RecordCache> records;
-  size_t write_bytes = 0;
-};
 
 std::string_view table_name(Table table) noexcept {
   return kTableNames[static_cast<size_t>(table)];
@@ -85,91 +51,6 @@ void count_nothing() {
 
 Index::Index(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Index::~Index() = default;
-
-Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::string& path,
-                                           IndexCache& cache,
-                                           std::function<void(const Error&)> failed,
-                                           ReserveFile* reserve) {
-  TRY(check_table_versions(files, path));
-  TRY_ASSIGN(const std::optional<TornEnd> torn, check_logs(files, path));
-  TRY(check_manifest(files, path));
-  if (torn) TRY(cut_off(files, *torn));
-  auto impl = std::make_shared<Impl>(files, path, open_segments_max());
-  impl->reserve = reserve;
-  impl->failed = failed;
-  impl->records = cache.impl_->records;
-  const auto space = files.space(path);
-  const Scale scale{space.ok() ? space->capacity_bytes : kFullSizeBytes, cache.impl_->write_bytes};
-  SegmentWriter& writer = impl->writer.emplace(impl->segments, scale(kSegmentBytes), reserve);
-  // No table may become part of the index before the records that it was made from are durable.
-  impl->env = make_rocksdb_env(files, reserve, [&writer] { return writer.flush(); });
-  rocksdb::DBOptions options =
-      database_options(impl->env.get(), path, scale, impl->merging, std::move(failed));
-  if (reserve != nullptr) {
-    TRY_ASSIGN(const bool scarce, make_room_to_open(files, path, *reserve));
-    // What the logs of format 1 hold stays in memory and in them, instead of being written out at
-    // once.
-    options.avoid_flush_during_recovery = scarce;
-  }
-  std::vector<rocksdb::ColumnFamilyDescriptor> tables;
-  tables.reserve(kFamilies);
-  for (size_t i = 0; i < kFamilies; ++i) {
-    tables.emplace_back(kTableNames[i], table_options(i, scale, cache.impl_->cache));
-  }
-  std::vector<rocksdb::ColumnFamilyHandle*> handles;
-  OpenedDatabase database = nullptr;
-  TRY_ASSIGN(const rocksdb::Status opened, with_threads(impl->env, [&] {
-               return rocksdb::DB::Open(options, path, tables, &handles, &database);
-             }));
-  if (!opened.ok()) return to_error(opened, "opening the index in " + path);
-  impl->database = take_database(database);
-  CHECK(handles.size() == kFamilies);
-  std::copy(handles.begin(), handles.end(), impl->tables.begin());
-  impl->last_old_key = last_key_of(*impl->iterator(Table::kData, rocksdb::ReadOptions()));
-  TRY(impl->replay());
-  return std::unique_ptr<Index>(new Index(std::move(impl)));
-}
-
-Result<std::unique_ptr<Index>> Index::open_to_read(io::FileSystem& files, const std::string& path,
-                                                   IndexCache& cache) {
-  TRY(check_table_versions(files, path));
-  auto impl = std::make_shared<Impl>(files, path, open_segments_max());
-  impl->env = make_rocksdb_env(files, nullptr, [] { return Status(); });
-  rocksdb::DBOptions options = database_options(impl->env.get(), path, Scale{kFullSizeBytes},
-                                                impl->merging, [](const Error&) {});
-  options.create_if_missing = false;
-  options.create_missing_column_families = false;
-  // All tables at once if they fit: one that is open stays readable when a server merges it away.
-  const auto names = files.list(path);
-  const auto is_table = [](const std::string& name) { return name.ends_with(".sst"); };
-  if (names.ok() &&
-      std::cmp_less(std::ranges::count_if(*names, is_table), descriptors_max() / kReadersMax)) {
-    options.max_open_files = -1;
-  }
-  std::vector<std::string> there;
-  rocksdb::Status opened = rocksdb::DB::ListColumnFamilies(options, path, &there);
-  if (!opened.ok()) return to_error(opened, "opening the index in " + path);
-  std::vector<rocksdb::ColumnFamilyDescriptor> tables;
-  std::vector<size_t> places;
-  for (size_t i = 0; i < kFamilies; ++i) {
-    if (std::ranges::find(there, kTableNames[i]) == there.end()) continue;
-    tables.emplace_back(kTableNames[i],
-                        table_options(i, Scale{kFullSizeBytes}, cache.impl_->cache));
-    places.push_back(i);
-  }
-  std::vector<rocksdb::ColumnFamilyHandle*> handles;
-  OpenedDatabase database = nullptr;
-  TRY_ASSIGN(opened, with_threads(impl->env, [&] {
-               return rocksdb::DB::OpenForReadOnly(options, path, tables, &handles, &database);
-             }));
-  if (!opened.ok()) return to_error(opened, "opening the index in " + path);
-  impl->database = take_database(database);
-  CHECK(handles.size() == places.size());
-  for (size_t i = 0; i < places.size(); ++i) impl->tables[places[i]] = handles[i];
-  impl->last_old_key = last_key_of(*impl->iterator(Table::kData, rocksdb::ReadOptions()));
-  if (impl->table(Table::kPlaces) != nullptr) TRY(impl->replay());
-  return std::unique_ptr<Index>(new Index(std::move(impl)));
-}
 
 Result<Index::Found> Index::Impl::look_up(Table which, std::string_view key, Tier tier) const {
   count_nothing();
@@ -306,39 +187,6 @@ uint64_t Index::estimated_keys(Table table) const {
   const Use use(*impl_);
   if (!use.status().ok()) return 0;
   return impl_->number(impl_->table(table), rocksdb::DB::Properties::kEstimateNumKeys);
-}
-
-Status Index::verify() const {
-  const Use use(*impl_);
-  TRY(use.status());
-  const rocksdb::Status verified = impl_->database->VerifyFileChecksums(rocksdb::ReadOptions());
-  if (!verified.ok()) return to_error(verified, "verifying the index");
-  return {};
-}
-
-Result<std::vector<IndexFile>> Index::files() const {
-  const Use use(*impl_);
-  TRY(use.status());
-  std::vector<rocksdb::ColumnFamilyMetaData> families;
-  impl_->database->GetAllColumnFamilyMetaData(&families);
-  std::vector<IndexFile> found;
-  // Names begin with a slash in what this version of RocksDB gives out.
-  const auto add = [&](uint64_t number, std::string name, uint64_t size, std::string checksum) {
-    name.erase(0, name.find_first_not_of('/'));
-    found.push_back({number, std::move(name), size, std::move(checksum)});
-  };
-  for (const rocksdb::ColumnFamilyMetaData& family : families) {
-    for (const rocksdb::LevelMetaData& level : family.levels) {
-      for (const rocksdb::SstFileMetaData& file : level.files) {
-        add(file.file_number, file.relative_filename, file.size, file.file_checksum);
-      }
-    }
-    for (const rocksdb::BlobMetaData& file : family.blob_files) {
-      add(file.blob_file_number, file.blob_file_name, file.blob_file_size, file.checksum_value);
-    }
-  }
-  std::ranges::sort(found, {}, &IndexFile::number);
-  return found;
 }
 
 Status Index::close(Deadline deadline) {

@@ -4,9 +4,9 @@
 // gets it without a log of its own, and a start replays the records that its files lack. Values of
 // kData are not given to RocksDB: they stay in their record, and it keeps their place.
 //
-// Thread rule: reads and cursors from any thread (a cursor by one at a time); writes from one
-// thread at a time, which keeps the order of changes. Every call may block, except reads with
-// Tier::kMemory and those that say otherwise.
+// Thread rule: const methods from any thread (a cursor by one at a time). The others are the
+// writer's: at first the thread that opened the index, then whichever has called take_writer. Every
+// call may block, except reads with Tier::kMemory and those that say otherwise.
 #pragma once
 
 #include <functional>
@@ -67,7 +67,7 @@ class Batch {
   // prefetch: it will be read from this drive, so the page cache is to have it.
   void lend_value(std::string_view key, Bytes first, Bytes second, bool prefetch);
   void remove(Table table, std::string_view key);
-  // Every key in [from, to); not of kRows or kData.
+  // Every key in [from, to), of kLog or kGone.
   void remove_range(Table table, std::string_view from, std::string_view to);
   void clear();
   [[nodiscard]] size_t bytes() const;
@@ -136,6 +136,7 @@ struct SegmentUsage {
   uint32_t number = 0;
   bool complete = true;  // nothing more is written to it
   uint64_t bytes = 0;
+  bool lost_values = false;  // it is missing, or ends in front of some of them
   uint64_t values = 0;
   uint64_t value_bytes = 0;
   std::string first_key{};
@@ -169,9 +170,24 @@ class Index {
   [[nodiscard]] static Result<std::unique_ptr<Index>> open_to_read(io::FileSystem& files,
                                                                    const std::string& path,
                                                                    IndexCache& cache);
+  // What the manifest and the tables say without any segment, and as far as they can be read.
+  struct Outline {
+    std::vector<IndexFile> files;
+    std::optional<SegmentPoint> replay_from;  // absent if the table that has it is damaged
+  };
+  [[nodiscard]] static Result<Outline> outline(io::FileSystem& files, const std::string& path);
   ~Index();
   Index(const Index&) = delete;
   Index& operator=(const Index&) = delete;
+
+  // Damage that did not keep it from opening. With kReasonIndexDamaged: the newest segment has
+  // lost records that the tables have, and values with them. Else it has been repaired.
+  [[nodiscard]] const std::vector<Error>& damage_at_open() const noexcept;
+
+  // The writer gives up its role, or a thread takes it up while nobody has it.
+  void release_writer();
+  void take_writer();
+  [[nodiscard]] bool is_writer() const noexcept;
 
   struct Found {
     enum class State { kFound, kAbsent, kWouldBlock };
@@ -184,7 +200,7 @@ class Index {
   // Absent with Tier::kMemory: a device would have to be asked. kCorrupt: there is no such value.
   [[nodiscard]] Result<std::optional<Value>> find_value(std::string_view key, Tier tier) const;
   // kNoCache: a walk over everything, which must not push out what readers want. It reads the
-  // values of kData from the medium.
+  // values of kData from the medium, and confirms its end by a second search.
   enum class Keep { kCache, kNoCache };
   // end: where the walk ends, exclusive, so that it does not look at what lies behind; empty: the
   // end of the table.
@@ -196,23 +212,30 @@ class Index {
   // synced: durable when it returns. After a failure nothing more may be written.
   [[nodiscard]] Status write(Batch& batch, bool synced);
 
-  // A synced write in steps, for a writer that must not block; only finish_write may. Whether a
+  // A synced write in steps, for a writer that must not block; only write() may. Whether a
   // batch of at most so many bytes can be written in this way now.
   [[nodiscard]] bool can_stage(size_t bytes) const;
-  // What the caller is to write, as by File::write_stable_at; absent: finish_write does it all.
+  // What the caller is to write, as by File::write_stable_at; absent: write() does it all.
   struct Staged {
     io::File* file = nullptr;
     uint64_t offset = 0;
     Bytes bytes;
   };
   [[nodiscard]] std::optional<Staged> stage(Batch& batch);
-  // True: the batch is durable and visible. False: finish_write has to do the rest.
+  // True: the batch is durable and visible. False: write() has to do the rest.
   [[nodiscard]] Result<bool> staged_was_written(Batch& batch, const Status& outcome);
-  [[nodiscard]] Status finish_write(Batch& batch);
 
-  // The last write of a life that ends in order: damage to any record before it can then be told
-  // from a torn end (segment_replay.h).
+  // Notes in the file `head` how far the segments are flushed (log_head.h). By one thread at a
+  // time, which need not be the writer.
+  [[nodiscard]] Status note_flushed() const;
+  // The last write before it is closed in order. Writes the tables out if there is room for them,
+  // so that the next start has nothing to replay.
   void seal();
+  // Read from the medium what a start needs beside the tables: CURRENT and the manifest, and the
+  // records that it would replay. kCorrupt with kReasonIndexDamaged. The second returns their
+  // bytes.
+  [[nodiscard]] Status verify_manifest() const;
+  [[nodiscard]] Result<uint64_t> verify_replay() const;
   // Reads every byte of every table file and compares its checksum; long. kCorrupt with
   // kReasonIndexDamaged.
   [[nodiscard]] Status verify() const;
@@ -231,31 +254,42 @@ class Index {
   [[nodiscard]] Result<TableUsage> usage(Table table) const;
   [[nodiscard]] std::vector<ValueFile> value_files() const;
 
-  // By number; walks over the places of all values.
+  // By number, missing ones with live values too; walks over the places of all values.
   [[nodiscard]] Result<std::vector<SegmentUsage>> segments() const;
 
-  // Runs a function while nobody else writes.
+  // Has the writer run a function.
   using AsWriter = std::function<Status(std::function<Status()>)>;
+  // Whether a value of kData matches the checksum that it holds. Null: values have none.
+  using ValueCheck = std::function<Status(std::string_view key, std::string_view value)>;
   // The next ones free space, and may take long. One thread at a time; reads and writes go on.
   // After kNoSpace or kCorrupt the index works as before.
   //
   // Rewrites the table's files with keys from `from` to `to` (empty: to the last), without what was
   // deleted. Value files with no live value go.
-  [[nodiscard]] Status merge(Table table, std::string_view from, std::string_view to);
-  // Moves the file's live values to the newest segment. A file that cannot be read stays.
-  [[nodiscard]] Status empty_value_file(const std::string& name, const AsWriter& as_writer);
-  // The same for a complete segment, which is then removed.
-  [[nodiscard]] Status remove_segment(const SegmentUsage& segment, const AsWriter& as_writer);
+  [[nodiscard]] Status merge(Table table, std::string_view from, std::string_view to) const;
+  // Moves the file's live values to the newest segment. A file with a bad one stays: kCorrupt.
+  [[nodiscard]] Status empty_value_file(const std::string& name, const AsWriter& as_writer,
+                                        const ValueCheck& check = {}) const;
+  // The same for a complete segment. It is removed if a second source agrees with `segment` on
+  // what was live in it.
+  [[nodiscard]] Status remove_segment(const SegmentUsage& segment, const AsWriter& as_writer,
+                                      const ValueCheck& check = {}) const;
   // Completes the newest segment.
-  [[nodiscard]] Status end_segment(const AsWriter& as_writer);
-  // Writes out what is in memory: the segments before the newest are not replayed any more.
-  [[nodiscard]] Status checkpoint();
+  [[nodiscard]] Status end_segment(const AsWriter& as_writer) const;
+  // Stops RocksDB from trying again and again to merge a damaged table, which would stall writes in
+  // the end. Returns the damage, once for each table.
+  [[nodiscard]] Status suspend_failing_merges() const;
+  // Writes out what is in memory: a start replays from the last record on. From any thread.
+  [[nodiscard]] Status checkpoint() const;
+  // The same after an empty record, so that no earlier one is replayed.
+  [[nodiscard]] Status checkpoint(const AsWriter& as_writer) const;
   // From any thread, and for good: merges end early, with kClosed.
-  void stop_reclaiming();
+  void stop_reclaiming() const;
 
-  // Closes the files, so that the index can be opened anew; from then on every call fails with
-  // kClosed. Waits for reads and cursors under way: kBusy, and a later call may succeed, when they
-  // have not ended by the deadline. No batch may live and no write may be under way.
+  // From any thread: closes the files, so that the index can be opened anew; from then on every
+  // call fails with kClosed. Waits for reads and cursors under way: kBusy, and a later call may
+  // succeed, when they have not ended by the deadline. No batch may live and no write may be under
+  // way.
   [[nodiscard]] Status close(Deadline deadline);
 
  private:
@@ -264,8 +298,8 @@ class Index {
   struct Impl;
   class Use;
   class Mover;
+  class Evacuation;
   explicit Index(std::shared_ptr<Impl> impl);
-  [[nodiscard]] Status move_values_of(const SegmentUsage& segment, const AsWriter& as_writer);
   std::shared_ptr<Impl> impl_;  // cursors and values hold it too
 };
 

@@ -27,7 +27,8 @@ class IndexFileCheck {
   // The next MiB. True when that was the last and the file is good; kCorrupt with
   // kReasonIndexDamaged when it is not.
   [[nodiscard]] Result<bool> step();
-  // Read since open.
+  // Read since open, and the CRC32C of that.
+  [[nodiscard]] uint32_t sum() const noexcept { return sum_; }
   [[nodiscard]] uint64_t bytes_read() const noexcept { return bytes_read_; }
 
  private:

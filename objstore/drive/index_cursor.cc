@@ -4,6 +4,7 @@
 
 #include "objstore/drive/index_impl.h"
 #include "objstore/drive/rocksdb_env.h"
+#include "objstore/drive/rocksdb_iterator.h"
 
 namespace strata::drive {
 
@@ -37,6 +38,7 @@ struct Cursor::Impl {
   // Points `current` at the lower key.
   void choose() {
     current = records.get();
+    if (hides_empty_key && records->Valid() && records->key().empty()) records->Next();
     if (!places) return;
     if (places->Valid() && places->key().empty()) places->Next();  // the point to replay from
     if (!records->status().ok()) return;
@@ -44,6 +46,26 @@ struct Cursor::Impl {
         (places->Valid() && places->key().compare(records->key()) <= 0)) {
       current = places.get();
     }
+  }
+
+  [[nodiscard]] bool valid() const {
+    // The overlay of RocksDB before 8.8 does not keep to the iterators' bound.
+    return current != nullptr && current->Valid() && !ended_early &&
+           (end.empty() || current->key().compare(end_at) < 0);
+  }
+
+  // When a walk over everything has ended, a new search must find nothing behind its last key.
+  void prove_end() {
+    if (!is_full_walk) return;
+    if (valid()) {
+      rest_from.assign(current->key().ToStringView()).push_back('\0');
+      return;
+    }
+    if (!current->status().ok()) return;
+    records->Seek(rest_from);
+    if (places) places->Seek(rest_from);
+    choose();
+    ended_early = valid();
   }
 
   Result<std::string_view> value_at_place() {
@@ -68,6 +90,10 @@ struct Cursor::Impl {
   std::string end;        // or empty
   rocksdb::Slice end_at;  // the iterators' pointer to it
   uint64_t deleted_passed = 0;
+  bool hides_empty_key = false;  // the point to replay from
+  bool is_full_walk = false;
+  std::string rest_from;  // of a full walk: the lowest key that it has not passed
+  bool ended_early = false;
   std::unique_ptr<rocksdb::Iterator> records;  // null when the index has been closed
   rocksdb::Iterator* current = nullptr;
   // Of kData only.
@@ -83,14 +109,19 @@ Cursor::Cursor(Cursor&&) noexcept = default;
 void Cursor::seek(std::string_view from) {
   if (!impl_->records) return;
   const DeletedCount count(impl_->deleted_passed);
+  impl_->ended_early = false;
+  if (impl_->is_full_walk) impl_->rest_from = std::string(from);
   impl_->records->Seek(from);
   if (impl_->places) impl_->places->Seek(from);
   impl_->choose();
+  impl_->prove_end();
 }
 
 void Cursor::seek_last() {
   CHECK(!impl_->places, "kData is walked from the front");
-  if (impl_->records) impl_->records->SeekToLast();
+  if (!impl_->records) return;
+  impl_->records->SeekToLast();
+  impl_->choose();
 }
 
 void Cursor::next() {
@@ -102,6 +133,7 @@ void Cursor::next() {
   }
   impl_->current->Next();
   impl_->choose();
+  impl_->prove_end();
 }
 
 uint64_t Cursor::deleted_passed() const noexcept {
@@ -109,7 +141,7 @@ uint64_t Cursor::deleted_passed() const noexcept {
 }
 
 bool Cursor::valid() const {
-  return impl_->current != nullptr && impl_->current->Valid();
+  return impl_->valid();
 }
 
 std::string_view Cursor::key() const {
@@ -129,6 +161,10 @@ std::string_view Cursor::value() const {
 
 Status Cursor::status() const {
   TRY(impl_->use.status());
+  if (impl_->ended_early) {
+    return Error(Code::kCorrupt, kReasonIndexDamaged,
+                 "reading the index: a walk ended in front of keys that a search finds");
+  }
   const rocksdb::Status status = impl_->current->status();
   if (status.ok()) return {};
   return to_error(status, "reading the index");
@@ -137,10 +173,10 @@ Status Cursor::status() const {
 std::unique_ptr<rocksdb::Iterator> Index::Impl::iterator(
     Table which, const rocksdb::ReadOptions& options) const {
   rocksdb::ColumnFamilyHandle* const family = table(which);
-  rocksdb::Iterator* made =
-      family == nullptr ? rocksdb::NewEmptyIterator() : database->NewIterator(options, family);
-  if (family != nullptr && overlay) made = overlay->NewIteratorWithBase(family, made, &options);
-  return std::unique_ptr<rocksdb::Iterator>(made);
+  if (family == nullptr) return std::unique_ptr<rocksdb::Iterator>(rocksdb::NewEmptyIterator());
+  auto made = new_iterator(*database, *family, options, has_range_removals(which));
+  if (overlay) made.reset(overlay->NewIteratorWithBase(family, made.release()));
+  return made;
 }
 
 Cursor Index::cursor(Table table, Keep keep, std::string_view end) const {
@@ -153,6 +189,8 @@ Cursor Index::cursor(Table table, Keep keep, std::string_view end) const {
     impl->end_at = impl->end;
     options.iterate_upper_bound = &impl->end_at;
   }
+  impl->hides_empty_key = table == Table::kMeta;
+  impl->is_full_walk = keep == Keep::kNoCache;
   // In this order, because values move from the first to the second.
   impl->records = impl_->iterator(table, options);
   if (table == Table::kData) {

@@ -13,13 +13,18 @@
 #include <deque>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/io/read_only_file_system.h"
 #include "objstore/drive/index.h"
+#include "objstore/drive/index_options.h"
+#include "objstore/drive/log_head.h"
 #include "objstore/drive/record_cache.h"
 #include "objstore/drive/reserve_file.h"
+#include "objstore/drive/segment_replay.h"
 #include "objstore/drive/segment_writer.h"
 
 namespace strata::drive {
@@ -30,6 +35,16 @@ void count_nothing();
 
 // For RecordCache: one that nobody has had, with room for a number for each table.
 [[nodiscard]] uint64_t new_cache_space();
+
+[[nodiscard]] constexpr bool has_range_removals(Table table) {
+  return table == Table::kLog || table == Table::kGone;
+}
+
+struct IndexCache::Impl {
+  std::shared_ptr<rocksdb::Cache> cache;
+  std::shared_ptr<RecordCache> records;
+  size_t write_bytes = 0;
+};
 
 struct Batch::Impl {
   std::string operations;
@@ -42,16 +57,22 @@ struct Batch::Impl {
 
 struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   Impl(io::FileSystem& files, std::string folder, size_t open_max)
-      : path(std::move(folder)), segments(files, path, open_max) {}
+      : path(std::move(folder)), read_only_files(files), segments(files, path, open_max) {}
 
   const std::string path;
+  io::ReadOnlyFileSystem read_only_files;  // RocksDB's, where nothing is written
   mutable SegmentFiles segments;
   std::optional<SegmentWriter> writer;  // absent where nothing is written
+  LogHeadFile head;
+  std::vector<Error> damage_at_open;
   std::unique_ptr<rocksdb::Env> env;
   ReserveFile* reserve = nullptr;
   std::function<void(const Error&)> failed;
   std::atomic<bool> reclaim_ends{false};
-  std::atomic<bool> merging{false};  // Index::merge is under way
+  MergeState merges;
+  // Touched by the thread that frees space.
+  std::array<bool, kFamilies> merges_suspended{};
+  std::set<uint32_t> kept_segments;  // a copy of one of their values could not be read back
   struct {
     std::atomic<uint64_t> records{0};
     std::atomic<uint64_t> removals{0};
@@ -60,7 +81,8 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
     std::atomic<uint64_t> overhead_bytes{0};
   } counted;
   std::unique_ptr<rocksdb::DB> database;
-  // Under its empty key kPlaces has the point in the segments from which a start replays.
+  // Under its empty key kMeta has the ReplayPoint. kPlaces has a point there too, in the same
+  // segment or an earlier one: the one that older programs read and write.
   std::array<rocksdb::ColumnFamilyHandle*, kFamilies> tables{};
   // The highest key of the values that format 1 wrote; absent if there are none.
   std::optional<std::string> last_old_key;
@@ -77,10 +99,10 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
     std::optional<std::string_view> row{};
     std::optional<EncodedPlace> place{};
   };
-  std::vector<Touched> touched;  // by the operations that were translated last
-  rocksdb::WriteBatch writes;    // its memory is used again
-  SegmentPoint replay_from;      // as RocksDB was last told
-  uint32_t checkpointed = 0;     // the segment at whose beginning a checkpoint was last begun
+  std::vector<Touched> touched;    // by the operations that were translated last
+  rocksdb::WriteBatch writes;      // its memory is used again
+  SegmentPoint replay_from{0, 0};  // as RocksDB was last told
+  uint32_t checkpointed = 0;       // the segment at whose beginning a checkpoint was last begun
   // Reads, writes and cursors under way; whoever comes when it is closing goes again.
   std::atomic<size_t> uses{0};
   std::atomic<bool> closing{false};
@@ -102,6 +124,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
     env.reset();
     // The folder may be somebody else's from here on.
     if (writer) writer->close();
+    head.close();
     segments.close_all();
   }
   [[nodiscard]] rocksdb::ColumnFamilyHandle* table(Table which) const {
@@ -116,6 +139,9 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
     return last_old_key && key <= *last_old_key;
   }
 
+  // index_open.cc. lenient: tables that cannot be read are no error until they are.
+  [[nodiscard]] Status open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& cache,
+                                           bool keep_open, bool lenient);
   // index.cc. What RocksDB holds under the key.
   [[nodiscard]] Result<Found> look_up(Table which, std::string_view key, Tier tier) const;
   // The same through the cache, of kRows and kPlaces. Tier::kDisk, by which records are also
@@ -131,12 +157,21 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   // index_cursor.cc
   [[nodiscard]] std::unique_ptr<rocksdb::Iterator> iterator(
       Table which, const rocksdb::ReadOptions& options) const;
-  // index_write.cc. Gives RocksDB, or the overlay, the records that its files lack.
-  [[nodiscard]] Status replay();
-  [[nodiscard]] Result<std::optional<SegmentPoint>> stored_replay_from(
-      rocksdb::ReadTier tier) const;
-  [[nodiscard]] Status translate(std::string_view operations, SegmentPoint values,
-                                 rocksdb::WriteBatchBase& into);
+  // index_replay.cc. What a start has to replay, by the tables and by the head.
+  [[nodiscard]] Result<std::optional<ReplayPoint>> stored_point(rocksdb::ReadTier tier) const;
+  [[nodiscard]] Status check_replay_is_possible(const std::optional<LogHead>& found) const;
+  // Give RocksDB, or the overlay, the records that its files lack.
+  [[nodiscard]] Status replay(const std::optional<LogHead>& found);
+  [[nodiscard]] Status replay_into_overlay(const std::optional<LogHead>& found);
+  [[nodiscard]] Result<SegmentPoint> replay_into_tables(const std::optional<ReplayPoint>& point,
+                                                        const std::optional<LogHead>& found,
+                                                        uint64_t& replayed_bytes);
+  [[nodiscard]] Result<bool> has_room_for_tables(uint64_t bytes) const;
+  // index_write.cc. Returns where the record ends.
+  [[nodiscard]] Result<SegmentPoint> translate(std::string_view operations, SegmentPoint values,
+                                               rocksdb::WriteBatchBase& into);
+  // Adds the point to `writes`, and gives them to RocksDB.
+  [[nodiscard]] rocksdb::Status write_tables(const ReplayPoint& point, bool may_block);
   // keep: what was put is likely to be read from this drive.
   void tell_cache(bool keep);
   [[nodiscard]] Status append(Batch::Impl& batch);

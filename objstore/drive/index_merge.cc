@@ -11,6 +11,9 @@ namespace {
 
 using Property = rocksdb::DB::Properties;
 
+// The first may have been a read that went wrong once.
+constexpr uint32_t kMergeFailuresMax = 2;
+
 Status merge_outcome(const rocksdb::Status& done) {
   if (done.ok()) return {};
   if (done.IsIncomplete() || done.IsShutdownInProgress()) {
@@ -70,7 +73,7 @@ std::vector<ValueFile> Index::value_files() const {
   return found;
 }
 
-Status Index::merge(Table table, std::string_view from, std::string_view to) {
+Status Index::merge(Table table, std::string_view from, std::string_view to) const {
   const Use use(*impl_);
   TRY(use.status());
   rocksdb::CompactRangeOptions compact;
@@ -83,20 +86,47 @@ Status Index::merge(Table table, std::string_view from, std::string_view to) {
   const rocksdb::Slice begin = from;
   const rocksdb::Slice end = to;
   const ReserveFile::MergeToReclaim may_use_reserve(impl_->reserve);
-  impl_->merging = true;
+  impl_->merges.flush_may_be_partial = true;
   const rocksdb::Status done = impl_->database->CompactRange(
       compact, impl_->table(table), from.empty() ? nullptr : &begin, to.empty() ? nullptr : &end);
-  impl_->merging = false;
+  impl_->merges.flush_may_be_partial = false;
   return merge_outcome(done);
 }
 
-Status Index::checkpoint() {
+Status Index::suspend_failing_merges() const {
+  const Use use(*impl_);
+  TRY(use.status());
+  for (size_t i = 0; i < kFamilies; ++i) {
+    if (impl_->merges.failures[i] < kMergeFailuresMax) continue;
+    if (std::exchange(impl_->merges_suspended[i], true)) continue;
+    // This also lifts the limit on unmerged files at which writes stall.
+    TRY(merge_outcome(
+        impl_->database->SetOptions(impl_->tables[i], {{"disable_auto_compactions", "true"}})));
+    return Error(Code::kCorrupt, kReasonIndexDamaged,
+                 std::string("a file of the table '") + kTableNames[i] +
+                     "' is damaged; the table is not merged until the next start");
+  }
+  return {};
+}
+
+Status Index::checkpoint(const AsWriter& as_writer) const {
+  const auto write_nothing = [index = impl_]() -> Status {
+    const Use use(*index);
+    TRY(use.status());
+    Batch::Impl nothing;
+    return index->reported(index->write(nothing, true));
+  };
+  TRY(as_writer(write_nothing));
+  return checkpoint();
+}
+
+Status Index::checkpoint() const {
   const Use use(*impl_);
   TRY(use.status());
   return merge_outcome(impl_->flush_tables(true));
 }
 
-void Index::stop_reclaiming() {
+void Index::stop_reclaiming() const {
   impl_->reclaim_ends = true;
 }
 

@@ -4,6 +4,7 @@
 #include <rocksdb/env.h>
 #include <rocksdb/listener.h>
 #include <rocksdb/table.h>
+#include <rocksdb/version.h>
 
 #include <atomic>
 #include <cstdarg>
@@ -18,12 +19,17 @@
 
 namespace strata::drive {
 
+static_assert(ROCKSDB_MAJOR * 100 + ROCKSDB_MINOR < 709 ||
+                  ROCKSDB_MAJOR * 100 + ROCKSDB_MINOR > 806,
+              "RocksDB 7.9 to 8.6 may drop records when a merge meets a bad block: use 7.8, or 8.7 "
+              "and later");
+
 namespace {
 
 // What a table gathers in memory before it is written out, on a drive of kFullSizeBytes or more.
 // When one is full, all are written out.
 constexpr std::array<size_t, kFamilies> kWriteBufferBytes = {
-    1 * kMiB, 12 * kMiB, 2 * kMiB, 4 * kMiB, 4 * kMiB, 6 * kMiB, 1 * kMiB, 4 * kMiB};
+    2 * kMiB, 12 * kMiB, 1 * kMiB, 4 * kMiB, 4 * kMiB, 6 * kMiB, 1 * kMiB, 4 * kMiB};
 // The least for one.
 constexpr size_t kWriteBufferBytesMin = 64 * kKiB;
 constexpr size_t kArenaBlockBytes = 128 * kKiB;
@@ -77,18 +83,26 @@ class ForwardingLogger final : public rocksdb::Logger {
 
 class FailureListener final : public rocksdb::EventListener {
  public:
-  FailureListener(const std::atomic<bool>& merging, std::function<void(const Error&)> failed)
-      : merging_(merging), failed_(std::move(failed)) {}
+  FailureListener(MergeState& merges, std::function<void(const Error&)> failed)
+      : merges_(merges), failed_(std::move(failed)) {}
   // Both are called on the thread that then does the job.
   void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { thread_flushes = true; }
-  void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
+  void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo& job) override {
     thread_flushes = thread_failed_for_good = false;
+    if (job.compaction_reason == rocksdb::CompactionReason::kManualCompaction) {
+      merges_.flush_may_be_partial = false;
+    }
+  }
+  void OnCompactionCompleted(rocksdb::DB*, const rocksdb::CompactionJobInfo& job) override {
+    for (size_t i = 0; i < kFamilies && job.status.IsCorruption(); ++i) {
+      if (job.cf_name == kTableNames[i]) ++merges_.failures[i];
+    }
   }
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* status) override {
     if (status->IsShutdownInProgress()) return;
-    // Nothing is lost: what was to be merged is still there, and RocksDB tries again. A merge that
-    // we asked for can be done without, so damage that it meets does not stop the index either.
-    const bool harmless = status->IsNoSpace() || (merging_ && status->IsCorruption());
+    // Nothing is lost: what was to be merged is still there, and RocksDB tries again. The error of
+    // a flush is never cleared: later flushes would wait for that one for ever.
+    const bool harmless = status->IsNoSpace() || status->IsCorruption();
     if (reason == rocksdb::BackgroundErrorReason::kCompaction && harmless) {
       *status = rocksdb::Status::OK();
       return;
@@ -102,7 +116,7 @@ class FailureListener final : public rocksdb::EventListener {
   }
 
  private:
-  const std::atomic<bool>& merging_;
+  MergeState& merges_;
   std::function<void(const Error&)> failed_;
   std::atomic<bool> told_{false};
 };
@@ -150,6 +164,7 @@ rocksdb::ColumnFamilyOptions table_options(size_t table, Scale scale,
   options.max_bytes_for_level_base = 4 * options.target_file_size_base;
   options.max_compaction_bytes = merge_bytes_max(scale);
   options.periodic_compaction_seconds = 0;
+  options.paranoid_file_checks = true;  // a new file is read back before its sources go
   pin_format(options);
   rocksdb::BlockBasedTableOptions blocks;
   pin_format(blocks);
@@ -172,20 +187,19 @@ rocksdb::ColumnFamilyOptions table_options(size_t table, Scale scale,
 }
 
 rocksdb::DBOptions database_options(rocksdb::Env* env, const std::string& path, Scale scale,
-                                    const std::atomic<bool>& merging,
-                                    std::function<void(const Error&)> failed) {
+                                    MergeState& merges, std::function<void(const Error&)> failed) {
   rocksdb::DBOptions options;
   options.env = env;
   options.create_if_missing = true;
   options.create_missing_column_families = true;
   options.paranoid_checks = true;
   options.info_log = std::make_shared<ForwardingLogger>(path);
-  options.listeners.push_back(std::make_shared<FailureListener>(merging, std::move(failed)));
+  options.listeners.push_back(std::make_shared<FailureListener>(merges, std::move(failed)));
   options.max_bgerror_resume_count = 0;
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
   // One thread writes at a time, and keys that grow are then inserted without a search.
   options.allow_concurrent_memtable_write = false;
-  options.avoid_flush_during_shutdown = true;  // the segments have it
+  options.avoid_flush_during_shutdown = true;  // it may leave families out: Index::seal does it
   options.max_manifest_file_size = scale(kManifestBytesMax);
   options.max_open_files = static_cast<int>(open_tables_max());
   options.max_file_opening_threads = 1;

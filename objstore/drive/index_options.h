@@ -48,10 +48,19 @@ struct Scale {
 [[nodiscard]] rocksdb::ColumnFamilyOptions table_options(
     size_t table, Scale scale, const std::shared_ptr<rocksdb::Cache>& cache);
 
-// merging: true during a merge that we asked for; outlives the database.
+// What the index and RocksDB's threads tell each other about merges.
+struct MergeState {
+  // From the call of CompactRange until its merge begins. In that time RocksDB before 8.1 may write
+  // out some families without the others.
+  std::atomic<bool> flush_may_be_partial{false};
+  // By family: merges that met damage.
+  std::array<std::atomic<uint32_t>, kFamilies> failures{};
+};
+
+// merges: outlives the database.
 // failed: called once, from any thread, when a write in the background failed.
 [[nodiscard]] rocksdb::DBOptions database_options(rocksdb::Env* env, const std::string& path,
-                                                  Scale scale, const std::atomic<bool>& merging,
+                                                  Scale scale, MergeState& merges,
                                                   std::function<void(const Error&)> failed);
 
 }  // namespace strata::drive

@@ -1,10 +1,8 @@
-// Index: batches, their way into a segment and into RocksDB, and their replay.
+// Index: batches, and their way into a segment and into RocksDB.
 #include <utility>
 
 #include "objstore/drive/index_impl.h"
-#include "objstore/drive/index_options.h"
 #include "objstore/drive/rocksdb_env.h"
-#include "objstore/drive/segment_replay.h"
 
 namespace strata::drive {
 
@@ -12,9 +10,6 @@ namespace {
 
 // The memory of a batch that is written again and again is kept up to this size.
 constexpr size_t kBatchBytesKept = kMiB;
-// RocksDB is told a new point to replay from after so many bytes. Records that it has already do no
-// harm when they are replayed, since all later ones are too.
-constexpr uint32_t kReplayStrideBytes = 256 * kKiB;
 
 uint8_t number_of(Table table) {
   return static_cast<uint8_t>(table);
@@ -74,7 +69,7 @@ void Batch::remove(Table table, std::string_view key) {
 }
 
 void Batch::remove_range(Table table, std::string_view from, std::string_view to) {
-  CHECK(table != Table::kData && table != Table::kRows, "these are removed one by one");
+  CHECK(has_range_removals(table), "walks over other tables do not see them");
   append_operation(
       impl_->operations,
       {.kind = Operation::Kind::kRemoveRange, .table = number_of(table), .key = from, .value = to});
@@ -102,8 +97,8 @@ Batch Index::batch() const {
   return {};
 }
 
-Status Index::Impl::translate(std::string_view operations, SegmentPoint values,
-                              rocksdb::WriteBatchBase& into) {
+Result<SegmentPoint> Index::Impl::translate(std::string_view operations, SegmentPoint values,
+                                            rocksdb::WriteBatchBase& into) {
   touched.clear();
   while (!operations.empty()) {
     const std::optional<Operation> one = take_operation(operations);
@@ -138,64 +133,26 @@ Status Index::Impl::translate(std::string_view operations, SegmentPoint values,
            walk->Next()) {
         keys.push_back(walk->key().ToString());
       }
+      if (!walk->status().ok()) return to_error(walk->status(), "reading the index");
       for (const std::string& key : keys) must_fit(into.Delete(table(which), key));
     }
   }
-  return {};
+  values.offset = static_cast<uint32_t>(round_up(uint64_t{values.offset}, kRecordAlignment));
+  return values;
 }
 
-Result<std::optional<SegmentPoint>> Index::Impl::stored_replay_from(rocksdb::ReadTier tier) const {
-  rocksdb::ReadOptions options;
-  options.read_tier = tier;
-  std::string stored;
-  const rocksdb::Status got = database->Get(options, table(Table::kPlaces), "", &stored);
-  if (got.IsNotFound()) return std::optional<SegmentPoint>();
-  if (!got.ok()) return to_error(got, "reading the index");
-  TRY_ASSIGN(const Place place, decode_place(stored));
-  return std::optional(place.at);
-}
-
-Status Index::Impl::replay() {
-  TRY_ASSIGN(const std::optional<SegmentPoint> from, stored_replay_from(rocksdb::kReadAllTier));
-  if (!writer) {
-    overlay =
-        std::make_unique<rocksdb::WriteBatchWithIndex>(rocksdb::BytewiseComparator(), 0, true);
-    TRY(replay_segments(segments, from, [this](std::string_view operations, SegmentPoint values) {
-      return translate(operations, values, *overlay);
-    }));
-    return {};
+rocksdb::Status Index::Impl::write_tables(const ReplayPoint& point, bool may_block) {
+  must_fit(writes.Put(table(Table::kMeta), "", as_text(Bytes(encode_replay_point(point)))));
+  if (point.from.segment != replay_from.segment) {
+    const EncodedPlace older = encode_place({.at = point.from});
+    must_fit(writes.Put(table(Table::kPlaces), "", as_text(Bytes(older))));
   }
-  // A process that was killed leaves records that are not flushed, in one of the last two segments.
-  TRY_ASSIGN(const std::vector<uint32_t> numbers, segments.numbers());
-  for (size_t i = numbers.size() - std::min<size_t>(2, numbers.size()); i < numbers.size(); ++i) {
-    TRY_ASSIGN(const auto file, segments.files().open(segments.path(numbers[i]), {.write = true}));
-    TRY(file->sync_data());
-  }
-  count_nothing();
-  uint64_t replayed_bytes = 0;
-  const auto each = [&](std::string_view operations, SegmentPoint values) -> Status {
-    replayed_bytes += operations.size();
-    writes.Clear();
-    TRY(translate(operations, values, writes));
-    const rocksdb::Status written = database->Write(without_log(true), &writes);
-    return written.ok() ? Status() : to_error(written, "replaying the index's segments");
-  };
-  TRY_ASSIGN(const SegmentPoint end, replay_segments(segments, from, each));
-  TRY(writer->start(end));
-  replay_from = end;
-  checkpointed = end.segment;
-  const EncodedPlace point = encode_place({.at = end});
-  rocksdb::Status written =
-      database->Put(without_log(true), table(Table::kPlaces), "", as_text(Bytes(point)));
-  // Then the next start need not replay this again, and an index that has lost its segments is not
-  // taken for a new one. On a full disk that waits.
-  TRY_ASSIGN(const io::Space space, segments.files().space(path));
-  const uint64_t room = space.available_bytes + (reserve == nullptr ? 0 : reserve->bytes_left());
-  const bool scarce = reserve != nullptr && reserve->is_scarce();
-  if (written.ok() && !scarce && room >= 2 * replayed_bytes + kMiB) written = flush_tables(true);
-  return written.ok() ? Status() : to_error(written, "writing the index");
+  rocksdb::Status written = database->Write(without_log(may_block), &writes);
+  if (written.ok()) replay_from = point.from;
+  return written;
 }
 
+// Of all families by name: RocksDB then picks those with changes while no write is under way.
 rocksdb::Status Index::Impl::flush_tables(bool wait) const {
   rocksdb::FlushOptions flush;
   flush.allow_write_stall = true;
@@ -225,21 +182,18 @@ Result<bool> Index::Impl::apply(Batch::Impl& batch, bool may_block) {
   SegmentPoint values = *batch.appended_at;
   values.offset += static_cast<uint32_t>(kRecordHeaderBytes + batch.operations.size());
   writes.Clear();
-  TRY(translate(batch.operations, values, writes));
+  TRY_ASSIGN(const SegmentPoint end, translate(batch.operations, values, writes));
   const uint32_t written_records = writes.Count();
-  const SegmentPoint end = writer->newest();
-  const bool next_segment = end.segment != replay_from.segment;
-  const bool tells = next_segment || end.offset >= replay_from.offset + kReplayStrideBytes;
-  if (tells) {
-    const EncodedPlace point = encode_place({.at = end});
-    must_fit(writes.Put(table(Table::kPlaces), "", as_text(Bytes(point))));
-  }
-  const rocksdb::Status written = database->Write(without_log(may_block), &writes);
+  const bool next_segment = batch.appended_at->offset == 0;
+  // A partial flush has every family that was changed before it was asked for. That may be right
+  // now, so the point stays in front of this record's changes, and then where it is.
+  SegmentPoint from = written_records == 0 ? end : *batch.appended_at;
+  if (merges.flush_may_be_partial) from = replay_from;
+  const rocksdb::Status written = write_tables({.from = from, .through = end}, may_block);
   if (!may_block && written.IsIncomplete()) return false;
   if (!written.ok()) return to_error(written, "writing the index");
   tell_cache(batch.prefetch);
   batch.appended_at.reset();
-  if (tells) replay_from = end;
   counted.records += written_records;
   counted.overhead_bytes += record_bytes(batch.operations.size(), 0);
   if (next_segment || writes.HasDelete()) ++counted.removals;
@@ -283,14 +237,36 @@ Result<bool> Index::staged_was_written(Batch& batch, const Status& outcome) {
   return *durable ? impl_->apply(*batch.impl_, false) : false;
 }
 
-Status Index::finish_write(Batch& batch) {
-  return write(batch, true);
+void Index::release_writer() {
+  impl_->writer->release();
+}
+
+void Index::take_writer() {
+  impl_->writer->take();
+}
+
+bool Index::is_writer() const noexcept {
+  return impl_->writer && impl_->writer->is_held_here();
+}
+
+Status Index::note_flushed() const {
+  const Use use(*impl_);
+  TRY(use.status());
+  return impl_->head.note({.flushed = impl_->writer->flushed()});
 }
 
 // Its record says that all before it were flushed.
 void Index::seal() {
   Batch nothing = batch();
-  if (impl_->writer->flush().ok()) (void)write(nothing, true);
+  if (!impl_->writer->flush().ok() || !write(nothing, true).ok()) return;
+  uint64_t in_memory = 0;
+  impl_->database->GetAggregatedIntProperty(rocksdb::DB::Properties::kCurSizeAllMemTables,
+                                            &in_memory);
+  const Result<bool> fits = impl_->has_room_for_tables(in_memory);
+  const SegmentPoint end = impl_->writer->flushed();
+  const bool closed =
+      fits.ok() && *fits && impl_->replay_from == end && impl_->flush_tables(true).ok();
+  (void)impl_->head.note({.flushed = end, .closed = closed});
 }
 
 }  // namespace strata::drive

@@ -7,6 +7,7 @@
 
 #include "objstore/drive/drive.h"
 #include "objstore/drive/log_check.h"
+#include "objstore/drive/manifest_check.h"
 
 #include "objstore/drive/blob_format.h"
 
@@ -264,6 +265,11 @@ Result<Description> DriveInspection::summary(bool verify,
   TRY(look_at_blob_files(verify, totals));
   if (verify) verify_index(totals);
   look_at_identity(totals);
+  for (const Error& damage : index_->damage_at_open()) {
+    Description broken{.what = "index"};
+    broken.add_damage(0, 0, damage.message);
+    report(std::move(broken), totals);
+  }
   Description out = describe_identity(render_identity(identity_));
   out.what = "drive";
   if (!verify) {
@@ -293,7 +299,7 @@ Result<Description> DriveInspection::summary(bool verify,
   if (is_index_damaged(files_, path_)) {
     out.add_damage(0, 0,
                    fmt::format("{}: a server has found the index damaged; the next start "
-                               "fills the drive from the others",
+                               "fills the drive from the others, or repairs what it can",
                                io::join_path(path_, kIndexDamagedName)));
   }
   out.add("verified",

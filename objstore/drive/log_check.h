@@ -1,5 +1,4 @@
-// Whether the write-ahead log that format 1 has left was damaged after it had been flushed; and the
-// same for the manifest.
+// Whether the write-ahead log that format 1 has left was damaged after it had been flushed.
 //
 // A crash leaves a log whose end is torn; RocksDB reads up to the first bad record and takes what
 // follows for never written. That is right for a tear, and silent loss when a flushed record has
@@ -9,8 +8,6 @@
 // What follows a tear must not come back: RocksDB passes over a part that is all zeros (a write
 // that was lost) and goes on behind it, which would leave out a change in the middle. So the newest
 // log is cut off where the tear begins.
-//
-// Source: RocksDB, db/log_format.h (blocks of 32 KiB, fragments with a masked CRC32C).
 #pragma once
 
 #include <optional>
@@ -43,11 +40,5 @@ struct TornEnd {
 // Cuts the log off there; flushed when it returns. Before records are written that say that all
 // before them had been flushed.
 [[nodiscard]] Status cut_off(io::FileSystem& files, const TornEnd& end);
-
-// The same for the manifest that CURRENT names, which is written in the same format and flushed
-// record by record. RocksDB takes a record whose length reaches beyond the end of the file, and one
-// that is all zeros (its write was lost), for one that was never written to its end, though others
-// follow it: then it would open without some of its tables.
-[[nodiscard]] Status check_manifest(io::FileSystem& files, const std::string& index_path);
 
 }  // namespace strata::drive

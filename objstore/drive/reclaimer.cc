@@ -36,6 +36,14 @@ Reclaimer::~Reclaimer() {
   if (thread_.joinable()) thread_.join();
 }
 
+void Reclaimer::begin() {
+  {
+    const std::lock_guard lock(mutex_);
+    begun_ = true;
+  }
+  asked_changed_.notify_all();
+}
+
 void Reclaimer::ask() {
   {
     const std::lock_guard lock(mutex_);
@@ -72,6 +80,7 @@ void Reclaimer::report(const Status& done) const {
 }
 
 Duration Reclaimer::look() {
+  report(wiring_.collector.index.suspend_failing_merges());
   const Index::Activity now = wiring_.collector.index.activity();
   const bool busy = now.records - std::exchange(records_seen_, now.records) > kIdleRecordsMax;
   Urgency urgency = busy ? Urgency::kBusy : Urgency::kIdle;
@@ -101,6 +110,10 @@ Duration Reclaimer::look() {
 
 void Reclaimer::work() {
   pthread_setname_np(pthread_self(), "reclaimer");
+  {
+    std::unique_lock lock(mutex_);
+    asked_changed_.wait(lock, [this] { return begun_ || stopping_; });
+  }
   const auto now = [] { return std::chrono::steady_clock::now(); };
   SteadyTime may_merge = now();
   SteadyTime next_look = now() + kGarbageLookEvery;

@@ -42,8 +42,9 @@ class Reclaimer {
   Reclaimer(const Reclaimer&) = delete;
   Reclaimer& operator=(const Reclaimer&) = delete;
 
-  // Starts its thread. kBusy when the system has none.
+  // Starts its thread, which does nothing before begin(). kBusy when the system has none.
   [[nodiscard]] Status start();
+  void begin();
   // Small blobs of so many bytes were removed from the index.
   void dropped(uint64_t bytes) noexcept { collector_.dropped(bytes); }
   // GarbageCollector::squeeze, soon; asked again while that is under way, once more.
@@ -72,6 +73,7 @@ class Reclaimer {
   int failures_ = 0;  // in a row
   std::mutex mutex_;
   std::condition_variable asked_changed_;
+  bool begun_ = false;     // guarded by mutex_
   bool asked_ = false;     // guarded by mutex_
   bool stopping_ = false;  // guarded by mutex_
   std::thread thread_;

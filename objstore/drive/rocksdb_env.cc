@@ -7,6 +7,7 @@
 
 #include "common/base/thread.h"
 #include "objstore/drive/index.h"
+#include "objstore/drive/manifest_check.h"
 #include "objstore/drive/reserve_file.h"
 #include "objstore/drive/rocksdb_no_rest.h"
 #include "objstore/drive/rocksdb_options_file.h"
@@ -27,6 +28,13 @@ Bytes bytes_of(const Slice& slice) {
 
 bool names_manifest(const std::string& path) {
   return path.find("/MANIFEST-") != std::string::npos;
+}
+
+// When a new manifest cannot be written, RocksDB before 9.6 may take it for the current one and
+// remove the one that CURRENT names.
+bool may_be_current(io::FileSystem& files, const std::string& manifest) {
+  const auto current = current_manifest(files, io::parent_path(manifest));
+  return !current.ok() || (*current && manifest.ends_with("/" + **current));
 }
 
 class SequentialFile final : public rocksdb::FSSequentialFile {
@@ -71,6 +79,8 @@ class RandomFile final : public rocksdb::FSRandomAccessFile {
     *result = Slice(scratch, *got);
     return IOStatus::OK();
   }
+  // With a larger one, a short read during a walk fails an assertion of Debian's RocksDB.
+  [[nodiscard]] size_t GetRequiredBufferAlignment() const override { return 1; }
 
  private:
   std::unique_ptr<io::File> file_;
@@ -246,6 +256,7 @@ class SeamFileSystem final : public rocksdb::FileSystem {
     return IOStatus::OK();
   }
   IOStatus DeleteFile(const std::string& path, const IOOptions&, IODebugContext*) override {
+    if (names_manifest(path) && may_be_current(files_, path)) return IOStatus::OK();
     const Status removed = files_.remove_file(path);
     if (reserve_ != nullptr) reserve_->refill();
     return to_io_status(removed);

@@ -2,15 +2,14 @@
 
 #include <algorithm>
 
-#include "common/base/log.h"
-
 namespace strata::drive {
 
 namespace {
 
 // What one step copies.
 constexpr uint64_t kMovedBytesMax = 64 * kMiB;
-// A file that is still there after so many attempts is damaged, which the scrub reports.
+// A file that is still there after so many attempts is damaged. A segment is tried again when one
+// of its values has been repaired or removed.
 constexpr int kEmptyAttemptsMax = 3;
 
 // For less, the segment that is being written is not ended.
@@ -55,7 +54,19 @@ Result<bool> SegmentCleaner::is_survey_due(Tolerance tolerated) const {
 Status SegmentCleaner::survey() {
   const Index::Activity at = wiring_.index.activity();
   const uint64_t dropped_before = dropped_bytes_;
-  TRY_ASSIGN(segments_, wiring_.index.segments());
+  TRY_ASSIGN(std::vector<SegmentUsage> now, wiring_.index.segments());
+  for (const SegmentUsage& segment : now) {
+    const auto before =
+        std::ranges::lower_bound(segments_, segment.number, {}, &SegmentUsage::number);
+    if (before != segments_.end() && before->values != segment.values) {
+      attempts_.erase(segment_name(segment.number));
+    }
+    if (segment.lost_values && reported_.insert(segment.number).second) {
+      wiring_.damaged(Error(Code::kCorrupt, "the segment " + segment_name(segment.number) +
+                                                " is missing or cut short, with live blobs"));
+    }
+  }
+  segments_ = std::move(now);
   surveyed_at_ = at;
   dropped_bytes_ -= dropped_before;
   return {};
@@ -91,9 +102,10 @@ std::vector<SegmentCleaner::Candidate> SegmentCleaner::candidates(Tolerance tole
 
 Status SegmentCleaner::empty(const Candidate& file) {
   TRY(wiring_.usable());
-  Index& index = wiring_.index;
-  Status done = file.segment ? index.remove_segment(*file.segment, wiring_.as_writer)
-                             : index.empty_value_file(file.name, wiring_.as_writer);
+  const Index& index = wiring_.index;
+  Status done = file.segment
+                    ? index.remove_segment(*file.segment, wiring_.as_writer, wiring_.check_value)
+                    : index.empty_value_file(file.name, wiring_.as_writer, wiring_.check_value);
   if (done.ok() && file.segment) {
     std::erase_if(segments_,
                   [&](const SegmentUsage& one) { return one.number == file.segment->number; });
@@ -105,7 +117,7 @@ Status SegmentCleaner::empty(const Candidate& file) {
   }
   // A file that cannot be read keeps nobody from the others.
   ++attempts_[file.name];
-  if (!done.ok()) log::warning("drive.reclaim", {{"error", done.error().message}});
+  if (!done.ok()) wiring_.damaged(done.error());
   return wiring_.usable();
 }
 

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,11 +29,14 @@ struct Tolerance {
 };
 
 struct CleaningWiring {
-  Index& index;                    // outlives this
+  const Index& index;              // outlives this
   uint64_t capacity_bytes = 0;     // of the drive's filesystem
   std::function<uint64_t()> room;  // bytes that a rewrite may take meanwhile
   std::function<Status()> usable;  // asked before anything is written
   Index::AsWriter as_writer;
+  Index::ValueCheck check_value{};
+  // Is told of damage that does not end a step.
+  std::function<void(const Error&)> damaged = [](const Error&) {};
 };
 
 class SegmentCleaner {
@@ -66,6 +70,7 @@ class SegmentCleaner {
   std::optional<Index::Activity> surveyed_at_;
   std::vector<SegmentUsage> segments_;   // as surveyed: no more than that is live in complete ones
   std::map<std::string, int> attempts_;  // at files that are still there
+  std::set<uint32_t> reported_;          // segments that have lost values
 };
 
 }  // namespace strata::drive

@@ -72,6 +72,26 @@ Result<Place> decode_place(std::string_view encoded) {
                .bytes = load_little<uint32_t>(bytes + 8)};
 }
 
+EncodedReplayPoint encode_replay_point(const ReplayPoint& point) {
+  EncodedReplayPoint encoded;
+  std::byte* field = encoded.data();
+  for (const uint32_t number :
+       {point.from.segment, point.from.offset, point.through.segment, point.through.offset}) {
+    store_little(field, number);
+    field += sizeof number;
+  }
+  return encoded;
+}
+
+std::optional<ReplayPoint> decode_replay_point(std::string_view encoded) {
+  if (encoded.size() != sizeof(EncodedReplayPoint)) return std::nullopt;
+  const auto number = [&](size_t which) {
+    return load_little<uint32_t>(as_bytes(encoded).data() + which * sizeof(uint32_t));
+  };
+  const ReplayPoint point{.from = {number(0), number(1)}, .through = {number(2), number(3)}};
+  return point.from <= point.through ? std::optional(point) : std::nullopt;
+}
+
 std::string segment_name(uint32_t number) {
   return fmt::format("{:06}{}", number, kSegmentSuffix);
 }

@@ -41,6 +41,15 @@ using EncodedPlace = std::array<std::byte, 12>;
 [[nodiscard]] EncodedPlace encode_place(const Place& place);
 [[nodiscard]] Result<Place> decode_place(std::string_view encoded);
 
+// What the tables say of the records that they were made from.
+struct ReplayPoint {
+  SegmentPoint from;     // every table has all records in front of this
+  SegmentPoint through;  // no table has a record behind this
+};
+using EncodedReplayPoint = std::array<std::byte, 16>;
+[[nodiscard]] EncodedReplayPoint encode_replay_point(const ReplayPoint& point);
+[[nodiscard]] std::optional<ReplayPoint> decode_replay_point(std::string_view encoded);
+
 // "000001.seg", and back.
 [[nodiscard]] std::string segment_name(uint32_t number);
 [[nodiscard]] std::optional<uint32_t> segment_number(std::string_view name);

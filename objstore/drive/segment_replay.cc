@@ -18,39 +18,66 @@ Error damaged_segment(const std::string& path, std::string_view how) {
   return Error(Code::kCorrupt, kReasonIndexDamaged, fmt::format("the segment {} {}", path, how));
 }
 
+Result<uint64_t> size_of_segment(const SegmentFiles& segments, uint32_t number) {
+  const auto info = segments.files().info(segments.path(number));
+  if (info.ok()) return std::min(info->size_bytes, kSegmentBytesLimit);
+  if (info.error().code != Code::kNotFound) return info.error();
+  return damaged_segment(segments.path(number), "is missing");
+}
+
+Error lost_end(const SegmentFiles& segments, SegmentPoint end, SegmentPoint flushed) {
+  return damaged_segment(
+      segments.path(end.segment),
+      fmt::format("has lost its end: it stops at byte {}, and records up to byte {} of {} had been "
+                  "flushed",
+                  end.offset, flushed.offset, segment_name(flushed.segment)));
+}
+
 class SegmentWalk {
  public:
-  SegmentWalk(const SegmentFiles& segments, SegmentPoint from, const EachRecord& each)
-      : segments_(segments), reader_(segments), each_(each), at_(from) {}
+  SegmentWalk(const SegmentFiles& segments, SegmentPoint from, SegmentPoint flushed,
+              const EachRecord& each)
+      : segments_(segments), reader_(segments), each_(each), at_(from), flushed_(flushed) {}
 
-  // True: the segment is complete, and the next one follows.
-  Result<bool> run() {
-    const auto info = segments_.files().info(path());
-    if (!info.ok()) {
-      return info.error().code == Code::kNotFound ? damaged_segment(path(), "is missing")
-                                                  : info.error();
+  // Up to the first bad record. True: there is none, and the segment is complete.
+  Result<bool> read_records() {
+    TRY_ASSIGN(size_, size_of_segment(segments_, at_.segment));
+    if (at_.offset > size_) {
+      return lost_end(segments_, {at_.segment, static_cast<uint32_t>(size_)}, flushed_);
     }
-    size_ = std::min(info->size_bytes, kSegmentBytesLimit);
-    if (at_.offset > size_) return damaged_segment(path(), "has lost its end");
     for (;;) {
       TRY_ASSIGN(std::optional<Found> record, read_record());
-      if (!record) break;
+      if (!record) {
+        reader_.forget();
+        TRY_ASSIGN(record, read_record());
+      }
+      if (!record) return false;
       TRY(hand_over(record->header.flushed));
       if (record->header.last) return true;
       at_.offset += static_cast<uint32_t>(
           record_bytes(record->header.operation_bytes, record->header.value_bytes));
       unproven_.push_back(std::move(*record));
     }
+  }
+
+  // After false: hands over the last records, as far as they are not torn.
+  Status find_end() {
     TRY(check_rest());
+    if (at_ < flushed_) return lost_end(segments_, at_, flushed_);
+    if (flushed_.segment == at_.segment) TRY(hand_over(flushed_.offset));
     for (const Found& record : unproven_) {
-      TRY_ASSIGN(const bool whole, has_its_values(record));
+      TRY_ASSIGN(bool whole, has_its_values(record));
+      if (!whole) {
+        reader_.forget();
+        TRY_ASSIGN(whole, has_its_values(record));
+      }
       if (!whole) {
         at_ = record.at;
         break;
       }
       TRY(each_(record.operations, record.values()));
     }
-    return false;
+    return {};
   }
   [[nodiscard]] SegmentPoint end() const { return at_; }
 
@@ -129,29 +156,61 @@ class SegmentWalk {
   MediumReader reader_;
   const EachRecord& each_;
   SegmentPoint at_;
+  const SegmentPoint flushed_;
   uint64_t size_ = 0;
   std::deque<Found> unproven_;  // no later record has said yet that these were flushed
 };
 
 }  // namespace
 
-Result<SegmentPoint> replay_segments(const SegmentFiles& segments, std::optional<SegmentPoint> from,
+Result<SegmentPoint> replay_segments(const SegmentFiles& segments, ReplayRange range,
                                      const EachRecord& each) {
   TRY_ASSIGN(std::vector<uint32_t> numbers, segments.numbers());
-  if (!from && numbers.empty()) return SegmentPoint();
+  if (!range.from && numbers.empty() && range.flushed == SegmentPoint()) return SegmentPoint();
   // The newest is empty until the one before it is complete.
   if (!numbers.empty()) {
     TRY_ASSIGN(const io::FileInfo newest, segments.files().info(segments.path(numbers.back())));
     if (newest.size_bytes == 0) numbers.pop_back();
   }
-  for (SegmentPoint at = from.value_or(SegmentPoint());; at = {at.segment + 1, 0}) {
-    SegmentWalk walk(segments, at, each);
-    TRY_ASSIGN(const bool complete, walk.run());
+  for (SegmentPoint at = range.from.value_or(SegmentPoint());; at = {at.segment + 1, 0}) {
+    SegmentWalk walk(segments, at, range.flushed, each);
+    TRY_ASSIGN(const bool complete, walk.read_records());
     if (complete) continue;
+    TRY(walk.find_end());
     if (numbers.empty() || numbers.back() <= at.segment) return walk.end();
     return damaged_segment(segments.path(at.segment),
                            fmt::format("ends at byte {}, though others follow", walk.end().offset));
   }
+}
+
+Status check_segments_exist(const SegmentFiles& segments, ReplayRange range) {
+  TRY_ASSIGN(const std::vector<uint32_t> numbers, segments.numbers());
+  const uint32_t last = std::max(range.flushed.segment, numbers.empty() ? 0 : numbers.back());
+  for (uint32_t number = range.from.value_or(SegmentPoint()).segment; number <= last; ++number) {
+    TRY_ASSIGN(const uint64_t size, size_of_segment(segments, number));
+    const SegmentPoint end{number, static_cast<uint32_t>(size)};
+    if (number == range.flushed.segment && end < range.flushed) {
+      return lost_end(segments, end, range.flushed);
+    }
+  }
+  return {};
+}
+
+Status check_seal(const SegmentFiles& segments, SegmentPoint end) {
+  TRY_ASSIGN(const uint64_t size, size_of_segment(segments, end.segment));
+  if (size < end.offset) return lost_end(segments, {end.segment, static_cast<uint32_t>(size)}, end);
+  const SegmentPoint at{end.segment, static_cast<uint32_t>(end.offset - kRecordHeaderBytes)};
+  for (int reads = 0; reads < 2; ++reads) {
+    MediumReader reader(segments);
+    TRY_ASSIGN(const Bytes header, reader.read(at, kRecordHeaderBytes));
+    if (decode_header(header, at)) return {};
+  }
+  return damaged_segment(segments.path(end.segment),
+                         fmt::format("is damaged at its end, byte {}", at.offset));
+}
+
+Result<bool> walk_segment(const SegmentFiles& segments, uint32_t number, const EachRecord& each) {
+  return SegmentWalk(segments, {number, 0}, {number + 1, 0}, each).read_records();
 }
 
 }  // namespace strata::drive

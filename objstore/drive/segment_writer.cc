@@ -4,6 +4,7 @@
 #include <cstring>
 #include <utility>
 
+#include "common/base/check.h"
 #include "common/digest/crc32c.h"
 #include "common/io/filesystem_traits.h"
 
@@ -49,6 +50,24 @@ SegmentWriter::SegmentWriter(SegmentFiles& segments, uint64_t segment_bytes, Res
       reserve_(reserve),
       buffer_(allocate_aligned(buffer_bytes_)) {}
 
+void SegmentWriter::take() {
+  const auto before = holder_.exchange(std::this_thread::get_id(), std::memory_order_relaxed);
+  CHECK(before == std::thread::id(), "an index has one writer at a time");
+}
+
+void SegmentWriter::release() {
+  check_thread();
+  holder_.store({}, std::memory_order_relaxed);
+}
+
+bool SegmentWriter::is_held_here() const noexcept {
+  return holder_.load(std::memory_order_relaxed) == std::this_thread::get_id();
+}
+
+void SegmentWriter::check_thread() const {
+  CHECK(is_held_here(), "only the index's writer reaches its segments");
+}
+
 Result<std::shared_ptr<io::File>> SegmentWriter::open(uint32_t number) {
   std::shared_ptr<io::File> file;
   const auto make = [&]() -> Status {
@@ -63,6 +82,7 @@ Result<std::shared_ptr<io::File>> SegmentWriter::open(uint32_t number) {
 }
 
 Status SegmentWriter::start(SegmentPoint end) {
+  check_thread();
   TRY_ASSIGN(std::shared_ptr<io::File> file, open(end.segment));
   if (end.offset > 0) {
     const MutableBytes last_block(buffer_.get(), kSegmentBlockBytes);
@@ -98,6 +118,7 @@ Status SegmentWriter::checked(Status outcome) {
 }
 
 Result<SegmentPoint> SegmentWriter::append(const Record& record) {
+  check_thread();
   TRY(checked({}));
   const uint64_t bytes = record_bytes(record.operations.size(), sum_of_sizes(record.values));
   if (end_ >= segment_bytes_) {
@@ -196,6 +217,7 @@ bool SegmentWriter::takes_at_once(uint64_t bytes) const {
 }
 
 SegmentWriter::Blocks SegmentWriter::unwritten() {
+  check_thread();
   const uint64_t from = blocks_down(handed_);
   std::memset(buffer_.get() + (end_ - base_), 0, blocks_up(end_) - end_);
   return {.file = file_.get(),
@@ -211,6 +233,7 @@ void SegmentWriter::note_written(bool stable) {
 }
 
 Result<bool> SegmentWriter::wrote(const Status& outcome) {
+  check_thread();
   if (!outcome.ok() && outcome.error().code == Code::kNoSpace) return false;
   TRY(checked(outcome));
   note_written(true);
@@ -218,6 +241,7 @@ Result<bool> SegmentWriter::wrote(const Status& outcome) {
 }
 
 Status SegmentWriter::write_out(bool stable) {
+  check_thread();
   if (written_ == end_) return stable ? flush() : checked({});
   // A write that is stable by itself says nothing of those before it, which a cache of the device
   // may still hold.
@@ -275,6 +299,11 @@ Status SegmentWriter::end_segment() {
   busy_ = false;
   begin(number_ + 1, std::move(next).value(), 0);
   return {};
+}
+
+SegmentPoint SegmentWriter::flushed() const {
+  const std::lock_guard lock(mutex_);
+  return {number_, static_cast<uint32_t>(flushed_)};
 }
 
 SegmentPoint SegmentWriter::newest() const {

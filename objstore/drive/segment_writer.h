@@ -8,13 +8,16 @@
 // too. For small records that costs more than the record, so for them the space ahead is filled
 // with zeros first. For others it is only allocated.
 //
-// Thread rule: one writer at a time, which may block unless a method says otherwise. flush(),
-// newest() and read_end() from any thread. After a write or flush that failed nothing is written.
+// Thread rule: only the thread that holds it may write, which a CHECK proves; it may block unless a
+// method says otherwise. flush(), flushed(), newest() and read_end() from any thread. After a write
+// or flush that failed nothing is written.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <span>
+#include <thread>
 
 #include "common/base/aligned_memory.h"
 #include "objstore/drive/reserve_file.h"
@@ -27,6 +30,11 @@ class SegmentWriter {
   // segment_bytes: from this length on a segment is full. reserve: for when the disk is full; null:
   // a write fails then. All outlives this.
   SegmentWriter(SegmentFiles& segments, uint64_t segment_bytes, ReserveFile* reserve);
+
+  // At first the thread that made it holds it. Another may take it once that has released it.
+  void take();
+  void release();
+  [[nodiscard]] bool is_held_here() const noexcept;
 
   // Goes on at the end of the last whole record, and cuts off what lies behind it. Makes the
   // segment if it is missing.
@@ -59,6 +67,8 @@ class SegmentWriter {
 
   // What has been written out is on stable media when it returns.
   [[nodiscard]] Status flush();
+  // The end of the last record that is on stable media.
+  [[nodiscard]] SegmentPoint flushed() const;
   // The end of the last record.
   [[nodiscard]] SegmentPoint newest() const;
   // Copies the part of these bytes that is in memory, which is their end. Returns how many in front
@@ -66,6 +76,7 @@ class SegmentWriter {
   [[nodiscard]] size_t read_end(SegmentPoint at, MutableBytes out) const;
 
  private:
+  void check_thread() const;
   [[nodiscard]] Result<std::shared_ptr<io::File>> open(uint32_t number);
   void begin(uint32_t number, std::shared_ptr<io::File> file, uint64_t end);
   [[nodiscard]] Status add(const Record& record, bool last);
@@ -81,6 +92,8 @@ class SegmentWriter {
   const uint64_t buffer_bytes_;
   ReserveFile* const reserve_;
   const AlignedMemory buffer_;  // the segment's bytes from base_ to end_
+  // Read and written relaxed: it only checks, and must not hide a missing lock from a sanitizer.
+  std::atomic<std::thread::id> holder_{std::this_thread::get_id()};
 
   std::mutex flush_mutex_;    // held during a flush, so that only one of them is told of a failure
   mutable std::mutex mutex_;  // guards the next group; the writer reads its own changes without it

@@ -83,9 +83,6 @@ Core::Core(Members opened, const Recovered& recovered, Ground ground)
   for (const LeftOut& folder : left_out) {
     if (folder.has_left && drive_left) drive_left(folder.path);
   }
-  for (size_t i = 0; i < seats(); ++i) {
-    if (seat(i).drive) drive(i).hold_room();
-  }
   watch_.emplace(drive_loop(), drive_answer_max / kLooksPerAnswer, [this] { look_at_drives(); });
 }
 
@@ -156,7 +153,10 @@ Core::~Core() {
 void Core::add_seat(Seat seat) {
   const size_t number = seat_count_.load();
   CHECK(number < kSeatsMax, "who adds a seat looks whether there is room");
-  if (seat.drive) seat.drive->committer().use_loop(drive_loop(), pool);
+  if (seat.drive) {
+    seat.drive->committer().use_loop(drive_loop(), pool);
+    seat.drive->begin_background_work();
+  }
   seats_[number] = std::make_unique<Seat>(std::move(seat));
   seat_count_.store(number + 1);
 }

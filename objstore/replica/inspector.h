@@ -36,6 +36,13 @@ struct CopyReport {
   std::optional<std::string> value;  // of a good row
 };
 
+// A drive that a start would find damaged.
+struct DriveDamage {
+  std::string drive_path;
+  std::string drive_id;
+  std::string error;  // for people
+};
+
 class Inspector {
  public:
   virtual ~Inspector() = default;
@@ -54,6 +61,9 @@ class Inspector {
   [[nodiscard]] virtual Result<std::vector<std::string>> keys(const std::string& from,
                                                               const std::string& to,
                                                               size_t most) = 0;
+  // Reads all that a start needs of each drive in service. go_on: false ends it with kClosed.
+  [[nodiscard]] virtual Result<std::vector<DriveDamage>> damaged_drives(
+      const std::function<bool()>& go_on) = 0;
   // Whether a change may be answered before it is flushed.
   [[nodiscard]] virtual bool is_relaxed() const = 0;
   // While it lives, blobs that are dropped stay.

@@ -138,8 +138,7 @@ void open_member(Member& member, Folder& folder, const drive::Identity& identity
                           .identity = identity,
                           .durability = options.durability,
                           .ledger = options.ledger.get(),
-                          .reserve_file_bytes_max = options.reserve_file_bytes_max,
-                          .others_follow = true});
+                          .reserve_file_bytes_max = options.reserve_file_bytes_max});
   if (opened.ok()) {
     member.drive = std::move(opened).value();
     return;

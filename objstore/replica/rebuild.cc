@@ -1,5 +1,7 @@
 #include "objstore/replica/rebuild.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "common/base/log.h"
@@ -22,12 +24,15 @@ bool is_good(const Member& member) {
   return filling.ok() && !*filling && member.drive->position().ok();
 }
 
-Status rebuild(io::FileSystem& files, Member& member, size_t tag, drive::IndexCache& cache,
-               const ReplicaSetOptions& options) {
+// Closes the drive, has `change` work on its folder, and opens it again.
+template <typename Change>
+Status reopen(const ReplicaSetOptions& options, Member& member, size_t tag,
+              drive::IndexCache& cache, Change change) {
+  io::FileSystem& files = *files_of(options, member);
   member.drive.reset();
   TRY_ASSIGN(drive::DriveFolder folder, drive::look_at_folder(files, member.path));
   if (!folder.identity) return Error(Code::kCorrupt, "its identity is gone");
-  TRY(drive::discard_index(files, member.path));
+  TRY(change(files));
   TRY_ASSIGN(member.drive, drive::Drive::open(drive::Drive::Setup{
                                .files = files,
                                .path = member.path,
@@ -38,46 +43,88 @@ Status rebuild(io::FileSystem& files, Member& member, size_t tag, drive::IndexCa
                                .durability = options.durability,
                                .ledger = options.ledger.get(),
                                .reserve_file_bytes_max = options.reserve_file_bytes_max}));
-  drive::Batch batch = member.drive->index().batch();
-  batch.put(drive::Table::kMeta, drive::kFillingName, "1");
-  return member.drive->write_now(batch);
+  return {};
 }
 
-}  // namespace
+// Damage that shows in what recovery reads first.
+Status read_first_records(const drive::Drive& drive) {
+  TRY(drive.filling());
+  TRY(drive.has_mark(drive::kStraysName));
+  TRY(drive.position());
+  return {};
+}
 
-void rebuild_damaged(const ReplicaSetOptions& options, Members& members, drive::IndexCache& cache) {
+struct Survey {
   std::vector<size_t> marked;
+  bool enough_are_good = false;
+};
+
+Survey survey_damage(const ReplicaSetOptions& options, Members& members) {
+  Survey survey;
   size_t good = 0;
   for (size_t i = 0; i < members.all.size(); ++i) {
     Member& member = members.all[i];
     if (member.record.is_lost()) continue;  // its folder, if there is one, is not a member's
     io::FileSystem* const files = files_of(options, member);
-    // Damage that shows in what is read first.
     if (member.in_service()) {
-      const auto position = member.drive->position();
-      if (!position.ok()) member.drive->note_index_damage(position.error());
+      const Status read = read_first_records(*member.drive);
+      if (!read.ok()) member.drive->note_index_damage(read.error());
     }
     if (files != nullptr && drive::is_index_damaged(*files, member.path)) {
-      marked.push_back(i);
+      survey.marked.push_back(i);
     } else if (is_good(member)) {
       ++good;
     }
   }
   // With fewer, a change that succeeded might be on the damaged drives only.
   const size_t majority = members.replicas / 2 + 1;
-  if (good + (members.replicas - majority) < members.all.size()) return;
-  for (const size_t number : marked) {
-    Member& member = members.all[number];
-    log::warning("drive.rebuild", {{"path", member.path}});
-    const Status rebuilt = rebuild(*files_of(options, member), member, number, cache, options);
-    if (rebuilt.ok()) {
-      ++members.rebuilt;
-      continue;
-    }
-    member.drive.reset();
-    note_trouble(member, *files_of(options, member),
-                 rebuilt.error().with_context("its damaged index cannot be made anew"));
+  survey.enough_are_good = good + (members.replicas - majority) >= members.all.size();
+  return survey;
+}
+
+void repair_in_place(const ReplicaSetOptions& options, Members& members, size_t number,
+                     drive::IndexCache& cache) {
+  Member& member = members.all[number];
+  const Status opened =
+      reopen(options, member, number, cache, [&](io::FileSystem& files) -> Status {
+        TRY_ASSIGN(const size_t bits, drive::repair_index(files, member.path));
+        members.repaired_at_open += bits;
+        return {};
+      });
+  if (opened.ok()) return;
+  note_trouble(member, *files_of(options, member), opened.error());
+  if (opened.error().reason != drive::kReasonIndexDamaged) return;
+  member.state +=
+      fmt::format(" (`strata drive salvage {} NEW-PATH` copies what can be read)", member.path);
+}
+
+void rebuild(const ReplicaSetOptions& options, Members& members, size_t number,
+             drive::IndexCache& cache) {
+  Member& member = members.all[number];
+  log::warning("drive.rebuild", {{"path", member.path}});
+  Status rebuilt = reopen(options, member, number, cache, [&](io::FileSystem& files) {
+    return drive::discard_index(files, member.path);
+  });
+  if (rebuilt.ok()) rebuilt = member.drive->set_mark(drive::kFillingName, true);
+  if (rebuilt.ok()) {
+    ++members.rebuilt;
+    return;
   }
+  member.drive.reset();
+  note_trouble(member, *files_of(options, member),
+               rebuilt.error().with_context("its damaged index cannot be made anew"));
+}
+
+}  // namespace
+
+void rebuild_damaged(const ReplicaSetOptions& options, Members& members, drive::IndexCache& cache) {
+  Survey survey = survey_damage(options, members);
+  if (!survey.enough_are_good && !survey.marked.empty()) {
+    for (const size_t number : survey.marked) repair_in_place(options, members, number, cache);
+    survey = survey_damage(options, members);
+  }
+  if (!survey.enough_are_good) return;
+  for (const size_t number : survey.marked) rebuild(options, members, number, cache);
 }
 
 }  // namespace strata::replica

@@ -151,15 +151,12 @@ Status Reconciler::mark_filling() {
 Status Reconciler::write_if_large() {
   if (batch_.bytes() < kRecoveryBatchBytes) return {};
   TRY(mark_filling());
-  TRY(drive(target_).write_now(batch_));
-  batch_.clear();
-  return {};
+  return drive(target_).write_now(batch_);
 }
 
 Status Reconciler::finish() {
   batch_.remove(Table::kMeta, drive::kFillingName);
   TRY(drive(target_).write_now(batch_));
-  batch_.clear();
   for (const drive::Id128& id : unowned_files_) drive(target_).remove_blob_file(id);
   return {};
 }

@@ -33,8 +33,10 @@ constexpr const char* kVerifyFooter =
     "it\n"
     "is flushed yet, and since when a scrub has verified it. The checksum of the data is that of\n"
     "`xxhsum -H3`. Nothing is repaired: that is the scrub's work.\n"
-    "With --json each object is one line.\n"
-    "Exit status: 0 all copies are good, 1 some copy is bad, missing or on a drive that is out.\n"
+    "For a bucket it also reads all that a start needs of each drive's index.\n"
+    "With --json each object is one line, and so is each drive with a damaged index.\n"
+    "Exit status: 0 all is good, 1 some copy is bad, missing or on a drive that is out, or an\n"
+    "index is damaged.\n"
     "Examples:\n"
     "  strata verify photos/2024/cat.jpg\n"
     "  strata verify photos --json";
@@ -44,6 +46,7 @@ struct Tally {
   uint64_t bytes = 0;
   uint64_t copies = 0;
   uint64_t bad_objects = 0;
+  uint64_t bad_drives = 0;
 };
 
 std::string copy_text(const nlohmann::json& copy) {
@@ -95,7 +98,19 @@ std::string receipts_text(const nlohmann::json& answer, bool json, bool whole_bu
       out += receipt_text(receipt);  // of a bucket only what needs attention
     }
   }
+  for (const nlohmann::json& drive : answer.value("damaged_drives", nlohmann::json::array())) {
+    ++tally.bad_drives;
+    out += json ? codec::dump_json(drive) + "\n"
+                : fmt::format("drive {}\n  its index is damaged: {}\n", drive.value("drive", ""),
+                              drive.value("error", ""));
+  }
   return out;
+}
+
+std::string verdict(const Tally& tally) {
+  if (tally.bad_objects > 0) return fmt::format("{} objects need attention", tally.bad_objects);
+  if (tally.bad_drives > 0) return fmt::format("{} drives need attention", tally.bad_drives);
+  return "all are good";
 }
 
 ExitCode print_receipts(const VerifyArguments& arguments) {
@@ -120,12 +135,9 @@ ExitCode print_receipts(const VerifyArguments& arguments) {
   }
   if (whole_bucket && !arguments.json) {
     print(lines("{} objects, {}, {} copies read: {}\n", tally.objects, format_size(tally.bytes),
-                tally.copies,
-                tally.bad_objects == 0
-                    ? "all are good"
-                    : fmt::format("{} objects need attention", tally.bad_objects)));
+                tally.copies, verdict(tally)));
   }
-  return tally.bad_objects == 0 ? ExitCode::kOk : ExitCode::kFailed;
+  return tally.bad_objects + tally.bad_drives == 0 ? ExitCode::kOk : ExitCode::kFailed;
 }
 
 }  // namespace

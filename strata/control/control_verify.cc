@@ -111,7 +111,16 @@ Result<nlohmann::json> verify(replica::Inspector& inspector, const std::string& 
   if (request.contains("after")) {
     TRY_ASSIGN(after, codec::json_string(request, "after"));
   }
-  return verify_bucket(inspector, bucket, after, go_on);
+  TRY_ASSIGN(nlohmann::json body, verify_bucket(inspector, bucket, after, go_on));
+  if (!body["next"].is_null()) return body;
+  TRY_ASSIGN(const std::vector<replica::DriveDamage> drives, inspector.damaged_drives(go_on));
+  for (const replica::DriveDamage& drive : drives) {
+    body["damaged_drives"].push_back({{"drive", drive.drive_path},
+                                      {"drive_id", drive.drive_id},
+                                      {"good", false},
+                                      {"error", drive.error}});
+  }
+  return body;
 }
 
 }  // namespace

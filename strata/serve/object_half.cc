@@ -164,6 +164,8 @@ struct ObjectHalf::Impl {
     return replicas ? static_cast<replica::Store&>(*replicas) : *cluster;
   }
   [[nodiscard]] encryption::KeyRing& keys() const { return store_keys->ring(); }
+  [[nodiscard]] Status open(const ServeOptions& options, const Credentials& credentials,
+                            const Ground& ground);
   [[nodiscard]] Status open_store(const ServeOptions& options, const Ground& ground);
 };
 
@@ -194,66 +196,75 @@ Status ObjectHalf::Impl::open_store(const ServeOptions& options, const Ground& g
   return {};
 }
 
+Status ObjectHalf::Impl::open(const ServeOptions& options, const Credentials& credentials,
+                              const Ground& ground) {
+  TRY(open_store(options, ground));
+  objects = std::make_unique<object::ObjectStore>(store(), clock, ground.random, &keys());
+  objects->set_archive_rules(archive_rules(options, ground));
+  iam::OwnerKey owner{options.account, credentials.user, credentials.password};
+  for (const KeyPair& pair : credentials.others) {
+    owner.others.emplace_back(pair.user, pair.password);
+  }
+  directory = std::make_unique<iam::Directory>(store(), std::move(owner));
+  const Status loaded = ground.loops.run(directory->load());
+  if (!loaded.ok()) return without_accounts(loaded.error());
+  TRY(store_keys->make_first_keys(*objects));
+  TRY(ground.loops.run(hide_snapshots(*objects, options.region, options.account)));
+  const bool localstack = options.like == Like::kLocalStack;
+  query_api = std::make_unique<iam::QueryApi>(*directory, clock, ground.random,
+                                              localstack || options.like == Like::kMinio);
+  const auto run_on_loop = [&loops = ground.loops](async::Task<Result<worker::Step>> task) {
+    return loops.run(std::move(task));
+  };
+  if (options.multipart_expiry) {
+    expiry = std::make_unique<object::UploadExpiry>(*objects, clock, *options.multipart_expiry,
+                                                    run_on_loop);
+  }
+  lifecycle = std::make_unique<lifecycle::LifecycleWorker>(*objects, clock, options.lifecycle_day,
+                                                           run_on_loop);
+  advance.emplace(lifecycle::AdvanceGround{*objects, clock, options.lifecycle_day,
+                                           options.multipart_expiry, run_on_loop});
+  const s3::Config config = s3_config(options, credentials);
+  TRY(ground.loops.run(ensure_buckets(*objects, options)));
+  const wire::Service& served = service.emplace(
+      wire::Service{*objects, *directory, clock, options.region, &keys(), &ground.memory});
+  events = std::make_unique<events::Hub>(objects->outbox());
+  if (cluster) TRY(events->feed.join(cluster->neighbours()));
+  service->events = events.get();
+  service->key_habits = {.encrypt_always = config.todays_fields, .make_any_key = localstack};
+  s3 = std::make_unique<s3::S3Dialect>(served, *query_api, config, ground.random);
+  website = std::make_unique<website::WebsiteDialect>(served, options.domains, ground.random);
+  peers = cluster::make_peers(store().gateways(), ground.loops);
+  if (replica::Gateways* const others = store().gateways()) {
+    for (worker::Worker* const worker : {static_cast<worker::Worker*>(expiry.get()),
+                                         static_cast<worker::Worker*>(lifecycle.get())}) {
+      if (worker == nullptr) continue;
+      leased.push_back(std::make_unique<cluster::LeasedWorker>(*worker, *others, ground.loops));
+    }
+  }
+  return {};
+}
+
 ObjectHalf::ObjectHalf(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 ObjectHalf::~ObjectHalf() = default;
 
 Result<std::unique_ptr<ObjectHalf>> ObjectHalf::open(const ServeOptions& options,
                                                      const Credentials& credentials,
                                                      Ground ground) {
-  auto impl = std::make_unique<Impl>(ground.clock);
   if (!access::fits_in_scope(credentials.user)) {
     return Error(Code::kInvalidArgument,
                  "the owner's access key is not plain ASCII without '/', '=' and ',': choose "
                  "another");
   }
-  TRY(impl->open_store(options, ground));
-  impl->objects = std::make_unique<object::ObjectStore>(impl->store(), impl->clock, ground.random,
-                                                        &impl->keys());
-  impl->objects->set_archive_rules(archive_rules(options, ground));
-  iam::OwnerKey owner{options.account, credentials.user, credentials.password};
-  for (const KeyPair& pair : credentials.others) {
-    owner.others.emplace_back(pair.user, pair.password);
+  auto impl = std::make_unique<Impl>(ground.clock);
+  Status opened = impl->open(options, credentials, ground);
+  // A drive on which the start has met damage is marked now, and opening it repairs what it can.
+  if (!opened.ok() && impl->replicas && impl->replicas->status().corrupt_found > 0) {
+    impl.reset();
+    impl = std::make_unique<Impl>(ground.clock);
+    opened = impl->open(options, credentials, ground);
   }
-  impl->directory = std::make_unique<iam::Directory>(impl->store(), std::move(owner));
-  const Status loaded = ground.loops.run(impl->directory->load());
-  if (!loaded.ok()) return without_accounts(loaded.error());
-  TRY(impl->store_keys->make_first_keys(*impl->objects));
-  TRY(ground.loops.run(hide_snapshots(*impl->objects, options.region, options.account)));
-  const bool localstack = options.like == Like::kLocalStack;
-  impl->query_api = std::make_unique<iam::QueryApi>(*impl->directory, impl->clock, ground.random,
-                                                    localstack || options.like == Like::kMinio);
-  const auto run_on_loop = [&loops = ground.loops](async::Task<Result<worker::Step>> task) {
-    return loops.run(std::move(task));
-  };
-  if (options.multipart_expiry) {
-    impl->expiry = std::make_unique<object::UploadExpiry>(*impl->objects, impl->clock,
-                                                          *options.multipart_expiry, run_on_loop);
-  }
-  impl->lifecycle = std::make_unique<lifecycle::LifecycleWorker>(
-      *impl->objects, impl->clock, options.lifecycle_day, run_on_loop);
-  impl->advance.emplace(lifecycle::AdvanceGround{*impl->objects, impl->clock, options.lifecycle_day,
-                                                 options.multipart_expiry, run_on_loop});
-  const s3::Config config = s3_config(options, credentials);
-  TRY(ground.loops.run(ensure_buckets(*impl->objects, options)));
-  const wire::Service& service =
-      impl->service.emplace(wire::Service{*impl->objects, *impl->directory, impl->clock,
-                                          options.region, &impl->keys(), &ground.memory});
-  impl->events = std::make_unique<events::Hub>(impl->objects->outbox());
-  if (impl->cluster) TRY(impl->events->feed.join(impl->cluster->neighbours()));
-  impl->service->events = impl->events.get();
-  impl->service->key_habits = {.encrypt_always = config.todays_fields, .make_any_key = localstack};
-  impl->s3 = std::make_unique<s3::S3Dialect>(service, *impl->query_api, config, ground.random);
-  impl->website =
-      std::make_unique<website::WebsiteDialect>(service, options.domains, ground.random);
-  impl->peers = cluster::make_peers(impl->store().gateways(), ground.loops);
-  if (replica::Gateways* const others = impl->store().gateways()) {
-    for (worker::Worker* const worker : {static_cast<worker::Worker*>(impl->expiry.get()),
-                                         static_cast<worker::Worker*>(impl->lifecycle.get())}) {
-      if (worker == nullptr) continue;
-      impl->leased.push_back(
-          std::make_unique<cluster::LeasedWorker>(*worker, *others, ground.loops));
-    }
-  }
+  TRY(opened);
   return std::unique_ptr<ObjectHalf>(new ObjectHalf(std::move(impl)));
 }
 

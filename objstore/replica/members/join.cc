@@ -354,7 +354,7 @@ void Join::note_progress(const std::vector<size_t>& sources) {
   }
   uint64_t keys = 0;
   for (const size_t source : sources) {
-    drive::Index& index = core_.drive(source).index();
+    const drive::Index& index = core_.drive(source).index();
     keys += index.estimated_keys(Table::kBlobs) + index.estimated_keys(Table::kRows);
   }
   const uint64_t members = core_.view().current.places.size();

@@ -1,5 +1,7 @@
 #include "objstore/replica/scrub/replica_inspector.h"
 
+#include <algorithm>
+
 #include "common/digest/checksum.h"
 #include "objstore/replica/scrub/scrub_marks.h"
 #include "objstore/replica/scrub/union_walk.h"
@@ -29,6 +31,30 @@ int64_t verified_ms(const drive::Drive& drive, ScrubPart part, std::string_view 
                     uint64_t sequence) {
   const std::optional<VerifiedRange> range = find_range(drive, part, key);
   return range && range->sequence >= sequence ? range->started_ms : 0;
+}
+
+Status verify_index_file(const drive::Drive& drive, const drive::IndexFile& file,
+                         const std::function<bool()>& go_on) {
+  TRY_ASSIGN(drive::IndexFileCheck check, drive.check_index_file(file));
+  for (bool last = false; !last;) {
+    if (!go_on()) return stopped();
+    TRY_ASSIGN(last, check.step());
+  }
+  return {};
+}
+
+Status verify_index(const drive::Drive& drive, const std::function<bool()>& go_on) {
+  TRY(drive.index().verify_manifest());
+  TRY(drive.index().verify_replay());
+  TRY_ASSIGN(const std::vector<drive::IndexFile> files, drive.index().files());
+  for (const drive::IndexFile& file : files) {
+    Status good = verify_index_file(drive, file, go_on);
+    if (good.ok()) continue;
+    // One that has been merged into others meanwhile is of no concern.
+    TRY_ASSIGN(const std::vector<drive::IndexFile> now, drive.index().files());
+    if (std::ranges::count(now, file.number, &drive::IndexFile::number) > 0) return good;
+  }
+  return {};
 }
 
 }  // namespace
@@ -139,6 +165,20 @@ Result<std::vector<CopyReport>> ReplicaInspector::blob(const std::string& placem
     reports.push_back(std::move(target.report));
   }
   return reports;
+}
+
+Result<std::vector<DriveDamage>> ReplicaInspector::damaged_drives(
+    const std::function<bool()>& go_on) {
+  std::vector<DriveDamage> found;
+  for (const Place& place : core_.view().current.places) {
+    if (!core_.seat(place.seat).in_service()) continue;
+    const Status good = verify_index(core_.drive(place.seat), go_on);
+    if (!go_on()) return stopped();
+    if (good.ok()) continue;
+    found.push_back(
+        {core_.seat(place.seat).path, place.member.drive.to_hex(), good.error().message});
+  }
+  return found;
 }
 
 Result<std::vector<std::string>> ReplicaInspector::keys(const std::string& from,

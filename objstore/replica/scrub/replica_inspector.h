@@ -17,6 +17,8 @@ class ReplicaInspector final : public Inspector {
                                                      const Sink& data) override;
   [[nodiscard]] Result<std::vector<std::string>> keys(const std::string& from,
                                                       const std::string& to, size_t most) override;
+  [[nodiscard]] Result<std::vector<DriveDamage>> damaged_drives(
+      const std::function<bool()>& go_on) override;
   [[nodiscard]] bool is_relaxed() const override {
     return core_.durability == drive::Durability::kRelaxed;
   }

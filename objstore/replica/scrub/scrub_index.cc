@@ -10,7 +10,8 @@ namespace strata::replica {
 
 namespace {
 
-// Names that sort as the scrub goes: DRIVE/ for the identity, then DRIVE/NUMBER for each file.
+// Names that sort as the scrub goes: DRIVE/ for all but the tables, then DRIVE/NUMBER for each
+// file.
 std::string name_of_file(const std::string& head, const drive::IndexFile& file) {
   return fmt::format("{}{:020}", head, file.number);
 }
@@ -32,6 +33,8 @@ std::optional<std::string> IndexVerifier::step(const std::vector<size_t>& drives
   for (const auto& [head, member] : heads) {
     if (from <= head) {
       check_identity(member);
+      check_manifest(member);
+      check_replay(member);
       return head + '\0';
     }
     if (!from.starts_with(head)) continue;  // this one was done before
@@ -84,6 +87,37 @@ void IndexVerifier::damaged(size_t member, const Error& error, const std::string
   ++counts_->index;
   const Error told(Code::kCorrupt, drive::kReasonIndexDamaged, error.message);
   report_bad(core_, {BadCopy{member, told}}, "file", what);
+}
+
+void IndexVerifier::check_manifest(size_t member) {
+  const Status checked = core_.drive(member).index().verify_manifest();
+  if (checked.ok() || !is_damage(member, checked.error())) return;
+  ++counts_->index;
+  const Error told(Code::kCorrupt, drive::kReasonIndexDamaged, checked.error().message);
+  report_bad(core_, {BadCopy{member, told}}, "file", "manifest");
+}
+
+void IndexVerifier::check_replay(size_t member) {
+  drive::Drive& drive = core_.drive(member);
+  const Result<uint64_t> read = drive.index().verify_replay();
+  if (read.ok()) bytes_ += *read;
+  if (read.ok() || !is_damage(member, read.error())) return;
+  ++counts_->bad;
+  report_bad(core_, {BadCopy{member, Error(Code::kCorrupt, read.error().message)}}, "file",
+             "segment");
+  if (drive.checkpoint().ok() && drive.index().verify_replay().ok()) {
+    ++counts_->repaired;
+    ++core_.corrupt_healed;
+    return;
+  }
+  ++counts_->failed;
+  drive.note_index_damage(read.error());
+}
+
+bool IndexVerifier::is_damage(size_t member, const Error& error) const {
+  core_.drive(member).look_for_folder();
+  return core_.drive(member).in_service() &&
+         (error.code == Code::kCorrupt || error.code == Code::kIo);
 }
 
 void IndexVerifier::check_identity(size_t member) {

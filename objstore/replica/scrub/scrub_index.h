@@ -1,9 +1,11 @@
-// The scrub's last part: what belongs to no record. The files of each drive's index, whole, and the
-// files that say who the drive is.
+// The scrub's last part: what belongs to no record. All that a start of each drive reads: the files
+// that say who it is, the index's manifest, the records that it would replay, and the tables,
+// whole.
 //
 // A damaged file of an index cannot be replaced while it is in use: the drive is marked, and its
 // index is made anew from the other drives at the next start. Reads that meet the damage meanwhile
-// are served by others.
+// are served by others. A damaged record that a start would replay is made needless at once: the
+// tables are written out.
 //
 // Thread rule: one thread at a time.
 #pragma once
@@ -42,6 +44,9 @@ class IndexVerifier {
   void begin(size_t member, const drive::IndexFile& file);
   void step_file();
   void check_identity(size_t member);
+  void check_manifest(size_t member);
+  void check_replay(size_t member);
+  [[nodiscard]] bool is_damage(size_t member, const Error& error) const;
   void damaged(size_t member, const Error& error, const std::string& what);
 
   Core& core_;

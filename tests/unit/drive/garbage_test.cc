@@ -29,6 +29,12 @@ class Garbage : public ::testing::Test {
   static std::string value(size_t number, size_t bytes) {
     return key(number).append(bytes - key(number).size(), 'v');
   }
+  static Status check(std::string_view of, std::string_view read) {
+    if (read.starts_with(of) && read.find_first_not_of('v', of.size()) == std::string::npos) {
+      return {};
+    }
+    return Error(Code::kCorrupt, "it is not what was put");
+  }
   void put(size_t count, size_t bytes) {
     Batch batch = index_->batch();
     for (size_t i = 0; i < count; ++i) {
@@ -49,7 +55,8 @@ class Garbage : public ::testing::Test {
                                 .capacity_bytes = kDiskBytes,
                                 .room = [room] { return room; },
                                 .usable = [] { return Status(); },
-                                .as_writer = [](const auto& work) { return work(); }});
+                                .as_writer = [](const auto& work) { return work(); },
+                                .check_value = check});
     for (int steps = 0; steps < 100; ++steps) {
       TRY_ASSIGN(const bool worked, collector.step(urgency));
       if (!worked) return steps;
@@ -135,7 +142,7 @@ TEST_F(Garbage, of_rows_alone_leaves_no_segment_behind) {
   EXPECT_EQ(index_->get(Table::kRows, "row", Tier::kDisk).value().value, value(255, kLarge));
 }
 
-TEST_F(Garbage, goes_from_a_damaged_segment_and_the_damage_stays_visible) {
+TEST_F(Garbage, goes_from_a_segment_with_a_bad_value_when_that_has_been_repaired) {
   put(256, kLarge);
   ASSERT_TRUE(index_->checkpoint().ok());
   const SegmentUsage first = index_->segments().value().front();
@@ -143,9 +150,16 @@ TEST_F(Garbage, goes_from_a_damaged_segment_and_the_damage_stays_visible) {
   ASSERT_TRUE(file->write_at(kLarge + kLarge / 2, as_bytes("damage")).ok());
   remove(0, 256, 2);
   ASSERT_TRUE(collect(Urgency::kShortOfSpace).ok());
-  EXPECT_FALSE(has_file(first));
+  ASSERT_TRUE(has_file(first));
+  EXPECT_EQ(index_->segments().value().front().values, 1u) << "the good ones have moved";
   EXPECT_NE(index_->get(Table::kData, key(1), Tier::kDisk).value().value.find("damage"),
             std::string::npos);
+  Batch repair = index_->batch();
+  repair.put(Table::kData, key(1), value(1, kLarge));
+  ASSERT_TRUE(index_->write(repair, true).ok());
+  ASSERT_TRUE(collect(Urgency::kShortOfSpace).ok());
+  EXPECT_FALSE(has_file(first));
+  expect_odd_ones(256);
 }
 
 TEST_F(Garbage, a_value_that_is_removed_or_repaired_while_it_is_moved_is_left_alone) {

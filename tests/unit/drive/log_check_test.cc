@@ -6,6 +6,7 @@
 
 #include "common/base/log.h"
 #include "objstore/drive/index.h"
+#include "objstore/drive/manifest_check.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/format1_index.h"
 

@@ -1,0 +1,66 @@
+#include "objstore/drive/index_mover.h"
+
+#include <utility>
+
+namespace strata::drive {
+
+namespace {
+// What one write moves: commits wait for it.
+constexpr uint64_t kMovedAtOnceBytes = 512 * kKiB;
+// Writes of a value whose copies read back wrong.
+constexpr int kCopiesMax = 4;
+}  // namespace
+
+Status Index::Mover::add(Moved moved) {
+  bytes_ += moved.value.size();
+  waiting_.push_back(std::move(moved));
+  return bytes_ < kMovedAtOnceBytes ? Status() : finish();
+}
+
+Status Index::Mover::finish() {
+  bytes_ = 0;
+  if (index_->reclaim_ends) return Error(Code::kClosed, "the index is being closed");
+  // The writer's function owns what it needs: it may still run when as_writer_ has given up.
+  const auto values = std::make_shared<Values>(std::exchange(waiting_, {}));
+  for (int copies = 0; copies < kCopiesMax && !values->empty(); ++copies) {
+    TRY(as_writer_([index = index_, values] { return write(*index, *values); }));
+    MediumReader medium(index_->segments);
+    std::erase_if(*values, [&](const Moved& one) {
+      const Place place = one.place.value_or(Place());
+      const Result<Bytes> copy = medium.read(place.at, place.bytes);
+      return copy.ok() && as_text(*copy) == one.value;
+    });
+    unproven_ = !values->empty();
+  }
+  if (values->empty()) return {};
+  return Error(Code::kIo, "a value that was moved within " + index_->path + " reads back wrong");
+}
+
+Status Index::Mover::write(Impl& index, Values& values) {
+  const Use use(index);
+  TRY(use.status());
+  Values still_there;
+  for (Moved& one : values) {
+    TRY_ASSIGN(const bool there, is_still_there(index, one));
+    if (there) still_there.push_back(std::move(one));
+  }
+  values = std::move(still_there);
+  Batch batch;
+  for (const Moved& one : values) batch.lend_value(one.key, as_bytes(one.value), {}, one.cached);
+  TRY(index.reported(index.write(*batch.impl_, true)));
+  CHECK(index.touched.size() == values.size(), "each value has got a place");
+  for (size_t i = 0; i < values.size(); ++i) {
+    const EncodedPlace place = index.touched[i].place.value_or(EncodedPlace());
+    TRY_ASSIGN(values[i].place, decode_place(as_text(Bytes(place))));
+  }
+  return {};
+}
+
+Result<bool> Index::Mover::is_still_there(const Impl& index, const Moved& one) {
+  const Table table = one.place ? Table::kPlaces : Table::kData;
+  TRY_ASSIGN(const Found now, index.look_up(table, one.key, Tier::kDisk));
+  if (now.state != Found::State::kFound) return false;
+  return !one.place || now.value == as_text(Bytes(encode_place(*one.place)));
+}
+
+}  // namespace strata::drive

@@ -1,0 +1,46 @@
+// Index::Mover: writes values anew, at the end of the newest segment, and reads each copy back.
+//
+// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "objstore/drive/index_impl.h"
+
+namespace strata::drive {
+
+class Index::Mover {
+ public:
+  // as_writer: outlives this.
+  Mover(std::shared_ptr<Impl> index, const AsWriter& as_writer)
+      : index_(std::move(index)), as_writer_(as_writer) {}
+
+  struct Moved {
+    std::string key;
+    std::optional<Place> place;  // where it is; absent: format 1 wrote it
+    std::string value;           // verified
+    bool cached = false;
+  };
+  // A value that has been removed or replaced meanwhile is left alone.
+  [[nodiscard]] Status add(Moved moved);
+  [[nodiscard]] Status finish();
+  // Whether a value has been given a place at which it has not been read yet.
+  [[nodiscard]] bool has_unproven_copy() const noexcept { return unproven_; }
+
+ private:
+  using Values = std::vector<Moved>;
+  // Leaves those that it has written, with their new places.
+  [[nodiscard]] static Status write(Impl& index, Values& values);
+  [[nodiscard]] static Result<bool> is_still_there(const Impl& index, const Moved& one);
+
+  const std::shared_ptr<Impl> index_;
+  const AsWriter& as_writer_;
+  Values waiting_;
+  uint64_t bytes_ = 0;
+  bool unproven_ = false;
+};
+
+}  // namespace strata::drive

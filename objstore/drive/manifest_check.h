@@ -1,0 +1,30 @@
+// Whether an index's manifest, the list of its tables, is whole.
+//
+// It is flushed record by record. RocksDB passes over a record that is all zeros (its write was
+// lost), and takes one whose length reaches beyond the end of the file for the end. It would then
+// open without some of its tables, and remove them.
+//
+// Every call may block. Damage is kCorrupt with kReasonIndexDamaged.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "common/base/result.h"
+#include "common/io/file_system.h"
+
+namespace strata::drive {
+
+inline constexpr std::string_view kCurrentName = "CURRENT";
+inline constexpr std::string_view kManifestPrefix = "MANIFEST-";
+
+// What CURRENT says, without its line feed; absent if there is no such file.
+[[nodiscard]] Result<std::optional<std::string>> current_manifest(io::FileSystem& files,
+                                                                  const std::string& index_path);
+// Before the index is opened: no good record follows a bad one.
+[[nodiscard]] Status check_manifest(io::FileSystem& files, const std::string& index_path);
+// While it is open: CURRENT names this manifest, and so many of its bytes are good on the medium.
+[[nodiscard]] Status verify_manifest_file(io::FileSystem& files, const std::string& index_path,
+                                          const std::string& name, uint64_t bytes);
+
+}  // namespace strata::drive

@@ -1,0 +1,13 @@
+// One table file of RocksDB against the checksums of its blocks, without its index being open.
+#pragma once
+
+#include <string>
+
+#include "common/io/file_system.h"
+
+namespace strata::drive {
+
+// kCorrupt if a block is bad. May block.
+[[nodiscard]] Status check_table_blocks(io::FileSystem& files, const std::string& path);
+
+}  // namespace strata::drive
