@@ -2,7 +2,11 @@
 
 import collections
 import contextlib
+import random
+import signal
 import ssl
+import threading
+import time
 
 import kill_load
 import nbd_certificates
@@ -20,14 +24,36 @@ PATIENCE_SECONDS = 120  # for anything; sanitizers on a busy machine included
 
 
 class Server(StrataServer):
-    def __init__(self, **settings):
+    def __init__(self, seed, counts, **settings):
         super().__init__(**settings)
+        self.chance, self.counts = random.Random(f"starts {seed} {self.folder.name}"), counts
         self.ready_seconds = PATIENCE_SECONDS
         self.listeners = {}
 
     def start(self):
-        super().start()
+        """Half of the starts after a kill are slowed, so that whatever begins too early meets the start's own work."""
+        killed = self.process is not None and self.process.returncode == -signal.SIGKILL
+        ready = threading.Event()
+        brake = threading.Thread(target=self._slow_down, args=(self.process, ready, self.chance.uniform(2, 5)))
+        if killed and self.chance.random() < 0.5:
+            self.counts["slowed starts"] += 1
+            brake.start()
+        try:
+            super().start()
+        finally:
+            ready.set()
+            if brake.ident:
+                brake.join()
         self.listeners = self.status()["listeners"]
+
+    def _slow_down(self, before, ready, seconds):
+        """The next process runs for a twentieth of the time, as under a CPU quota. Its timers run on."""
+        end = time.monotonic() + seconds
+        while time.monotonic() < end and not ready.wait(0.003):
+            if (process := self.process) is not before:
+                process.send_signal(signal.SIGSTOP)
+                ready.wait(0.06)
+                process.send_signal(signal.SIGCONT)
 
     def runs(self):
         return self.process is not None and self.process.poll() is None
@@ -75,7 +101,8 @@ class System(contextlib.ExitStack):
             arguments += ["--drive", self.disk / "drive"]
         self.callback(self._kill_all)
         for name in "ab" if self.cluster else "a":
-            server = Server(folder=self.folder / name, arguments=arguments, environment=environment)
+            server = Server(self.seed, self.counts, folder=self.folder / name, arguments=arguments,
+                            environment=environment)
             server.data = self.disk / name
             self.servers.append(server)
             server.start()
