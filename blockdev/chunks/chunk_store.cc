@@ -76,8 +76,32 @@ Result<std::vector<ChunkId>> ChunkStore::list_chunks(std::string& after) {
   return out;
 }
 
+void ChunkStore::remember(const std::string& name, bool exists) {
+  const std::lock_guard lock(mutex_);
+  if (!exists) {
+    names_.erase(name);
+  } else if (names_.size() < kSnapshotsMax) {
+    names_.insert(name);
+  }
+}
+
+Result<std::set<std::string>> ChunkStore::names_heard_of() {
+  std::set<std::string> names;
+  for (std::string after; names.size() < kSnapshotsMax;) {
+    TRY_ASSIGN(const auto page, place_->list(std::string(kNotesPrefix), after));
+    if (page.empty()) break;
+    for (const PlacedObject& note : page) names.insert(note.key.substr(kNotesPrefix.size()));
+    after = page.back().key;
+  }
+  std::erase_if(names, [](const std::string& name) { return !check_snapshot_name(name).ok(); });
+  const std::lock_guard lock(mutex_);
+  names.insert(names_.begin(), names_.end());
+  return names;
+}
+
 Status ChunkStore::put_manifest(const Manifest& manifest) {
   TRY(check_snapshot_name(manifest.name));
+  remember(manifest.name, true);
   Status put = place_->put(manifest_key(manifest.name), encode_manifest(manifest), true);
   if (!put.ok() && put.error().code == Code::kAlreadyExists) {
     return Error(Code::kAlreadyExists,
@@ -88,7 +112,9 @@ Status ChunkStore::put_manifest(const Manifest& manifest) {
 
 Result<bool> ChunkStore::has_manifest(const std::string& name) {
   TRY(check_snapshot_name(name));
-  return place_->exists(manifest_key(name));
+  TRY_ASSIGN(const bool exists, place_->exists(manifest_key(name)));
+  remember(name, exists);
+  return exists;
 }
 
 Result<Manifest> ChunkStore::manifest(const std::string& name) {
@@ -99,6 +125,7 @@ Result<Manifest> ChunkStore::manifest(const std::string& name) {
     return Error(Code::kNotFound,
                  fmt::format("there is no snapshot '{}' in {}", name, place_->name()));
   }
+  remember(name, true);
   auto decoded = decode_manifest(*bytes);
   if (!decoded.ok()) {
     return std::move(decoded).error().with_context(fmt::format("the snapshot '{}'", name));
@@ -113,6 +140,7 @@ Result<Manifest> ChunkStore::manifest(const std::string& name) {
 Status ChunkStore::remove_manifest(const std::string& name) {
   TRY(check_snapshot_name(name));
   TRY(place_->remove(manifest_key(name)));
+  remember(name, false);
   // The snapshot is gone; a note that stays says so.
   (void)place_->remove(std::string(kNotesPrefix) + name);
   return {};
@@ -131,6 +159,7 @@ Result<std::vector<StoredManifest>> ChunkStore::list_manifests() {
         return Error(Code::kTooLarge, fmt::format("{} holds more than {} snapshots; delete some",
                                                   place_->name(), kSnapshotsMax));
       }
+      remember(name, true);
       out.push_back({std::move(name), object.size_bytes, object.modified_ms, object.etag});
     }
     after = page.back().key;

@@ -68,16 +68,21 @@ class ChunkStore {
   [[nodiscard]] Status remove_manifest(const std::string& name);
   // By name. kTooLarge past kSnapshotsMax.
   [[nodiscard]] Result<std::vector<StoredManifest>> list_manifests();
+  // Names of snapshots that are known in other ways than by the listing of now: this store has
+  // made, read or listed them, or they have a note. They may be gone.
+  [[nodiscard]] Result<std::set<std::string>> names_heard_of();
 
   [[nodiscard]] ObjectPlace& place() noexcept { return *place_; }
 
  private:
   [[nodiscard]] Status read_chunk(const ChunkId& id, MutableBytes into);
   void note_damage(const ChunkId& id);
+  void remember(const std::string& name, bool exists);
 
   const std::unique_ptr<ObjectPlace> place_;
   std::mutex mutex_;
-  std::set<ChunkId> damaged_;  // also those whose note could not be written; under mutex_
+  std::set<ChunkId> damaged_;    // also those whose note could not be written; under mutex_
+  std::set<std::string> names_;  // of manifests, kSnapshotsMax at most; under mutex_
 };
 
 // "chunks/ab/abcd..."

@@ -35,8 +35,12 @@ Result<bool> Collector::run() {
     } else {
       // A manifest that one listing left out would lose its chunks.
       TRY(list_unmarked());
-      if (to_mark_.empty()) phase_ = Phase::kSweep;
+      if (to_mark_.empty()) TRY(begin_look_ups());
     }
+    return true;
+  }
+  if (phase_ == Phase::kLookUp) {
+    TRY(look_up_next());
     return true;
   }
   return sweep_page();
@@ -93,6 +97,29 @@ Status Collector::mark_next() {
                              "elsewhere",
                              kMarkedChunksMax));
   }
+  return {};
+}
+
+// Listings may all be short in the same way.
+Status Collector::begin_look_ups() {
+  TRY_ASSIGN(unlisted_, store_.names_heard_of());
+  std::erase_if(unlisted_, [this](const std::string& name) {
+    return read_.contains(std::string(kManifestsPrefix) + name);
+  });
+  phase_ = unlisted_.empty() ? Phase::kSweep : Phase::kLookUp;
+  return {};
+}
+
+Status Collector::look_up_next() {
+  const std::string name = std::move(unlisted_.extract(unlisted_.begin()).value());
+  TRY_ASSIGN(const bool exists, store_.has_manifest(name));
+  if (exists) {
+    return Error(Code::kIo,
+                 fmt::format("{} has the snapshot '{}' but does not list it: its listings "
+                             "are incomplete; nothing was removed",
+                             store_.place().name(), name));
+  }
+  if (unlisted_.empty()) phase_ = Phase::kSweep;
   return {};
 }
 

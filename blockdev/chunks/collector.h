@@ -1,9 +1,10 @@
 // Collector: removes the chunks that no snapshot and no volume needs any more.
 //
 // A pass: claim to collect; mark every chunk that a manifest, or the manifest that a lazily
-// restored volume claims, names; then go through the chunks and remove what is not marked. It gives
-// up, and has removed only what it might, if a manifest cannot be read, somebody begins a snapshot,
-// or the place fails. Crashing anywhere is safe: what was removed was needed by nobody.
+// restored volume claims, names; ask by name for each snapshot that was heard of and is not listed;
+// then go through the chunks and remove what is not marked. It gives up, and has removed only what
+// it might, if a manifest cannot be read or was not listed, somebody begins a snapshot, or the
+// place fails. Crashing anywhere is safe: what was removed was needed by nobody.
 //
 // Thread rule: one thread at a time; every step blocks.
 #pragma once
@@ -41,11 +42,13 @@ class Collector {
   [[nodiscard]] const Totals& totals() const noexcept { return totals_; }
 
  private:
-  enum class Phase { kIdle, kMark, kSweep };
+  enum class Phase { kIdle, kMark, kLookUp, kSweep };
   [[nodiscard]] Status begin();
   [[nodiscard]] Result<bool> run();
   [[nodiscard]] Status list_unmarked();
   [[nodiscard]] Status mark_next();
+  [[nodiscard]] Status begin_look_ups();
+  [[nodiscard]] Status look_up_next();
   [[nodiscard]] Result<bool> sweep_page();
   [[nodiscard]] bool marked(const ChunkId& id) const;
 
@@ -59,6 +62,7 @@ class Collector {
   std::set<std::string> vanished_;    // those that were listed and then not found
   std::vector<ChunkId> marks_;        // sorted
   std::string after_;
+  std::set<std::string> unlisted_;  // names that are still to be asked for
 };
 
 }  // namespace strata::chunks

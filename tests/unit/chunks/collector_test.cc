@@ -190,6 +190,53 @@ TEST_F(CollectorTest, keeps_the_chunks_of_a_manifest_that_is_listed_and_not_foun
   EXPECT_EQ(place_->count("chunks/"), 1U);
 }
 
+// A place whose listings never show a manifest.
+class PlaceThatListsNoManifest final : public ObjectPlace {
+ public:
+  explicit PlaceThatListsNoManifest(ObjectPlace& real) : real_(real) {}
+  Status put(const std::string& key, Bytes bytes, bool if_absent) override {
+    return real_.put(key, bytes, if_absent);
+  }
+  Result<ByteVector> get(const std::string& key, uint64_t bytes_max) override {
+    return real_.get(key, bytes_max);
+  }
+  Result<bool> exists(const std::string& key) override { return real_.exists(key); }
+  Result<std::vector<PlacedObject>> list(const std::string& prefix,
+                                         const std::string& after) override {
+    if (prefix == kManifestsPrefix) return std::vector<PlacedObject>();
+    return real_.list(prefix, after);
+  }
+  Status remove(const std::string& key) override { return real_.remove(key); }
+  [[nodiscard]] std::string name() const override { return "short"; }
+
+ private:
+  ObjectPlace& real_;
+};
+
+TEST_F(CollectorTest, keeps_the_chunks_of_a_manifest_that_every_listing_leaves_out) {
+  for (const bool known_by_note : {false, true}) {
+    ChunkStore store(std::make_unique<PlaceThatListsNoManifest>(*place_));
+    ChunkStore& maker = known_by_note ? *store_ : store;
+    ASSERT_TRUE(maker.put_manifest(manifest("one", {put(1)})).ok());
+    if (known_by_note) {
+      ASSERT_TRUE(place_->put("notes/one", {}, false).ok());
+    }
+    const auto pass = [&]() -> Status {
+      Collector collector(store, *claims_);
+      for (;;) {
+        TRY_ASSIGN(const bool more, collector.step());
+        if (!more) return {};
+      }
+    };
+    EXPECT_FALSE(pass().ok());
+    EXPECT_EQ(place_->count("chunks/"), 1U);
+    // As another server would.
+    ASSERT_TRUE(place_->remove("snapshots/one").ok());
+    EXPECT_TRUE(pass().ok());
+    EXPECT_EQ(place_->count("chunks/"), 0U);
+  }
+}
+
 TEST_F(CollectorTest, shares_a_place_with_older_releases) {
   const CollectClaim ours = claims_->enter_collect().value();
   EXPECT_TRUE(place_->exists("claims/collect").value());
