@@ -19,6 +19,25 @@ async::Task<Status> run_together(std::vector<async::Task<Status>> tasks) {
   co_return Status();
 }
 
+// A row that a scan of the source did not show goes from the target only if a look-up agrees. What
+// that finds was written since, or the scans are short.
+async::Task<Result<std::optional<replica::Row>>> look_up_unscanned(replica::Store& store,
+                                                                   std::string key) {
+  const std::string placement = placement_of_row(key);
+  CO_TRY_ASSIGN(const std::optional<replica::Row> row, co_await store.get(placement, key));
+  if (!row) co_return row;
+  replica::ScanRequest request;
+  request.from = key;
+  request.to = key + '\0';
+  CO_TRY_ASSIGN(const std::vector<replica::Row> scanned, co_await store.scan(std::move(request)));
+  CO_TRY_ASSIGN(const std::optional<replica::Row> still, co_await store.get(placement, key));
+  if (scanned.empty() && still && still->sequence == row->sequence) {
+    co_return Error(Code::kCorrupt,
+                    "the listings of the source leave out a row that it has; scrub it first");
+  }
+  co_return still;
+}
+
 }  // namespace
 
 async::Task<Status> Transfer::fill(replica::Store& store, Side& side) {
@@ -53,11 +72,14 @@ async::Task<Result<std::optional<Transfer::Change>>> Transfer::next_change(bool&
   if (takes_source) change.source = std::move(source_.rows[source_.at++]);
   if (takes_target) change.target = std::move(target_.rows[target_.at++]);
   last_row_ = takes_source ? change.source->key : change.target->key;
+  if (!takes_source) {
+    CO_TRY_ASSIGN(change.source, co_await look_up_unscanned(from_, last_row_));
+  }
   if (takes_source && takes_target) {
     CO_TRY_ASSIGN(const bool same, same_row(*change.source, *change.target));
     if (same) co_return Found();
   }
-  if (takes_source) {
+  if (change.source) {
     CO_TRY_ASSIGN(change.with_family, goes_with_family(*change.source));
   }
   if (takes_target && !change.with_family) {

@@ -87,6 +87,47 @@ TEST_F(TransferTest, everything_is_there_afterwards) {
   EXPECT_EQ(there.versions[0].info.version_id, here.versions[0].info.version_id);
 }
 
+// A store whose scans find nothing, and say nothing of it.
+class StoreThatScansShort final : public replica::Store {
+ public:
+  explicit StoreThatScansShort(replica::Store& real) : real_(real) {}
+  replica::Sequence next_stamp() override { return real_.next_stamp(); }
+  async::Task<Result<std::optional<replica::Row>>> get(std::string placement,
+                                                       std::string key) override {
+    return real_.get(std::move(placement), std::move(key));
+  }
+  async::Task<Result<std::vector<replica::Row>>> scan(replica::ScanRequest) override {
+    co_return std::vector<replica::Row>();
+  }
+  async::Task<Result<std::unique_ptr<replica::BlobWriter>>> create_blob(
+      std::string placement, std::optional<uint64_t> bytes) override {
+    return real_.create_blob(std::move(placement), bytes);
+  }
+  async::Task<Result<std::unique_ptr<async::ByteSource>>> read_blob(std::string placement,
+                                                                    replica::BlobRef blob,
+                                                                    uint64_t offset,
+                                                                    uint64_t length) override {
+    return real_.read_blob(std::move(placement), blob, offset, length);
+  }
+  async::Task<Result<replica::Sequence>> commit(replica::Mutation mutation) override {
+    return real_.commit(std::move(mutation));
+  }
+  std::unique_ptr<replica::ReadPin> pin() override { return real_.pin(); }
+  [[nodiscard]] replica::StoreStatus status() const override { return real_.status(); }
+
+ private:
+  replica::Store& real_;
+};
+
+TEST_F(TransferTest, a_short_scan_of_the_source_removes_nothing_from_the_target) {
+  ASSERT_TRUE(put("key", "bytes").ok());
+  ASSERT_EQ(move_all(), 2);
+  StoreThatScansShort source(store);
+  Transfer again(source, target);
+  EXPECT_FALSE(run(again.step()).ok());
+  EXPECT_EQ(target.rows(), store.rows());
+}
+
 TEST_F(TransferTest, soft_deleted_versions_move_with_their_bytes) {
   object::BucketEdit edit = [](const object::BucketInfo&, object::BucketSettings& settings) {
     return object::set_soft_delete(settings, std::chrono::hours(1));
