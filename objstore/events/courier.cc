@@ -30,18 +30,27 @@ Courier::Courier(Hub& hub, GroupOf group_of, const emulation::Faults* faults,
       faults_(faults),
       thread_(std::move(thread)) {}
 
-Result<std::unique_ptr<Courier>> Courier::start(Hub& hub, GroupOf group_of,
-                                                const emulation::Faults* faults) {
+Result<std::unique_ptr<Courier>> Courier::open(Hub& hub, GroupOf group_of,
+                                               const emulation::Faults* faults) {
   TRY_ASSIGN(std::unique_ptr<async::LoopThread> thread, async::LoopThread::start("events"));
   std::unique_ptr<Courier> made(new Courier(hub, std::move(group_of), faults, std::move(thread)));
   Courier* const self = made.get();
   // First, so that the bound holds from the first request on.
   self->run_and_wait([self] { return self->count(); });
-  async::EventLoop& loop = self->thread_->loop();
-  loop.post([self] { async::spawn(self->tasks_, self->keep_counting()); });
-  hub.outbox.set_wake([self, &loop](const std::string& target) {
-    loop.post([self, target] { self->wake(target); });
-  });
+  return made;
+}
+
+void Courier::begin() {
+  async::EventLoop& loop = thread_->loop();
+  loop.post([this] { async::spawn(tasks_, keep_counting()); });
+  hub_.outbox.set_wake(
+      [this, &loop](const std::string& target) { loop.post([this, target] { wake(target); }); });
+}
+
+Result<std::unique_ptr<Courier>> Courier::start(Hub& hub, GroupOf group_of,
+                                                const emulation::Faults* faults) {
+  TRY_ASSIGN(std::unique_ptr<Courier> made, open(hub, std::move(group_of), faults));
+  made->begin();
   return made;
 }
 

@@ -34,7 +34,12 @@ struct CourierState {
 // Thread rule: any thread that is no event loop; all but state() block.
 class Courier final : LaneWatch {
  public:
-  // Counts what waits, and begins to deliver it. Hub and faults (or null) outlive the courier.
+  // Counts what waits, and delivers nothing yet. Hub and faults (or null) outlive the courier.
+  [[nodiscard]] static Result<std::unique_ptr<Courier>> open(Hub& hub, GroupOf group_of,
+                                                             const emulation::Faults* faults);
+  // Begins to deliver; once.
+  void begin();
+  // Both at once.
   [[nodiscard]] static Result<std::unique_ptr<Courier>> start(Hub& hub, GroupOf group_of,
                                                               const emulation::Faults* faults);
   ~Courier() override;

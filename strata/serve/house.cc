@@ -278,7 +278,10 @@ Status House::open_servers() {
   TRY(blocks_->start(options_));
   TRY(open_apis(true));  // last, so that they take no port that was asked for
   if (move_->notice().empty()) TRY(set_up());
+  // Only now is it known whether the data has moved away, and a reset that was cut short has ended.
   TRY(crew_->start());
+  courier_->begin();
+  queues_->begin();
   cloud_front_->start();
   web_->start();
   control_server_->start();

@@ -19,7 +19,7 @@ Status House::open_events() {
   if (replica::ReplicaSet* const drives = objects_->drives()) {
     group_of = std::bind_front(&replica::ReplicaSet::group_of, drives);
   }
-  TRY_ASSIGN(courier_, events::Courier::start(hub, std::move(group_of), &emulator_.faults));
+  TRY_ASSIGN(courier_, events::Courier::open(hub, std::move(group_of), &emulator_.faults));
   control_handler_->mount(events::kEventsPath, events::events_route(*courier_));
   events::add_event_gauges(*courier_, registry_);
   return {};

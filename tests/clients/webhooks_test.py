@@ -114,6 +114,25 @@ class Webhooks(unittest.TestCase):
                 sizes.append(request.json()["Records"][0]["s3"]["object"]["size"])
         self.assertEqual(list(dict.fromkeys(sizes)), list(range(21)))
 
+    def test_nothing_is_delivered_before_the_start_has_ended(self):
+        hook = self.enterContext(Receiver(status=500))
+        server = self.serve(hook=hook.url + "/before")
+        subscribe(server, "hook")
+        server.boto3().put_object(Bucket="box", Key="k", Body=b"v")
+        server.stop()
+        # Its last step takes a while, and fails at a bucket that is not there.
+        (server.folder / "site").mkdir()
+        for number in range(100):
+            (server.folder / "site" / str(number)).write_text("page")
+        (server.folder / "init.toml").write_text(
+            "".join(f'[[objects]]\nbucket = "{name}"\nfolder = "site"\n' for name in ("box", "missing")))
+        server.arguments = [f"--webhook=hook={hook.url}/early", "--init", server.folder / "init.toml"]
+        self.assertRaisesRegex(RuntimeError, "missing", server.start)
+        server.arguments = [f"--webhook=hook={hook.url}/after"]
+        server.start()
+        while (path := hook.next().path) != "/after":
+            self.assertEqual(path, "/before")
+
     @unittest.skipIf(shutil.which("openssl") is None, "the openssl command is not installed")
     def test_tls_verifies_both_sides(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))

@@ -27,8 +27,11 @@ async::detail::Detached tell_when_empty(async::Gate& gate,
 Status Courier::start() {
   TRY_ASSIGN(thread_, async::LoopThread::start("queues"));
   running_ = true;
-  thread_->loop().post([this] { async::spawn(gate_, make_rounds()); });
   return {};
+}
+
+void Courier::begin_rounds() {
+  thread_->loop().post([this] { async::spawn(gate_, make_rounds()); });
 }
 
 void Courier::stop() {
@@ -115,7 +118,13 @@ async::Task<void> Courier::work_on(std::string mailbox) {
 async::Task<Result<bool>> Courier::step(const std::string& mailbox, size_t posts) {
   const bool of_queue = mailbox.starts_with("arn:aws:sqs:");
   std::string arn = mailbox.substr(0, mailbox.rfind(of_queue ? '/' : ':'));
-  CO_TRY_ASSIGN(const std::optional<Resource> owner, co_await ground_.catalog.find(std::move(arn)));
+  CO_TRY_ASSIGN(std::optional<Resource> owner, co_await ground_.catalog.find(arn));
+  if (!owner) {
+    // Its messages would go: not on the word of one look-up.
+    std::string after;
+    CO_TRY_ASSIGN(auto listed, co_await ground_.catalog.list(arn, std::move(after), 1));
+    if (!listed.empty() && listed.front().arn == arn) owner = std::move(listed.front());
+  }
   if (owner && owner->mailbox == mailbox) {
     const uint64_t age_ms = 1000 * number_at(*owner, "MessageRetentionPeriod");
     CO_TRY(co_await ground_.mailboxes.expire(mailbox, age_ms));

@@ -23,7 +23,10 @@ class Courier {
   Courier(const Courier&) = delete;
   Courier& operator=(const Courier&) = delete;
 
+  // From then on it attends to what it is asked to.
   [[nodiscard]] Status start();
+  // And from then on it looks for work by itself.
+  void begin_rounds();
   void stop();
   void attend(const std::string& mailbox);
 

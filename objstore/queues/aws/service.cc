@@ -38,6 +38,10 @@ Result<std::unique_ptr<Service>> Service::open(Parts parts) {
   return std::unique_ptr<Service>(new Service(std::move(impl)));
 }
 
+void Service::begin() {
+  impl_->courier.begin_rounds();
+}
+
 front::Dialect* Service::dialect_for(const http::RequestHead& head, std::string_view signed_for) {
   if (signed_for == "sqs") return &impl_->sqs;
   if (signed_for == "sns") return &impl_->sns;

@@ -52,7 +52,9 @@ class Service {
 
   // Removes every queue and topic.
   [[nodiscard]] async::Task<Status> wipe();
-  // Ends the work in the background.
+  // Begins the work in the background; once, when the start has ended.
+  void begin();
+  // Ends it.
   void stop();
 
  private:
