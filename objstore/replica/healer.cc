@@ -85,20 +85,26 @@ void heal_row_now(Core& core, size_t member, uint64_t placement, const std::stri
   // drive's row is at least as new.
   const uint64_t until = core.order.last();
   if (!core.order.wait_until_agreed(until, Deadline::after(kSettleWait))) return;
+  std::optional<drive::RowRecord> good;
+  bool absent = false;
+  bool unknown = false;
   for (const size_t source : core.in_service(placement)) {
-    if (source == member) continue;
-    const auto good = core.drive(source).get_row(key, Tier::kDisk);
-    if (!good.ok()) continue;
-    std::string record;
-    if (good->row) {
-      record = drive::encode_row_header(core.seed(), key, good->row->sequence, good->row->placement,
-                                        digest::xxh3(as_bytes(good->row->value))) +
-               good->row->value;
-    }
-    replace_record(core, member, Table::kRows, key, std::move(bad), std::move(record),
-                   std::move(claim), "row");
-    return;
+    if (source == member || good) continue;
+    auto found = core.drive(source).get_row(key, Tier::kDisk);
+    unknown = unknown || !found.ok();
+    absent = absent || (found.ok() && !found->row);
+    if (found.ok()) good = std::move(found->row);
   }
+  // It is removed only if all others lack it. Where they disagree the scrub decides, by the logs.
+  if (good ? absent : (unknown || !absent)) return;
+  std::string record;
+  if (good) {
+    record = drive::encode_row_header(core.seed(), key, good->sequence, good->placement,
+                                      digest::xxh3(as_bytes(good->value))) +
+             good->value;
+  }
+  replace_record(core, member, Table::kRows, key, std::move(bad), std::move(record),
+                 std::move(claim), "row");
 }
 
 void heal_small_now(Core& core, size_t member, uint64_t placement, const drive::BlobName& blob,

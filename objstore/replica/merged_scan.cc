@@ -172,6 +172,10 @@ Sources sources_of(const Core& core, const View& view, std::optional<uint64_t> p
   return sources;
 }
 
+bool asks_for_any(const ScanRequest& request) {
+  return request.rows_max == 1 && request.placement.empty();
+}
+
 }  // namespace
 
 Result<std::vector<Row>> merged_scan(Core& core, const ScanRequest& request) {
@@ -184,10 +188,15 @@ Result<std::vector<Row>> merged_scan(Core& core, const ScanRequest& request) {
   Error last =
       placement ? core.too_few_drives(*placement)
                 : core.too_few_drives_for_all("too few drives are in service to list everything");
-  const auto needed = static_cast<ptrdiff_t>(sources.needed);
+  bool asks_all = false;
   while (members.size() >= sources.needed) {
+    const size_t asked = asks_all ? members.size() : sources.needed;
     Scan scan(core, view, request, placement);
-    auto rows = scan.over({members.begin(), members.begin() + needed});
+    auto rows = scan.over({members.begin(), members.begin() + static_cast<ptrdiff_t>(asked)});
+    if (rows.ok() && rows->empty() && asks_for_any(request) && asked < members.size()) {
+      asks_all = true;
+      continue;
+    }
     if (rows.ok() || !scan.failed) return rows;
     report_bad(core, {BadCopy{*scan.failed, rows.error()}}, "table", "rows");
     last = rows.error();

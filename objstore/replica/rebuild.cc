@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "objstore/replica/table_check.h"
 
 namespace strata::replica {
 
@@ -61,7 +62,7 @@ struct Survey {
 
 Survey survey_damage(const ReplicaSetOptions& options, Members& members) {
   Survey survey;
-  size_t good = 0;
+  std::vector<size_t> good;
   for (size_t i = 0; i < members.all.size(); ++i) {
     Member& member = members.all[i];
     if (member.record.is_lost()) continue;  // its folder, if there is one, is not a member's
@@ -73,12 +74,20 @@ Survey survey_damage(const ReplicaSetOptions& options, Members& members) {
     if (files != nullptr && drive::is_index_damaged(*files, member.path)) {
       survey.marked.push_back(i);
     } else if (is_good(member)) {
-      ++good;
+      good.push_back(i);
     }
   }
   // With fewer, a change that succeeded might be on the damaged drives only.
   const size_t majority = members.replicas / 2 + 1;
-  survey.enough_are_good = good + (members.replicas - majority) >= members.all.size();
+  if (survey.marked.empty() || good.size() + (members.replicas - majority) < members.all.size()) {
+    return survey;
+  }
+  // That they open says little: those that are to fill it must be readable to their ends.
+  size_t sound = 0;
+  survey.enough_are_good = std::ranges::any_of(good, [&](size_t number) {
+    return has_sound_tables(*members.all[number].drive) &&
+           ++sound + members.replicas > members.all.size();
+  });
   return survey;
 }
 

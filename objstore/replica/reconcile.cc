@@ -34,33 +34,53 @@ Status Reconciler::row(const std::string& key, uint64_t placement) {
   if (sources.empty()) return {};
   if (std::ranges::find(sources, target_) != sources.end()) return {};
   Status unread;
-  for (const size_t source : sources) {
-    const auto truth = drive(source).get_row(key, drive::Tier::kDisk);
-    if (!truth.ok()) {
-      log::error("corrupt", {{"drive", members_.all[source].path},
+  bool answered = false;
+  std::optional<drive::RowRecord> truth;  // absent only if none of them has it
+  for (size_t i = 0; i < sources.size() && !truth; ++i) {
+    auto found = drive(sources[i]).get_row(key, drive::Tier::kDisk);
+    if (!found.ok()) {
+      log::error("corrupt", {{"drive", members_.all[sources[i]].path},
                              {"row", key},
-                             {"error", truth.error().to_string()}});
-      if (truth.error().code != Code::kCorrupt) unread = truth.error();
+                             {"error", found.error().to_string()}});
+      if (found.error().code != Code::kCorrupt) unread = found.error();
       continue;
     }
-    const auto here = drive(target_).get_row(key, drive::Tier::kDisk);
-    const bool here_is_same = here.ok() && here->row.has_value() == truth->row.has_value() &&
-                              (!truth->row || here->row->sequence == truth->row->sequence);
-    if (here_is_same) return {};
-    ++changed_;
-    if (!truth->row) {
-      batch_.remove(Table::kRows, key);
-      return write_if_large();
-    }
-    const std::string& value = truth->row->value;
-    const std::string header =
-        drive::encode_row_header(drive(target_).seed(), key, truth->row->sequence,
-                                 truth->row->placement, digest::xxh3(as_bytes(value)));
-    batch_.put(Table::kRows, key, header, value);
+    answered = true;
+    truth = std::move(found->row);
+  }
+  // After a failure that is no damage the target must not count as up to date.
+  if (!answered) return unread.ok() ? damaged_row(key, sources.front()) : unread;
+  const auto here = drive(target_).get_row(key, drive::Tier::kDisk);
+  const bool here_is_same = here.ok() && here->row.has_value() == truth.has_value() &&
+                            (!truth || here->row->sequence == truth->sequence);
+  if (here_is_same) return {};
+  ++changed_;
+  if (!truth) {
+    batch_.remove(Table::kRows, key);
     return write_if_large();
   }
-  // Damage is reported by reads. After any other failure the target must not count as up to date.
-  return unread;
+  const std::string header =
+      drive::encode_row_header(drive(target_).seed(), key, truth->sequence, truth->placement,
+                               digest::xxh3(as_bytes(truth->value)));
+  batch_.put(Table::kRows, key, header, truth->value);
+  return write_if_large();
+}
+
+// Every speaker's copy is damaged. If the row has changed since the target's time, the target gets
+// the damage too: an error is right, its older version or its "absent" is not.
+Status Reconciler::damaged_row(const std::string& key, size_t source) {
+  bool changed = false;
+  const Status read =
+      drive(source).read_log(standing_[target_].position, [&](const drive::LogRecord& entry) {
+        changed = changed || std::ranges::find(entry.rows, key) != entry.rows.end();
+        return Status();
+      });
+  if (!changed) return read.ok() || read.error().code == Code::kCorrupt ? Status() : read;
+  TRY_ASSIGN(const drive::Index::Found damaged,
+             drive(source).index().get(Table::kRows, key, drive::Tier::kDisk));
+  ++changed_;
+  batch_.put(Table::kRows, key, damaged.value);
+  return write_if_large();
 }
 
 Status Reconciler::blob(const drive::Id128& id, uint64_t placement) {
@@ -68,8 +88,10 @@ Status Reconciler::blob(const drive::Id128& id, uint64_t placement) {
   if (sources.empty()) return {};
   if (std::ranges::find(sources, target_) != sources.end()) return {};
   auto truth = drive(sources.front()).blob_record(id);
-  for (size_t i = 1; i < sources.size() && !truth.ok(); ++i) {
-    truth = drive(sources[i]).blob_record(id);
+  // It goes only if none of them has it.
+  for (size_t i = 1; i < sources.size() && !(truth.ok() && *truth); ++i) {
+    auto found = drive(sources[i]).blob_record(id);
+    if (found.ok() || !truth.ok()) truth = std::move(found);
   }
   if (!truth.ok()) return truth.error().code == Code::kCorrupt ? Status() : truth.error();
   const auto here = drive(target_).blob_record(id);

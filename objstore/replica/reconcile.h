@@ -62,6 +62,7 @@ class Reconciler {
 
  private:
   [[nodiscard]] drive::Drive& drive(size_t member) const { return *members_.all[member].drive; }
+  [[nodiscard]] Status damaged_row(const std::string& key, size_t source);
   [[nodiscard]] Status copy_blob(const drive::BlobName& blob, const drive::BlobRecord& record,
                                  const std::vector<size_t>& sources);
   void forget_blob(const drive::Id128& id, const drive::BlobRecord& record);

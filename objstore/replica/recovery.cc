@@ -250,7 +250,11 @@ Result<bool> Recovery::by_log(size_t target, NoRoom no_room) {
       remember(entry);
       return {};
     });
-    if (!read.ok() && is_damaged_record(read.error())) return false;
+    // The target is not to blame for the damage of another drive.
+    if (!read.ok() && read.error().code == Code::kCorrupt) {
+      drive(source).note_index_damage(read.error());
+      return false;
+    }
     TRY(read);
   }
   const Status own = drive(target).read_log(after, [&](const LogRecord& entry) -> Status {

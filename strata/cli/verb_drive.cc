@@ -148,7 +148,8 @@ void add_drive_verb(CLI::App& program, VerbAction& chosen) {
   back->add_option("PATH", arguments->path, "Folder of the drive")->required();
   CLI::App* loss = add_drive_action(
       *verb, "accept-loss",
-      "Say that a drive which is not in service is gone for good: what only it had is lost",
+      "Say that a drive which is not in service is gone for good: what only it had is lost. "
+      "Or let a move go on without what cannot be read on this drive",
       arguments, chosen, accept_loss);
   loss->add_option("DRIVE", arguments->drive, "Id or path of the drive")->required();
 }

@@ -9,7 +9,7 @@ namespace {
 
 class Gathered {
  public:
-  // False when it is too much, or a record of the log is damaged.
+  // False when it is too much, or the log is damaged.
   [[nodiscard]] Result<bool> read(drive::Drive& drive, uint64_t agreed) {
     const Status read = drive.read_log(agreed, [this](const drive::LogRecord& entry) -> Status {
       if (is_too_much()) return {};
@@ -18,9 +18,10 @@ class Gathered {
       return {};
     });
     // Then all keys are compared.
-    const bool damaged = !read.ok() && read.error().code == Code::kCorrupt &&
-                         read.error().reason != drive::kReasonIndexDamaged;
-    if (damaged) return false;
+    if (!read.ok() && read.error().code == Code::kCorrupt) {
+      drive.note_index_damage(read.error());
+      return false;
+    }
     TRY(read);
     // What was trimmed before or while it was read is missing above; this is written with it.
     TRY_ASSIGN(const uint64_t log_start, drive.stored_log_start());

@@ -6,6 +6,7 @@
 #include "common/base/log.h"
 #include "common/digest/checksum.h"
 #include "objstore/replica/members/milestone.h"
+#include "objstore/replica/scrub/repair.h"
 
 namespace strata::replica {
 
@@ -17,13 +18,6 @@ constexpr uint64_t kAlmostPercent = 99;
 // How long a step waits for the changes that were under way when the join began.
 constexpr Duration kAgreeWait = std::chrono::seconds(5);
 }  // namespace
-
-struct Join::Seen {
-  std::string key;
-  uint64_t number = 0;  // of keys seen before it
-  std::optional<std::string> here;
-  std::vector<std::pair<size_t, std::string>> there;  // by seat, among the drives that serve
-};
 
 Join::Join(Core& core, size_t seat, bool for_next, uint64_t begun_at,
            std::optional<uint64_t> agreed)
@@ -39,130 +33,37 @@ Result<std::unique_ptr<Join>> Join::begin(Core& core, size_t seat, bool for_next
   return std::unique_ptr<Join>(new Join(core, seat, for_next, begun_at, agreed));
 }
 
-Result<std::vector<size_t>> Join::sources() const {
-  const View& view = core_.view();
-  std::vector<size_t> seats;
-  for (const Place& place : view.current.places) {
-    if (place.role == Role::kServing && core_.seat(place.seat).in_service()) {
-      seats.push_back(place.seat);
-    }
-  }
-  if (view.current.knows_all(seats.size())) return seats;
-  return core_.too_few_drives_for_all(
-      "too few drives are in service to know everything that was stored");
-}
-
 bool Join::wants(uint64_t placement) const {
   const View& view = core_.view();
   if (!for_next_) return view.current.holds(seat_, placement);
   return view.next && view.next->holds(seat_, placement);
 }
 
-Result<std::vector<Join::Seen>> Join::gather(const std::vector<size_t>& sources) {
-  struct Walk {
-    size_t seat;
-    drive::Cursor cursor;
-  };
-  std::vector<Walk> walks;
-  walks.reserve(sources.size() + 1);
-  for (const size_t seat : sources) {
-    walks.push_back({seat, core_.drive(seat).index().cursor(table_)});
+// Every other copy is damaged. Without one of these the drive would answer with an older version,
+// or that there is no such row. A move waits instead (move_check.h).
+bool Join::needs_damaged_row(const Seen& seen) const {
+  if (!seen.here) {
+    // Its placement is not known: only a drive that holds everything is sure to be meant.
+    return core_.view().current.places.size() == core_.replicas &&
+           seen.there.size() == core_.serving().size();
   }
-  const bool serves = std::ranges::find(sources, seat_) != sources.end();
-  if (!serves) walks.push_back({seat_, core_.drive(seat_).index().cursor(table_)});
-  for (Walk& walk : walks) {
-    walk.cursor.seek(from_);
-    TRY(walk.cursor.status());
-  }
-  const bool strays = core_.view().strays;
-  table_done_ = false;
-  std::vector<Seen> found;
-  uint64_t bytes = 0;
-  for (size_t keys = 0; keys < kJoinKeysMax; ++keys) {
-    std::optional<std::string> first;
-    for (const Walk& walk : walks) {
-      if (walk.cursor.valid() && (!first || walk.cursor.key() < *first)) {
-        first = std::string(walk.cursor.key());
-      }
-    }
-    if (!first) {
-      table_done_ = true;
-      break;
-    }
-    if (found.size() >= kJoinItemsMax || bytes >= kJoinBytesMax) break;
-    Seen seen{.key = *first, .number = keys_seen_, .here = {}, .there = {}};
-    bool same = false;
-    for (Walk& walk : walks) {
-      if (!walk.cursor.valid() || walk.cursor.key() != *first) continue;
-      std::string record(walk.cursor.value());
-      bytes_ += record.size();
-      same = same || (walk.seat != seat_ && seen.here == record);
-      if (walk.seat == seat_) {
-        same = std::ranges::any_of(seen.there, [&](const auto& t) { return t.second == record; });
-        seen.here = record;
-      }
-      if (walk.seat != seat_ || serves) seen.there.emplace_back(walk.seat, std::move(record));
-      walk.cursor.next();
-      TRY(walk.cursor.status());
-    }
-    from_ = *first + '\0';
-    ++keys_seen_;
-    // Records of one version are alike byte for byte; without strays each source is an owner.
-    if (same && !strays) continue;
-    bytes += seen.there.empty() ? 0 : seen.there.front().second.size();
-    found.push_back(std::move(seen));
-  }
-  return found;
-}
-
-Status Join::read_logs(const std::vector<size_t>& sources) {
-  if (!agreed_) return {};
-  TRY_ASSIGN(changes_, changed_keys(core_, seat_, sources, *agreed_));
-  agreed_.reset();
-  if (!changes_) return {};
-  log::info("drive.join_by_log", {{"path", core_.seat(seat_).path},
-                                  {"keys", changes_->rows.size() + changes_->blobs.size()}});
-  return {};
-}
-
-Result<std::vector<Join::Seen>> Join::gather_changed(const std::vector<size_t>& sources) {
-  const std::vector<std::string>& keys = table_ == Table::kBlobs ? changes_->blobs : changes_->rows;
-  const auto raw = [this](size_t seat,
-                          const std::string& key) -> Result<std::optional<std::string>> {
-    TRY_ASSIGN(drive::Index::Found found,
-               core_.drive(seat).index().get(table_, key, drive::Tier::kDisk));
-    bytes_ += found.value.size();
-    if (found.state != drive::Index::Found::State::kFound) return std::optional<std::string>();
-    return std::optional<std::string>(std::move(found.value));
-  };
-  std::vector<Seen> found;
-  uint64_t bytes = 0;
-  auto key = std::ranges::lower_bound(keys, from_);
-  for (; key != keys.end() && found.size() < kJoinItemsMax && bytes < kJoinBytesMax; ++key) {
-    Seen seen{.key = *key, .number = keys_seen_, .here = {}, .there = {}};
-    TRY_ASSIGN(seen.here, raw(seat_, *key));
-    for (const size_t source : sources) {
-      TRY_ASSIGN(std::optional<std::string> record, raw(source, *key));
-      if (!record) continue;
-      bytes += record->size();
-      seen.there.emplace_back(source, std::move(*record));
-    }
-    from_ = *key + '\0';
-    ++keys_seen_;
-    found.push_back(std::move(seen));
-  }
-  table_done_ = key == keys.end();
-  return found;
+  const auto here = drive::decode_row(core_.seed(), seen.key, *seen.here);
+  if (!here.ok() || !wants(here->placement)) return false;
+  return std::ranges::any_of(seen.there, [&](const auto& there) {
+    if (!core_.view().current.holds(there.first, here->placement)) return false;
+    const auto changed = last_mention(core_.drive(there.first), table_, seen.key, here->sequence);
+    return changed.ok() && *changed != 0;
+  });
 }
 
 Status Join::decide_row(const Seen& seen, std::vector<Item>& items) const {
   const View& view = core_.view();
   std::optional<drive::RowRecord> truth;
   const std::string* record = nullptr;
-  bool damaged = false;
+  const std::string* damaged = nullptr;
   for (const auto& [seat, raw] : seen.there) {
     const auto row = drive::decode_row(core_.seed(), seen.key, raw);
-    if (!row.ok()) damaged = true;  // met again, and healed, by a read
+    if (!row.ok()) damaged = &raw;  // met again, and healed, by a read
     if (!row.ok() || !view.current.holds(seat, row->placement)) continue;
     if (truth && truth->sequence >= row->sequence) continue;
     truth = *row;
@@ -174,7 +75,10 @@ Status Join::decide_row(const Seen& seen, std::vector<Item>& items) const {
     }
     return {};
   }
-  if (damaged || !seen.here) return {};
+  if (damaged != nullptr && !for_next_ && needs_damaged_row(seen)) {
+    items.push_back(Item{.key = seen.key, .record = *damaged, .small = {}, .blob = {}});
+  }
+  if (damaged != nullptr || !seen.here) return {};
   const auto here = drive::decode_row(core_.seed(), seen.key, *seen.here);
   if (!here.ok() || (wants(here->placement) && here->sequence <= begun_at_)) {
     items.push_back(Item{.key = seen.key, .record = {}, .small = {}, .blob = {}});
@@ -309,9 +213,14 @@ Result<Join::Stepped> Join::step_of_keys() {
   // Nothing that is seen from here on is freed before it has been copied.
   const std::unique_ptr<ReadPin> pin = core_.pins.pin();
   const std::string restart = from_;
+  const size_t failed_before = failed_.size();
   TRY(read_logs(from));
   Result<std::vector<Seen>> gathered = changes_ ? gather_changed(from) : gather(from);
-  if (!gathered.ok()) from_ = restart;  // the keys before the failure have not been copied
+  if (!gathered.ok()) {
+    from_ = restart;  // the keys before the failure have not been copied
+    TRY_ASSIGN(const std::vector<size_t> others, sources());
+    if (failed_.size() > failed_before && others != from) return Stepped{.bytes = bytes_};
+  }
   TRY_ASSIGN(const std::vector<Seen> found, std::move(gathered));
   std::vector<Item> items;
   size_t looked_at = 0;

@@ -5,7 +5,7 @@
 // drives that serve, in steps:
 //   - a row or blob that the drive lacks, or has from before S0 in another version, is copied,
 //     unless a change since S0 deleted it here (the drive remembers those in kGone);
-//   - one that it has from before S0 and that nobody else has is removed.
+//   - one that it has from before S0 and that nobody else has, by walk and by look-up, is removed.
 // Whatever a change since S0 wrote is left alone: the stream of changes ends with the truth. What
 // is compared and written is decided on the drive's own writing thread, between changes. A join
 // that is cut short begins again, and finds most of it done.
@@ -66,7 +66,12 @@ class Join {
     bool has_file = false;  // its file has been copied
   };
   // One key as it is on every drive that was asked.
-  struct Seen;
+  struct Seen {
+    std::string key;
+    uint64_t number = 0;  // of keys seen before it
+    std::optional<std::string> here;
+    std::vector<std::pair<size_t, std::string>> there;  // by seat, among the drives that serve
+  };
   struct Apply;
   // A blob's file on its way.
   struct Copying {
@@ -83,13 +88,19 @@ class Join {
   };
 
   Join(Core& core, size_t seat, bool for_next, uint64_t begun_at, std::optional<uint64_t> agreed);
+  // The drives that serve, without those that could not be read and can be done without.
   [[nodiscard]] Result<std::vector<size_t>> sources() const;
+  // Returns the outcome of a read of this drive's index, and remembers a failure.
+  [[nodiscard]] Status blame(size_t seat, Status read);
+  [[nodiscard]] Result<std::optional<std::string>> look_up(size_t seat, const std::string& key);
+  [[nodiscard]] Status look_up_there(const std::vector<size_t>& sources, Seen& seen);
   [[nodiscard]] bool wants(uint64_t placement) const;
   // The next keys that differ; leaves from_ behind the last one looked at.
   [[nodiscard]] Result<std::vector<Seen>> gather(const std::vector<size_t>& sources);
   [[nodiscard]] Result<std::vector<Seen>> gather_changed(const std::vector<size_t>& sources);
   // Once, before the first key.
   [[nodiscard]] Status read_logs(const std::vector<size_t>& sources);
+  [[nodiscard]] bool needs_damaged_row(const Seen& seen) const;
   [[nodiscard]] Status decide_row(const Seen& seen, std::vector<Item>& items) const;
   [[nodiscard]] Status decide_blob(const Seen& seen, std::vector<Item>& items);
   // kBusy when there are too many open files for it.
@@ -109,6 +120,7 @@ class Join {
   const uint64_t begun_at_;
   std::optional<uint64_t> agreed_;      // null when the logs have been read, or say nothing
   std::optional<ChangedKeys> changes_;  // only these keys are compared; null: all
+  std::vector<size_t> failed_;          // sources whose index could not be read, the latest first
   drive::Table table_ = drive::Table::kBlobs;
   std::string from_;  // the first key not looked at yet
   bool table_done_ = false;

@@ -198,7 +198,8 @@ Status Moves::check_room_without(const Place& leaving) const {
     const auto blob = drive::decode_blob(core_.seed(), *id, cursor.value());
     if (blob.ok()) stored += blob->size_bytes;
   }
-  TRY(cursor.status());
+  // What lies behind damage is not counted, if other drives can supply it.
+  if (!core_.view().current.knows_all(core_.serving().size() - 1)) TRY(cursor.status());
   uint64_t free = 0;
   std::vector<drive::Drive*> counted;  // one of each filesystem
   for (const Place& place : core_.view().current.places) {

@@ -6,11 +6,20 @@
 #include "common/base/log.h"
 #include "objstore/replica/members/identities.h"
 #include "objstore/replica/members/moves.h"
+#include "objstore/replica/table_check.h"
 
 namespace strata::replica {
 
 namespace {
 constexpr Duration kReturnedCloseWait = std::chrono::seconds(10);
+
+bool sound_drives_know_all(Core& core) {
+  size_t sound = 0;
+  return std::ranges::any_of(core.serving(), [&](size_t seat) {
+    return has_sound_tables(core.drive(seat)) && core.view().current.knows_all(++sound);
+  });
+}
+
 }  // namespace
 
 Result<Place> Moves::place_of_returned(const DriveFolderOption& folder,
@@ -76,7 +85,8 @@ Status Moves::bring_back(const DriveFolderOption& folder) {
   const bool only_copy = core_.replicas == 1 && now.current.place_of(place.seat) != nullptr;
   if (!can_be_filled && !only_copy) return cannot;
   // What its index held is not needed: it is filled from the others.
-  if (!only_copy && drive::is_index_damaged(*folder.files, folder.path)) {
+  if (!only_copy && drive::is_index_damaged(*folder.files, folder.path) &&
+      sound_drives_know_all(core_)) {
     TRY(drive::discard_index(*folder.files, folder.path));
   }
   const size_t number = core_.next_seat();
@@ -109,6 +119,7 @@ Status Moves::accept_loss(const std::string& which) {
   const View& before = core_.view();
   if (lost.member.is_lost()) return {};
   if (core_.seat(lost.seat).in_service()) {
+    if (resync_.accept_unreadable(lost.seat)) return {};
     return Error(Code::kConflict, fmt::format("{} is in service: `strata drive drain` or `replace` "
                                               "it, and nothing is lost",
                                               called(lost)));

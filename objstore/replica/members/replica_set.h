@@ -76,7 +76,8 @@ class ReplicaSet final : public Store {
   [[nodiscard]] Status return_drive(const DriveFolderOption& folder);
   // A drive that is away or out, and gone for good: nobody waits for it any more, what only it had
   // reads as absent, and it is refused when it turns up after all. Its slot is then to be drained
-  // or given another drive. kConflict for a drive that is in service.
+  // or given another drive. kConflict for a drive that is in service, unless a move waits for
+  // damage on it: that then goes on without what cannot be read.
   [[nodiscard]] Status accept_drive_loss(const std::string& which);
   // Fills drives and moves data. Outlived by the store; one thread at a time calls its step().
   [[nodiscard]] worker::Worker& resync();

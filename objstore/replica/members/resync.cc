@@ -67,7 +67,17 @@ void Resync::forget_sweep() {
   sweep_.reset();
 }
 
+std::string Resync::hindrance() const {
+  const std::lock_guard lock(mutex_);
+  return hindrance_;
+}
+
+bool Resync::accept_unreadable(size_t seat) {
+  return check_ && check_->accept_loss(seat);
+}
+
 void Resync::forget_move() {
+  check_.reset();
   std::vector<size_t> seats;
   {
     const std::lock_guard lock(mutex_);
@@ -92,6 +102,8 @@ Result<worker::Step> Resync::step() {
   const std::lock_guard members(members_mutex_);
   Result<worker::Step> done = next_piece();
   const std::lock_guard lock(mutex_);
+  const bool held = !done.ok() && done.error().code == Code::kCorrupt;
+  hindrance_ = held ? done.error().message : std::string();
   if (!done.ok()) {
     progress_.note = done.error().message;
   } else if (done->more) {
@@ -219,8 +231,26 @@ Result<worker::Step> Resync::join_next(bool& idle) {
     all = all && complete;
     if (!complete) break;
   }
-  if (all) TRY(switch_members());
+  if (!all) {
+    check_.reset();
+    return step;
+  }
+  TRY_ASSIGN(const bool agreed, check_move(step.bytes));
+  if (agreed) TRY(switch_members());
   return step;
+}
+
+Result<bool> Resync::check_move(uint64_t& bytes) {
+  if (!check_) {
+    std::map<size_t, uint64_t> begun_at;
+    for (const size_t seat : gaining()) begun_at[seat] = joins_.at(seat).join->begun_at();
+    check_ = std::make_unique<MoveCheck>(core_, std::move(begun_at));
+  }
+  TRY_ASSIGN(const MoveCheck::Verdict verdict, check_->step(bytes));
+  if (verdict != MoveCheck::Verdict::kCopyAgain) return verdict == MoveCheck::Verdict::kComplete;
+  forget_move();
+  return Error(Code::kCorrupt,
+               "a drive lacks something that was to be copied to it; the move compares all again");
 }
 
 Status Resync::switch_members() {
@@ -257,6 +287,7 @@ Status Resync::switch_members() {
     if (core_.drive_left && !path.empty() && !stays) core_.drive_left(path);
     close_later(seat);
   }
+  check_.reset();
   const std::lock_guard lock(mutex_);
   joins_.clear();
   return {};

@@ -3,9 +3,9 @@
 // A drive that came back or is new to its place joins (join.h) and is then *promoted*: from a
 // milestone on every success waits for it, and once it has reached that point it serves. When
 // members change, the drives that gain something by it join for what they will hold; when all have,
-// the view *switches* to the new members as a whole, the identities first. What drives hold beyond
-// their own is swept afterwards. Everything that a restart must know is in the identities and in
-// the drives' marks.
+// and a check agrees (move_check.h), the view *switches* to the new members as a whole, the
+// identities first. What drives hold beyond their own is swept afterwards. Everything that a
+// restart must know is in the identities and in the drives' marks.
 #pragma once
 
 #include <map>
@@ -16,6 +16,7 @@
 #include "common/worker/worker.h"
 #include "objstore/replica/core.h"
 #include "objstore/replica/members/join.h"
+#include "objstore/replica/members/move_check.h"
 #include "objstore/replica/members/stray_sweep.h"
 
 namespace strata::replica {
@@ -39,6 +40,8 @@ class Resync final : public worker::Worker {
   [[nodiscard]] std::optional<uint32_t> percent(size_t seat) const;
   // Of the move under way as a whole.
   [[nodiscard]] uint32_t move_percent() const;
+  // The damage that the move under way waits for, and what to do; empty: none. From any thread.
+  [[nodiscard]] std::string hindrance() const;
 
   // Held while the members change: by a step, and by whoever changes them.
   [[nodiscard]] std::mutex& members_mutex() noexcept { return members_mutex_; }
@@ -48,6 +51,8 @@ class Resync final : public worker::Worker {
   void forget_move();
   // With the mutex held: a drive came back to this seat that agrees with the others up to a change.
   void came_back(size_t seat, uint64_t agreed) { agreed_[seat] = agreed; }
+  // With the mutex held: MoveCheck::accept_loss.
+  [[nodiscard]] bool accept_unreadable(size_t seat);
   // With the mutex held: the drive is closed once nobody reads from it any more.
   void close_later(size_t seat);
 
@@ -63,6 +68,8 @@ class Resync final : public worker::Worker {
   [[nodiscard]] Status promote(size_t seat);
   [[nodiscard]] Status complete(size_t seat, bool was_filling);
   [[nodiscard]] std::vector<size_t> gaining() const;
+  // One step of the check; true when it agrees that the joins are complete.
+  [[nodiscard]] Result<bool> check_move(uint64_t& bytes);
   [[nodiscard]] Status switch_members();
   void close_left();
 
@@ -75,6 +82,7 @@ class Resync final : public worker::Worker {
   std::vector<Left> left_;             // guarded by members_mutex_
   std::map<size_t, uint64_t> agreed_;  // guarded by members_mutex_: by seat, see came_back
   std::unique_ptr<StraySweep> sweep_;  // guarded by members_mutex_
+  std::unique_ptr<MoveCheck> check_;   // guarded by members_mutex_
   uint64_t switched_at_ = 0;           // guarded by members_mutex_: mark of the last switch
   uint64_t settled_layout_ = 0;        // guarded by members_mutex_: see settle_members
 
@@ -86,6 +94,7 @@ class Resync final : public worker::Worker {
   };
   std::map<size_t, Joining> joins_;  // guarded by mutex_ and members_mutex_: changed with both held
   worker::Progress progress_;        // guarded by mutex_
+  std::string hindrance_;            // guarded by mutex_
 };
 
 }  // namespace strata::replica

@@ -63,6 +63,8 @@ StoreStatus status_of(const Core& core, const Resync& resync) {
   status.corrupt_healed = core.corrupt_healed;
   status.hedged_reads = core.suspects.hedged_reads;
   const uint32_t moved = view.next ? resync.move_percent() : 0;
+  std::string hindrance = resync.hindrance();
+  if (!hindrance.empty()) hindrance.insert(0, "; ");
   for (const Place& place : view.current.places) {
     DriveStatus drive = status_of_place(core, place);
     if (place.role != Role::kServing) {
@@ -76,6 +78,7 @@ StoreStatus status_of(const Core& core, const Resync& resync) {
       const std::string what =
           fmt::format("{} {} %", replaced ? "being replaced" : "draining", moved);
       drive.state = drive.in_service ? what : what + "; " + drive.state;
+      drive.state += hindrance;
     }
     status.drives.push_back(std::move(drive));
   }
@@ -84,6 +87,7 @@ StoreStatus status_of(const Core& core, const Resync& resync) {
       if (view.current.place_of(place.seat) != nullptr) continue;
       DriveStatus drive = status_of_place(core, place);
       describe_joining(moved, drive);
+      if (view.next->places.size() > view.current.places.size()) drive.state += hindrance;
       status.drives.push_back(std::move(drive));
     }
   }

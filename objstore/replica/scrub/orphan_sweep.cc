@@ -102,7 +102,8 @@ Result<bool> OrphanSweep::is_orphan(const drive::Drive& drive,
   if (age < age_) return false;
   if (!entry.id) return true;
   if (core_.live_writers.contains(*entry.id)) return false;
-  return !may_own(drive, *entry.id);
+  return !may_own(drive, *entry.id) &&
+         is_owned_nowhere(core_, member_, std::string(entry.id->key()));
 }
 
 worker::Progress OrphanSweep::progress() const {

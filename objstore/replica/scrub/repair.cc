@@ -53,6 +53,19 @@ bool was_not_read(std::string_view raw) {
   return raw.starts_with(code_name(Code::kBusy));
 }
 
+bool is_owned_nowhere(const Core& core, size_t member, const std::string& key) {
+  drive::Cursor cursor =
+      core.drive(member).index().cursor(Table::kBlobs, drive::Index::Keep::kNoCache, key + '\0');
+  cursor.seek(key);
+  if (cursor.valid() || !cursor.status().ok()) return false;
+  const std::optional<drive::Id128> id = drive::Id128::from_key(key);
+  if (!id) return true;
+  return std::ranges::none_of(core.serving(), [&](size_t other) {
+    const auto record = core.drive(other).blob_record(*id);
+    return !record.ok() || (*record && core.view().current.holds(member, (*record)->placement));
+  });
+}
+
 Result<uint64_t> last_mention(const drive::Drive& drive, Table table, std::string_view key,
                               uint64_t after) {
   uint64_t last = 0;

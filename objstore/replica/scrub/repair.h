@@ -24,6 +24,11 @@ inline constexpr size_t kRepairLogEntriesMax = 50'000;
 // Whether that text says that too many files were open, and so nothing of the record.
 [[nodiscard]] bool was_not_read(std::string_view raw);
 
+// The second witness before the bytes of a blob go that look-ups found no record of: a walk over
+// the drive's records finds none either, and no other drive has one that is meant for this drive
+// too. What cannot be read may be such a record.
+[[nodiscard]] bool is_owned_nowhere(const Core& core, size_t member, const std::string& key);
+
 struct RecordRepair {
   size_t member = 0;
   drive::Table table = drive::Table::kRows;

@@ -113,7 +113,7 @@ void BlobVerifier::remove_orphan(size_t member, const std::string& key) {
            raw_record(drive, Table::kBlobs, key).empty() &&
            raw_record(drive, Table::kDropped, key).empty();
   };
-  if (!unnamed()) return;
+  if (!unnamed() || !is_owned_nowhere(core_, member, key)) return;
   // On the writing thread nothing comes in between: data and record are written together.
   (void)drive.committer().run([&drive, counts = counts_, key, unnamed](drive::Index& index) {
     if (!drive.in_service() || !unnamed()) return;

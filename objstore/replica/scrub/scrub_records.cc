@@ -53,7 +53,8 @@ Status copy_data_from(Core& core, const drive::BlobName& name, size_t source, si
   return {};
 }
 
-// From whichever drive has a good copy.
+}  // namespace
+
 Status copy_data(Core& core, const drive::BlobName& name, uint64_t placement, size_t target,
                  uint64_t judged_at) {
   Status last = Error(Code::kCorrupt, "no drive has a good copy of the data");
@@ -64,8 +65,6 @@ Status copy_data(Core& core, const drive::BlobName& name, uint64_t placement, si
   }
   return last;
 }
-
-}  // namespace
 
 void repair_and_count(Core& core, ScrubCounts& counts, RecordRepair repair, std::string_view kind) {
   const size_t member = repair.member;
@@ -278,7 +277,9 @@ void RecordJudge::copy_blob(const std::string& key, size_t target, const Judged&
   auto work = [&core = core_, counts = counts_, name, target, placement = record->placement,
                judged_at, raw = truth.raw.substr(1),
                pin = std::shared_ptr<ReadPin>(core_.pins.pin())] {
-    const Status copied = copy_data(core, name, placement, target, judged_at);
+    // Only the record may be missing, and these bytes be the last good ones.
+    const bool has_data = name.in_index && core.drive(target).small_record(name).ok();
+    const Status copied = has_data ? Status() : copy_data(core, name, placement, target, judged_at);
     if (copied.ok()) {
       repair_and_count(core, *counts,
                        RecordRepair{.member = target,

@@ -19,6 +19,11 @@
 
 namespace strata::replica {
 
+// Gives the target the blob's bytes anew, from whichever other drive has a good copy; may take
+// long. judged_at: as in RecordRepair.
+[[nodiscard]] Status copy_data(Core& core, const drive::BlobName& name, uint64_t placement,
+                               size_t target, uint64_t judged_at);
+
 class RecordJudge {
  public:
   RecordJudge(Core& core, std::shared_ptr<ScrubCounts> counts)

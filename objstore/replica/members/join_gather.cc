@@ -1,0 +1,139 @@
+// Which drives a join reads from, and the keys in which the joining drive differs from them.
+#include <algorithm>
+
+#include "common/base/log.h"
+#include "objstore/replica/healer.h"
+#include "objstore/replica/members/join.h"
+
+namespace strata::replica {
+
+using drive::Table;
+
+Result<std::vector<size_t>> Join::sources() const {
+  const Plan& plan = core_.view().current;
+  std::vector<size_t> seats = core_.serving();
+  if (!plan.knows_all(seats.size())) {
+    return core_.too_few_drives_for_all(
+        "too few drives are in service to know everything that was stored");
+  }
+  // The one that failed last first: the damage of the others may lie elsewhere.
+  for (const size_t failed : failed_) {
+    if (plan.knows_all(seats.size() - 1)) std::erase(seats, failed);
+  }
+  return seats;
+}
+
+Status Join::blame(size_t seat, Status read) {
+  if (read.ok() || read.error().code == Code::kBusy) return read;
+  report_bad(core_, {BadCopy{seat, read.error()}}, "table", drive::table_name(table_));
+  if (seat == seat_) return read;
+  std::erase(failed_, seat);
+  failed_.insert(failed_.begin(), seat);
+  return read.error().with_context("drive " + core_.seat(seat).path);
+}
+
+Result<std::optional<std::string>> Join::look_up(size_t seat, const std::string& key) {
+  auto found = core_.drive(seat).index().get(table_, key, drive::Tier::kDisk);
+  if (!found.ok()) return blame(seat, found.error()).error();
+  bytes_ += found->value.size();
+  if (found->state != drive::Index::Found::State::kFound) return std::optional<std::string>();
+  return std::optional<std::string>(std::move(found->value));
+}
+
+Status Join::look_up_there(const std::vector<size_t>& sources, Seen& seen) {
+  seen.there.clear();
+  for (const size_t source : sources) {
+    TRY_ASSIGN(std::optional<std::string> record, look_up(source, seen.key));
+    if (record) seen.there.emplace_back(source, std::move(*record));
+  }
+  return {};
+}
+
+Result<std::vector<Join::Seen>> Join::gather(const std::vector<size_t>& sources) {
+  struct Walk {
+    size_t seat;
+    drive::Cursor cursor;
+  };
+  std::vector<Walk> walks;
+  walks.reserve(sources.size() + 1);
+  for (const size_t seat : sources) {
+    walks.push_back({seat, core_.drive(seat).index().cursor(table_)});
+  }
+  const bool serves = std::ranges::find(sources, seat_) != sources.end();
+  if (!serves) walks.push_back({seat_, core_.drive(seat_).index().cursor(table_)});
+  for (Walk& walk : walks) {
+    walk.cursor.seek(from_);
+    TRY(blame(walk.seat, walk.cursor.status()));
+  }
+  const bool strays = core_.view().strays;
+  table_done_ = false;
+  std::vector<Seen> found;
+  uint64_t bytes = 0;
+  for (size_t keys = 0; keys < kJoinKeysMax; ++keys) {
+    std::optional<std::string> first;
+    for (const Walk& walk : walks) {
+      if (walk.cursor.valid() && (!first || walk.cursor.key() < *first)) {
+        first = std::string(walk.cursor.key());
+      }
+    }
+    if (!first) {
+      table_done_ = true;
+      break;
+    }
+    if (found.size() >= kJoinItemsMax || bytes >= kJoinBytesMax) break;
+    Seen seen{.key = *first, .number = keys_seen_, .here = {}, .there = {}};
+    bool same = false;
+    for (Walk& walk : walks) {
+      if (!walk.cursor.valid() || walk.cursor.key() != *first) continue;
+      std::string record(walk.cursor.value());
+      bytes_ += record.size();
+      same = same || (walk.seat != seat_ && seen.here == record);
+      if (walk.seat == seat_) {
+        same = std::ranges::any_of(seen.there, [&](const auto& t) { return t.second == record; });
+        seen.here = record;
+      }
+      if (walk.seat != seat_ || serves) seen.there.emplace_back(walk.seat, std::move(record));
+      walk.cursor.next();
+      TRY(blame(walk.seat, walk.cursor.status()));
+    }
+    from_ = *first + '\0';
+    ++keys_seen_;
+    // Records of one version are alike byte for byte; without strays each source is an owner.
+    if (same && !strays) continue;
+    // It would be removed here: not on the word of the walks alone.
+    if (seen.here && seen.there.size() == (serves ? 1 : 0)) TRY(look_up_there(sources, seen));
+    bytes += seen.there.empty() ? 0 : seen.there.front().second.size();
+    found.push_back(std::move(seen));
+  }
+  return found;
+}
+
+Status Join::read_logs(const std::vector<size_t>& sources) {
+  if (!agreed_) return {};
+  TRY_ASSIGN(changes_, changed_keys(core_, seat_, sources, *agreed_));
+  agreed_.reset();
+  if (!changes_) return {};
+  log::info("drive.join_by_log", {{"path", core_.seat(seat_).path},
+                                  {"keys", changes_->rows.size() + changes_->blobs.size()}});
+  return {};
+}
+
+Result<std::vector<Join::Seen>> Join::gather_changed(const std::vector<size_t>& sources) {
+  const std::vector<std::string>& keys = table_ == Table::kBlobs ? changes_->blobs : changes_->rows;
+  std::vector<Seen> found;
+  uint64_t bytes = 0;
+  auto key = std::ranges::lower_bound(keys, from_);
+  for (; key != keys.end() && found.size() < kJoinItemsMax && bytes < kJoinBytesMax; ++key) {
+    Seen seen{.key = *key, .number = keys_seen_, .here = {}, .there = {}};
+    TRY_ASSIGN(seen.here, look_up(seat_, *key));
+    TRY(look_up_there(sources, seen));
+    for (const auto& [source, record] : seen.there) bytes += record.size();
+    from_ = *key + '\0';
+    ++keys_seen_;
+    found.push_back(std::move(seen));
+  }
+  table_done_ = key == keys.end();
+  return found;
+}
+
+}  // namespace strata::replica

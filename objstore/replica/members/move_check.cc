@@ -1,0 +1,273 @@
+#include "objstore/replica/members/move_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/log.h"
+#include "common/codec/text.h"
+#include "objstore/replica/healer.h"
+#include "objstore/replica/scrub/scrub_records.h"
+#include "objstore/replica/scrub/union_walk.h"
+
+namespace strata::replica {
+
+using drive::Table;
+
+namespace {
+// Bounds of one step, and of one walk within it.
+constexpr uint64_t kCheckedBytesMax = 4 * kMiB;
+constexpr size_t kCheckedPiecesMax = 4096;
+constexpr size_t kWalkedKeysMax = 512;
+}  // namespace
+
+// What one drive has under a key.
+struct MoveCheck::Copy {
+  std::string record{};  // empty: nothing
+  uint64_t sequence = 0;
+  uint64_t placement = 0;
+  std::optional<drive::BlobName> blob{};
+};
+
+MoveCheck::MoveCheck(Core& core, std::map<size_t, uint64_t> gaining)
+    : core_(core), gaining_(std::move(gaining)) {
+  begin();
+}
+
+void MoveCheck::begin() {
+  witnesses_ = core_.serving();
+  unchecked_ = witnesses_;
+  tables_.reset();
+  table_damage_.clear();
+  walked_ = Table::kBlobs;
+  from_.clear();
+  keys_.clear();
+  bodies_.clear();
+  file_.reset();
+  unreadable_.clear();
+}
+
+bool MoveCheck::accept_loss(size_t seat) {
+  if (!blamed_.contains(seat)) return false;
+  loss_accepted_ = true;
+  return true;
+}
+
+Error MoveCheck::held_by(const std::string& what) const {
+  const std::string& path = core_.seat(*blamed_.begin()).path;
+  return Error(
+      Code::kCorrupt,
+      fmt::format("the move waits, because drive {0} has {1}. To go on without what cannot "
+                  "be read, `strata drive accept-loss {0}`",
+                  path, what));
+}
+
+Result<MoveCheck::Verdict> MoveCheck::step(uint64_t& bytes) {
+  const std::unique_ptr<ReadPin> pin = core_.pins.pin();
+  const uint64_t end = bytes + kCheckedBytesMax;
+  for (size_t pieces = 0; pieces < kCheckedPiecesMax && bytes < end; ++pieces) {
+    if (verdict_ != Verdict::kNoneYet) break;
+    TRY(check_witnesses());
+    TRY(next_piece(bytes));
+  }
+  return verdict_;
+}
+
+Status MoveCheck::check_witnesses() {
+  std::erase_if(witnesses_, [this](size_t seat) { return !core_.seat(seat).in_service(); });
+  if (core_.view().current.knows_all(witnesses_.size())) return {};
+  Error why = table_damage_.empty()
+                  ? core_.too_few_drives_for_all("too few drives are in service to check the move")
+                  : held_by("a damaged index (" + table_damage_ + ")");
+  begin();
+  return why;
+}
+
+Status MoveCheck::next_piece(uint64_t& bytes) {
+  if (!unchecked_.empty()) return check_tables(bytes);
+  if (!bodies_.empty()) return check_body(bytes);
+  if (!keys_.empty()) {
+    TRY(compare(keys_.front(), bytes));
+    keys_.pop_front();
+  } else if (walked_ && unreadable_.size() < kUnreadableMax) {
+    walk(bytes);
+  } else if (unreadable_.empty()) {
+    verdict_ = Verdict::kComplete;
+  } else {
+    keys_.assign(unreadable_.begin(), unreadable_.end());
+    unreadable_.clear();
+    return held_by(
+        fmt::format("damaged records or bodies of which there is no good copy ({}{}); `strata "
+                    "verify` finds their objects, which may be deleted or overwritten",
+                    walked_ ? "at least " : "", keys_.size()));
+  }
+  return {};
+}
+
+void MoveCheck::distrust(size_t seat, const Error& error) {
+  report_bad(core_, {BadCopy{seat, error}}, "table", "of a move");
+  std::erase(witnesses_, seat);
+  if (core_.view().current.knows_all(witnesses_.size())) return;
+  blamed_.insert(seat);
+  table_damage_ = error.message;
+}
+
+Status MoveCheck::check_tables(uint64_t& bytes) {
+  const size_t seat = unchecked_.back();
+  if (!tables_) tables_.emplace(core_.drive(seat));
+  const Result<bool> ended = tables_->step(bytes);
+  if (ended.ok() && !*ended) return {};
+  if (!ended.ok() && ended.error().code == Code::kBusy) return ended.error();
+  tables_.reset();
+  unchecked_.pop_back();
+  if (!ended.ok() && !loss_accepted_) distrust(seat, ended.error());
+  return {};
+}
+
+// A drive whose walk stops is no witness, though the walk may go on behind the damage.
+void MoveCheck::walk(uint64_t& bytes) {
+  UnionWalk all(core_, witnesses_, *walked_, from_);
+  std::optional<std::string> key = all.next_key();
+  while (key && all.stopped().empty() && keys_.size() < kWalkedKeysMax &&
+         all.bytes() < kCheckedBytesMax) {
+    (void)all.take(*key);
+    from_ = *key + '\0';
+    keys_.push_back({*walked_, std::move(*key)});
+    key = all.next_key();
+  }
+  bytes += all.bytes();
+  const std::vector<HeldCopy> stops = all.stopped();
+  for (const HeldCopy& stop : stops) distrust(stop.member, *stop.error);
+  if (key || !stops.empty()) return;
+  from_.clear();
+  walked_ = walked_ == Table::kBlobs ? std::optional(Table::kRows) : std::nullopt;
+}
+
+Result<MoveCheck::Copy> MoveCheck::copy_on(size_t seat, const Key& key) const {
+  TRY_ASSIGN(drive::Index::Found found,
+             core_.drive(seat).index().get(key.table, key.name, drive::Tier::kDisk));
+  if (found.state != drive::Index::Found::State::kFound) return Copy{};
+  if (key.table == Table::kRows) {
+    TRY_ASSIGN(const drive::RowRecord row, drive::decode_row(core_.seed(), key.name, found.value));
+    return Copy{std::move(found.value), row.sequence, row.placement};
+  }
+  const std::optional<drive::Id128> id = drive::Id128::from_key(key.name);
+  if (!id) return Error(Code::kCorrupt, "the key of a blob's record is not its id");
+  TRY_ASSIGN(const drive::BlobRecord blob, drive::decode_blob(core_.seed(), *id, found.value));
+  return Copy{std::move(found.value), blob.sequence, blob.placement,
+              drive::BlobName{.id = *id, .size_bytes = blob.size_bytes, .in_index = blob.in_index}};
+}
+
+Status MoveCheck::compare(const Key& key, uint64_t& bytes) {
+  const View& view = core_.view();
+  Copy truth;
+  std::vector<size_t> bad;
+  Status damage;
+  for (const size_t seat : witnesses_) {
+    Result<Copy> copy = copy_on(seat, key);
+    if (!copy.ok() && copy.error().code == Code::kBusy) return copy.error();
+    if (!copy.ok()) {
+      bad.push_back(seat);
+      damage = copy.error();
+    } else if (copy->sequence > truth.sequence && view.current.holds(seat, copy->placement)) {
+      truth = std::move(*copy);
+    }
+  }
+  bytes += truth.record.size();
+  if (truth.record.empty()) {
+    // Deleted, if those that can be read know everything.
+    if (!bad.empty() && !view.current.knows_all(witnesses_.size() - bad.size())) {
+      note_unreadable(key, bad, damage.error());
+    }
+    return {};
+  }
+  for (const auto& [seat, begun_at] : gaining_) {
+    // A later change goes to the drive itself, and the switch waits for it.
+    if (truth.sequence > begun_at || view.current.holds(seat, truth.placement)) continue;
+    if (view.next->holds(seat, truth.placement)) TRY(look_for(key, truth, seat));
+  }
+  return {};
+}
+
+Status MoveCheck::look_for(const Key& key, const Copy& truth, size_t seat) {
+  const Result<Copy> copy = copy_on(seat, key);
+  if (!copy.ok() && copy.error().code != Code::kCorrupt) return copy.error();
+  if (copy.ok() && copy->sequence >= truth.sequence) {
+    if (truth.blob) bodies_.push_back({key, seat, *truth.blob, truth.placement});
+    return {};
+  }
+  const std::string gone =
+      truth.blob ? drive::gone_blob(truth.blob->id) : drive::gone_row(key.name);
+  TRY_ASSIGN(const drive::Index::Found deleted,
+             core_.drive(seat).index().get(Table::kGone, gone, drive::Tier::kDisk));
+  if (deleted.state != drive::Index::Found::State::kFound) verdict_ = Verdict::kCopyAgain;
+  return {};
+}
+
+// True when all of it has been read.
+Result<bool> MoveCheck::read_body(const Body& body, uint64_t& bytes) {
+  const drive::Drive& drive = core_.drive(body.seat);
+  if (body.blob.in_index) {
+    bytes += body.blob.size_bytes;
+    TRY(drive.small_record(body.blob));
+    return true;
+  }
+  if (!file_) {
+    TRY_ASSIGN(drive::BlobFileCheck opened, drive.check_blob(body.blob));
+    file_.emplace(std::move(opened));
+  }
+  const uint64_t before = file_->bytes_read();
+  Result<bool> ended = file_->step({});
+  bytes += file_->bytes_read() - before;
+  return ended;
+}
+
+Status MoveCheck::check_body(uint64_t& bytes) {
+  Body& body = bodies_.front();
+  const Result<bool> ended = read_body(body, bytes);
+  if (ended.ok() && !*ended) return {};
+  file_.reset();
+  if (!ended.ok()) {
+    drive::Drive& drive = core_.drive(body.seat);
+    TRY(drive.health());
+    if (ended.error().code == Code::kBusy) return ended.error();
+    TRY_ASSIGN(const auto owned, drive.blob_record(body.blob.id));
+    if (owned && std::exchange(body.copied_again, false)) {
+      return ended.error().with_context("drive " + drive.path() +
+                                        " does not keep what it is given");
+    }
+    if (owned) {
+      const Status copied = copy_data(core_, body.blob, body.placement, body.seat, 0);
+      body.copied_again = copied.ok();
+      if (copied.ok()) return {};
+      TRY(drive.health());
+      const Code code = copied.error().code;
+      if (code == Code::kNoSpace || code == Code::kBusy || code == Code::kTimeout) return copied;
+      std::vector<size_t> holders = core_.in_service(body.placement);
+      if (holders.empty()) return core_.too_few_drives(body.placement);
+      note_unreadable(body.key, holders, copied.error());
+    }
+  }
+  bodies_.pop_front();
+  return {};
+}
+
+void MoveCheck::note_unreadable(Key key, const std::vector<size_t>& seats, const Error& error) {
+  const bool is_row = key.table == Table::kRows;
+  const std::string_view kind = is_row ? "row" : "blob";
+  const std::string shown = is_row ? key.name : codec::to_hex(key.name);
+  if (loss_accepted_) {
+    log::error("drive.left_behind", {{"drive", core_.seat(seats.front()).path}, {kind, shown}});
+    return;
+  }
+  if (!std::exchange(key.reported, true)) {
+    report_bad(core_, {BadCopy{seats.front(), error}}, kind, shown);
+  }
+  // What held the move before may have been mended.
+  if (unreadable_.empty()) blamed_.clear();
+  blamed_.insert(seats.begin(), seats.end());
+  unreadable_.push_back(std::move(key));
+}
+
+}  // namespace strata::replica

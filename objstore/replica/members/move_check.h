@@ -1,0 +1,87 @@
+// MoveCheck: the second witness of a move. When the joins say that they have copied everything, and
+// before any drive leaves or is swept, it proves so in another way:
+//   - the table files of the drives that serve have their checksums, so no walk ended early. With
+//     other copies it is enough that the drives with sound tables know everything;
+//   - every key of these drives is looked up on each drive that gains it;
+//   - every body that was copied is read back, and is copied again if it is bad.
+// What no drive has a good copy of holds the move: until it can be read, is deleted, or an operator
+// accepts its loss.
+//
+// Thread rule: one thread at a time, one that may block.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "objstore/replica/core.h"
+#include "objstore/replica/table_check.h"
+
+namespace strata::replica {
+
+// With so many things that cannot be read, the check waits for them before it looks for more.
+inline constexpr size_t kUnreadableMax = 1000;
+
+class MoveCheck {
+ public:
+  // gaining: Join::begun_at by seat. These drives still remember what is deleted.
+  MoveCheck(Core& core, std::map<size_t, uint64_t> gaining);
+
+  enum class Verdict : uint8_t { kNoneYet, kComplete, kCopyAgain };
+  // A bounded piece; what it reads is added to `bytes`. kCorrupt while the move is held; the next
+  // steps look again at what holds it.
+  [[nodiscard]] Result<Verdict> step(uint64_t& bytes);
+  // The move goes on without what cannot be read. False unless this drive is one that holds it.
+  [[nodiscard]] bool accept_loss(size_t seat);
+
+ private:
+  struct Key {
+    drive::Table table;
+    std::string name;
+    bool reported = false;
+  };
+  // A body on a drive that gains it.
+  struct Body {
+    Key key;
+    size_t seat;
+    drive::BlobName blob;
+    uint64_t placement;
+    bool copied_again = false;
+  };
+  struct Copy;
+
+  void begin();
+  [[nodiscard]] Status check_witnesses();
+  [[nodiscard]] Status next_piece(uint64_t& bytes);
+  [[nodiscard]] Status check_tables(uint64_t& bytes);
+  void distrust(size_t seat, const Error& error);
+  void walk(uint64_t& bytes);
+  [[nodiscard]] Result<Copy> copy_on(size_t seat, const Key& key) const;
+  [[nodiscard]] Status compare(const Key& key, uint64_t& bytes);
+  [[nodiscard]] Status look_for(const Key& key, const Copy& truth, size_t seat);
+  [[nodiscard]] Result<bool> read_body(const Body& body, uint64_t& bytes);
+  [[nodiscard]] Status check_body(uint64_t& bytes);
+  void note_unreadable(Key key, const std::vector<size_t>& seats, const Error& error);
+  [[nodiscard]] Error held_by(const std::string& what) const;
+
+  Core& core_;
+  const std::map<size_t, uint64_t> gaining_;
+  Verdict verdict_ = Verdict::kNoneYet;
+  std::vector<size_t> witnesses_;  // the drives that serve, but for those with damaged tables
+  std::vector<size_t> unchecked_;  // of these: their tables are still to be read, the last first
+  std::optional<TableCheck> tables_;
+  std::optional<drive::Table> walked_;  // absent: the walks have ended
+  std::string from_;
+  std::deque<Key> keys_;
+  std::deque<Body> bodies_;
+  std::optional<drive::BlobFileCheck> file_;  // of the first of bodies_
+  std::vector<Key> unreadable_;
+  std::set<size_t> blamed_;  // drives with damage that holds the move
+  std::string table_damage_;
+  bool loss_accepted_ = false;
+};
+
+}  // namespace strata::replica
