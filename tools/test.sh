@@ -116,6 +116,13 @@ ensure_venv() {
     /usr/bin/python3 -m venv --clear "$venv"
     "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --requirement $pins
   fi
+  pins=tests/clients/requirements-aiobotocore.txt
+  if ! cmp -s $pins build/aiobotocore/pins.txt; then
+    echo "Installing the clients of $pins into build/aiobotocore"
+    rm -rf build/aiobotocore
+    "$venv/bin/pip" install --quiet --disable-pip-version-check --no-deps --target build/aiobotocore --requirement $pins
+    cp $pins build/aiobotocore/pins.txt
+  fi
   export STRATA_CLIENT_PYTHON=$venv/bin/python3 PATH=$venv/bin:$PATH
 }
 

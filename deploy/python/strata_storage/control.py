@@ -28,6 +28,10 @@ class StrataError(RuntimeError):
         self.code = code
 
 
+class RealCloudError(RuntimeError):
+    """A client was about to send a request to a real cloud while it should use Strata. Nothing was sent."""
+
+
 class Control:
     """Each call has a connection of its own, so threads may share this."""
 

@@ -2,10 +2,10 @@
 
 import contextlib
 import os
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Any, Optional, Union
 
-from strata_storage import clients
+from strata_storage import aws_redirect, clients, refusals
 from strata_storage.clock import Clock
 from strata_storage.control import Control
 from strata_storage.cost import Meter
@@ -65,9 +65,16 @@ class Emulator(Server):
         """A copy of os.environ, or of base, in which the clouds' clients find this server: for subprocess's env."""
         return clients.environment_for(self, os.environ if base is None else base)
 
-    def exported(self) -> contextlib.AbstractContextManager[None]:
-        """For a `with` block, environment() is the environment of this process."""
-        return clients.exported(self.environment())
+    @contextlib.contextmanager
+    def exported(self) -> Iterator[None]:
+        """For a `with` block, environment() is the environment of this process, and all its botocore clients without
+        an endpoint_url use this server. Google's and Azure's clients raise RealCloudError before they reach a cloud."""
+        with aws_redirect.redirected(self, self._user_keys), refusals.google_refused(), refusals.azure_refused():
+            with clients.exported(self.environment()):
+                yield
+
+    def _user_keys(self) -> set[str]:
+        return {key for user in self._control.call("GET", "users/-")["users"] for key in user["access_keys"]}
 
     def fault(self, effect: str = "error", **settings: Any) -> Fault:
         """Adds a rule, as in fault("error", error="SlowDown", operation="PutObject", times=2).

@@ -1,6 +1,6 @@
 """pytest finds these by itself once the package is installed.
 
-strata            an Emulator in its state after --init; during this test the environment leads clients to it
+strata            an Emulator in its state after --init; during this test the process's clients are led to it
 strata_arguments  more of `strata serve` for it: define a fixture of this name
 strata_s3         the server of the session, which is empty when the session begins: endpoint, access_key,
                   secret_key, region
@@ -21,6 +21,7 @@ import pytest
 from strata_storage.clients import connection_string
 from strata_storage.crash import CrashResult, crash_test
 from strata_storage.emulator import Emulator
+from strata_storage.refusals import google_refused
 from strata_storage.server import Server
 
 EMULATORS_MAX = 4
@@ -104,10 +105,11 @@ def _strata_clouds() -> Iterator[Server]:
 
 
 @pytest.fixture
-def strata_gcs(_strata_clouds: Server, monkeypatch: pytest.MonkeyPatch) -> str:
+def strata_gcs(_strata_clouds: Server, monkeypatch: pytest.MonkeyPatch) -> Iterator[str]:
     address = "http://" + _strata_clouds.listeners["gcs"]
-    monkeypatch.setenv("STORAGE_EMULATOR_HOST", address)
-    return address
+    with google_refused():
+        monkeypatch.setenv("STORAGE_EMULATOR_HOST", address)
+        yield address
 
 
 @pytest.fixture

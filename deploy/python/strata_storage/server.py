@@ -18,6 +18,8 @@ READY_SECONDS = 60
 STOP_SECONDS = keeper.STOP_SECONDS + 5
 POLL_SECONDS = 0.02
 FREE_PORTS = dict.fromkeys(("STRATA_GCS", "STRATA_AZURE", "STRATA_GCE"), "127.0.0.1:0")
+# The servers that this process has started and not yet stopped.
+running: list["Server"] = []
 
 
 class Server:
@@ -58,6 +60,8 @@ class Server:
             self.listeners: dict[str, str] = self._wait()["listeners"]
             self.endpoint = "http://" + self.listeners["s3"]
             self.nbd_address = self.listeners["nbd"]
+            running.append(self)
+            stack.callback(running.remove, self)
             self._cleanup = stack.pop_all()
         return self
 

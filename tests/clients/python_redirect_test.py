@@ -1,0 +1,120 @@
+"""Under the Python package's fixtures no client of the three clouds reaches the developer's own account."""
+
+import asyncio
+import os
+import unittest
+
+import gcsfs
+from azure.storage.blob import BlobServiceClient, aio
+from azure.storage.filedatalake import DataLakeServiceClient
+from google.auth.credentials import AnonymousCredentials
+from google.cloud import storage
+from google.oauth2.credentials import Credentials
+
+import boto3_redirect
+from mock_cloud import WithMockCloud
+from python_package import ROOT, run_pytest, strata_storage, user_environment
+
+AZURE_ACCOUNT = "AccountName=developer;AccountKey=c2VjcmV0;"
+SHOP = """
+    import boto3
+    from google.auth.credentials import AnonymousCredentials
+    from google.cloud import storage
+
+    s3 = boto3.client("s3")
+    gcs = storage.Client("shop", AnonymousCredentials())
+"""
+TESTS_OF_SHOP = """
+    import pytest
+    from botocore.exceptions import ClientError
+
+    import shop
+
+
+    @pytest.mark.parametrize("turn", [1, 2])
+    def test_redirected(strata, turn):
+        shop.s3.create_bucket(Bucket="shop")
+        assert strata.requests.count(operation="CreateBucket", status=200) == 1
+
+
+    @pytest.mark.parametrize("fixture", ["strata", "strata_gcs"])
+    def test_refused(fixture, request):
+        request.getfixturevalue(fixture)
+        with pytest.raises(RuntimeError, match="instead of Strata"):
+            shop.gcs.create_bucket("shop")
+
+
+    def test_afterwards():
+        with pytest.raises(ClientError, match="403"):
+            shop.s3.head_bucket(Bucket="afterwards")
+"""
+
+
+class Boto3(boto3_redirect.Redirect):
+    def test_the_test_may_name_another_local_server_for_a_service(self):
+        with self.strata.exported():
+            os.environ["AWS_ENDPOINT_URL_DYNAMODB"] = self.cloud
+            self.reaches_cloud(boto3_redirect.session().client("dynamodb").list_tables, "POST / ")
+
+
+class Fixtures(WithMockCloud):
+    def test_clients_that_a_program_makes_at_import(self):
+        results = run_pytest({"shop.py": SHOP, "test_shop.py": TESTS_OF_SHOP, "conftest.py": "import mock_cloud"},
+                             PYTHONPATH=f"{user_environment()['PYTHONPATH']}:{ROOT}/tests/clients",
+                             AWS_ENDPOINT_URL=self.cloud, STORAGE_EMULATOR_HOST=self.cloud)
+        self.assertEqual(list(results.values()), ["passed"] * 5, results)
+        self.assertRegex(self.seen.pop(), "HEAD .*/afterwards .*AKIADEVELOPER")
+
+
+class GoogleAndAzure(WithMockCloud):
+    @classmethod
+    def setUpClass(cls):
+        cls.strata = cls.enterClassContext(strata_storage.Emulator("--buckets", "shop"))
+
+    def assert_refused_in_the_block_only(self, call):
+        with self.strata.exported(), self.assertRaisesRegex(strata_storage.RealCloudError, "was not sent"):
+            call()
+        self.assertEqual(self.seen, [])
+        self.reaches_cloud(call)
+
+    def test_googles_client_is_stopped_before_it_fetches_a_token(self):
+        keys = Credentials(None, refresh_token="r", token_uri=self.cloud, client_id="i", client_secret="s")
+        blob = storage.Client("shop", keys).bucket("shop").blob("k")
+        self.assert_refused_in_the_block_only(lambda: blob.upload_from_string("v", retry=None))
+        self.assert_refused_in_the_block_only(lambda: blob.download_as_bytes(retry=None))
+        self.assert_refused_in_the_block_only(lambda: blob.delete(retry=None))
+
+    def test_gcsfs(self):
+        os.environ["STORAGE_EMULATOR_HOST"] = self.cloud
+        files = gcsfs.GCSFileSystem(token="anon", endpoint_url=self.cloud, skip_instance_cache=True)
+        self.assert_refused_in_the_block_only(lambda: files.pipe("shop/k", b"v"))
+
+    def test_azures_clients(self):
+        for kind in (BlobServiceClient, DataLakeServiceClient):
+            client = kind.from_connection_string(AZURE_ACCOUNT + "EndpointSuffix=core.windows.net", retry_total=0)
+            self.assert_refused_in_the_block_only(client.get_service_properties)
+
+    def test_azures_asynchronous_client_with_the_endpoint_of_the_environment(self):
+        text = os.environ["AZURE_STORAGE_CONNECTION_STRING"] = f"{AZURE_ACCOUNT}BlobEndpoint={self.cloud}/developer"
+
+        async def create():
+            async with aio.BlobServiceClient.from_connection_string(text, retry_total=0) as client:
+                await client.create_container("shop")
+
+        self.assert_refused_in_the_block_only(lambda: asyncio.run(create()))
+
+    def test_other_endpoints_stay(self):
+        google = storage.Client("shop", AnonymousCredentials(), client_options={"api_endpoint": self.cloud})
+        azure = BlobServiceClient(self.cloud + "/developer", retry_total=0)
+        with self.strata.exported():
+            self.reaches_cloud(lambda: google.create_bucket("shop"))
+            self.reaches_cloud(lambda: azure.create_container("shop"))
+
+    def test_another_emulator_is_no_cloud(self):
+        with strata_storage.Emulator() as other, self.strata.exported(), other.exported():
+            self.strata.gcs().bucket("shop").blob("k").upload_from_string("v")
+            self.assertEqual(self.strata.azure().get_blob_client("shop", "k").download_blob().readall(), b"v")
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
