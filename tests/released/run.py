@@ -19,11 +19,9 @@ from tools.report import Result, tests_in  # noqa: E402
 
 LIST = HERE / "releases.toml"
 UNRELIABLE = {entry["test"]: entry["why"] for entry in tomllib.loads(LIST.read_text())["unreliable"]}
-# What the old tests import, read or start, beside the program.
-ARCHIVED = ("tests", "bench", "tools", "docs", "deploy")
-# What they look for below build/, and today's scripts have built or fetched.
-SHARED = ("fio", "sdk", "coldsnap")
-DEBIANS_PYTHON = re.compile(r"s3_old_boto3|csi|csi_.*")  # as in tests/clients/CMakeLists.txt
+# What the old tests look for below build/, and today's scripts have built or fetched.
+SHARED = ("fio", "sdk", "coldsnap", "nginx")
+DEBIANS_PYTHON = re.compile(r".*_old_boto3|csi|csi_.*")  # as in tests/clients/CMakeLists.txt
 FILE_SECONDS = 1300
 SKIPPED = 77
 
@@ -37,11 +35,11 @@ def git(*arguments: str) -> bytes:
 
 
 def unpack(commit: str, folder: pathlib.Path) -> bool:
-    """False if this checkout lacks the commit."""
-    present = git("ls-tree", "--name-only", commit, *ARCHIVED).decode().split()
-    if not present:
+    """All of the commit, since some tests read its README or its sources. False if this checkout lacks it."""
+    archive = git("archive", commit)
+    if not archive:
         return False
-    subprocess.run(["tar", "-x", "-C", folder], input=git("archive", commit, *present), check=True)
+    subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
     (folder / "build").mkdir()
     for name in SHARED:
         if (ROOT / "build" / name).exists():
