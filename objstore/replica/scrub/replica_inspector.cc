@@ -1,10 +1,9 @@
 #include "objstore/replica/scrub/replica_inspector.h"
 
-#include <algorithm>
-
 #include "common/digest/checksum.h"
 #include "objstore/replica/scrub/scrub_marks.h"
 #include "objstore/replica/scrub/union_walk.h"
+#include "objstore/replica/table_check.h"
 
 namespace strata::replica {
 
@@ -33,26 +32,13 @@ int64_t verified_ms(const drive::Drive& drive, ScrubPart part, std::string_view 
   return range && range->sequence >= sequence ? range->started_ms : 0;
 }
 
-Status verify_index_file(const drive::Drive& drive, const drive::IndexFile& file,
-                         const std::function<bool()>& go_on) {
-  TRY_ASSIGN(drive::IndexFileCheck check, drive.check_index_file(file));
-  for (bool last = false; !last;) {
-    if (!go_on()) return stopped();
-    TRY_ASSIGN(last, check.step());
-  }
-  return {};
-}
-
 Status verify_index(const drive::Drive& drive, const std::function<bool()>& go_on) {
   TRY(drive.index().verify_manifest());
   TRY(drive.index().verify_replay());
-  TRY_ASSIGN(const std::vector<drive::IndexFile> files, drive.index().files());
-  for (const drive::IndexFile& file : files) {
-    Status good = verify_index_file(drive, file, go_on);
-    if (good.ok()) continue;
-    // One that has been merged into others meanwhile is of no concern.
-    TRY_ASSIGN(const std::vector<drive::IndexFile> now, drive.index().files());
-    if (std::ranges::count(now, file.number, &drive::IndexFile::number) > 0) return good;
+  TableCheck tables(drive);
+  uint64_t bytes = 0;
+  for (bool ended = false; !ended && go_on();) {
+    TRY_ASSIGN(ended, tables.step(bytes));
   }
   return {};
 }
