@@ -64,7 +64,10 @@ class CrashTest {
     output_.note(fmt::format("The recording has {} ({}).", describe_workload(recording_),
                              format_size(recording_.bytes)));
     mounts_ = recording_.volume.has_filesystem() && why_no_mounts().empty();
-    if (recording_.volume.has_filesystem() && !mounts_) note_nbd_only();
+    if (lacks_mount()) {
+      if (needs_filesystem(arguments_)) return checker_needs_mount();
+      note_nbd_only();
+    }
     if (settings_.state) return check_counted(*settings_.state);
     TRY(check_without_cut());
     StatePicker picker(recording_, settings_.seed);
@@ -85,6 +88,16 @@ class CrashTest {
     std::getline(lines, line);
     output_.error(line);
     while (std::getline(lines, line)) output_.note(line);
+  }
+
+  // The recording has a filesystem that this process cannot mount.
+  [[nodiscard]] bool lacks_mount() const { return recording_.volume.has_filesystem() && !mounts_; }
+
+  static Error checker_needs_mount() {
+    return Error(Code::kInvalidArgument,
+                 fmt::format("the checker does not use the disk at $CRASH_NBD, and the recording's "
+                             "filesystem is not in $CRASH_DIR, because {}",
+                             why_no_mounts()));
   }
 
   void note_nbd_only() const {
@@ -147,6 +160,8 @@ class CrashTest {
         return mounted.error().with_context("--mount-options " + arguments_.mount_options);
       }
       TRY(mounted);
+    } else {
+      TRY(folder_.make_plain_folder());
     }
     if (!arguments_.setup.empty()) {
       output_.note("Running the setup.");
@@ -180,7 +195,10 @@ class CrashTest {
   // Tells a wrong checker from a bug.
   Status check_without_cut() {
     if (std::ranges::none_of(recording_.workload, &Entry::changes_disk)) {
-      return Error(Code::kInvalidArgument, "the workload wrote nothing to the disk");
+      std::string message = "the workload wrote nothing to the disk";
+      if (!mounts_) message += "; it is at $CRASH_NBD, and $CRASH_DIR is not on it";
+      if (!why_no_mounts().empty()) message += " (" + why_no_mounts() + ")";
+      return Error(Code::kInvalidArgument, message);
     }
     TRY_ASSIGN(const auto failed, check({recording_.workload.size(), layers::Keep::kAll}));
     if (!failed) return {};
@@ -205,7 +223,7 @@ class CrashTest {
     LogDevice disk(recording_.volume.size_bytes, std::move(scratch), std::move(crashed.content));
     ServedDisk served(disk, folder_);
     TRY(served.listen());
-    if (mounts_) TRY(served.attach());
+    TRY(mounts_ ? served.attach() : folder_.make_plain_folder());
     const Status mounted = mounts_ ? served.mount(recording_.volume) : Status();
     TRY(disk.catch_up());
     report_.ready_seconds.push_back(
@@ -226,6 +244,9 @@ class CrashTest {
     UserCommand checker = user_command(arguments_.check, disk);
     checker.environment.push_back("CRASH_LAST_MARK=" + failed.last_mark.value_or(""));
     TRY_ASSIGN(CommandEnd end, run_user_command(checker));
+    // What it says of an empty folder is no verdict on the state.
+    checker_used_disk_ = checker_used_disk_ || served.was_used();
+    if (lacks_mount() && !checker_used_disk_) return checker_needs_mount();
     if (end.failure.empty()) return std::optional<FailedState>();
     failed.what = "the checker " + end.failure;
     failed.output = std::move(end.output);
@@ -266,6 +287,7 @@ class CrashTest {
   Recording recording_;
   CrashReport report_;
   bool mounts_ = false;
+  bool checker_used_disk_ = false;
   bool discard_recording_ = false;
   bool progress_shown_ = false;
 };

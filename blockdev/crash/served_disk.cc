@@ -10,6 +10,7 @@
 
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 
 #include "blockdev/host/attachment.h"
@@ -56,6 +57,16 @@ Status check_sends_flushes(const std::string& loop) {
                fmt::format("{} passes on no flushes; write 'write back' to {}", loop, setting));
 }
 
+// By the folder's own name, which is unique and has nothing that the kernel's list would encode.
+bool may_have_mounts(const std::string& folder) {
+  const std::string name = folder.substr(folder.rfind('/')) + "/";
+  std::ifstream mounts("/proc/self/mounts");
+  for (std::string line; std::getline(mounts, line);) {
+    if (line.find(name) != std::string::npos) return true;
+  }
+  return !mounts.eof();
+}
+
 }  // namespace
 
 Result<WorkFolder> WorkFolder::create() {
@@ -67,6 +78,14 @@ Result<WorkFolder> WorkFolder::create() {
     return errno_error(errno, "making a folder in " + parent);
   }
   return WorkFolder{path};
+}
+
+Status WorkFolder::make_plain_folder() const {
+  const std::string folder = mount_point();
+  // Whatever the umask: commands may change to another user.
+  const bool made = mkdir(folder.c_str(), 0755) == 0 && chmod(folder.c_str(), 0755) == 0;
+  if (made || errno == EEXIST) return {};
+  return errno_error(errno, "making " + folder);
 }
 
 void WorkFolder::release_mounts() const {
@@ -87,7 +106,9 @@ void WorkFolder::release_mounts() const {
 
 void WorkFolder::remove() const {
   release_mounts();
-  // By name, so that nothing is deleted through a mount that is still there.
+  // Nothing is deleted through a mount that is still there.
+  std::error_code ignored;
+  if (!may_have_mounts(path)) std::filesystem::remove_all(mount_point(), ignored);
   for (const std::string& one : {mount_point(), socket(), marks(), output(), scratch(), path}) {
     (void)::remove(one.c_str());
   }
@@ -128,6 +149,7 @@ Result<std::unique_ptr<device::ExportLease>> ServedDisk::lease(std::string_view 
   if (!name.empty() && name != kCrashExport) {
     return Error(Code::kNotFound, fmt::format("the only export is '{}'", kCrashExport));
   }
+  used_ = true;
   return std::unique_ptr<device::ExportLease>(std::make_unique<DiskLease>(disk_));
 }
 

@@ -24,6 +24,9 @@ namespace strata::crash {
 // The temporary folder of one run, and what is in it.
 struct WorkFolder {
   [[nodiscard]] static Result<WorkFolder> create();
+  // Where nothing is mounted: a plain folder in the place of the mount, so that a command that
+  // changes into it does not go on in the user's own folder.
+  [[nodiscard]] Status make_plain_folder() const;
   // Unmounts and detaches whatever the kernel has below it.
   void release_mounts() const;
   void remove() const;
@@ -56,6 +59,8 @@ class ServedDisk final : public device::ExportTable {
   [[nodiscard]] Status attach();
   [[nodiscard]] Status make_filesystem(const VolumeSpec& volume) const;
   [[nodiscard]] Status mount(const VolumeSpec& volume) const;
+  // Whether any client has asked for the disk.
+  [[nodiscard]] bool was_used() const noexcept { return used_; }
 
   [[nodiscard]] std::vector<device::ExportInfo> exports() const override;
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(std::string_view name) override;
@@ -66,6 +71,7 @@ class ServedDisk final : public device::ExportTable {
   device::BlockDevice& disk_;
   const WorkFolder& folder_;
   metrics::Registry registry_;
+  std::atomic<bool> used_ = false;
   std::unique_ptr<nbd::Server> server_;
   std::optional<host::NbdConnection> connection_;
   std::thread fuse_;

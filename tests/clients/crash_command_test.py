@@ -61,8 +61,8 @@ class Runs(unittest.TestCase):
         self.assertEqual(process.returncode, 0 if report["passed"] else 1)
         return report
 
-    def refused(self, status, words, *arguments):
-        process = self.start(*arguments)
+    def refused(self, status, words, *arguments, **options):
+        process = self.start(*arguments, **options)
         output, errors = process.communicate(timeout=120)
         self.assertEqual((process.returncode, output), (status, ""), errors)
         self.assertIn(words, errors)
@@ -147,6 +147,51 @@ class Mounted(Runs):
             """}, TMPDIR=str(self.temporary))
         self.assertEqual(results["test_safe"], "passed")
         self.assertIn("CrashFailure: FAILED in crash state 1", results["test_unsafe"])
+
+
+class NothingMounted(Runs):
+    """Commands that were written for a filesystem, where there is none."""
+
+    SAVE = "cd $CRASH_DIR\necho lost > counter; mkdir -p a/b"
+
+    def setUp(self):
+        super().setUp()
+        self.project = self.folder / "project"
+        self.project.mkdir()
+        self.project.chmod(0o777)
+        for name, text in ("counter", "mine"), ("save.sh", self.SAVE):
+            (self.project / name).write_text(text)
+            (self.project / name).chmod(0o666)
+        self.user = {"cwd": self.project}
+        if os.geteuid() == 0:
+            self.user.update(user=65534, group=65534, binary=shutil.copy(BINARY, self.folder))
+
+    def tearDown(self):
+        self.assertEqual((self.project / "counter").read_text(), "mine")
+
+    def test_a_workload_that_needs_the_mount_is_refused_before_it_runs(self):
+        self.refused(2, "mounting needs root", "--run", "touch ran; " + self.SAVE, "--check", "true", **self.user)
+        self.assertFalse((self.project / "ran").exists())
+
+    def test_a_script_that_needs_it_spares_the_current_folder(self):
+        for more in [], ["--fs", "none"], ["--setup", "sh save.sh"]:
+            self.refused(1, "$CRASH_DIR is not on it", "--run", "sh save.sh", "--check", "true", *more, **self.user)
+
+    def test_a_script_that_uses_the_bare_disk_works(self):
+        (self.project / "write.sh").write_text(OverNbd.WRITE)
+        (self.project / "write.sh").chmod(0o644)
+        self.assertTrue(self.report("--run", "sh write.sh", "--check", "true", **self.user)["passed"])
+
+    def test_a_checker_that_needs_the_mount_gives_no_verdict_on_a_replay(self):
+        if reason := why_not("mkfs.ext4"):
+            self.skipTest(reason)
+        recording = self.folder / "recording"
+        self.report("--size", "32M", "--run", self.SAVE, "--check", "true", "--states", 1, "--recording", recording)
+        recording.chmod(0o644)
+        for check, more in (self.SAVE, []), ("sh save.sh", []), ("sh save.sh; false", ["--state", "1:all"]):
+            self.refused(1, "mounting needs root", "--replay", recording, "--check", check, *more, **self.user)
+        self.assertTrue(self.report("--replay", recording, "--check", nbdsh("h.pread(512, 0)"), "--states", 2,
+                                    **self.user)["passed"])
 
 
 class OverNbd(Runs):
