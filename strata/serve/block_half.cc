@@ -185,12 +185,9 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
   return self;
 }
 
-Status BlockHalf::start(const ServeOptions& options) {
+Status BlockHalf::listen(const ServeOptions& options) {
   // First, for somebody may wait for them.
   ublk_->start();
-  vhost_->start();
-  TRY_ASSIGN(watch_, exports::VolumeWatch::start(*catalog_, ground_.registry));
-  std::vector<nbd::Listener> listeners;
   // Who may open a Unix socket is said by its file's mode; TLS is for who wants it.
   const nbd::TlsMode unix_tls =
       options.nbd_tls == nbd::TlsMode::kOff ? nbd::TlsMode::kOff : nbd::TlsMode::kOptional;
@@ -198,13 +195,13 @@ Status BlockHalf::start(const ServeOptions& options) {
     Result<async::Listener> listener = async::Listener::tcp(*options.nbd);
     if (!listener.ok()) return listen_error(listener.error(), "nbd");
     tcp_ = HostPort{options.nbd->host, listener->port()};
-    listeners.push_back({listener->take(), options.nbd_tls});
+    listeners_.push_back({listener->take(), options.nbd_tls});
   }
   if (options.nbd_socket) {
     TRY_ASSIGN(async::Listener listener, async::Listener::unix_socket(*options.nbd_socket));
     // Absolute, so that the URI that is shown works from any folder.
     socket_ = std::filesystem::absolute(*options.nbd_socket).lexically_normal().string();
-    listeners.push_back({listener.take(), unix_tls});
+    listeners_.push_back({listener.take(), unix_tls});
   }
   TRY_ASSIGN(
       std::vector<UniqueFd> activated,
@@ -215,21 +212,26 @@ Status BlockHalf::start(const ServeOptions& options) {
     const async::SocketPlace place = async::place_of_socket(one.get());
     if (!socket_) socket_ = place.path;
     if (!tcp_) tcp_ = place.tcp;
-    listeners.push_back({std::move(one), tls});
+    listeners_.push_back({std::move(one), tls});
   }
-  if (listeners.empty()) return {};
+  if (listeners_.empty() || options.nbd_tls == nbd::TlsMode::kOff) return {};
+  TRY_ASSIGN(certificate_, CertificateWatch::start(ground_.files, options.nbd_tls_files, {}));
+  return {};
+}
+
+Status BlockHalf::start(const ServeOptions& options) {
+  vhost_->start();
+  TRY_ASSIGN(watch_, exports::VolumeWatch::start(*catalog_, ground_.registry));
+  if (listeners_.empty()) return {};
   nbd::ServerOptions server_options;
-  if (options.nbd_tls != nbd::TlsMode::kOff) {
-    TRY_ASSIGN(certificate_, CertificateWatch::start(ground_.files, options.nbd_tls_files, {}));
-    server_options.tls = &certificate_->current();
-  }
+  if (certificate_) server_options.tls = &certificate_->current();
   server_options.threads = options.threads;
   server_options.connections_max = options.nbd_connections;
   server_options.export_connections_max = options.nbd_export_connections;
   server_options.memory_bytes_max = options.nbd_memory_bytes;
   server_options.export_bytes_max = options.nbd_export_memory_bytes;
   server_options.memory = &ground_.memory;
-  TRY_ASSIGN(server_, nbd::Server::start(std::move(listeners), *all_exports_, ground_.registry,
+  TRY_ASSIGN(server_, nbd::Server::start(std::move(listeners_), *all_exports_, ground_.registry,
                                          server_options));
   catalog_->on_eviction(std::bind_front(&BlockHalf::disconnect, this));
   return {};

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "blockdev/exports/instance_exports.h"
 #include "blockdev/exports/instances.h"
@@ -61,8 +62,10 @@ class BlockHalf {
   BlockHalf(const BlockHalf&) = delete;
   BlockHalf& operator=(const BlockHalf&) = delete;
 
-  // Binds the sockets that the options name, takes those that a service manager handed over, and
-  // serves volumes on all of them.
+  // Takes up the ublk devices of the last run, binds the sockets that the options name, and takes
+  // those that a service manager handed over. Whoever connects waits.
+  [[nodiscard]] Status listen(const ServeOptions& options);
+  // After listen(): serves volumes on all of them, and to virtual machines.
   [[nodiscard]] Status start(const ServeOptions& options);
   void stop(Deadline deadline);
   // For a reset: removes all volumes; makes those of the options.
@@ -80,7 +83,8 @@ class BlockHalf {
   // The same at every start: 16 hexadecimal digits.
   [[nodiscard]] const std::string& server_id() const noexcept { return server_id_; }
   [[nodiscard]] exports::Instances& instances() noexcept { return *instances_; }
-  // Closes the NBD connections to the volume, without waiting for that.
+  // Closes the NBD connections to the volume, or those that asked for exactly this export, without
+  // waiting for that.
   void disconnect(const std::string& volume);
   [[nodiscard]] exports::VhostExports& vhost_exports() noexcept { return *vhost_; }
   [[nodiscard]] exports::UblkDevices& ublk_devices() noexcept { return *ublk_; }
@@ -105,6 +109,7 @@ class BlockHalf {
   std::unique_ptr<CertificateWatch> certificate_;  // of the NBD listeners
   std::unique_ptr<exports::VhostExports> vhost_;
   std::unique_ptr<exports::UblkDevices> ublk_;
+  std::vector<nbd::Listener> listeners_;  // from listen() to start()
   std::unique_ptr<nbd::Server> server_;
   std::unique_ptr<exports::PowerCuts> power_;
   std::optional<HostPort> tcp_;

@@ -275,10 +275,12 @@ Status House::open_servers() {
   control_server_ = std::make_unique<front::WebServer>(
       "control", *loops_, std::move(control), *control_handler_, registry_, control_limits);
   TRY(open_move());
-  TRY(blocks_->start(options_));
+  TRY(blocks_->listen(options_));
   TRY(open_apis(true));  // last, so that they take no port that was asked for
   if (move_->notice().empty()) TRY(set_up());
-  // Only now is it known whether the data has moved away, and a reset that was cut short has ended.
+  // Only now is it known whether the data has moved away, and what the start was to make or remove
+  // is done.
+  TRY(blocks_->start(options_));
   TRY(crew_->start());
   courier_->begin();
   queues_->begin();

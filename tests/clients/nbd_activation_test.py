@@ -1,7 +1,9 @@
 """NBD on a socket that was opened before the server: what systemd does."""
 
+import json
 import shutil
 import socket
+import struct
 import subprocess
 import unittest
 
@@ -11,12 +13,16 @@ from strata_server import StrataServer
 class ActivatedServer(StrataServer):
     """Started with a listening socket as descriptor 3, as sd_listen_fds(3) says."""
 
+    def before_start(self):
+        """The socket listens, and there is no server yet."""
+
     def begin(self):
         self.folder.mkdir(parents=True, exist_ok=True)
         self.path = self.folder / "given.sock"
         with socket.socket(socket.AF_UNIX) as listener, open(self.folder / "server.log", "ab") as log:
             listener.bind(str(self.path))
             listener.listen(8)
+            self.before_start()
             # The shell's own number becomes the server's by exec.
             script = 'LISTEN_PID=$$ LISTEN_FDS=1 exec "$@" 3<&%d' % listener.fileno()
             self.process = subprocess.Popen(["sh", "-c", script, "sh", *self.command()],
@@ -46,6 +52,42 @@ class Activation(unittest.TestCase):
             with server:
                 server.run_verb("volume", "export", "v", str(server.folder / "out"))
                 self.assertEqual((server.folder / "out").stat().st_size, 1 << 20)
+
+
+class EarlyClient(unittest.TestCase):
+    """It waits in the socket, and is answered only when the start has made and removed all that it was to."""
+
+    def size_for_early_client(self, server, export):
+        """None if there is no such export."""
+        early = self.enterContext(socket.socket(socket.AF_UNIX))
+
+        def connect():
+            early.settimeout(60)
+            early.connect(str(server.path))
+            early.sendall(struct.pack(">I8sII", 3, b"IHAVEOPT", 1, len(export)) + export)
+        server.before_start = connect
+        server.start()
+        with early.makefile("rb") as stream:
+            answer = stream.read(28)[18:]
+        return struct.unpack(">QH", answer)[0] if answer else None
+
+    def server(self, *arguments):
+        server = ActivatedServer(arguments=arguments)
+        self.addCleanup(server.__exit__)
+        return server
+
+    def test_it_finds_the_volumes_of_init(self):
+        plan = {"volumes": [{"name": f"v{number}", "size": "1M"} for number in range(10)]}
+        self.assertEqual(self.size_for_early_client(self.server("--init", json.dumps(plan)), b"v9"), 1 << 20)
+
+    def test_it_gets_no_volume_that_an_unfinished_reset_removes(self):
+        server = self.server("--testing")
+        server.start()
+        server.create_volume("v", "1M")
+        server.stop()
+        server.path.unlink()
+        (server.data / "reset.begun").touch()
+        self.assertIsNone(self.size_for_early_client(server, b"v"))
 
 
 if __name__ == "__main__":
