@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "blockdev/device/exclusive_name.h"
 #include "blockdev/volume/catalog.h"
 #include "blockdev/volume/metadata.h"
 
@@ -56,7 +57,7 @@ Result<std::unique_ptr<device::ExportLease>> MemoryExports::lease(std::string_vi
 
 Result<std::unique_ptr<device::ExportLease>> MemoryExports::lease_for(std::string_view name,
                                                                       std::string_view client) {
-  const auto found = devices_.find(name);
+  const auto found = devices_.find(device::split_exclusive(name).plain);
   if (found == devices_.end()) return others_.lease_for(name, client);
   return std::unique_ptr<device::ExportLease>(
       std::make_unique<Lease>(*found->second, found->first, leased_));

@@ -7,7 +7,9 @@
 #include <cerrno>
 #include <climits>
 #include <cstring>
+#include <functional>
 
+#include "blockdev/device/exclusive_name.h"
 #include "blockdev/nbd/peer.h"
 #include "common/base/log.h"
 
@@ -49,9 +51,9 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
       socket_(std::move(arrival.socket)),
       id_(id),
       receive_buffer_(std::make_unique_for_overwrite<std::byte[]>(kReceiveBytes)),
-      negotiation_(std::make_unique<Negotiation>(context.exports, arrival.tls,
-                                                 peer_of(socket_.get()), &context.uses,
-                                                 &context.slow_leases)) {
+      negotiation_(std::make_unique<Negotiation>(
+          context.exports, arrival.tls, peer_of(socket_.get()), &context.uses, &context.slow_leases,
+          std::bind_front(&Connection::admit_writer, this))) {
   // Replies must not wait for each other. On a Unix socket this fails, and is not needed.
   const int on = 1;
   (void)setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -245,19 +247,34 @@ void Connection::feed_handshake() noexcept {
   use_ = negotiation_->take_use();
   slow_lease_ = context_.exports.may_wait(negotiation_->export_name());
   export_bytes_ = &context_.export_bytes[use_->name()];
-  if (const Status opened = open_disk(); !opened.ok()) {
-    log::error("nbd.queue_failed", {{"connection", id_}, {"error", opened.error().to_string()}});
-    close("the volume cannot be used");
-  }
+  asked_for_ = negotiation_->export_name();
+  capabilities_ = negotiation_->capabilities();
+  auto queue = lease_->device().open_queue(context_.ring);
+  if (!queue.ok()) return fail_to_open(queue.error());
+  queue_ = std::move(queue).value();
 }
 
-Status Connection::open_disk() {
-  TRY_ASSIGN(queue_, lease_->device().open_queue(context_.ring));
-  capabilities_ = lease_->device().capabilities();
-  if (capabilities_.read_only) return {};
+bool Connection::admit_writer(WriteOrder& order, std::string_view name) {
+  const device::ExclusiveName asked = device::split_exclusive(name);
   const size_t places = size_t{context_.options.requests_in_flight_max} + 1;
-  TRY_ASSIGN(writer_, use_->order().join(socket_.get(), places));
-  return {};
+  auto joined = order.join(
+      socket_.get(), places,
+      {.connection = id_, .exclusive = asked.exclusive, .client_id = std::string(asked.client_id)});
+  if (!joined.ok()) {
+    fail_to_open(joined.error());
+    return false;
+  }
+  writer_ = std::move(joined).value();
+  if (writer_ != nullptr) return true;
+  log::warning(
+      "nbd.read_only",
+      {{"connection", id_}, {"export", name}, {"reason", "an exclusive client writes to it"}});
+  return false;
+}
+
+void Connection::fail_to_open(const Error& error) {
+  log::error("nbd.queue_failed", {{"connection", id_}, {"error", error.to_string()}});
+  close("the volume cannot be used");
 }
 
 void Connection::enter_transmission() noexcept {

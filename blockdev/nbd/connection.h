@@ -156,7 +156,8 @@ class Connection {
   void receive() noexcept;
   void send_handshake() noexcept;
   void look_again(Duration within) noexcept;
-  [[nodiscard]] Status open_disk();
+  [[nodiscard]] bool admit_writer(WriteOrder& order, std::string_view name);
+  void fail_to_open(const Error& error);
   [[nodiscard]] MutableBytes receive_space() noexcept;
   // Requests wait for a slot, a buffer or other connections.
   [[nodiscard]] bool is_blocked() const noexcept {
@@ -270,6 +271,7 @@ class Connection {
   size_t handshake_sent_ = 0;
   Negotiation::State handshake_state_ = Negotiation::State::kContinue;
 
+  std::string asked_for_;  // the export's name as the client gave it
   std::unique_ptr<ExportUses::Use> use_;
   std::unique_ptr<WriteOrder::Writer> writer_;     // none: it cannot write, or writes no more
   std::optional<WriteOrder::Change> next_change_;  // of the first request without a slot

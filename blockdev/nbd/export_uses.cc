@@ -10,6 +10,12 @@ std::unique_ptr<ExportUses::Use> ExportUses::join(std::string_view name) {
   return std::make_unique<Use>(*this, std::string(name), used.order);
 }
 
+bool ExportUses::has_exclusive(std::string_view name) {
+  const std::lock_guard lock(mutex_);
+  const auto found = exports_.find(name);
+  return found != exports_.end() && found->second.order.has_exclusive();
+}
+
 void ExportUses::leave(const std::string& name) {
   const std::lock_guard lock(mutex_);
   const auto found = exports_.find(name);

@@ -38,6 +38,8 @@ class ExportUses {
 
   // Nothing if the export has as many connections as it may.
   [[nodiscard]] std::unique_ptr<Use> join(std::string_view name);
+  // Whether an exclusive client is connected to the export.
+  [[nodiscard]] bool has_exclusive(std::string_view name);
   [[nodiscard]] uint32_t connections_max() const noexcept { return connections_max_; }
 
  private:

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "blockdev/device/exclusive_name.h"
 #include "blockdev/nbd/meta_context.h"
 #include "blockdev/nbd/request.h"
 #include "common/base/log.h"
@@ -24,6 +25,18 @@ void append(ByteVector& out, T value) {
 
 void append(ByteVector& out, Bytes bytes) {
   out.insert(out.end(), bytes.begin(), bytes.end());
+}
+
+std::string_view counted_as(std::string_view name, const device::ExportLease& lease) {
+  return lease.name().empty() ? name : lease.name();
+}
+
+device::Capabilities capabilities_for(std::string_view name, device::ExportLease& lease) {
+  device::Capabilities out = lease.device().capabilities();
+  // A second connection would end the first.
+  const device::ExclusiveName asked = device::split_exclusive(name);
+  if (asked.exclusive && asked.client_id.empty() && !out.read_only) out.multi_queue = false;
+  return out;
 }
 
 }  // namespace
@@ -270,27 +283,37 @@ Negotiation::State Negotiation::on_export_name(ByteVector& out) {
   if (!choose(as_text(pending_), std::move(found).value())) {
     return close("the export has as many connections as it may");
   }
-  device::BlockDevice& device = lease_->device();
-  append(out, device.geometry().size_bytes);
-  append(out, transmission_flags(device.capabilities(), session_));
+  append(out, lease_->device().geometry().size_bytes);
+  append(out, transmission_flags(capabilities_, session_));
   if (!no_zeroes_) out.resize(out.size() + kExportNameZeroes);
   return State::kTransmission;
 }
 
 bool Negotiation::choose(std::string_view name, std::unique_ptr<device::ExportLease> lease) {
   if (uses_ != nullptr) {
-    use_ = uses_->join(lease->name().empty() ? name : lease->name());
+    use_ = uses_->join(counted_as(name, *lease));
     if (use_ == nullptr) {
       log::warning("nbd.export_full",
                    {{"export", name}, {"connections_max", uses_->connections_max()}});
       return false;
     }
   }
+  capabilities_ = capabilities_for(name, *lease);
+  if (admit_ && !capabilities_.read_only) capabilities_.read_only = !admit_(use_->order(), name);
   lease_ = std::move(lease);
   export_name_ = name;
   // Metadata was agreed on for one export, by its name.
   if (context_export_ != export_name_) session_.allocation = false;
   return true;
+}
+
+device::Capabilities Negotiation::foresee(std::string_view name, device::ExportLease& lease) const {
+  device::Capabilities out = capabilities_for(name, lease);
+  if (uses_ != nullptr && !device::split_exclusive(name).exclusive &&
+      uses_->has_exclusive(counted_as(name, lease))) {
+    out.read_only = true;
+  }
+  return out;
 }
 
 void Negotiation::on_list(ByteVector& out) {
@@ -336,7 +359,7 @@ Negotiation::State Negotiation::on_info(ByteVector& out) {
     return State::kContinue;
   }
   if (option_ != static_cast<uint32_t>(Option::kGo)) {
-    reply_infos(out, name, wanted, (*found)->device());
+    reply_infos(out, name, wanted, (*found)->device().geometry(), foresee(name, **found));
     reply(out, OptionReply::kAck);
     keep(name, std::move(found).value());
     return State::kContinue;
@@ -348,18 +371,18 @@ Negotiation::State Negotiation::on_info(ByteVector& out) {
                             uses_->connections_max()));
     return State::kContinue;
   }
-  reply_infos(out, name, wanted, lease_->device());
+  reply_infos(out, name, wanted, lease_->device().geometry(), capabilities_);
   reply(out, OptionReply::kAck);
   return State::kTransmission;
 }
 
 void Negotiation::reply_infos(ByteVector& out, std::string_view name, Bytes wanted,
-                              device::BlockDevice& device) const {
-  const device::Geometry geometry = device.geometry();
+                              const device::Geometry& geometry,
+                              const device::Capabilities& offer) const {
   ByteVector info;
   append(info, static_cast<uint16_t>(Info::kExport));
   append(info, geometry.size_bytes);
-  append(info, transmission_flags(device.capabilities(), session_));
+  append(info, transmission_flags(offer, session_));
   reply(out, OptionReply::kInfo, info);
   // A type asked for twice is answered once.
   uint32_t asked = 0;

@@ -22,6 +22,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -48,13 +49,24 @@ enum class TlsMode : uint8_t {
 
 class Negotiation {
  public:
+  // Is asked once, when an export that can be written has been chosen by this name. False: the
+  // client gets it read-only.
+  using AdmitWriter = std::function<bool(WriteOrder& order, std::string_view name)>;
+
   // client: who is asking, as ExportTable::lease_for() takes it. uses: counts and bounds the
   // connections of each export, and outlives this and what take_use() gives; null: nobody does.
-  // slow: takes leases that must be waited for; null: they are waited for here.
+  // slow: takes leases that must be waited for; null: they are waited for here. admit: needs
+  // `uses`; empty: all may write.
   explicit Negotiation(device::ExportTable& exports, TlsMode tls = TlsMode::kOff,
                        std::string client = std::string(device::kThisMachine),
-                       ExportUses* uses = nullptr, SlowLeases* slow = nullptr) noexcept
-      : exports_(exports), uses_(uses), slow_(slow), client_(std::move(client)), tls_(tls) {}
+                       ExportUses* uses = nullptr, SlowLeases* slow = nullptr,
+                       AdmitWriter admit = {}) noexcept
+      : exports_(exports),
+        uses_(uses),
+        slow_(slow),
+        admit_(std::move(admit)),
+        client_(std::move(client)),
+        tls_(tls) {}
   ~Negotiation();
   Negotiation(const Negotiation&) = delete;
   Negotiation& operator=(const Negotiation&) = delete;
@@ -82,6 +94,8 @@ class Negotiation {
   [[nodiscard]] std::string_view export_name() const noexcept { return export_name_; }
   // What was agreed on. After kTransmission.
   [[nodiscard]] const Session& session() const noexcept { return session_; }
+  // What the client was told that it may do. After kTransmission.
+  [[nodiscard]] const device::Capabilities& capabilities() const noexcept { return capabilities_; }
   // The export that was chosen. Once, after kTransmission.
   [[nodiscard]] std::unique_ptr<device::ExportLease> take_lease() noexcept {
     return std::move(lease_);
@@ -109,11 +123,14 @@ class Negotiation {
   [[nodiscard]] State on_info(ByteVector& out);
   // False if the export has as many connections as it may.
   [[nodiscard]] bool choose(std::string_view name, std::unique_ptr<device::ExportLease> lease);
+  // What choose() would give now.
+  [[nodiscard]] device::Capabilities foresee(std::string_view name,
+                                             device::ExportLease& lease) const;
   void reply(ByteVector& out, OptionReply type, Bytes data = {}) const;
   void reply_error(ByteVector& out, OptionReply type, std::string_view message) const;
   void reply_lease_error(ByteVector& out, const Error& error) const;
   void reply_infos(ByteVector& out, std::string_view name, Bytes wanted,
-                   device::BlockDevice& device) const;
+                   const device::Geometry& geometry, const device::Capabilities& offer) const;
   [[nodiscard]] State close(std::string_view problem) noexcept;
   [[nodiscard]] bool needs_tls() const noexcept {
     return tls_ == TlsMode::kRequired && !protected_;
@@ -122,6 +139,7 @@ class Negotiation {
   device::ExportTable& exports_;
   ExportUses* const uses_;
   SlowLeases* const slow_;
+  const AdmitWriter admit_;
   std::shared_ptr<SlowLeases::Wanted> wanted_;  // what is waited for
   std::string kept_name_;                       // what was waited for already
   SlowLeases::Lease kept_;
@@ -137,6 +155,7 @@ class Negotiation {
   const TlsMode tls_;
   bool protected_ = false;
   Session session_;
+  device::Capabilities capabilities_;
   std::string context_export_;  // the export that session_.allocation is about
   std::string_view problem_;
   std::string export_name_;

@@ -1,11 +1,14 @@
 #include "blockdev/nbd/write_order.h"
 
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <span>
 #include <utility>
+
+#include "common/base/log.h"
 
 namespace strata::nbd {
 namespace {
@@ -39,24 +42,59 @@ struct WriteOrder::Member {
     return false;
   }
 
+  // Under the order's mutex, which keeps the socket open. Nothing more arrives after a hang-up.
+  [[nodiscard]] bool is_connected() const noexcept {
+    pollfd asked{socket, POLLRDHUP, 0};
+    return poll(&asked, 1, 0) <= 0;
+  }
+  // Whether it is in the way of a new member, or that in its way.
+  [[nodiscard]] bool conflicts_with(const Claim& other) const noexcept {
+    if (!claim.exclusive && !other.exclusive) return false;
+    return (claim.client_id.empty() || claim.client_id != other.client_id) && is_connected();
+  }
+  // The end of a dead client's handshake may come late too, and must not end its successor.
+  [[nodiscard]] bool keeps_out(const Claim& other) const noexcept {
+    return claim.exclusive && (!other.exclusive || other.connection < claim.connection) &&
+           conflicts_with(other);
+  }
+
+  int socket = -1;
+  Claim claim;
   uint64_t number = 0;        // later members have higher ones
   std::vector<Place> places;  // none on a Unix socket, where a hang-up always shows at once
   std::atomic<size_t> places_used{0};
   std::atomic<bool> overtaken{false};
 };
 
-Result<std::unique_ptr<WriteOrder::Writer>> WriteOrder::join(int socket, size_t places) {
+Result<std::unique_ptr<WriteOrder::Writer>> WriteOrder::join(int socket, size_t places,
+                                                             Claim claim) {
   auto member = std::make_shared<Member>();
+  member->socket = socket;
+  member->claim = std::move(claim);
   if (!is_unix_socket(socket)) member->places = std::vector<Member::Place>(places);
   const std::lock_guard lock(mutex_);
+  const auto keeps_out = [&member](const auto& one) { return one->keeps_out(member->claim); };
+  if (std::ranges::any_of(members_, keeps_out)) return std::unique_ptr<Writer>();
   if (!hangups_.valid()) hangups_ = UniqueFd(epoll_create1(EPOLL_CLOEXEC));
   member->number = ++generation_;
   epoll_event event{.events = EPOLLRDHUP, .data = {.u64 = member->number}};
   if (!hangups_.valid() || epoll_ctl(hangups_.get(), EPOLL_CTL_ADD, socket, &event) != 0) {
     return errno_error(errno, "watching a client's socket");
   }
+  for (const auto& other : members_) {
+    if (!other->conflicts_with(member->claim)) continue;
+    log::warning("nbd.taken_over",
+                 {{"connection", other->claim.connection}, {"by", member->claim.connection}});
+    other->overtaken.store(true);
+    ::shutdown(other->socket, SHUT_RDWR);
+  }
   members_.push_back(member);
   return std::make_unique<Writer>(*this, std::move(member), socket);
+}
+
+bool WriteOrder::has_exclusive() {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(members_, [](const auto& one) { return one->keeps_out({}); });
 }
 
 WriteOrder::Writer::Writer(WriteOrder& order, std::shared_ptr<Member> self, int socket)

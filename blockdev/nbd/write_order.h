@@ -12,6 +12,11 @@
 //   2. A change waits for their earlier changes of the same bytes.
 //   3. After a reset their unread requests are dropped, if another connection may have written.
 //
+// That leaves requests that are still in the network. An exclusive client rules them out:
+//
+//   4. When it joins, the sockets of the other clients are shut down. Rules 1 and 3 then apply.
+//   5. While it is connected, only a later exclusive client can join.
+//
 // Cost: no lock and no allocation, except when a connection comes or goes. With several
 // connections, one system call for each batch of requests and a look at the open changes of those
 // over TCP.
@@ -25,6 +30,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <vector>
 
 #include "common/base/deadline.h"
@@ -44,6 +50,12 @@ class WriteOrder {
     SteadyTime arrived{};
   };
   enum class Turn : uint8_t { kGo, kWait, kDrop };
+  // Who wants to write.
+  struct Claim {
+    uint64_t connection = 0;  // connections that were accepted later have higher numbers
+    bool exclusive = false;
+    std::string client_id = {};  // shared by an exclusive client's connections; empty: it has one
+  };
 
   // One connection. Destroyed when the disk holds none of its requests and it starts no more.
   class Writer {
@@ -73,8 +85,11 @@ class WriteOrder {
     std::vector<epoll_event> events_;              // one for each member
   };
 
-  // This and the socket outlive the writer. places: how many changes it can show.
-  [[nodiscard]] Result<std::unique_ptr<Writer>> join(int socket, size_t places);
+  // This and the socket outlive the writer. places: how many changes it can show. Null if rule 5
+  // keeps it out.
+  [[nodiscard]] Result<std::unique_ptr<Writer>> join(int socket, size_t places, Claim claim);
+  // Whether an exclusive client is connected.
+  [[nodiscard]] bool has_exclusive();
 
  private:
   std::mutex mutex_;

@@ -1,5 +1,6 @@
 #include "blockdev/volume/export_name.h"
 
+#include "blockdev/device/exclusive_name.h"
 #include "blockdev/volume/metadata.h"
 
 namespace strata::volume {
@@ -12,6 +13,7 @@ constexpr size_t kShortTokenBytes = 8;
 }  // namespace
 
 std::optional<ExportName> parse_export_name(std::string_view text) noexcept {
+  text = device::split_exclusive(text).plain;
   size_t colon = text.find(':');
   ExportName out{.volume = text.substr(0, colon)};
   std::string_view rest = colon == std::string_view::npos ? "" : text.substr(colon + 1);

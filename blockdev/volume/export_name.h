@@ -4,6 +4,8 @@
 //   db:ro                     the volume, read-only in any case
 //   db:attach-TOKEN[:ro]      the volume, for the attachment of that token: refused, not read-only,
 //                             while somebody else writes to it
+//
+// The ending of device/exclusive_name.h may follow, and means nothing here.
 #pragma once
 
 #include <optional>

@@ -211,8 +211,8 @@ Result<std::unique_ptr<device::ExportLease>> Catalog::Impl::take(std::string_vie
   const auto asked = parse_export_name(name);
   if (!asked) {
     return Error(Code::kNotFound,
-                 "there is no such export; besides NAME there are NAME:ro and what "
-                 "`strata volume attach` uses");
+                 "there is no such export; besides NAME there are NAME:ro, NAME:exclusive and "
+                 "what `strata volume attach` uses");
   }
   std::unique_ptr<Lease> lease;
   {

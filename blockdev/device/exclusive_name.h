@@ -1,0 +1,42 @@
+// The ending of an export's name by which an NBD client asks to be the only writer.
+//
+//   db:exclusive       a client with one connection
+//   db:exclusive-ID    all connections that name this ID are one client
+//
+// Export tables lease what stands before it. The NBD server does the rest (nbd/write_order.h).
+#pragma once
+
+#include <algorithm>
+#include <string_view>
+
+namespace strata::device {
+
+inline constexpr size_t kClientIdBytesMax = 64;  // letters, digits, '.', '_' and '-'
+
+// The texts are parts of the name that was split.
+struct ExclusiveName {
+  std::string_view plain;
+  bool exclusive = false;
+  std::string_view client_id = {};  // empty: none
+};
+
+// A name without a well-formed ending is plain as a whole.
+[[nodiscard]] inline ExclusiveName split_exclusive(std::string_view name) noexcept {
+  constexpr std::string_view kAlone = ":exclusive";
+  constexpr std::string_view kWithId = ":exclusive-";
+  const std::string_view plain = name.substr(0, name.rfind(':'));
+  const std::string_view ending = name.substr(plain.size());
+  if (ending == kAlone) return {.plain = plain, .exclusive = true};
+  if (!ending.starts_with(kWithId)) return {.plain = name};
+  const std::string_view id = ending.substr(kWithId.size());
+  const auto is_allowed = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
+           c == '_' || c == '-';
+  };
+  if (id.empty() || id.size() > kClientIdBytesMax || !std::ranges::all_of(id, is_allowed)) {
+    return {.plain = name};
+  }
+  return {.plain = plain, .exclusive = true, .client_id = id};
+}
+
+}  // namespace strata::device
