@@ -171,7 +171,8 @@ void QueueThread::take_inbox() {
                                [name](const auto& one) { return one.empty() || one == name; });
   };
   for (const auto& connection : connections_) {
-    if (connection->use_ && is_ended(connection->use_->name())) {
+    if (connection->use_ &&
+        (is_ended(connection->use_->name()) || is_ended(connection->asked_for_))) {
       connection->close("the export was taken from it");
     }
   }

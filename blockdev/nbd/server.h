@@ -74,8 +74,9 @@ class Server {
   // Accepts nobody, answers what clients have sent until the deadline, then closes every
   // connection. Later only while the disk still holds requests, which cannot be called back.
   void stop(Deadline deadline);
-  // Closes the connections that use the export of this name (ExportLease::name) now; replies under
-  // way are lost. It does not wait for that. An empty name: of every export.
+  // Closes the connections that use the export of this name (ExportLease::name), or asked for it
+  // by this name, now; replies under way are lost. It does not wait for that. An empty name: of
+  // every export.
   void disconnect(const std::string& export_name);
   [[nodiscard]] uint32_t connections() const noexcept;
 

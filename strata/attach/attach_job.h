@@ -59,6 +59,8 @@ class AttachJob {
   [[nodiscard]] Status release_device(const std::string& device, bool force);
   // It ends when the server has released the volume.
   [[nodiscard]] Status wait_for_file_server();
+  // The server may not have seen them end, and would keep the volume for them.
+  void end_connections() const;
   // The process that serves exactly this file, or 0.
   [[nodiscard]] static pid_t process_with_argument(const std::string& argument);
   [[nodiscard]] std::string log_end() const;

@@ -14,7 +14,9 @@
 #include "blockdev/host/device_use.h"
 #include "common/base/unique_fd.h"
 #include "common/base/wait_until.h"
+#include "common/codec/json.h"
 #include "strata/base/control_client.h"
+#include "strata/base/control_paths.h"
 
 namespace strata::roof {
 namespace {
@@ -48,6 +50,7 @@ Status AttachJob::undo(bool force) {
     }
   }
   TRY(wait_for_file_server());
+  if (known_) end_connections();
   TRY(store_.forget(volume_));
   known_.reset();
   return {};
@@ -130,6 +133,13 @@ Status AttachJob::wait_for_file_server() {
   if (wait_until(gone, kUndoTime)) return {};
   return Error(Code::kTimeout,
                fmt::format("process {}, which serves the file, does not end", process));
+}
+
+// Without a server there are none. While a disk that hangs holds their requests, the server gives
+// the volume to no other writer, so that is no reason to keep an attachment without a device.
+void AttachJob::end_connections() const {
+  (void)ask_server(data_, "POST", fmt::format("{}/end", kAttachmentsPath),
+                   codec::dump_json({{"volume", volume_}, {"token", known_->token}}));
 }
 
 pid_t AttachJob::process_with_argument(const std::string& argument) {

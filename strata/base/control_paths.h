@@ -4,6 +4,7 @@
 namespace strata::roof {
 
 inline constexpr const char* kAccountsPath = "/v1/accounts";
+inline constexpr const char* kAttachmentsPath = "/v1/attachments";
 inline constexpr const char* kBucketsPath = "/v1/buckets";
 inline constexpr const char* kClockPath = "/v1/clock";
 inline constexpr const char* kDrivesPath = "/v1/drives";

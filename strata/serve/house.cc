@@ -19,6 +19,7 @@
 #include "objstore/s3/s3_dialect.h"
 #include "strata/base/version.h"
 #include "strata/control/control_access.h"
+#include "strata/control/control_attachments.h"
 #include "strata/control/control_buckets.h"
 #include "strata/control/control_drives.h"
 #include "strata/control/control_exports.h"
@@ -197,6 +198,8 @@ Status House::mount_volumes() {
   const std::string owner = objects_->directory().owner_account();
   control_handler_->mount(kVolumesPath, volumes_route(blocks_->volumes()));
   control_handler_->mount(kImageFilesPath, image_files_route(blocks_->catalog()));
+  const auto disconnect = [this](const std::string& name) { blocks_->disconnect(name); };
+  control_handler_->mount(kAttachmentsPath, attachments_route(blocks_->catalog(), disconnect));
   const cloud::CloudGround ground{
       blocks_->catalog(),
       blocks_->snapshots(),
@@ -211,7 +214,7 @@ Status House::mount_volumes() {
       blocks_->volumes(),
       cloud_help(objects_->service().key_place(), absolute_path(options_.data)),
       blocks_->instances(),
-      [this](const std::string& volume) { blocks_->disconnect(volume); },
+      disconnect,
       options_.cloud_state_delay};
   TRY_ASSIGN(cloud_front_, CloudFront::open(ground, *objects_, *loops_, *pool_, options_.region));
   control_handler_->mount(kInstancesPath,
