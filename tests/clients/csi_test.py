@@ -8,6 +8,7 @@ import unittest
 
 import csi_driver
 import nbd_certificates
+import nbd_late_write
 from csi_claims import Claims
 
 GIB = csi_driver.GIB
@@ -129,6 +130,18 @@ class Nodes(Claims):
         self.driver.stop()
         self.start_driver()  # the server's S3 port is another one
         self.leave(pod)
+
+    def test_a_late_write_of_the_nodes_earlier_connection_does_not_land(self):
+        volume = self.create("data")
+        self.attach(volume)
+        with nbd_late_write.Client(self.server.nbd_address, volume) as dead:  # as from before the node lost power
+            pod = self.use(volume, block=True)
+            self.write(pod, nbd_late_write.NEW)
+            dead.deliver()
+        with nbd_late_write.Client(self.server.nbd_address, volume + ":ro") as reader:
+            found = reader.first_block()
+        self.leave(pod)
+        self.assertEqual(found[:8], nbd_late_write.NEW[:8])
 
     def test_cached_blocks_do_not_hide_that_the_server_was_restarted(self):
         volume = self.create("data")

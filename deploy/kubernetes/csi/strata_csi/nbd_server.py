@@ -39,6 +39,10 @@ class NbdExport:
                           "volume attached to this node?")
         return NbdExport(found[1] or found[2], found[3] or PORT, name, tls)
 
+    def exclusive(self) -> "NbdExport":
+        """Connecting to it ends this node's earlier connections, whose writes may still be in the network."""
+        return dataclasses.replace(self, name=self.name + ":exclusive")
+
     def uri(self) -> str:
         host = f"[{self.host}]" if ":" in self.host else self.host
         return f"{'nbds' if self.tls else 'nbd'}://{host}:{self.port}/{urllib.parse.quote(self.name, safe='')}"

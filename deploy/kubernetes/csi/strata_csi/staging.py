@@ -60,7 +60,7 @@ class Staging:
             staged.method = choose(self.wanted, self.volumes)
             self.volumes.save(staged)
             try:
-                self.methods[staged.method].connect(staged, export)
+                self.methods[staged.method].connect(staged, export.exclusive())
                 self.set_read_only(staged, False, False)  # its last user may have left the flag
                 self.volumes.save(staged)
             except Exception:
