@@ -47,7 +47,7 @@ class Disk:
 
     def wait_until_its_end_would_show(self) -> None:
         """A close then resets the connection, for a reply is unread, or its FIN waits behind nothing. Else the server
-        could not know that the client is gone: the gap on TCP that docs/reference/nbd.md names."""
+        could not know that the client is gone: the next client would have to be exclusive."""
         def would_show() -> bool:
             unsent, = struct.unpack("i", fcntl.ioctl(self.socket, termios.TIOCOUTQ, bytes(4)))
             return unsent == 0 or bool(select.select([self.socket], [], [], 0.001)[0])

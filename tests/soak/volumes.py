@@ -43,12 +43,13 @@ class Volumes:
         self.server = system.servers[0]
         self.area = range(0)  # the extents of this phase; chunks outside it are shared with older snapshots
         self.abandoned = []   # what the last client was writing when it died
+        self.export = VOLUME  # exclusive from a death that the server may not see to the next orderly end
         self.server.run_verb("volume", "create", VOLUME, str(BLOCKS * BLOCK), *LIMITS[system.setup.limits],
                              *(["--encrypted"] if system.setup.encryption == "on" else []),
                              *(["--on", "ceph"] if system.cluster else []))
 
     def connect(self):
-        return Disk(self.system, self.server, VOLUME, over_tcp=self.chance.random() < 0.6)
+        return Disk(self.system, self.server, self.export, over_tcp=self.chance.random() < 0.6)
 
     def clients(self):
         first = self.chance.randrange(BLOCKS // EXTENT - REQUESTS_MAX + 1)
@@ -76,7 +77,10 @@ class Volumes:
         sent = self.send_writes(disk, ranges)
         if self.chance.random() < 0.6:
             self.abandoned = ranges
-            disk.wait_until_its_end_would_show()
+            if self.export == VOLUME and self.chance.random() < 0.5:
+                disk.wait_until_its_end_would_show()
+            else:
+                self.export = VOLUME + ":exclusive"
             self.system.counts["killed clients"] += 1
             return
         disk.send(nbd_wire.DISCONNECT)  # what was sent before must still be done and answered
@@ -84,6 +88,7 @@ class Volumes:
         with self.connect() as other:
             other.call(nbd_wire.FLUSH)
         self.note_flushed(done)
+        self.export = VOLUME
 
     def draw_ranges(self, count_max):
         return [range(extent * EXTENT + self.chance.randrange(EXTENT), (extent + 1) * EXTENT)
