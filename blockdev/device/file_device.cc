@@ -11,9 +11,11 @@
 #include <algorithm>
 #include <bit>
 #include <cerrno>
+#include <chrono>
 #include <fstream>
 
 #include "blockdev/device/file_queue.h"
+#include "blockdev/device/writer_lock.h"
 #include "common/base/log.h"
 #include "common/io/filesystem_traits.h"
 
@@ -23,6 +25,8 @@ namespace {
 constexpr uint32_t kSectorBytes = 512;
 // Serves every disk and filesystem in use when the kernel does not tell what it needs.
 constexpr uint32_t kSafeBlockBytes = 4096;
+// For the last writes of a server that was killed. On a healthy disk they take milliseconds.
+constexpr std::chrono::seconds kEarlierWriterWait{10};
 constexpr uint32_t kBlockBytesMax = 64 * 1024;
 
 uint32_t power_of_two_or(uint32_t value, uint32_t otherwise) {
@@ -118,7 +122,9 @@ FileDevice::FileDevice(std::unique_ptr<io::File> file, std::string name, Limits 
       size_(limits.size),
       syncs_(&FileQueue::hand_back),
       scanner_(file_->descriptor(), &FileQueue::hand_back) {}
-FileDevice::~FileDevice() = default;
+FileDevice::~FileDevice() {
+  release_writer_lock(file_->descriptor());
+}
 
 Result<std::unique_ptr<FileDevice>> FileDevice::open(std::unique_ptr<io::File> file,
                                                      std::string name, uint64_t size_bytes_max,
@@ -128,6 +134,10 @@ Result<std::unique_ptr<FileDevice>> FileDevice::open(std::unique_ptr<io::File> f
                  fmt::format("{} has no file descriptor; volumes need a real filesystem", name));
   }
   TRY_ASSIGN(const Limits limits, measure(*file, name, size_bytes_max));
+  // A block device is claimed through the descriptor that writes, which has the same effect.
+  if (limits.has_extents && !limits.read_only) {
+    TRY(take_writer_lock(file->descriptor(), name, Deadline::after(kEarlierWriterWait)));
+  }
   return std::unique_ptr<FileDevice>(
       new FileDevice(std::move(file), std::move(name), limits, space));
 }

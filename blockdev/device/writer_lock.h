@@ -1,0 +1,24 @@
+// The lock by which a writer of an image waits for the last writes of a process that has died.
+//
+// A direct write that an io_uring has handed to the disk goes on after its process is gone, and so
+// after the locks on the data folder are free. It could land on top of what the next server has
+// written and flushed. But it keeps its open file alive, and with that a lock on that very file.
+#pragma once
+
+#include <string>
+
+#include "common/base/deadline.h"
+#include "common/base/result.h"
+
+namespace strata::device {
+
+// fd: the descriptor that the writes will use. Blocks while another open file of the image has the
+// lock; kBusy at the deadline. Succeeds without a lock on a filesystem that has none, and where
+// another program's lock covers it.
+[[nodiscard]] Status take_writer_lock(int fd, const std::string& name, Deadline deadline);
+
+// For when no write is under way. To close the descriptor is not enough: a ring may let go of a
+// registered file later.
+void release_writer_lock(int fd) noexcept;
+
+}  // namespace strata::device
