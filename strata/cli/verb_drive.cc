@@ -10,6 +10,7 @@
 #include "strata/base/drive_list.h"
 #include "strata/base/terminal.h"
 #include "strata/cli/server_verb.h"
+#include "strata/offline/verb_salvage.h"
 
 namespace strata::roof {
 namespace {
@@ -33,6 +34,7 @@ constexpr const char* kDriveFooter =
     "  strata drive replace /mnt/disk2/strata /mnt/disk5/strata\n"
     "  strata drive return /mnt/disk2/strata\n"
     "  strata drive drain 3f2a91c0\n"
+    "  strata drive salvage /mnt/disk2/strata /mnt/disk5/strata    # with the server stopped\n"
     "  strata drive accept-loss 3f2a91c0    # of one that is gone, with the only copies of things";
 
 std::string drives_text(const nlohmann::json& answer) {
@@ -123,7 +125,7 @@ CLI::App* add_drive_action(CLI::App& verb, const char* name, const char* help,
 void add_drive_verb(CLI::App& program, VerbAction& chosen) {
   CLI::App* verb = program.add_subcommand(
       "drive",
-      "List, add, drain and replace drives, bring them back or give them up, while serving");
+      "List, add, drain and replace drives, bring them back, give them up or salvage them");
   verb->require_subcommand(1);
   verb->footer(kDriveFooter);
   const auto arguments = std::make_shared<DriveArguments>();
@@ -152,6 +154,7 @@ void add_drive_verb(CLI::App& program, VerbAction& chosen) {
       "Or let a move go on without what cannot be read on this drive",
       arguments, chosen, accept_loss);
   loss->add_option("DRIVE", arguments->drive, "Id or path of the drive")->required();
+  add_salvage_action(*verb, chosen);
 }
 
 }  // namespace strata::roof

@@ -1,2 +1,2 @@
-strata_tests(test_damage LABELS fault DEPS objstore_events objstore_queues objstore_object objstore_object_records
-  objstore_replica_members objstore_drive common_async common_ring common_io common_digest common_codec common_base)
+strata_tests(test_damage LABELS fault DEPS objstore_salvage objstore_events objstore_queues objstore_object
+  objstore_object_records objstore_replica_members objstore_drive common_async common_ring common_io common_digest common_codec common_base)

@@ -60,6 +60,14 @@ class Format1Index {
     options.sync = flushed_ = synced;
     CHECK(database_->Write(options, &batch).ok());
   }
+  // As a server does when it stops.
+  void seal() {
+    rocksdb::WriteBatch nothing;
+    CHECK(nothing.PutLogData(drive::kAllBeforeFlushed).ok());
+    rocksdb::WriteOptions options;
+    options.sync = true;
+    CHECK(database_->Write(options, &nothing).ok());
+  }
   // What was put so far is then in tables and value files.
   void write_out() { CHECK(database_->Flush(rocksdb::FlushOptions(), tables_).ok()); }
 
@@ -76,7 +84,8 @@ class Format1Index {
 
 // Makes a drive of format 1 of a closed drive whose small blobs have one checksum each. The last
 // `logged` records of each table are in the write-ahead log only.
-inline void rewrite_as_format1(io::FileSystem& files, const std::string& path, size_t logged) {
+inline void rewrite_as_format1(io::FileSystem& files, const std::string& path, size_t logged,
+                               bool sealed = false) {
   using Records = std::vector<std::pair<std::string, std::string>>;
   const std::string folder = path + "/index";
   std::vector<Records> tables(drive::kTables);
@@ -102,6 +111,7 @@ inline void rewrite_as_format1(io::FileSystem& files, const std::string& path, s
     }
     if (!late) old.write_out();
   }
+  if (sealed) old.seal();
   drive::Identity identity = drive::read_identity(files, path).value();
   identity.format = 1;
   CHECK(drive::write_identity(files, path, identity).ok());

@@ -1,0 +1,36 @@
+// A file of the old drive, read so that a fault costs only the bytes where it is.
+//
+// Thread rule: one thread at a time. Every call may block.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "common/io/file_system.h"
+
+namespace strata::salvage {
+
+// Whether the error says that something is gone or unreadable. Any other (no permission, no
+// descriptor) can be put right, so it ends a salvage and is never counted as a loss.
+[[nodiscard]] bool is_damage(const Error& error);
+
+class DamagedFile {
+ public:
+  // One that is missing or unreadable is empty.
+  [[nodiscard]] static Result<DamagedFile> open(io::FileSystem& files, const std::string& path);
+
+  [[nodiscard]] bool is_missing() const noexcept { return file_ == nullptr; }
+  [[nodiscard]] uint64_t size() const noexcept { return size_; }
+  // Valid until the next call; shorter than asked only at the end of the file. Pages that give an
+  // error read as zeros, which no checksum accepts.
+  [[nodiscard]] std::string_view read(uint64_t offset, uint64_t bytes);
+
+ private:
+  std::unique_ptr<io::File> file_;
+  uint64_t size_ = 0;
+  std::string window_;
+  uint64_t window_at_ = 0;
+};
+
+}  // namespace strata::salvage

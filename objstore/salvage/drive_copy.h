@@ -1,0 +1,22 @@
+// Writes the index and the blob files of the new drive from the traces, and tells the losses.
+#pragma once
+
+#include "objstore/salvage/blob_bytes.h"
+#include "objstore/salvage/salvage.h"
+#include "objstore/salvage/survey.h"
+
+namespace strata::salvage {
+
+struct CopyJob {
+  DrivePlace from;
+  DrivePlace to;
+  const drive::Identity& identity;
+  const Survey& survey;
+  Traces& traces;
+  const std::function<void(const Loss&)>& lost;
+};
+
+// All of it is durable afterwards. The identity is left to the caller.
+[[nodiscard]] Result<Salvaged> copy_drive(const CopyJob& job);
+
+}  // namespace strata::salvage

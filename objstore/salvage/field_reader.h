@@ -1,0 +1,55 @@
+// The numbers and texts of RocksDB's formats (util/coding.h), read from bytes that may be anything.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "common/base/bytes.h"
+
+namespace strata::salvage {
+
+// A field that is not there reads as 0 or empty, and so does every field after it: ask ok().
+class FieldReader {
+ public:
+  explicit FieldReader(std::string_view bytes) : rest_(bytes) {}
+
+  [[nodiscard]] bool ok() const noexcept { return ok_; }
+  [[nodiscard]] std::string_view rest() const noexcept { return rest_; }
+  void fail() noexcept {
+    ok_ = false;
+    rest_ = {};
+  }
+
+  std::string_view bytes(uint64_t count) noexcept {
+    if (count > rest_.size()) fail();
+    const std::string_view taken = rest_.substr(0, count);
+    rest_.remove_prefix(taken.size());
+    return taken;
+  }
+  template <typename T>
+  T fixed() noexcept {
+    const std::string_view taken = bytes(sizeof(T));
+    return ok_ ? load_little<T>(as_bytes(taken).data()) : T{0};
+  }
+  // Seven bits a byte, lowest first; the eighth says that more follow.
+  uint64_t number() noexcept {
+    constexpr unsigned kBits = 7;
+    constexpr unsigned kMore = 1U << kBits;
+    uint64_t value = 0;
+    for (unsigned shift = 0; shift < 64 && ok_; shift += kBits) {
+      const auto part = fixed<uint8_t>();
+      value |= uint64_t{part & (kMore - 1)} << shift;
+      if (part < kMore && ok_) return value;
+    }
+    fail();
+    return 0;
+  }
+  // Its length as a number, then its bytes.
+  std::string_view text() noexcept { return bytes(number()); }
+
+ private:
+  std::string_view rest_;
+  bool ok_ = true;
+};
+
+}  // namespace strata::salvage

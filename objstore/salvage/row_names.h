@@ -1,0 +1,26 @@
+// What a salvage needs to know of rows: the blobs that they refer to, and their names for people.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "objstore/drive/change.h"
+
+namespace strata::salvage {
+
+// None for a value that does not decode.
+[[nodiscard]] std::vector<drive::BlobName> blobs_of_row(std::string_view key,
+                                                        std::string_view value);
+
+struct RowLabel {
+  std::string what;      // "object", "version", "queue message", ...
+  std::string name;      // "BUCKET/KEY", an ARN, ...
+  std::string detail{};  // which version, upload or part of it
+  // "object photos/a.jpg", "version photos/a.jpg (3sL4...)"
+  [[nodiscard]] std::string text() const;
+};
+// value: empty if it is lost. Nothing of a secret is in the label.
+[[nodiscard]] RowLabel label_row(std::string_view key, std::string_view value = {});
+
+}  // namespace strata::salvage

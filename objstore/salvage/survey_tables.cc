@@ -1,0 +1,214 @@
+// The survey of the manifest and the table files.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/base/parse.h"
+#include "objstore/drive/manifest_check.h"
+#include "objstore/salvage/field_reader.h"
+#include "objstore/salvage/survey.h"
+#include "objstore/salvage/table_file.h"
+
+namespace strata::salvage {
+
+namespace {
+
+using drive::Table;
+
+constexpr std::string_view kTableSuffix = ".sst";
+constexpr uint64_t kCurrentBytesMax = 64;
+// Further ones are joined with the last.
+constexpr size_t kHolesOfFileMax = 256;
+// RocksDB's db/blob/blob_index.h: this, then the file, offset and length of the value.
+constexpr uint8_t kInValueFile = 1;
+
+// The one that CURRENT names, or else the newest.
+Result<std::string> choose_manifest(SurveyJob& job) {
+  TRY_ASSIGN(DamagedFile current, job.open(drive::kCurrentName));
+  const std::string_view named = current.read(0, kCurrentBytesMax);
+  std::string newest;
+  uint64_t newest_number = 0;
+  for (const std::string& name : job.names) {
+    if (!name.starts_with(drive::kManifestPrefix)) continue;
+    if (named == name + "\n") return name;
+    const uint64_t number = parse_u64(name.substr(drive::kManifestPrefix.size())).value_or(0);
+    if (number > newest_number) {
+      newest = name;
+      newest_number = number;
+    }
+  }
+  job.survey.note("index/CURRENT names no manifest that is there");
+  return newest;
+}
+
+// The traces and holes of one file.
+class TableSurvey {
+ public:
+  TableSurvey(SurveyJob& job, uint64_t number)
+      : job_(job), name_(numbered_name(number, kTableSuffix)) {
+    open_hole_.file = name_;
+    const auto listed = job.survey.manifest.tables.find(number);
+    if (listed == job.survey.manifest.tables.end()) return;
+    const ListedTable& table = listed->second;
+    family_ = table.family;
+    open_hole_.from = {table.first_key, true};
+    open_hole_.to = {table.last_key, true};
+    open_hole_.first_write = table.first_write;
+    open_hole_.last_write = table.last_write;
+    if (job.survey.manifest.whole) open_hole_.level = table.level;
+  }
+
+  Status run() {
+    TRY_ASSIGN(DamagedFile file, job_.open(name_));
+    TRY_ASSIGN(const std::optional<TableProperties> properties, read_table_properties(file));
+    if (properties) family_ = properties->family;
+    const TableVisitor visitor{.entry = [this](const TableEntry& entry) { return take(entry); },
+                               .skipped = [this](uint64_t from, uint64_t to) { skip(from, to); }};
+    TRY_ASSIGN(const uint64_t end,
+               read_table(file, properties ? properties->data_bytes : file.size(), visitor));
+    if (!properties) {
+      job_.survey.note(
+          fmt::format("index/{} {}", name_, file.is_missing() ? "is missing" : "has lost its end"));
+      const bool has_last_key =
+          end > 0 && open_hole_.from && open_hole_.to && open_hole_.from->key == open_hole_.to->key;
+      skipping_ = skipping_ || !has_last_key;
+    } else if (end < properties->data_bytes) {
+      skip(end, properties->data_bytes);
+    }
+    if (skipping_) close_hole(open_hole_.to);
+    for (size_t family = 0; family < drive::kFamilies; ++family) {
+      if (family_.value_or(family) != family) continue;
+      std::ranges::copy(holes_, std::back_inserter(job_.survey.holes[family]));
+    }
+    return {};
+  }
+
+ private:
+  void skip(uint64_t from, uint64_t to) {
+    job_.survey.note(fmt::format("index/{} is damaged in the bytes {} to {}", name_, from, to));
+    skipping_ = true;
+  }
+
+  void close_hole(std::optional<Hole::Bound> to) {
+    if (holes_.size() < kHolesOfFileMax) holes_.push_back(open_hole_);
+    holes_.back().to = std::move(to);
+    skipping_ = false;
+  }
+
+  // Of a file without its end and without a manifest. The other tables follow from these.
+  void guess_family(const TableEntry& entry) {
+    const bool blob_key = drive::Id128::from_key(entry.key).has_value();
+    if (drive::decode_row(job_.seed, entry.key, entry.value).ok()) {
+      family_ = static_cast<uint64_t>(Table::kRows);
+    } else if (blob_key && drive::decode_place(entry.value).ok()) {
+      family_ = static_cast<uint64_t>(Table::kPlaces);
+    }
+  }
+
+  Status take(const TableEntry& entry) {
+    if (!family_) guess_family(entry);
+    if (!family_) {
+      skipping_ = true;
+      return {};
+    }
+    if (skipping_) close_hole(Hole::Bound{std::string(entry.key), false});
+    open_hole_.from = {std::string(entry.key), false};
+    if (*family_ >= drive::kFamilies) return {};
+    const auto table = static_cast<Table>(*family_);
+    if (entry.key.empty() && (table == Table::kMeta || table == Table::kPlaces)) {
+      take_point(table, entry.value);
+      return {};
+    }
+    if (!is_traced(*family_)) return take_copy(table, entry);
+    const bool removed = entry.type != EntryType::kPut;
+    if (table == Table::kLog && !removed) {
+      const Result<uint64_t> sequence = drive::decode_log_key(entry.key);
+      uint64_t& last = job_.survey.tables_sequence;
+      if (sequence.ok()) last = std::max(last, *sequence);
+    }
+    const InTable trace{
+        .write_number = entry.write_number, .level = open_hole_.level, .removed = removed};
+    return job_.traces.add(table, entry.key, trace, entry.value);
+  }
+
+  void take_point(Table table, std::string_view value) {
+    Survey& survey = job_.survey;
+    std::optional<drive::ReplayPoint> point;
+    if (table == Table::kMeta) {
+      point = drive::decode_replay_point(value);
+    } else if (const Result<drive::Place> place = drive::decode_place(value); place.ok()) {
+      point = {.from = place->at, .through = place->at};
+    }
+    if (!point) return;
+    const uint64_t from = Survey::position_of(point->from);
+    if (from > survey.tables_from) survey.has_exact_point = table == Table::kMeta;
+    if (from == survey.tables_from && table == Table::kMeta) survey.has_exact_point = true;
+    survey.tables_from = std::max(survey.tables_from, from);
+    survey.tables_through = std::max(survey.tables_through, Survey::position_of(point->through));
+  }
+
+  // A blob never changes, so any copy that has its checksum will do, also one that was removed.
+  Status take_copy(Table table, const TableEntry& entry) {
+    if (entry.type == EntryType::kRemove) return {};
+    if (table == Table::kPlaces) {
+      const Result<drive::Place> place = drive::decode_place(entry.value);
+      if (!place.ok()) return {};
+      return job_.traces.add(
+          entry.key, Copy{Copy::In::kSegment, place->at.segment, place->at.offset, place->bytes});
+    }
+    if (table != Table::kData) return {};
+    if (entry.type == EntryType::kPut) {
+      return job_.traces.add(entry.key, Copy{.offset = entry.write_number}, entry.value);
+    }
+    FieldReader fields(entry.value);
+    if (fields.fixed<uint8_t>() != kInValueFile) return {};
+    const Copy copy{Copy::In::kValueFile, fields.number(), fields.number(), fields.number()};
+    return fields.ok() ? job_.traces.add(entry.key, copy) : Status();
+  }
+
+  SurveyJob& job_;
+  const std::string name_;
+  std::optional<uint64_t> family_;
+  Hole open_hole_;  // all that follows the last entry
+  bool skipping_ = false;
+  std::vector<Hole> holes_;
+};
+
+// A file that a whole manifest does not list was merged away or never finished. But the manifest
+// may have been cut between two records: then it lacks the newest files, or lists some that are
+// gone.
+Result<std::vector<uint64_t>> choose_tables(const SurveyJob& job) {
+  const Manifest& manifest = job.survey.manifest;
+  const std::vector<uint64_t> there = job.numbered(kTableSuffix);
+  if (!manifest.whole) return there;
+  std::vector<uint64_t> chosen;
+  bool some_missing = false;
+  for (const auto& [number, table] : manifest.tables) {
+    chosen.push_back(number);
+    some_missing = some_missing || !std::ranges::binary_search(there, number);
+  }
+  for (const uint64_t number : there) {
+    if (manifest.tables.contains(number)) continue;
+    if (number < manifest.next_file && !some_missing) continue;
+    TRY_ASSIGN(DamagedFile file, job.open(numbered_name(number, kTableSuffix)));
+    TRY_ASSIGN(const std::optional<TableProperties> finished, read_table_properties(file));
+    if (finished) chosen.push_back(number);
+  }
+  return chosen;
+}
+
+}  // namespace
+
+Status survey_tables(SurveyJob& job) {
+  TRY_ASSIGN(const std::string name, choose_manifest(job));
+  if (!name.empty()) {
+    TRY_ASSIGN(DamagedFile file, job.open(name));
+    job.survey.manifest = read_manifest(file);
+    if (!job.survey.manifest.whole) job.survey.note(fmt::format("index/{} is damaged", name));
+  }
+  TRY_ASSIGN(const std::vector<uint64_t> numbers, choose_tables(job));
+  for (const uint64_t number : numbers) TRY(TableSurvey(job, number).run());
+  return {};
+}
+
+}  // namespace strata::salvage

@@ -1,0 +1,22 @@
+// What becomes of a key, judged by its traces and by what the survey found damaged. No I/O here.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "objstore/salvage/survey.h"
+
+namespace strata::salvage {
+
+struct Verdict {
+  std::optional<std::string_view> record;  // in the traces; absent: the key is not there
+  uint64_t sequence = 0;    // of the change that put or removed a row or blob; 0: not known
+  bool bad_record = false;  // it fails its own checksum, and is left out
+  // Holes that may have held something newer.
+  std::vector<const Hole*> holes;
+};
+
+[[nodiscard]] Verdict judge(const Survey& survey, drive::RecordSeed seed, drive::Table table,
+                            const KeyTraces& traces);
+
+}  // namespace strata::salvage
