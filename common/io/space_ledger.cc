@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <atomic>
 #include <map>
+#include <utility>
 
 namespace strata::io {
 
@@ -47,6 +48,8 @@ struct SpaceShare::Account {
   Space space;
   SteadyTime looked_at{};
   uint64_t promised = 0;  // let through since then
+  uint64_t held = 0;      // by the holds that live
+  uint64_t released = 0;  // by holds since `space` was read: it may not show that yet
   uint64_t claimed = 0;   // by the claims that count
   uint64_t lacking = 0;   // of all users
   uint64_t drives = 0;
@@ -62,9 +65,10 @@ struct SpaceShare::Account {
     return drives == 0 ? 0 : std::min(kReserveBytes, space.capacity_bytes / kReserveDivisor);
   }
   [[nodiscard]] uint64_t kept() const { return reserve() + lacking; }
+  [[nodiscard]] uint64_t pending() const { return promised + held + released; }
   void look() {
     const SteadyTime now = clock.steady_now();
-    if (now - looked_at <= kSpaceAge && promised <= reserve() / kPromisedDivisor) return;
+    if (now - looked_at <= kSpaceAge && promised + released <= reserve() / kPromisedDivisor) return;
     ask(now);
   }
   // Asks by any folder that is still there: a drive's may have been moved away.
@@ -75,6 +79,7 @@ struct SpaceShare::Account {
       space = *found;
       break;
     }
+    released = 0;
   }
   void ask(SteadyTime now) {
     read_space();
@@ -86,8 +91,16 @@ struct SpaceShare::Account {
       if (claim.counts) claimed += claim.bytes;
     }
   }
+  // What was released may never have been written, or be counted twice: that refuses nobody.
+  [[nodiscard]] Status admit(uint64_t bytes) {
+    look();
+    Status fits = check(bytes);
+    if (fits.ok() || released == 0) return fits;
+    read_space();
+    return check(bytes);
+  }
   [[nodiscard]] Status check(uint64_t bytes) const {
-    const uint64_t room = less(space.available_bytes, kept() + promised + claimed);
+    const uint64_t room = less(space.available_bytes, kept() + pending() + claimed);
     if (bytes <= room && space.available_files >= kReserveFiles) return {};
     if (space.available_files < kReserveFiles) {
       return Error(Code::kNoSpace, "the filesystem has no room for more files; delete some");
@@ -121,16 +134,30 @@ uint64_t SpaceShare::reserve_bytes() {
 
 Status SpaceShare::take(uint64_t bytes) {
   const std::lock_guard lock(account_->mutex);
-  account_->look();
-  TRY(account_->check(bytes));
+  TRY(account_->admit(bytes));
   account_->promised += bytes;
   return {};
 }
 
+Result<SpaceHold> SpaceShare::hold(uint64_t bytes) {
+  const std::lock_guard lock(account_->mutex);
+  TRY(account_->admit(bytes));
+  return SpaceHold(account_, bytes);
+}
+
+SpaceHold SpaceShare::hold_always(uint64_t bytes) {
+  const std::lock_guard lock(account_->mutex);
+  return {account_, bytes};
+}
+
+uint64_t SpaceShare::pending_bytes() {
+  const std::lock_guard lock(account_->mutex);
+  return account_->pending();
+}
+
 Status SpaceShare::fits(uint64_t bytes) {
   const std::lock_guard lock(account_->mutex);
-  account_->look();
-  return account_->check(bytes);
+  return account_->admit(bytes);
 }
 
 bool SpaceShare::is_full() {
@@ -148,6 +175,13 @@ void SpaceShare::set_lacking(uint64_t bytes) {
   account_->growth_until.store(0, std::memory_order_relaxed);
 }
 
+uint64_t SpaceShare::refill_bytes_max(uint64_t free_bytes) {
+  const std::lock_guard lock(account_->mutex);
+  const uint64_t stays_lacking = less(account_->lacking, free_bytes);
+  return less(account_->users.at(number_).lacking,
+              stays_lacking / std::max<uint64_t>(account_->drives, 1));
+}
+
 bool SpaceShare::same_filesystem(const SpaceShare& other) const noexcept {
   return account_ == other.account_;
 }
@@ -160,7 +194,7 @@ bool SpaceShare::may_grow() noexcept {
   const std::unique_lock lock(account_->mutex, std::try_to_lock);
   if (!lock) return account_->growth.load(std::memory_order_relaxed);  // somebody asks just now
   account_->ask(now);
-  const uint64_t room = less(account_->space.available_bytes, account_->kept());
+  const uint64_t room = less(account_->space.available_bytes, account_->kept() + account_->held);
   const auto lasts = std::chrono::nanoseconds(room / (kFillingRateMax / 1'000'000'000));
   const SteadyTime until = now + std::clamp<Duration>(std::chrono::duration_cast<Duration>(lasts),
                                                       kGrowthLookMin, kGrowthLookMax);
@@ -168,6 +202,25 @@ bool SpaceShare::may_grow() noexcept {
   account_->growth.store(room > 0 || account_->drives == 0, std::memory_order_relaxed);
   account_->growth_until.store(ticks(until), std::memory_order_relaxed);
   return account_->growth.load(std::memory_order_relaxed);
+}
+
+SpaceHold::SpaceHold(std::shared_ptr<SpaceShare::Account> account, uint64_t bytes)
+    : account_(std::move(account)), bytes_(bytes) {
+  account_->held += bytes_;
+}
+
+SpaceHold& SpaceHold::operator=(SpaceHold&& other) noexcept {
+  std::swap(account_, other.account_);
+  std::swap(bytes_, other.bytes_);
+  return *this;
+}
+
+void SpaceHold::release() noexcept {
+  const std::shared_ptr<SpaceShare::Account> account = std::exchange(account_, nullptr);
+  if (!account) return;
+  const std::lock_guard lock(account->mutex);
+  account->held -= bytes_;
+  account->released += bytes_;
 }
 
 SpaceClaim::SpaceClaim(const SpaceShare& share) : account_(share.account_) {
@@ -190,7 +243,7 @@ void SpaceClaim::release() {
   mine = {};
 }
 
-Status SpaceClaim::expect(uint64_t now_bytes, uint64_t later_bytes) {
+Result<SpaceHold> SpaceClaim::expect(uint64_t now_bytes, uint64_t later_bytes) {
   const std::lock_guard lock(account_->mutex);
   account_->look();
   SpaceShare::Account::Claim& mine = account_->claims.at(number_);
@@ -203,12 +256,11 @@ Status SpaceClaim::expect(uint64_t now_bytes, uint64_t later_bytes) {
   }
   if (!fits.ok()) {
     account_->claimed += before;
-    return fits;
+    return fits.error();
   }
-  account_->promised += now_bytes;
   account_->claimed += later_bytes;
   mine = {.bytes = later_bytes, .moved_at = account_->clock.steady_now(), .counts = true};
-  return {};
+  return SpaceHold(account_, now_bytes);
 }
 
 Result<std::unique_ptr<SpaceShare>> SpaceLedger::join(FileSystem& files, const std::string& folder,

@@ -9,6 +9,7 @@
 //               on the filesystem
 //             + what drives lack of the room that they hold for themselves
 //             (SpaceShare::set_lacking)
+//             + what was let in and is not written yet (SpaceHold)
 //             + what uploads under way are expected to write (SpaceClaim)
 //
 // Thread rule: every method from any thread. They ask the filesystem at most every kSpaceAge, which
@@ -39,6 +40,7 @@ inline constexpr uint64_t kPromisedDivisor = 8;
 // A claim that has not moved for so long does not count: whoever sends the data has stalled.
 inline constexpr std::chrono::milliseconds kClaimAge{2000};
 
+class SpaceHold;
 class SpaceLedger;
 
 // What one user, a drive or the volumes, has to do with its filesystem.
@@ -53,12 +55,21 @@ class SpaceShare {
   [[nodiscard]] uint64_t reserve_bytes();
   // For new data that is written at once: kNoSpace if it would touch what is kept.
   [[nodiscard]] Status take(uint64_t bytes);
-  // The same question, and nothing is taken.
+  // The same for new data that waits to be written, however long.
+  [[nodiscard]] Result<SpaceHold> hold(uint64_t bytes);
+  // For what may use the reserve: only counts it, and never blocks.
+  [[nodiscard]] SpaceHold hold_always(uint64_t bytes);
+  // Of space(), what has been let in and is still to be written, or was written since.
+  [[nodiscard]] uint64_t pending_bytes();
+  // The same question as take(), and nothing is taken.
   [[nodiscard]] Status fits(uint64_t bytes);
   // Whether new data is refused now.
   [[nodiscard]] bool is_full();
   // How much this user lacks of the room that it holds for itself: it goes before new data.
   void set_lacking(uint64_t bytes);
+  // How much of that it may allocate now. Where the free space is too little for all users, each is
+  // left lacking about the same.
+  [[nodiscard]] uint64_t refill_bytes_max(uint64_t free_bytes);
   [[nodiscard]] bool same_filesystem(const SpaceShare& other) const noexcept;
 
   // For the path of a volume's data: whether blocks may be allocated. A clock and an atomic, but
@@ -68,11 +79,33 @@ class SpaceShare {
  private:
   friend class SpaceLedger;
   friend class SpaceClaim;
+  friend class SpaceHold;
   struct Account;
   SpaceShare(std::shared_ptr<Account> account, uint64_t number)
       : account_(std::move(account)), number_(number) {}
   std::shared_ptr<Account> account_;
   uint64_t number_;  // of this user in the account
+};
+
+// Space for a write that has been let in. Nobody else is given it until release(), or the end of
+// the object: then the write has been made, or never will be. By one thread at a time.
+class SpaceHold {
+ public:
+  SpaceHold() = default;
+  ~SpaceHold() { release(); }
+  SpaceHold(SpaceHold&&) noexcept = default;
+  SpaceHold& operator=(SpaceHold&& other) noexcept;
+  SpaceHold(const SpaceHold&) = delete;
+  SpaceHold& operator=(const SpaceHold&) = delete;
+  void release() noexcept;
+
+ private:
+  friend class SpaceShare;
+  friend class SpaceClaim;
+  // With the account's mutex held.
+  SpaceHold(std::shared_ptr<SpaceShare::Account> account, uint64_t bytes);
+  std::shared_ptr<SpaceShare::Account> account_;  // null: nothing is held
+  uint64_t bytes_ = 0;
 };
 
 // What is expected to be written by something under way. Ends with the object.
@@ -84,9 +117,9 @@ class SpaceClaim {
   SpaceClaim& operator=(SpaceClaim&&) = delete;
   SpaceClaim(const SpaceClaim&) = delete;
 
-  // now_bytes are written now, later_bytes will follow: kNoSpace, and the claim stays as it was, if
-  // there is no room for both.
-  [[nodiscard]] Status expect(uint64_t now_bytes, uint64_t later_bytes);
+  // Holds now_bytes, and later_bytes will follow: kNoSpace, and the claim stays as it was, if there
+  // is no room for both.
+  [[nodiscard]] Result<SpaceHold> expect(uint64_t now_bytes, uint64_t later_bytes);
   // Nothing will follow.
   void release();
 

@@ -38,6 +38,8 @@ inline constexpr size_t kQueuedBytesMax = 64 * kMiB;
 inline constexpr size_t kQueuedTasksMax = 1024;
 inline constexpr size_t kChangeBytesMax = kGiB;
 inline constexpr size_t kGroupChangesMax = 1024;
+// A group is one record, by which a segment outgrows its size. So it is less on a small disk, where
+// the cleaner must find room for a segment too.
 inline constexpr size_t kGroupBytesMax = 8 * kMiB;
 // So many blobs that are to be freed do not wait for a commit to go with.
 inline constexpr size_t kFreedPromptly = 1024;
@@ -62,6 +64,7 @@ class Committer {
     std::function<void(const Error&)> failed;
     // Small blobs of so many bytes have been removed.
     std::function<void(uint64_t)> freed;
+    size_t group_bytes_max = kGroupBytesMax;
   };
   explicit Committer(Wiring wiring);
   // Starts its thread, and takes the role of the index's writer from the calling one: before

@@ -32,7 +32,7 @@ void Committer::take_group() {
   while (!changes_.empty() && group_.size() < kGroupChangesMax) {
     const Change& change = changes_.front()->change();
     const size_t weight = change.weight();
-    if (!group_.empty() && bytes + weight > kGroupBytesMax) break;
+    if (!group_.empty() && bytes + weight > wiring_.group_bytes_max) break;
     bytes += weight;
     uncounted_bytes_ -= change.uncounted_weight();
     group_.push_back(std::move(changes_.front()));

@@ -61,7 +61,8 @@ Status Drive::finish_open() {
                         .durability = setup_.durability,
                         .health = [this] { return health(); },
                         .failed = failed,
-                        .freed = [this](uint64_t bytes) { reclaimer_->dropped(bytes); }});
+                        .freed = [this](uint64_t bytes) { reclaimer_->dropped(bytes); },
+                        .group_bytes_max = scaled(kGroupBytesMax)});
   TRY(committer_->start());
   return start_reclaimer();
 }

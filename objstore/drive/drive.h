@@ -155,12 +155,20 @@ class Drive {
 
   // For new data that is written at once: kNoSpace when it would touch what is kept free.
   [[nodiscard]] Status check_space(uint64_t more_bytes);
+  // The same for new data that waits to be written.
+  [[nodiscard]] Result<io::SpaceHold> hold_space(uint64_t more_bytes);
   // The same question ahead of time: nothing is counted as written.
   [[nodiscard]] Status check_fits(uint64_t more_bytes);
   // The same for a blob that is on its way (io::SpaceClaim::expect).
-  [[nodiscard]] Status check_claim(io::SpaceClaim& claim, uint64_t now_bytes, uint64_t later_bytes);
-  // For a change of that weight, deletes too: kNoSpace when not even the log has room for it.
-  [[nodiscard]] Status check_change(size_t weight) const;
+  [[nodiscard]] Result<io::SpaceHold> check_claim(io::SpaceClaim& claim, uint64_t now_bytes,
+                                                  uint64_t later_bytes);
+  // For a change, until it has ended here. Small blobs are new data. Any other change gets kNoSpace
+  // only when the log has next to no room left, and one that removes something gets it last.
+  [[nodiscard]] Result<io::SpaceHold> hold_for_change(const Change& change);
+  // For a small blob that a repair writes: it leaves half of what is kept for deletes.
+  [[nodiscard]] Result<io::SpaceHold> hold_for_repair(uint64_t bytes);
+  // The part of a limit that suits the size of the drive's disk (index_options.h).
+  [[nodiscard]] size_t scaled(size_t full_bytes) const;
   // Whether new data is refused for lack of space. It is no fault of the drive.
   [[nodiscard]] bool is_full() const;
   // Whether a write waits until there is room: then the drive is not to be blamed for being slow.

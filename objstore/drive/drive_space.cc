@@ -12,6 +12,9 @@ namespace strata::drive {
 namespace {
 // What a small change allocates beside its own bytes: the block that the log goes on in.
 constexpr uint64_t kChangeSlackBytes = 16 * kKiB;
+// So many eighths of the reserve file are for changes that remove something: one for their log, two
+// for tables that must be written out first. The cleaner leaves more than that.
+constexpr uint64_t kEighthsForDeletes = 3;
 // Memory is dearer than a disk: there a drive holds this part.
 constexpr uint64_t kHeldInMemoryDivisor = 4;
 // With less than this many reserves free, a drive is short of space.
@@ -42,6 +45,10 @@ Status Drive::open_space() {
 
 bool Drive::is_full() const {
   return share_->is_full();
+}
+
+size_t Drive::scaled(size_t full_bytes) const {
+  return Scale{space().capacity_bytes}(full_bytes);
 }
 
 uint64_t Drive::room_beyond_reserve() {
@@ -117,23 +124,55 @@ Status Drive::check_space(uint64_t more_bytes) {
   return taken.ok() ? taken : refused(taken.error());
 }
 
+Result<io::SpaceHold> Drive::hold_space(uint64_t more_bytes) {
+  Result<io::SpaceHold> held = share_->hold(more_bytes);
+  if (!held.ok()) return refused(held.error());
+  return held;
+}
+
 Status Drive::check_fits(uint64_t more_bytes) {
   const Status fits = share_->fits(more_bytes);
   return fits.ok() ? fits : refused(fits.error());
 }
 
-Status Drive::check_claim(io::SpaceClaim& claim, uint64_t now_bytes, uint64_t later_bytes) {
-  const Status fits = claim.expect(now_bytes, later_bytes);
-  return fits.ok() ? fits : refused(fits.error());
+Result<io::SpaceHold> Drive::check_claim(io::SpaceClaim& claim, uint64_t now_bytes,
+                                         uint64_t later_bytes) {
+  Result<io::SpaceHold> held = claim.expect(now_bytes, later_bytes);
+  if (!held.ok()) return refused(held.error());
+  return held;
 }
 
-Status Drive::check_change(size_t weight) const {
-  if (reserve_->is_whole()) return {};
+Result<io::SpaceHold> Drive::hold_for_change(const Change& change) {
+  const size_t weight = change.weight();
+  const auto is_small = [](const Change::Adopt& adopt) { return adopt.blob.in_index; };
+  if (std::ranges::any_of(change.adopts, is_small)) return hold_space(weight);
+  if (reserve_->is_whole()) return share_->hold_always(weight);
+  // What waits is written first: into the free space, and where that ends, into the reserve file.
+  const uint64_t available = space().available_bytes;
+  const uint64_t pending = share_->pending_bytes();
+  const uint64_t covered = std::min(available, pending);
+  const uint64_t uncovered = std::min<uint64_t>(pending - covered, committer_->waiting_weight());
   // Of what is free, others may take a part meanwhile.
-  const uint64_t room = reserve_->bytes_left() + space().available_bytes / 2;
-  if (room >= 2 * (weight + committer_->waiting_weight()) + kChangeSlackBytes) return {};
-  return Error(Code::kNoSpace,
-               "drive " + path() + " has no room left for any change; make some on its disk");
+  const uint64_t room = reserve_->bytes_left() + (available - covered) / 2;
+  const uint64_t needed = 2 * (weight + uncovered) + kChangeSlackBytes;
+  if (room < needed) {
+    return Error(Code::kNoSpace,
+                 "drive " + path() + " has no room left for any change; make some on its disk");
+  }
+  const bool removes = !change.deletes.empty() || !change.drops.empty();
+  if (!removes && room < needed + reserve_->bytes_at_most() / 8 * kEighthsForDeletes) {
+    return Error(
+        Code::kNoSpace,
+        "drive " + path() + " has room left for deletes only; delete something or add space");
+  }
+  return share_->hold_always(weight);
+}
+
+Result<io::SpaceHold> Drive::hold_for_repair(uint64_t bytes) {
+  const uint64_t room = room_beyond_reserve();
+  io::SpaceHold held = share_->hold_always(bytes);  // first, so that repairs count each other
+  if (share_->pending_bytes() <= room) return held;
+  return refused(Error(Code::kNoSpace, "the disk is too full for a repair"));
 }
 
 }  // namespace strata::drive

@@ -74,8 +74,12 @@ void ReserveFile::refill() {
 
 uint64_t ReserveFile::kept_from(Use use) const noexcept {
   if (use == Use::kLog || use == Use::kFile) return 0;
-  if (use == Use::kTable) return wiring_.bytes / 8;
-  return reclaims_ > 0 ? wiring_.bytes / 2 : wiring_.bytes;
+  if (use == Use::kTable) return most_ / 8;
+  return reclaims_ > 0 ? most_ / 2 : wiring_.bytes;
+}
+
+bool ReserveFile::may_allocate_ahead(uint64_t bytes) const {
+  return is_whole() && wiring_.share.hold(bytes).ok();
 }
 
 bool ReserveFile::make_room(Use use, uint64_t bytes) {
@@ -118,6 +122,7 @@ bool ReserveFile::give_up(uint64_t bytes) {
 
 void ReserveFile::set_left(uint64_t bytes) {
   left_ = bytes;
+  most_ = std::max(most_.load(), std::min(bytes, wiring_.bytes));
   if (stopping_) return;
   wiring_.share.set_lacking(wiring_.bytes - std::min(wiring_.bytes, bytes));
 }
@@ -127,14 +132,16 @@ bool ReserveFile::should_ask() const noexcept {
   return is_waited_for() && std::chrono::steady_clock::now() - asked_at_ >= kAskEvery;
 }
 
-// Half of what is free at most: what frees space needs some too.
+// Half of what is free at most: what frees space needs some too. And only its part, because a
+// delete needs room on every drive of the filesystem.
 bool ReserveFile::allocate_some() {
   const std::string folder = io::parent_path(wiring_.path);
   const auto free = wiring_.files.space(folder);
   // Where the drive's folder is gone, its path may mean another disk.
   if (!free.ok() || !wiring_.files.info(io::join_path(folder, kIdentityName)).ok()) return false;
-  const uint64_t bytes = std::min({wiring_.bytes - left_, kAllocatedBytesMax,
-                                   round_down(free->available_bytes / 2, kDiskBlockBytes)});
+  const uint64_t bytes =
+      std::min({wiring_.share.refill_bytes_max(free->available_bytes), kAllocatedBytesMax,
+                round_down(free->available_bytes / 2, kDiskBlockBytes)});
   if (bytes == 0) return false;
   const auto file = wiring_.files.open(wiring_.path, {.write = true, .create = true});
   if (!file.ok()) return false;

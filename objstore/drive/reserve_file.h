@@ -5,7 +5,7 @@
 // middle of a write has failed, and its drive with it. So a drive keeps some space allocated. A
 // write of the index that finds the disk full gets a piece of it and is done again. When all of it
 // is used, the write waits until there is room: it never fails for lack of space, except while the
-// drive is opened or closed.
+// store starts or the drive is closed: nobody can delete anything then.
 //
 // What was used is allocated again, in the background, as soon as there is room; it goes before new
 // data (io::SpaceShare::set_lacking). Until then the index is asked to make room itself: what it
@@ -41,7 +41,7 @@ class ReserveFile {
   // What a write is for. The log can use all of the space, tables that are written out from memory
   // all but an eighth. The drive's small files can use all of it, and fail instead of waiting. So
   // does merging of tables, which has nothing of it, but for what is asked for to win space back
-  // (MergeToReclaim): up to half.
+  // (MergeToReclaim): up to half. These are parts of bytes_at_most().
   enum class Use : uint8_t { kLog, kTable, kFile, kMerge };
 
   struct Wiring {
@@ -59,10 +59,10 @@ class ReserveFile {
   ReserveFile(const ReserveFile&) = delete;
   ReserveFile& operator=(const ReserveFile&) = delete;
 
-  // The drive is open: from now on writes wait when there is no room.
+  // The drive serves: from now on writes wait when there is no room.
   void begin();
-  // Allocates what is lacking, in the background. Not before every drive of the filesystem that is
-  // about to be opened is open: that takes room, too.
+  // Allocates what is lacking, in the background. Not before the store has started: that takes
+  // room, too.
   void hold();
   // The drive is being closed: writes wait no more, those that do fail, and nothing is allocated
   // anew. What is left of the space can still be used.
@@ -86,6 +86,11 @@ class ReserveFile {
   // What is left of it.
   [[nodiscard]] uint64_t bytes_left() const noexcept { return left_.load(); }
   [[nodiscard]] bool is_whole() const noexcept { return left_.load() >= wiring_.bytes; }
+  // The most that it has had since the drive was opened. On a disk that was full by then, that is
+  // all there is to divide.
+  [[nodiscard]] uint64_t bytes_at_most() const noexcept { return most_.load(); }
+  // Whether so many bytes may be allocated ahead of any need; if so, they count as written.
+  [[nodiscard]] bool may_allocate_ahead(uint64_t bytes) const;
   // Whether a write waits for room.
   [[nodiscard]] bool is_waited_for() const noexcept;
   // Whether space was so short at the opening that nothing should be written that can be done
@@ -138,6 +143,7 @@ class ReserveFile {
   bool stopping_ = false;  // guarded by mutex_
   bool working_ = false;   // guarded by mutex_: thread_ has work, and goes on until there is none
   std::thread thread_;     // guarded by mutex_ until the destructor
+  std::atomic<uint64_t> most_{0};  // changed with mutex_ held
 };
 
 }  // namespace strata::drive

@@ -191,7 +191,8 @@ Status SegmentWriter::prepare(uint64_t bytes) {
       busy_ ? ahead_max : std::min(std::max(end_ - started_at_, kPreparedBytesMin), ahead_max);
   const uint64_t from = blocks_up(std::max(prepared_, end_));
   prepared_ = blocks_up(std::max(end_ + bytes, std::min(end_ + ahead, segment_bytes_)));
-  if (reserve_ != nullptr && !reserve_->is_whole()) return {};
+  const uint64_t unallocated = segment_bytes_ - std::min(segment_bytes_, allocated_);
+  if (reserve_ != nullptr && !reserve_->may_allocate_ahead(unallocated)) return {};
   Status done;
   if (prepared_ > allocated_) {
     // All of a busy segment at once, so that the filesystem has few extents to keep track of.

@@ -156,10 +156,11 @@ async::Task<Status> Mailboxes::check_room(std::string mailbox, std::span<const M
 async::Task<Status> Mailboxes::send(std::string mailbox, std::span<const Message> messages) {
   uint64_t bytes = 0;
   for (const Message& message : messages) bytes += message.body.size();
-  CO_TRY(co_await check_space(store_, mailbox, bytes));
+  // Space is asked for right before the commit, which takes it: not by all who wait for their turn.
   const Step step = [&](MailboxChange& made) {
     for (const Message& message : messages) made.add(message);
-    return at_once(check_limits(made.totals()));
+    Status within = check_limits(made.totals());
+    return within.ok() ? check_space(store_, mailbox, bytes) : at_once(std::move(within));
   };
   CO_TRY(co_await change(mailbox, step));
   ++arrivals(mailbox);

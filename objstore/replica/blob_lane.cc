@@ -23,11 +23,17 @@ Task<Status> open_file(Core& core, size_t member, drive::Id128 id,
   co_return co_await core.pool.run(std::move(open));
 }
 
+uint64_t allocated_after(uint64_t end, uint64_t expected_bytes, uint64_t allocated) {
+  if (end <= allocated) return allocated;
+  const uint64_t whole = drive::BlobLayout{expected_bytes}.file_bytes();
+  const uint64_t ahead = std::clamp(end / 2, kAheadBytesMin, kAheadBytesMax);
+  return std::max(allocated, std::min(whole, end + ahead));
+}
+
 Task<Status> allocate_ahead(Core& core, drive::BlobFileWriter& writer, uint64_t end,
                             uint64_t expected_bytes, uint64_t& allocated) {
-  const uint64_t whole = drive::BlobLayout{expected_bytes}.file_bytes();
-  const uint64_t to = std::min(whole, end + std::clamp(end / 2, kAheadBytesMin, kAheadBytesMax));
-  if (end <= allocated || to <= allocated) co_return Status();
+  const uint64_t to = allocated_after(end, expected_bytes, allocated);
+  if (to == allocated) co_return Status();
   const uint64_t from = std::exchange(allocated, to);
   auto allocate = [&writer, from, to] { return writer.allocate(from, to); };
   co_return co_await core.pool.run(std::move(allocate));

@@ -52,7 +52,8 @@ struct ReplicaBlobWriter::Step {
       : kind(what), left(lanes), ended(lanes), results(lanes), unneeded(lanes) {}
   StepKind kind;
   Run run;
-  Bytes padded;  // in its buffer
+  Bytes padded;                     // in its buffer
+  std::vector<io::SpaceHold> room;  // for kWrite: of each drive's lane, which releases it
   uint64_t first_block = 0;
   uint64_t size_bytes = 0;
   std::vector<uint64_t> checksums;  // for kFinish: all of them

@@ -24,6 +24,28 @@ void PendingCommit::choose_targets(const View& view) {
   }
 }
 
+// It serves nothing yet, and the drives that do are on other disks.
+bool PendingCommit::can_do_without(size_t seat) const {
+  const io::SpaceShare& share = core_.drive(seat).share();
+  return std::ranges::none_of(core_.serving(), [&](size_t other) {
+    return core_.drive(other).share().same_filesystem(share);
+  });
+}
+
+Result<bool> PendingCommit::hold_room() {
+  for (Target& target : targets_) {
+    drive::Drive& drive = core_.drive(target.seat);
+    Result<io::SpaceHold> room = drive.hold_for_change(change_);
+    if (!room.ok()) {
+      if (target.serving || !can_do_without(target.seat)) return std::move(room).error();
+      drive.let_wait("it could not take a change: " + room.error().message);
+      return false;
+    }
+    target.room = std::move(room).value();
+  }
+  return true;
+}
+
 Result<bool> PendingCommit::submit(const std::shared_ptr<PendingCommit>& commit, const View& view) {
   Core& core = commit->core_;
   drive::Change& change = commit->change_;
@@ -38,7 +60,11 @@ Result<bool> PendingCommit::submit(const std::shared_ptr<PendingCommit>& commit,
     if (!core.drive(target.seat).committer().has_room(uncounted)) {
       return Error(Code::kBusy, "too many changes are waiting for the drives; try again");
     }
-    TRY(core.drive(target.seat).check_change(weight));
+  }
+  Result<bool> has_room = commit->hold_room();
+  if (!has_room.ok() || !*has_room) {
+    targets.clear();  // at once, so that others who ask in the same moment are let through
+    return has_room;
   }
   commit->left_ = static_cast<size_t>(
       std::ranges::count_if(targets, [](const Target& t) { return t.awaited; }));
@@ -49,7 +75,7 @@ Result<bool> PendingCommit::submit(const std::shared_ptr<PendingCommit>& commit,
   });
 }
 
-const PendingCommit::Target* PendingCommit::target_of(size_t seat) const {
+PendingCommit::Target* PendingCommit::target_of(size_t seat) {
   const auto target =
       std::ranges::find_if(targets_, [&](const Target& one) { return one.seat == seat; });
   return target == targets_.end() ? nullptr : &*target;
@@ -61,8 +87,10 @@ void PendingCommit::flushed(size_t drive_tag) noexcept {
 }
 
 void PendingCommit::ended(size_t drive_tag, const Status& status) noexcept {
-  const Target* target = target_of(drive_tag);
-  if (target == nullptr || !target->awaited) return;
+  Target* target = target_of(drive_tag);
+  if (target == nullptr) return;
+  target->room.release();
+  if (!target->awaited) return;
   if (status.ok() && target->serving) ++flushed_;
   if (--left_ == 0) finish();
 }

@@ -19,8 +19,9 @@ class PendingCommit final : public drive::PendingChange {
       : core_(core), change_(std::move(change)), outcome_(outcome) {}
 
   // Numbers the change and hands it to the drives of the view. False, and nothing has happened,
-  // when that is not the view any more; kBusy or kIo, and nothing has happened, when a queue is
-  // full or too few drives are in service; else the outcome will be set.
+  // when that is not the view any more or a drive has left it; kBusy, kNoSpace or kIo, and nothing
+  // has happened, when a queue or a disk is full or too few drives are in service; else the outcome
+  // will be set.
   [[nodiscard]] static Result<bool> submit(const std::shared_ptr<PendingCommit>& commit,
                                            const View& view);
 
@@ -33,11 +34,15 @@ class PendingCommit final : public drive::PendingChange {
   // A drive that gets the change.
   struct Target {
     size_t seat;
-    bool serving;  // counts for the quorum
-    bool awaited;  // the outcome waits for it
+    bool serving;          // counts for the quorum
+    bool awaited;          // the outcome waits for it
+    io::SpaceHold room{};  // until the change has ended there
   };
   void choose_targets(const View& view);
-  [[nodiscard]] const Target* target_of(size_t seat) const;
+  // False: a drive that is being filled has none, and has gone out of service.
+  [[nodiscard]] Result<bool> hold_room();
+  [[nodiscard]] bool can_do_without(size_t seat) const;
+  [[nodiscard]] Target* target_of(size_t seat);
   void finish();
 
   Core& core_;

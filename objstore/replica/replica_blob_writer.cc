@@ -53,6 +53,7 @@ async::detail::Detached ReplicaBlobWriter::run_lane(std::shared_ptr<Files> files
       if (files->expected_bytes) {
         result = co_await allocate_ahead(core, *file.writer, offset + step->padded.size(),
                                          *files->expected_bytes, file.allocated_bytes);
+        step->room[lane].release();  // the filesystem counts it now
       }
       if (result.ok()) {
         result =
@@ -66,6 +67,7 @@ async::detail::Detached ReplicaBlobWriter::run_lane(std::shared_ptr<Files> files
     }
     if (!result.ok()) (void)drive.write_failed(result.error());
   }
+  if (step->kind == StepKind::kWrite) step->room[lane].release();
   step->lane_ended(lane, std::move(result));
   step.reset();
   files.reset();
@@ -198,6 +200,8 @@ void ReplicaBlobWriter::expired() noexcept {
   const uint64_t whole = round_down(run_bytes_, drive::kBlockBytes);
   if (whole > 0 && !files_) start_opening();
   if (opening_ && !steps_.front()->done.await_ready()) return look_later();
+  // On a full disk the run stays in memory: the client is told when it goes on.
+  if (whole > 0 && !claim_room(whole).ok()) return look_later();
   const Bytes rest = Bytes(run_.buffer.bytes()).subspan(whole, run_bytes_ - whole);
   rest_.assign(rest.begin(), rest.end());
   if (core_.memory != nullptr) {
@@ -229,23 +233,34 @@ Task<Status> ReplicaBlobWriter::open_files() {
 Status ReplicaBlobWriter::claim_room(uint64_t bytes) {
   const uint64_t there = blocks_started_ * drive::kBlockBytes + bytes;
   const uint64_t expected = expected_bytes_.value_or(0);
-  const uint64_t later = std::min(there, expected - std::min(expected, there));
+  const uint64_t end = drive::BlobLayout::block_offset(blocks_started_) + bytes;
+  // What is allocated ahead of the run is needed now, and not again later.
+  const uint64_t until =
+      std::max(end, expected_bytes_ ? allocated_after(end, expected, held_until_) : end);
+  const uint64_t wanted = end + std::min(there, expected - std::min(expected, there));
+  const uint64_t later = wanted - std::min(wanted, until);
+  std::vector<io::SpaceHold> room(claims_.size());
   const std::vector<size_t> serving = core_.in_service(placement_);
   for (size_t lane = 0; lane < claims_.size(); ++lane) {
     File& file = files_->all[lane];
     drive::Drive& drive = core_.drive(file.member);
     if (!file.status.ok() || !drive.in_service()) continue;
-    Status fits = drive.check_claim(claims_[lane], bytes, later);
-    if (fits.ok()) continue;
+    Result<io::SpaceHold> fits = drive.check_claim(claims_[lane], until - held_until_, later);
+    if (fits.ok()) {
+      room[lane] = std::move(fits).value();
+      continue;
+    }
     if (std::ranges::find(serving, file.member) == serving.end()) {
-      file.status = fits;  // it is being filled: the others go on
+      file.status = fits.error();  // it is being filled: the others go on
       claims_[lane].release();
       continue;
     }
     // At once, so that others who ask in the same moment are let through.
     for (io::SpaceClaim& claim : claims_) claim.release();
-    return fits;
+    return fits.error();
   }
+  next_room_ = std::move(room);
+  held_until_ = until;
   return {};
 }
 
@@ -279,6 +294,7 @@ void ReplicaBlobWriter::start_run(Run run, uint64_t bytes) {
   const size_t padded = round_up(bytes, drive::kBlobAlignment);
   std::memset(run.buffer.bytes().data() + bytes, 0, padded - bytes);
   step->run = std::move(run);
+  step->room = std::exchange(next_room_, {});
   step->padded = step->run.buffer.bytes().first(padded);
   step->first_block = blocks_started_;
   sum_blocks(step->padded);
@@ -290,7 +306,8 @@ void ReplicaBlobWriter::start_run(Run run, uint64_t bytes) {
 
 Task<Status> ReplicaBlobWriter::finish_in_memory() {
   const std::vector<size_t> members = core_.in_service(placement_);
-  for (const size_t member : members) CO_TRY(core_.drive(member).check_space(size_bytes_));
+  // Its commit takes the room. One of a known length was asked about when it was begun.
+  if (size_bytes_ > expected_bytes_.value_or(0)) CO_TRY(core_.check_fits(members, size_bytes_));
   // Longer ones would push out of the page cache what is read often.
   if (!members.empty() && size_bytes_ <= drive::kWholeBlobBytesMax) read_from_ = members.front();
   if (witness_) {

@@ -65,7 +65,8 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   // Computes the checksums of those blocks of the run that have none yet. As soon as they are
   // whole, because they are in the processor's cache then.
   void sum_blocks(Bytes run);
-  // kNoSpace when this many more bytes, or as much again as there is by then, do not fit.
+  // Before each start_run: kNoSpace when this many more bytes, or as much again as there is by
+  // then, do not fit.
   [[nodiscard]] Status claim_room(uint64_t bytes);
   // After a refusal: tries again with the space of an upload that was refused before.
   [[nodiscard]] async::Task<Status> claim_room_or_give_way(uint64_t bytes);
@@ -107,6 +108,8 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   std::vector<uint64_t> checksums_;       // of the blocks started, then of the run's that are whole
   std::shared_ptr<Files> files_;          // null while everything is in memory
   std::vector<io::SpaceClaim> claims_;    // one a file
+  std::vector<io::SpaceHold> next_room_;  // the same: for the run that starts next
+  uint64_t held_until_ = 0;               // in a file: up to where runs have been given room
   std::deque<std::shared_ptr<Step>> steps_;
   bool opening_ = false;  // the first of them opens the files
   bool finished_ = false;

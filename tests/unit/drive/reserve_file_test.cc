@@ -91,6 +91,18 @@ TEST_F(ReserveFileTest, a_write_without_room_waits_for_it_and_the_space_is_taken
   EXPECT_FALSE(share_->is_full());
 }
 
+TEST_F(ReserveFileTest, tables_are_written_out_of_the_little_that_a_start_has_found) {
+  reserve_.reset();
+  const auto file = disk_.open("/reserve", {.write = true, .create = true}).value();
+  ASSERT_TRUE(file->allocate(0, kHeld / 8).ok());
+  fill();
+  reserve_.emplace(wiring());
+  reserve_->begin();
+  reserve_->hold();
+  EXPECT_TRUE(write(ReserveFile::Use::kTable, 100'000).ok());
+  reserve_->end();
+}
+
 TEST_F(ReserveFileTest, no_write_waits_before_the_drive_is_open_or_when_it_is_closed) {
   begin();
   reserve_->end();

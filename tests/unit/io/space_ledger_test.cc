@@ -44,6 +44,38 @@ TEST_F(SpaceLedgerTest, drives_on_one_filesystem_share_its_space_and_one_reserve
   EXPECT_TRUE(elsewhere->take(140 * kMiB).ok());
 }
 
+TEST_F(SpaceLedgerTest, what_waits_to_be_written_keeps_its_room_however_long) {
+  const auto share = join();
+  const auto volumes = join(SpaceLedger::User::kVolumes);
+  fill("/others", kCapacity - kReserve - 8 * kMiB);
+  SpaceClaim upload(*share);
+  SpaceHold body = share->hold(5 * kMiB).value();
+  const SpaceHold run = upload.expect(2 * kMiB, 0).value();
+  SpaceHold row = share->hold_always(kMiB);
+  clock_.advance(kClaimAge * 2);
+  EXPECT_EQ(share->hold(1).error().code, Code::kNoSpace);
+  EXPECT_FALSE(volumes->may_grow());
+  row.release();
+  EXPECT_TRUE(share->fits(kMiB).ok()) << "it was never written";
+  auto file = disk_.open("/body", {.write = true, .create = true}).value();
+  ASSERT_TRUE(file->allocate(0, 5 * kMiB).ok());
+  body.release();
+  EXPECT_TRUE(share->fits(kMiB).ok());
+  EXPECT_FALSE(share->fits(kMiB + 1).ok());
+}
+
+TEST_F(SpaceLedgerTest, drives_divide_what_is_too_little_for_all_that_they_lack) {
+  const auto first = join();
+  const auto second = join();
+  first->set_lacking(4 * kMiB);
+  second->set_lacking(4 * kMiB);
+  EXPECT_EQ(first->refill_bytes_max(8 * kMiB), 4 * kMiB);
+  EXPECT_EQ(first->refill_bytes_max(2 * kMiB), kMiB);
+  first->set_lacking(3 * kMiB);
+  EXPECT_EQ(first->refill_bytes_max(kMiB), 0U);
+  EXPECT_EQ(second->refill_bytes_max(kMiB), kMiB);
+}
+
 TEST_F(SpaceLedgerTest, what_a_drive_lacks_goes_before_new_data) {
   const auto first = join();
   auto second = join();

@@ -127,6 +127,25 @@ TEST_F(Queues, a_full_disk_refuses_messages_and_lets_the_others_be_drained) {
   EXPECT_EQ(drives.run(drain_mailbox(boxes)).value().size(), sent);
 }
 
+TEST_F(Queues, senders_that_wait_for_their_turn_leave_room_for_deletes) {
+  constexpr uint64_t kDiskBytes = 32 * kMiB;
+  io::MemoryFileSystem disk({.capacity_bytes = kDiskBytes});
+  ReplicaFixture drives({&disk}, 1);
+  ASSERT_TRUE(drives.start().ok());
+  queues::Mailboxes boxes(drives.store(), clock_);
+  const queues::Message message{"id", random_text(1, 256 * kKiB)};
+  const auto others = disk.open("/others", {.write = true, .create = true}).value();
+  ASSERT_TRUE(others->allocate(0, kDiskBytes - 5 * kMiB).ok());
+  std::vector<async::Task<Status>> sends;
+  sends.reserve(40);
+  for (int i = 0; i < 40; ++i) sends.push_back(boxes.send(kMailbox, std::span(&message, 1)));
+  size_t sent = 0;
+  for (const Status& one : drives.run(async::when_all(std::move(sends)))) sent += one.ok() ? 1 : 0;
+  EXPECT_GT(sent, 0U);
+  EXPECT_LE(sent, 12U);
+  EXPECT_EQ(drives.run(drain_mailbox(boxes)).value().size(), sent);
+}
+
 TEST_F(Queues, of_two_servers_only_one_gets_each_message) {
   testing::MemoryStore first;
   testing::MemoryStore second(&first);
