@@ -27,9 +27,23 @@ class Claim {
   Claim(const Claim&) = delete;
   Claim& operator=(const Claim&) = delete;
 
+  // Takes disk space for a small blob, and memory for its bad and its good copy. False: it is
+  // repaired when it is met again. One repair at a time goes on when memory is short.
+  [[nodiscard]] bool take_room(size_t member, uint64_t bytes) {
+    Result<io::SpaceHold> room = core_.drive(member).hold_for_repair(bytes);
+    if (!room.ok()) return false;
+    room_ = std::move(room).value();
+    if (bytes < MemoryAccount::kCountedBytesMin) return true;
+    if (memory_.grow_to(core_.memory, 2 * bytes)) return true;
+    const std::lock_guard lock(core_.heal_mutex);
+    return core_.healing.size() == 1;
+  }
+
  private:
   Core& core_;
   std::string name_;
+  io::SpaceHold room_;
+  MemoryLease memory_;
 };
 
 std::shared_ptr<Claim> claim(Core& core, size_t member, std::string_view name) {
@@ -109,6 +123,7 @@ void heal_row_now(Core& core, size_t member, uint64_t placement, const std::stri
 
 void heal_small_now(Core& core, size_t member, uint64_t placement, const drive::BlobName& blob,
                     std::shared_ptr<Claim> claim) {
+  if (!claim->take_room(member, blob.size_bytes)) return;
   std::string bad = raw_of(core.drive(member), Table::kData, blob.id.key());
   for (const size_t source : core.in_service(placement)) {
     if (source == member) continue;

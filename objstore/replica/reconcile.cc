@@ -108,18 +108,21 @@ Status Reconciler::blob(const drive::Id128& id, uint64_t placement) {
   return write_if_large();
 }
 
+Status Reconciler::copy_small(const drive::BlobName& blob, size_t source) {
+  TRY_ASSIGN(io::SpaceHold room, drive(target_).hold_for_repair(blob.size_bytes));
+  TRY_ASSIGN(const std::string small, drive(source).small_record(blob));
+  batch_.put(Table::kData, blob.id.key(), small);
+  room_.push_back(std::move(room));
+  return {};
+}
+
 Status Reconciler::copy_blob(const drive::BlobName& blob, const drive::BlobRecord& record,
                              const std::vector<size_t>& sources) {
   drive::Drive& target = drive(target_);
   for (const size_t source : sources) {
     Status copied;
     if (blob.in_index) {
-      const auto small = drive(source).small_record(blob);
-      if (small.ok()) {
-        batch_.put(Table::kData, blob.id.key(), *small);
-      } else {
-        copied = small.error();
-      }
+      copied = copy_small(blob, source);
     } else {
       auto reader = drive(source).open_blob(blob);
       copied = reader.ok() ? target.rewrite_blob(blob, *reader) : Status(reader.error());
@@ -171,9 +174,11 @@ Status Reconciler::mark_filling() {
 }
 
 Status Reconciler::write_if_large() {
-  if (batch_.bytes() < kRecoveryBatchBytes) return {};
+  if (batch_.bytes() < drive(target_).scaled(kRecoveryBatchBytes)) return {};
   TRY(mark_filling());
-  return drive(target_).write_now(batch_);
+  TRY(drive(target_).write_now(batch_));
+  room_.clear();
+  return {};
 }
 
 Status Reconciler::finish() {

@@ -23,10 +23,10 @@ struct Standing {
   uint64_t log_start = 0;
 };
 
-// What becomes of a blob's file that the target has no room for.
+// What becomes of a blob that the target has no room for.
 enum class NoRoom : uint8_t {
   kEndsIt,     // kNoSpace: the drive can be filled later
-  kLeavesOut,  // the drive is needed now: it lacks the file until a read or a scrub brings it
+  kLeavesOut,  // the drive is needed now: it lacks the bytes until a read or a scrub brings it
 };
 
 class Reconciler {
@@ -65,6 +65,7 @@ class Reconciler {
   [[nodiscard]] Status damaged_row(const std::string& key, size_t source);
   [[nodiscard]] Status copy_blob(const drive::BlobName& blob, const drive::BlobRecord& record,
                                  const std::vector<size_t>& sources);
+  [[nodiscard]] Status copy_small(const drive::BlobName& blob, size_t source);
   void forget_blob(const drive::Id128& id, const drive::BlobRecord& record);
 
   Members& members_;
@@ -73,6 +74,7 @@ class Reconciler {
   size_t target_;
   NoRoom no_room_;
   drive::Batch batch_;
+  std::vector<io::SpaceHold> room_;  // for the small blobs in batch_
   std::vector<drive::Id128> unowned_files_;
   bool marked_ = false;
   uint64_t changed_ = 0;

@@ -32,7 +32,7 @@ namespace strata::replica {
 // Keys remembered while logs are compared; with more, everything is compared.
 inline constexpr size_t kReconcileKeysMax = 1'000'000;
 // Up to this much is written as one batch, whole or not at all; beyond, the drive is marked as
-// being filled meanwhile.
+// being filled meanwhile. Less on a small disk.
 inline constexpr size_t kRecoveryBatchBytes = 32 * kMiB;
 
 struct Recovered {

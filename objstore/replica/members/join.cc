@@ -111,7 +111,8 @@ Status Join::decide_blob(const Seen& seen, std::vector<Item>& items) {
     item.blob.in_index = truth->in_index;
     std::erase(holders, seat_);
     if (truth->in_index) {
-      TRY(core_.drive(seat_).check_space(truth->size_bytes));
+      TRY_ASSIGN(io::SpaceHold room, core_.drive(seat_).hold_space(truth->size_bytes));
+      item.room = std::make_shared<io::SpaceHold>(std::move(room));
       TRY(copy_small(holders, item));
       items.push_back(std::move(item));
     } else {

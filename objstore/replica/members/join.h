@@ -63,7 +63,8 @@ class Join {
     std::string record;  // as on the drives that serve; empty: nobody has it
     std::string small;   // the record in kData of a blob that lives in the index
     drive::BlobName blob;
-    bool has_file = false;  // its file has been copied
+    bool has_file = false;                  // its file has been copied
+    std::shared_ptr<io::SpaceHold> room{};  // for `small`
   };
   // One key as it is on every drive that was asked.
   struct Seen {

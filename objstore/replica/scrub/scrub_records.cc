@@ -42,6 +42,7 @@ Status copy_data_from(Core& core, const drive::BlobName& name, size_t source, si
     TRY_ASSIGN(drive::BlobFileReader reader, core.drive(source).open_blob(name));
     return core.drive(target).rewrite_blob(name, reader);
   }
+  TRY_ASSIGN(const io::SpaceHold room, core.drive(target).hold_for_repair(name.size_bytes));
   TRY_ASSIGN(std::string small, core.drive(source).small_record(name));
   const std::string key(name.id.key());
   TRY(repair_record(core, RecordRepair{.member = target,
