@@ -6,6 +6,7 @@ import base64
 import concurrent.futures
 import errno
 import hashlib
+import http.client
 import os
 import pathlib
 import re
@@ -23,6 +24,8 @@ from bench.common import nbd_wire  # noqa: E402
 
 SIZE = "64m"
 SHARED_SIZE = "1g"
+MANY_CLIENTS_SIZE = "320m"  # XFS is not made any smaller
+CLIENTS = 64
 MIB = 1024 * 1024
 BODY = os.urandom(1024 * 1024)
 ROUNDS = 2
@@ -206,8 +209,103 @@ class SharedDisk(unittest.TestCase):
             self.expect(200, wire.request("PUT", "/full/other", body=BODY))
 
 
+class ManyClients(unittest.TestCase):
+    """More is on its way at once than the disk has room for."""
+
+    def begin(self, drives):
+        self.mount = small_disk.mounted()
+        self.others = small_disk.Others(self.mount)
+        self.folders = [self.mount / "data" / f"drive{n}" for n in range(drives)]
+        self.server = StrataServer(arguments=[part for folder in self.folders for part in ("--drive", str(folder))],
+                                   environment={"STRATA_BUCKETS": "full"})
+        self.server.data = self.mount / "data"
+        self.addCleanup(subprocess.run, ["sync", "-f", str(self.mount)], check=True)
+        self.addCleanup(subprocess.run, ["rm", "-rf", str(self.server.data)], check=True)
+        self.addCleanup(self.others.free)
+        self.addCleanup(self.server.__exit__)
+        self.others.fill(leave=100 * MIB)
+        self.server.start()
+
+    def wire(self):
+        wire = Wire(self.server.s3_address, ACCESS_KEY, SECRET_KEY)
+        self.addCleanup(wire.close)
+        return wire
+
+    def free_bytes(self):
+        disk = os.statvfs(self.mount)
+        return disk.f_bavail * disk.f_frsize
+
+    def put_until_refused(self, wire, name, body, kept):
+        for number in range(1000):
+            try:
+                answer = wire.request("PUT", f"/full/{name}-{number}", body=body)
+            except (ConnectionError, http.client.HTTPException):
+                return  # killed, or refused before the body was sent
+            if answer.status != 200:
+                return self.assertEqual(answer.status, 507, answer.text())
+            kept.append(f"{name}-{number}")
+
+    def fill(self, body, meanwhile=lambda kept: None):
+        kept = []
+        with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
+            clients = [pool.submit(self.put_until_refused, self.wire(), n, body, kept) for n in range(CLIENTS)]
+            meanwhile(kept)
+            for client in clients:
+                client.result()
+        return kept
+
+    def start_read_and_empty(self, body, kept):
+        self.server.start()
+        wire = self.wire()
+        listed = re.findall("<Key>(.*?)</Key>", wire.request("GET", "/full", {"list-type": 2}).text())
+        self.assertLessEqual(set(kept), set(listed))
+        for key in listed:
+            self.assertTrue(wire.request("GET", f"/full/{key}").body == body, key)
+            answer = wire.request("DELETE", f"/full/{key}")
+            self.assertEqual(answer.status, 204, answer.text())
+
+    def keeps_a_sixteenth_free(self, drives, size):
+        self.begin(drives)
+        body = (BODY * 2)[:size]
+        kept = self.fill(body)
+        disk = os.statvfs(self.mount)
+        # The indexes' tables and the filesystem's own records are what it is for.
+        wait_for(lambda: self.free_bytes() >= disk.f_blocks * disk.f_frsize / 16 - 3 * MIB, 10, "a free sixteenth")
+        answer = self.wire().request("DELETE", f"/full/{kept.pop()}")
+        self.assertEqual(answer.status, 204, answer.text())
+        self.server.kill()
+        self.start_read_and_empty(body, kept)
+        wait_for(lambda: self.free_bytes() >= 75 * MIB, 60, "space to come back")
+        self.assertEqual(self.wire().request("PUT", "/full/again", body=body).status, 200)
+
+    def test_bodies_in_the_index_of_one_drive(self):
+        self.keeps_a_sixteenth_free(1, MIB)
+
+    def test_bodies_in_the_indexes_of_three_drives(self):
+        self.keeps_a_sixteenth_free(3, MIB)
+
+    def test_bodies_in_files(self):
+        self.keeps_a_sixteenth_free(3, MIB + 1)
+
+    def test_a_start_after_a_kill_without_reserves_and_without_a_free_block(self):
+        def kill_under_load(kept):
+            wait_for(lambda: len(kept) >= 10, 60, "some objects")
+            self.server.kill()
+
+        self.begin(3)
+        kept = self.fill(BODY, kill_under_load)
+        for folder in self.folders:
+            os.truncate(folder / "reserve", 0)
+        subprocess.run(["sync", "-f", str(self.mount)], check=True)
+        self.others.fill()
+        self.start_read_and_empty(BODY, kept)
+        wait_for(lambda: self.free_bytes() >= 15 * MIB, 60, "space to come back")
+
+
 if __name__ == "__main__":
     if small_disk.mounted():
         unittest.main(verbosity=2)
     sys.exit(small_disk.run_on("tmpfs", SIZE, __file__, "DiskFull")
-             or small_disk.run_on("ext4", SHARED_SIZE, __file__, "SharedDisk"))
+             or small_disk.run_on("ext4", SHARED_SIZE, __file__, "SharedDisk")
+             or max(small_disk.run_on(kind, MANY_CLIENTS_SIZE, __file__, "ManyClients")
+                    for kind in ("tmpfs", "ext4", "xfs")))
