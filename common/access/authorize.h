@@ -12,6 +12,7 @@
 #include "common/access/bucket_access.h"
 #include "common/access/caller.h"
 #include "common/access/evaluate.h"
+#include "common/access/owner.h"
 
 namespace strata::access {
 
@@ -40,8 +41,7 @@ struct BucketSide {
 // owner's root in a bucket without policy and access control lists.
 [[nodiscard]] inline bool owner_decides(const Caller& caller, std::string_view owner,
                                         const BucketAccess& access) noexcept {
-  return caller.kind == CallerKind::kRoot && caller.account == owner && access.is_plain() &&
-         !caller.principal->narrowed;
+  return is_owner(*caller.principal, owner) && access.is_plain();
 }
 
 // Whether the action is done to an object that is there, and so may depend on its tags and owner.

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "common/access/federated.h"
+#include "common/access/owner.h"
 #include "common/base/parse.h"
 
 namespace strata::access {
@@ -210,8 +211,7 @@ Decision evaluate(const Principal& principal, const Question& question, const Re
   // An operation without an action was left out of the route table: nobody may run it.
   if (question.action.empty()) return decide(false, "the operation names no action");
   Answers answers;
-  const bool exempt = side.owner_root_is_exempt && principal.kind == CallerKind::kRoot &&
-                      principal.account == side.account && !is_federated(principal);
+  const bool exempt = side.owner_root_is_exempt && is_owner(principal, side.account);
   if (side.policy != nullptr && !exempt) {
     answers.resource = ask_policy(*side.policy, principal, question, trace);
     if (answers.resource.says == Says::kDeny) {

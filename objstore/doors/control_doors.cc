@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "common/access/owner.h"
 #include "common/codec/json.h"
 #include "common/front/control_route.h"
 #include "objstore/s3/request/parsed_request.h"
@@ -122,10 +123,7 @@ class DoorSteps final : public front::Steps {
   }
 
   async::Task<Status> authorize() override {
-    const access::Caller& caller = request_.caller;
-    if (caller.kind == access::CallerKind::kRoot && caller.account == config_.owner) {
-      co_return Status();
-    }
+    if (access::is_owner(*request_.caller.principal, config_.owner)) co_return Status();
     co_return Error(Code::kPermissionDenied, "Only the owner's own key may call this API.");
   }
 

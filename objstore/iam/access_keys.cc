@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "common/access/credentials.h"
+#include "common/access/owner.h"
 #include "objstore/iam/operations.h"
 
 namespace strata::iam {
@@ -27,7 +28,7 @@ std::string_view status_of(const AccessKey& key) {
 Result<User> need_key_holder(const ApiCall& call) {
   const std::string& account = call.account();
   const bool own = call.find("UserName") == nullptr;
-  if (!own || call.caller.kind != access::CallerKind::kRoot) return need_user_or_caller(call);
+  if (!own || !access::is_owner(*call.caller.principal, account)) return need_user_or_caller(call);
   const std::string keys_account = account_of_root_keys(account);
   if (const User* user = call.state.user(keys_account, kRootKeysUser)) return *user;
   User root;

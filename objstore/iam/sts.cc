@@ -6,6 +6,7 @@
 #include "common/access/authorize.h"
 #include "common/access/evaluate.h"
 #include "common/access/federated.h"
+#include "common/access/owner.h"
 #include "common/access/policy_syntax.h"
 #include "common/base/parse.h"
 #include "common/codec/text.h"
@@ -258,7 +259,7 @@ Status assume_role(ApiCall& call) {
   // Whether it exists is not for everybody to know.
   if (role == nullptr) return may_not_assume(call, arn);
   // The root could change whom its own roles trust.
-  const bool trusted = root && !call.caller.principal->narrowed && role->account == call.account();
+  const bool trusted = access::is_owner(*call.caller.principal, role->account);
   if (!trusted) TRY(check_trust(call, *role, arn, kAssumeRole));
   TRY_ASSIGN(const Tags tags, stated_tags(call));
   if (!trusted && !tags.empty()) TRY(check_trust(call, *role, arn, kTagSession));

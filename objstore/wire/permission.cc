@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/access/named_grantee.h"
+#include "common/access/owner.h"
 #include "common/base/log.h"
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
@@ -59,8 +60,7 @@ bool is_outside(const Asker& asker, const rules::BucketRules& rules) {
 // The owner's root can always mend a bucket's settings, as it can its policy.
 bool is_filtered(const Asker& asker, const Question& question) {
   if (!is_outside(asker, question.rules)) return false;
-  const bool owner = asker.caller.kind == access::CallerKind::kRoot &&
-                     asker.caller.account == question.rules.owner;
+  const bool owner = access::is_owner(*asker.caller.principal, question.rules.owner);
   return !owner || !question.key.empty() || question.action.starts_with("s3:List");
 }
 

@@ -12,6 +12,7 @@ bool may_administer(const AccessGround& ground, const std::string& access_key,
   if (!credential || credential->caller.account != ground.directory.owner_account()) return false;
   access::RequestFacts facts = front::facts_of(head);
   facts.now_ms = ground.clock.wall_now().time_since_epoch().count();
+  if (credential->expires_ms != 0 && credential->expires_ms <= facts.now_ms) return false;
   facts.region = ground.region;
   facts.resource_account = ground.directory.owner_account();
   const access::GlobalContext context(*credential->caller.principal, facts);

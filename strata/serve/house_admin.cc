@@ -27,10 +27,11 @@ Status House::open_admin(const AccessGround& access) {
     facts.s3_public_url = options_.public_url("s3");
     facts.s3_tls = facts.tls = certificate_ != nullptr;
     facts.insecure = options_.console == ConsoleUse::kInsecure;
-    // Where any key signs for the owner it administers for the owner.
+    // Where an unknown key signs for the owner it administers for the owner.
     const bool any_key = any_key_is_owner(options_, credentials_);
     auto administers = [this, access, any_key](const std::string& key, const auto& head) {
-      return may_administer(access, any_key ? credentials_.user : key, head);
+      const bool for_owner = any_key && access.directory.find(key) == nullptr;
+      return may_administer(access, for_owner ? credentials_.user : key, head);
     };
     comparison_ =
         std::make_unique<Comparison>(*files_, clock_, io::join_path(options_.data, "compare"));

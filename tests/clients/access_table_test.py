@@ -1,6 +1,7 @@
 """Every API gives a caller what S3 gives it, and no more.
 
 Each rule of access_rules.py is one test: every caller tries every action in every way of access_ways.py.
+owner_table_test.py has what only the owner may do, such as calling the routes for tests.
 """
 
 import collections

@@ -4,6 +4,7 @@
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "blockdev/cloud/ec2/ec2_instances.h"
 #include "blockdev/cloud/ec2/ec2_places.h"
+#include "common/access/owner.h"
 
 namespace strata::cloud {
 namespace {
@@ -174,7 +175,7 @@ Status check_ec2_access(const Ec2Call& call, const Ec2Operation& operation) {
     return Error(Code::kPermissionDenied, cloud::kDenied, "The call has no signature.");
   }
   // An account may do everything with what is its own.
-  if (caller.kind == access::CallerKind::kRoot && !caller.principal->narrowed) return {};
+  if (access::is_owner(*caller.principal, caller.account)) return {};
   const CloudTags tags = requested_tags(call);
   CloudFacts facts;
   constexpr std::pair<std::string_view, std::string_view> kKeys[] = {

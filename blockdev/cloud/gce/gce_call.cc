@@ -5,6 +5,7 @@
 #include "blockdev/cloud/gce/gce_methods.h"
 #include "blockdev/cloud/gce/gce_names.h"
 #include "blockdev/cloud/gce/operation_resource.h"
+#include "common/access/owner.h"
 #include "common/codec/http_date.h"
 #include "common/codec/json.h"
 #include "common/codec/text.h"
@@ -100,7 +101,7 @@ std::string GceCall::link(std::string_view path) const {
 Status GceCall::may(std::string_view kind, std::string_view id, const CloudTags* tags,
                     const CloudTags* new_tags) const {
   // An account may do everything with what is its own.
-  if (caller.kind == access::CallerKind::kRoot && !caller.principal->narrowed) return {};
+  if (access::is_owner(*caller.principal, caller.account)) return {};
   CloudFacts facts;
   facts.tags = tags;
   facts.new_tags = new_tags;

@@ -1,6 +1,7 @@
 // SNS's operations on subscriptions.
 #include <algorithm>
 
+#include "common/access/owner.h"
 #include "common/base/parse.h"
 #include "objstore/queues/aws/attributes.h"
 #include "objstore/queues/aws/call.h"
@@ -41,8 +42,7 @@ Status check_endpoint(const Call& call, const Subscriber& subscriber) {
         "Invalid parameter: this server has the protocols sqs, http and https, not " +
         clipped(subscriber.protocol));
   }
-  if (call.caller.kind != access::CallerKind::kRoot ||
-      call.caller.account != call.ground.owner_account) {
+  if (!access::is_owner(*call.caller.principal, call.ground.owner_account)) {
     return Error(Code::kPermissionDenied,
                  "Only the server's owner names addresses that the server calls.");
   }
