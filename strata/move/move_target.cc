@@ -10,6 +10,7 @@
 #include "objstore/transfer/transfer.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/drive_list.h"
+#include "strata/base/git_ignore.h"
 
 namespace strata::roof {
 namespace {
@@ -66,6 +67,7 @@ Status Target::open_drives() {
   const std::string folder = absolute_path(to_);
   if (!is_own_folder(to_, ground_.options)) {
     TRY_ASSIGN(data_folder_, DataFolder::open(ground_.files, folder, getpid()));
+    keep_out_of_git(ground_.files, folder, {});
   }
   replica::ReplicaSetOptions options;
   options.workers.clock = &ground_.clock;

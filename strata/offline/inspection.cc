@@ -121,7 +121,8 @@ struct KnownName {
   std::string_view name;
   std::string_view what;
 };
-constexpr std::array<KnownName, 11> kKnownNames = {{
+constexpr std::array<KnownName, 12> kKnownNames = {{
+    {".gitignore", "keeps the folder out of a git repository"},
     {"index.damaged", "why a server took a drive's index for damaged"},
     {"server.lock", "held by the running server"},
     {"server.pid", "the running server's process id"},

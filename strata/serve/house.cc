@@ -17,6 +17,7 @@
 #include "common/io/text_file.h"
 #include "objstore/events/report.h"
 #include "objstore/s3/s3_dialect.h"
+#include "strata/base/git_ignore.h"
 #include "strata/base/version.h"
 #include "strata/control/control_access.h"
 #include "strata/control/control_attachments.h"
@@ -87,6 +88,9 @@ Status House::open_rooms() {
   const std::vector<std::string> drives = has_drives ? options_.drives : std::vector<std::string>();
   const bool by_default = has_drives && !options_.drives_given;
   TRY_ASSIGN(drive_list_, DriveList::open(*files_, options_.data, drives, by_default));
+  std::vector<std::string> named = drive_list_->paths();
+  named.push_back(options_.kms_key_file);
+  keep_out_of_git(*files_, options_.data, named);
   TRY(check_descriptors(descriptors_max(), options_.threads, drive_list_->paths().size()));
   warn_of_lost_folders();
   TRY_ASSIGN(std::thread trial, start_thread("the server", [] {}));

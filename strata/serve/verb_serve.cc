@@ -16,6 +16,7 @@
 #include "strata/attach/attach.h"
 #include "strata/base/comparison_package.h"
 #include "strata/base/find_server.h"
+#include "strata/base/git_ignore.h"
 #include "strata/base/short_help.h"
 #include "strata/base/terminal.h"
 #include "strata/base/verbs.h"
@@ -123,6 +124,9 @@ Status use_self_signed(io::FileSystem& files, ServeOptions& options) {
   paths.key = io::join_path(options.data, "self-signed.key");
   if (files.info(paths.certificate).ok()) return {};
   TRY(io::create_directories(files, options.data));
+  std::vector<std::string> named = options.drives;
+  named.push_back(options.kms_key_file);
+  keep_out_of_git(files, options.data, named);
   TRY_ASSIGN(const tls::Identity made, tls::make_self_signed());
   TRY(io::write_file_atomic(files, paths.key, as_bytes(made.private_key_pem)));
   return io::write_file_atomic(files, paths.certificate, as_bytes(made.certificate_pem));
