@@ -1,7 +1,6 @@
 """fio: over NBD by its nbd engine, on a file by io_uring."""
 
-import json
-
+from bench.common.documents import parse_json
 from bench.common.processes import BenchError, Meter, run_tool
 
 GRACE_SECONDS = 60
@@ -13,7 +12,7 @@ def parse(text, write):
     start = text.find("{")
     if start < 0:
         raise BenchError("fio gave no JSON: " + text[-600:])
-    job = json.loads(text[start:])["jobs"][0]
+    job = parse_json(text[start:])["jobs"][0]
     if job["error"] != 0:
         raise BenchError(f"fio's job ended with error {job['error']}")
     side = job["write" if write else "read"]

@@ -1,7 +1,6 @@
 """The rows of a snapshot of a volume that is written to: what the writers keep of their speed, and how fast
 the snapshot is beside large PUTs that meet the same writers."""
 
-import json
 import os
 import signal
 import time
@@ -11,6 +10,7 @@ from bench.block import rows, servers
 from bench.block.fio import Job, fill, parse
 from bench.block.rows_volume import Volume
 from bench.common import stats
+from bench.common.documents import parse_json
 from bench.common.processes import BenchError, Child, Meter
 from bench.common.row import Row
 from bench.common.setting import Setting
@@ -43,7 +43,7 @@ class VolumeAndBucket(Volume):
 
     def written(self) -> int:
         """Write requests that the volume has answered, by its meter."""
-        meter = json.loads(self.verb("volume", "show", servers.VOLUME, "--json")).get("meter", {})
+        meter = parse_json(self.verb("volume", "show", servers.VOLUME, "--json")).get("meter", {})
         return int(meter.get("write", {}).get("requests", 0))
 
 

@@ -3,11 +3,11 @@
 One program serves the disk on both wires (tests/load), so that only the wire differs. NBD is loaded
 by fio, vhost-user by that program's driver of a guest."""
 
-import json
 import pathlib
 
 from bench.block import rows, servers
 from bench.block.fio import Job, fill
+from bench.common.documents import BadDocument, parse_json
 from bench.common.processes import BenchError, Meter, run_tool
 
 KIB = 1024
@@ -56,9 +56,9 @@ class Wires(servers.NbdTarget):
 def parse(text):
     """(requests a second, requests, p50 us, p99 us) of a run of wire_load."""
     try:
-        found = json.loads(text)
+        found = parse_json(text)
         return (found["rate"], found["requests"], found["latency_us_p50"], found["latency_us_p99"])
-    except (json.JSONDecodeError, KeyError) as error:
+    except (BadDocument, KeyError) as error:
         raise BenchError(f"wire_load said: {text[-600:]}") from error
 
 

@@ -4,7 +4,6 @@ turn. `python3 -m bench.ceph.volumes CEPH_CONF POOL` runs it alone."""
 import argparse
 import contextlib
 import dataclasses
-import json
 import os
 import pathlib
 import secrets
@@ -18,6 +17,7 @@ from collections.abc import Iterator
 from bench.block.fio import parse
 from bench.block.servers import answers
 from bench.ceph.measured import Costs, Row, Run, table
+from bench.common.documents import parse_json
 from bench.common.processes import BenchError, Child, cpu_seconds, run_tool
 
 BINARY = os.environ.get("STRATA_BINARY", "build/release/strata")
@@ -58,7 +58,7 @@ class Gateway:
     def left(self) -> None:
         """Returns when nobody uses the volume, so that its image is free for librbd."""
         deadline = time.monotonic() + READY_SECONDS
-        while json.loads(self.volume("show", VOLUME, "--json"))["clients"] > 0:
+        while parse_json(self.volume("show", VOLUME, "--json"))["clients"] > 0:
             if time.monotonic() > deadline:
                 raise BenchError("the volume stays in use")
             time.sleep(0.02)

@@ -7,6 +7,7 @@ import sys
 from collections.abc import Callable, Sequence
 from typing import Any
 
+from bench.common.documents import read_json
 from bench.common.processes import BenchError, Meter, run_tool
 from bench.compare import paced
 from bench.compare.model import OBJECT, RAW, SIDES, Load, Measurement, Need, Point
@@ -51,7 +52,7 @@ def measure(stage: Any, streams: list[paced.Stream], seconds: float, files: path
     meter.stop()
     out = Measurement(seconds=meter.seconds, others_share=meter.others_share, steal_share=meter.steal_share,
                       samples_us={stream["operation"]: [] for stream in streams}, extra={"paced_seconds": seconds})
-    for client in json.loads(output.read_text())["processes"]:
+    for client in read_json(output)["processes"]:
         out.samples_us[client["operation"]] += client["latency_us"]
     output.unlink()  # the run's record holds the same
     if not all(out.samples_us.values()):

@@ -1,7 +1,6 @@
 """The command line, and the order in which things are measured."""
 
 import argparse
-import json
 import pathlib
 import shutil
 import sys
@@ -9,6 +8,7 @@ import time
 
 from bench.common import machine
 from bench.common.command import catch_interrupts
+from bench.common.documents import read_json
 from bench.common.processes import BenchError
 from bench.common.setting import FREE_RESERVE_BYTES, GIB, make_scratch
 from bench.compare import against, answers, fio, job_file, markdown, mounts, page, results, schedule
@@ -122,7 +122,7 @@ def render(store, out):
         raise BenchError(f"{out} holds no measurement yet")
     write_json(out / "report.json", report)
     # Read back, so that the pages cannot show what the file does not hold.
-    report = json.loads((out / "report.json").read_text())
+    report = read_json(out / "report.json")
     (out / "report.md").write_text(markdown.render(report))
     (out / "report.html").write_text(page.render(report))
     return report

@@ -2,13 +2,7 @@
 
 import pathlib
 
-try:
-    import tomllib
-except ImportError:  # before Python 3.11
-    try:
-        import tomli as tomllib
-    except ImportError:
-        raise SystemExit("strata compare needs Python 3.11, or the package tomli (apt: python3-tomli)") from None
+from bench.common.documents import parse_toml
 
 SECONDS_A_MONTH = 2_628_000
 REGION = "us-east-1"  # of prices that name none
@@ -17,7 +11,7 @@ RATES_PER_SECOND = (0.01, 0.1, 1, 10, 100, 1000, 10000)
 
 def load(path=None):
     path = path or pathlib.Path(__file__).with_name("prices.toml")
-    return tomllib.loads(path.read_text())
+    return parse_toml(path.read_text())
 
 
 PUT_CLASS = ("Put", "Copy", "Post", "List", "Create", "Complete", "Upload")

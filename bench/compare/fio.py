@@ -9,12 +9,12 @@ their percentiles are kept, marked as such, and decide nothing: latency is judge
 import ctypes
 import dataclasses
 import functools
-import json
 import os
 import pathlib
 import shutil
 import subprocess
 
+from bench.common.documents import BadDocument, parse_json
 from bench.common.processes import BenchError, Child, Meter
 from bench.compare.model import Measurement
 from bench.compare.watch import disk_bytes
@@ -84,8 +84,8 @@ def document(text):
     if start < 0:
         raise BenchError("fio gave no JSON: " + text[-600:])
     try:
-        return json.loads(text[start:])
-    except json.JSONDecodeError as error:
+        return parse_json(text[start:])
+    except BadDocument as error:
         raise BenchError(f"fio's JSON is broken: {error}") from None
 
 

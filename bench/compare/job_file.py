@@ -7,8 +7,8 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
+from bench.common.documents import parse_toml
 from bench.common.processes import BenchError
-from bench.compare.costs import tomllib
 from bench.compare.model import GIB, KIB, MIB
 
 READ, WRITE, CHANGE = KINDS = ("read", "write", "change")
@@ -103,10 +103,7 @@ def _operations(job: _Table) -> tuple[Operation, ...]:
 
 
 def parse(text: str) -> Job:
-    try:
-        job = _Table(tomllib.loads(text), _JOB_KEYS)
-    except (ValueError, RecursionError) as error:
-        raise BenchError(f"not valid TOML: {error}") from None
+    job = _Table(parse_toml(text), _JOB_KEYS)
     operations = _operations(job)
     name = job.values.get("name", "Your job")
     if not isinstance(name, str) or not name.strip() or len(name) > NAME_MAX or not name.isprintable():

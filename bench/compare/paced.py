@@ -10,7 +10,6 @@ A bucket's secret key comes from the environment variable http_s3_key, as in the
 
 import http.client
 import itertools
-import json
 import mmap
 import multiprocessing
 import os
@@ -23,6 +22,7 @@ from collections.abc import Callable
 from typing import Any
 
 from bench.common import nbd_wire
+from bench.common.documents import read_json
 from bench.common.processes import BenchError
 from bench.compare import small_files, workers
 from bench.object.presign import Presigner
@@ -140,7 +140,7 @@ def work(stream: Stream, client: int, timetable: Timetable, ready: Any, results:
 
 
 def main(path: str, output: str) -> int:
-    job = json.loads(pathlib.Path(path).read_text())
+    job = read_json(pathlib.Path(path))
     start = multiprocessing.Value("d", 0, lock=False)
     ready = multiprocessing.Barrier(sum(stream["clients"] for stream in job["streams"]))
     clients = []

@@ -7,13 +7,13 @@ gave different answers, and 2 if they agree but some row got none.
 """
 
 import argparse
-import json
 import pathlib
 import subprocess
 import sys
 from collections.abc import Sequence
 from typing import Any
 
+from bench.common.documents import read_json
 from bench.compare.stage import ROOT
 from bench.compare.verdict import TIE, UNKNOWN
 
@@ -58,7 +58,7 @@ def judge(reports: Sequence[Report]) -> tuple[int, str]:
 
 def _finished(folder: pathlib.Path) -> Report | None:
     path = folder / "report.json"
-    report = json.loads(path.read_text()) if path.exists() else None
+    report = read_json(path) if path.exists() else None
     return report if report and report["settings"]["finished"] else None
 
 
@@ -78,7 +78,7 @@ def main(arguments: Sequence[str]) -> int:
             if run.returncode:
                 print(run.stderr[-2000:], file=sys.stderr)
                 return 3
-        reports.append(json.loads((folder / "report.json").read_text()))
+        reports.append(read_json(folder / "report.json"))
     status, why = judge(reports)
     print("\n".join([*table(reports), LEGEND, why]))
     return status

@@ -9,6 +9,7 @@ import json
 import os
 import shutil
 
+from bench.common.documents import parse_json, read_json
 from bench.common.processes import BenchError
 from bench.compare.model import MACHINE, Measurement
 
@@ -37,8 +38,8 @@ class Store:
         path = self.folder / SETTINGS
         # Without a measurement there is nothing that could be lost.
         kept = path.exists() and next(self.raw.glob("*/*" + RUN_SUFFIX), None)
-        found = json.loads(path.read_text()) if kept else None
-        same = found and found["settings"] == json.loads(json.dumps(settings, default=str))
+        found = read_json(path) if kept else None
+        same = found and found["settings"] == parse_json(json.dumps(settings, default=str))
         if found and not found["finished"] and not same and not fresh:
             raise BenchError(f"{self.folder} holds an interrupted run with other settings; give its "
                              "options again to go on with it, --fresh to discard it, or another --out")
@@ -51,13 +52,13 @@ class Store:
 
     def finish(self):
         path = self.folder / SETTINGS
-        write_json(path, json.loads(path.read_text()) | {"finished": True})
+        write_json(path, read_json(path) | {"finished": True})
 
     def settings(self):
         path = self.folder / SETTINGS
         if not path.exists():
             raise BenchError(f"{self.folder} holds no comparison: there is no {SETTINGS}")
-        found = json.loads(path.read_text())
+        found = read_json(path)
         return found["settings"] | {"finished": found["finished"]}
 
     def note(self, name, value):
@@ -66,7 +67,7 @@ class Store:
 
     def noted(self, name, otherwise=None):
         path = self.raw / f"{name}.json"
-        return json.loads(path.read_text()) if path.exists() else otherwise
+        return read_json(path) if path.exists() else otherwise
 
     def files(self, row, point_id, run):
         """The path, without a suffix, of all that a run leaves."""
@@ -90,7 +91,7 @@ class Store:
         out = {}
         fields = {field.name for field in dataclasses.fields(Measurement)}
         for path in (self.raw / row).glob("*" + RUN_SUFFIX):
-            record = LATER | json.loads(path.read_text())
+            record = LATER | read_json(path)
             missing = (fields | {"point", "run"}) - set(record)
             if missing:
                 raise BenchError(f"{path} is no record of a run: it lacks {sorted(missing)[0]}")

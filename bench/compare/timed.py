@@ -1,9 +1,9 @@
 """Our own load programs: each writes every latency of its processes as JSON, and this makes a Measurement of
 it."""
 
-import json
 import sys
 
+from bench.common.documents import read_json
 from bench.common.processes import BenchError, Meter, run_tool
 from bench.compare import spread
 from bench.compare.model import Measurement
@@ -25,7 +25,7 @@ def measure(stage, side, module, arguments, files, operation_bytes, writes):
     run_tool([sys.executable, "-m", f"bench.compare.{module}", *arguments, output],
              files.with_suffix(".log"), seconds(stage) + GRACE_SECONDS, stage.tool_environment())
     meter.stop()
-    told = json.loads(output.read_text())["processes"]
+    told = read_json(output)["processes"]
     latencies = [one for process in told for one in process["latency_us"]]
     if not latencies:
         raise BenchError("not one operation ended in the time")

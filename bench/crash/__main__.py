@@ -1,7 +1,6 @@
 """./dev bench crash: what crash-test's recording costs, and how soon a crash state is ready. The latter needs root."""
 
 import argparse
-import json
 import os
 import pathlib
 import shlex
@@ -12,6 +11,7 @@ import tempfile
 from collections.abc import Iterator
 from typing import Any
 
+from bench.common.documents import parse_json, read_json
 from bench.common.processes import BenchError
 from bench.object.scratch_server import ScratchServer
 
@@ -33,7 +33,7 @@ def output_of(*words: str, **environment: str) -> str:
 
 
 def crash_test(binary: str, run: str, *options: str) -> Any:
-    return json.loads(output_of(binary, "crash-test", "--json", "--run", run, "--check", "true", *options))
+    return parse_json(output_of(binary, "crash-test", "--json", "--run", run, "--check", "true", *options))
 
 
 def write_rates(binary: str, folder: pathlib.Path, load: list[str], rounds: int) -> tuple[float, float]:
@@ -43,7 +43,7 @@ def write_rates(binary: str, folder: pathlib.Path, load: list[str], rounds: int)
     fio += ' --uri="$CRASH_NBD"'
 
     def rate() -> float:
-        return float(json.loads(result.read_text())["jobs"][0]["write"]["bw_bytes"]) / (1 << 20)
+        return float(read_json(result)["jobs"][0]["write"]["bw_bytes"]) / (1 << 20)
 
     plain, recorded = [], []
     with ScratchServer(binary, folder / "server", 1, arguments=["--nbd-socket", socket]):

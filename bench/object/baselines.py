@@ -1,10 +1,10 @@
 """What the machine itself can do: fio's flushes and sequential writes, OpenSSL's MD5."""
 
 import functools
-import json
 import pathlib
 from collections.abc import Callable
 
+from bench.common.documents import parse_json
 from bench.common.processes import CORES, BenchError, Meter, run_tool
 from bench.common.stats import Sample
 
@@ -20,7 +20,7 @@ def parse_fio(text):
     start = text.find("{")
     if start < 0:
         raise BenchError("fio gave no JSON: " + text[-600:])
-    job = json.loads(text[start:])["jobs"][0]
+    job = parse_json(text[start:])["jobs"][0]
     if job["error"] != 0:
         raise BenchError(f"fio's job ended with error {job['error']}")
     write = job["write"]

@@ -7,6 +7,7 @@ import os
 import urllib.parse
 from collections.abc import Iterable, Sequence
 
+from bench.common.documents import parse_json
 from bench.common.processes import BenchError
 from bench.common.row import Row
 from bench.object import client
@@ -24,7 +25,7 @@ ASKED = 0.5
 
 
 def make_snapshot(caller: AwsCaller, blocks: Sequence[bytes]) -> str:
-    begun = json.loads(caller.call("POST", "/snapshots", body=json.dumps({"VolumeSize": 1}).encode()))
+    begun = parse_json(caller.call("POST", "/snapshots", body=json.dumps({"VolumeSize": 1}).encode()))
     snapshot: str = begun["SnapshotId"]
     for index, block in enumerate(blocks):
         checksum = base64.b64encode(hashlib.sha256(block).digest()).decode()
@@ -37,7 +38,7 @@ def make_snapshot(caller: AwsCaller, blocks: Sequence[bytes]) -> str:
 
 def block_requests(caller: AwsCaller, snapshot: str) -> list[str]:
     """A line for each block: the target, then the fields of its head."""
-    listed = json.loads(caller.call("GET", f"/snapshots/{snapshot}/blocks"))["Blocks"]
+    listed = parse_json(caller.call("GET", f"/snapshots/{snapshot}/blocks"))["Blocks"]
     out = []
     for block in listed:
         path = f"/snapshots/{snapshot}/blocks/{block['BlockIndex']}"
@@ -49,7 +50,7 @@ def block_requests(caller: AwsCaller, snapshot: str) -> list[str]:
 
 
 def check_blocks(caller: AwsCaller, snapshot: str, blocks: Sequence[bytes]) -> None:
-    listed = json.loads(caller.call("GET", f"/snapshots/{snapshot}/blocks"))["Blocks"]
+    listed = parse_json(caller.call("GET", f"/snapshots/{snapshot}/blocks"))["Blocks"]
     for block in listed[:4]:
         got = caller.call("GET", f"/snapshots/{snapshot}/blocks/{block['BlockIndex']}",
                           {"blockToken": block["BlockToken"]})

@@ -1,7 +1,6 @@
 """A Strata server of the bench's own: fresh data, a free port, removed with everything at the end."""
 
 import contextlib
-import json
 import os
 import pathlib
 import secrets
@@ -9,6 +8,7 @@ import shutil
 import socket
 import time
 
+from bench.common.documents import parse_json
 from bench.common.processes import BenchError, Child, cpu_seconds
 from bench.common.profile import Profile
 from bench.object.presign import Presigner
@@ -126,4 +126,4 @@ def control_status(path):
     except OSError:
         return None
     head, _, body = answer.partition(b"\r\n\r\n")
-    return json.loads(body) if head.startswith(b"HTTP/1.1 200") else None
+    return parse_json(body) if head.startswith(b"HTTP/1.1 200") else None

@@ -4,10 +4,10 @@ The requests are signed before the clock starts and lie in a file, so that the l
 about the same for every server. Lua scripts are written into the bench's folder.
 """
 
-import json
 import pathlib
 from collections.abc import Callable, Sequence
 
+from bench.common.documents import parse_json
 from bench.common.processes import BenchError, Meter, run_tool
 from bench.object.client import crc32_field
 from bench.object.scratch_server import ScratchServer
@@ -83,7 +83,7 @@ def parse_output(text):
     """The line that done() writes. Errors of any kind make the run worthless."""
     for line in reversed(text.splitlines()):
         if line.startswith("{"):
-            summary = json.loads(line)
+            summary = parse_json(line)
             break
     else:
         raise BenchError("wrk gave no summary: " + text[-600:])

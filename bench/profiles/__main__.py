@@ -13,6 +13,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
+from bench.common.documents import parse_json
 from bench.common.processes import BenchError
 from bench.object.scratch_server import ScratchServer
 from bench.profiles import crowd
@@ -40,7 +41,7 @@ class Figure:
 class Trial:
     def __init__(self, server: Any) -> None:
         self.server = server
-        self.profiles: dict[str, Any] = json.loads(self.strata("profile", "show"))
+        self.profiles: dict[str, Any] = parse_json(self.strata("profile", "show"))
         crowd.run(server.address, 1, 1, lambda _: self.request("PUT", "small", 4096))
         crowd.run(server.address, 1, 1, lambda _: self.request("PUT", "large", 128 * MIB))
 

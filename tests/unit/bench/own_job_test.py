@@ -24,6 +24,8 @@ READ = '[[operation]]\nkind = "read"\nsize = "4 KiB"\n'
 CHANGE = READ.replace("read", "change")
 WRONG = {
     "": "[[operation]]", "rate = ": "not valid TOML", "a = " + "[" * 5000: "not valid TOML",
+    "a." * 2000 + "a = 1": "nested more than 32 levels (at line 1)", "[" + "a." * 2000 + "a]": "nested more than 32",
+    "a = " + "{b.c = " * 17 + "1" + "}" * 17: "nested more than 32", "a = [" + "1," * 30_000 + "]": "more than 20,000",
     "#" * 70_000: "at most 64 KiB", HEAD + "operation = [1]": "[[operation]]", HEAD + READ * 9: "1 to 8",
     HEAD + "writer = 2\n" + READ: "unknown key 'writer'; did you mean writers?",
     HEAD + READ + "writers = 2": "operation 1: unknown key 'writers'; it belongs above",

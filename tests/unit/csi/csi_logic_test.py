@@ -23,6 +23,7 @@ from strata_csi.nbd_server import NbdExport  # noqa: E402
 from strata_csi.node_name import NodeName  # noqa: E402
 from strata_csi.rpc import Pending  # noqa: E402
 from strata_csi.staged import Staged, StagedVolumes  # noqa: E402
+from strata_csi.xml_answer import parse_answer  # noqa: E402
 
 GIB = 2 ** 30
 
@@ -32,6 +33,15 @@ class Refusals(unittest.TestCase):
         with self.assertRaises(CallError) as caught:
             call(*arguments)
         self.assertEqual(caught.exception.code, code, caught.exception)
+
+
+class Answers(unittest.TestCase):
+    def test_an_answer_is_bounded_before_it_is_parsed(self):
+        self.assertEqual(parse_answer('<?xml version="1.0" encoding="UTF-8"?><a><b>é</b></a>'.encode())[0].text, "é")
+        entities = '<!DOCTYPE a [<!ENTITY b "c">]><a>&b;</a>'
+        for content in (b"<a>" * 5000 + b"</a>" * 5000, b"<a" + b"".join(b" b%d = ''" % n for n in range(5000)) + b"/>",
+                        b"<a>" + b"x" * 2 ** 20 + b"</a>", entities.encode(), entities.encode("utf-16-le"), b"<a>"):
+            self.assertRaises(ValueError, parse_answer, content)
 
 
 class Wishes(Refusals):

@@ -5,7 +5,6 @@ import logging
 import re
 import threading
 import urllib.parse
-import xml.etree.ElementTree as tree
 from collections.abc import Iterator
 from typing import Any
 
@@ -17,6 +16,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 from botocore.httpsession import URLLib3Session
 
 from .errors import CallError, Code
+from .xml_answer import parse_answer
 
 log = logging.getLogger(__name__)
 API_VERSION = "2016-11-15"
@@ -115,8 +115,8 @@ class Ec2:
         SigV4Auth(self.credentials, "ec2", self.region).add_auth(request)
         try:
             response = self.http.send(request.prepare())
-            answer = tree.fromstring(response.content)
-        except (BotoCoreError, tree.ParseError) as error:
+            answer = parse_answer(response.content)
+        except (BotoCoreError, ValueError) as error:
             raise CallError(Code.UNAVAILABLE, f"{action}: {error}") from error
         texts = {element.tag.rpartition("}")[2]: element.text or "" for element in answer.iter()}
         if response.status_code >= 300:
