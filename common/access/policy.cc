@@ -7,12 +7,18 @@
 #include "common/access/policy_syntax.h"
 #include "common/base/parse.h"
 #include "common/base/typed.h"
+#include "common/codec/json_reader.h"
 
 namespace strata::access {
 
 namespace {
 
 using Json = nlohmann::ordered_json;
+
+// A value has two characters at least, and no kind of policy more than a bucket's.
+constexpr codec::JsonLimits kPolicyJson{.bytes_max = kPolicyBytesMax,
+                                        .depth_max = kPolicyDepthMax,
+                                        .values_max = kBucketPolicyBytesMax / 2};
 
 // What the parts of a document need to know of the whole.
 struct Parsing {
@@ -260,25 +266,6 @@ Status read_version(const Json& value, Parsing& parsing) {
 }
 
 // Refuses a name that comes twice in one object: which of the two counts would be anybody's guess.
-class DuplicateNames {
- public:
-  bool operator()(int /*depth*/, Json::parse_event_t event, Json& parsed) {
-    if (event == Json::parse_event_t::object_start) {
-      names_.emplace_back();
-    } else if (event == Json::parse_event_t::object_end) {
-      if (!names_.empty()) names_.pop_back();
-    } else if (event == Json::parse_event_t::key && !names_.empty()) {
-      if (!names_.back().insert(parsed.get<std::string>()).second) found_ = true;
-    }
-    return true;
-  }
-  [[nodiscard]] bool found() const noexcept { return found_; }
-
- private:
-  std::vector<std::set<std::string>> names_;
-  bool found_ = false;
-};
-
 Result<Json> read_json(std::string_view text) {
   if (!trim_lines(text).starts_with('{')) {
     return malformed_policy("Policies must be valid JSON and the first byte must be '{'");
@@ -286,21 +273,12 @@ Result<Json> read_json(std::string_view text) {
   if (text.size() > kPolicyBytesMax) {
     return malformed_policy("Policy exceeds the maximum allowed document size.");
   }
-  if (json_depth(text) > kPolicyDepthMax) {
-    return malformed_policy("This policy contains invalid Json: it is nested too deeply");
-  }
-  DuplicateNames duplicates;
-  const auto watch = [&duplicates](int depth, Json::parse_event_t event, Json& parsed) {
-    return duplicates(depth, event, parsed);
-  };
-  Json json = Json::parse(text, watch, false);
-  if (json.is_discarded() || !json.is_object()) {
+  Result<Json> json = codec::parse_ordered_json(text, kPolicyJson);
+  if (json.ok()) return json;
+  if (codec::find_json_fault(text, kPolicyJson)) {
     return malformed_policy("This policy contains invalid Json");
   }
-  if (duplicates.found()) {
-    return malformed_policy("This policy contains invalid Json: a name comes twice");
-  }
-  return json;
+  return malformed_policy("This policy contains invalid Json: " + json.error().message);
 }
 
 // Whether the text of any pattern or the key of any condition asks for the tags of an object.

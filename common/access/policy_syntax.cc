@@ -73,26 +73,6 @@ bool is_plain_sid(std::string_view text) noexcept {
   return std::all_of(text.begin(), text.end(), [](char c) { return is_letter(c) || is_digit(c); });
 }
 
-int json_depth(std::string_view text) noexcept {
-  int depth = 0;
-  int deepest = 0;
-  bool quoted = false;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (quoted) {
-      if (c == '\\') ++i;
-      if (c == '"') quoted = false;
-    } else if (c == '"') {
-      quoted = true;
-    } else if (c == '[' || c == '{') {
-      deepest = std::max(deepest, ++depth);
-    } else if (c == ']' || c == '}') {
-      --depth;
-    }
-  }
-  return deepest;
-}
-
 size_t counted_characters(std::string_view text) noexcept {
   return static_cast<size_t>(std::count_if(text.begin(), text.end(), [](char c) {
     const bool continues = (static_cast<unsigned char>(c) & 0xc0) == 0x80;

@@ -27,9 +27,6 @@ struct PrincipalArn {
 // IAM's statement ids: letters and digits.
 [[nodiscard]] bool is_plain_sid(std::string_view text) noexcept;
 
-// How deep the brackets of a JSON text nest, counted without building it.
-[[nodiscard]] int json_depth(std::string_view text) noexcept;
-
 // What a document weighs against its limit: its characters but for white space.
 [[nodiscard]] size_t counted_characters(std::string_view text) noexcept;
 // A document as it is kept: as it was written, or, where that is long, without the white space

@@ -5,13 +5,15 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json_reader.h"
+
 namespace strata::ceph {
 namespace {
 
 using Json = nlohmann::json;
 
 Result<Json> parse(const std::string& text) {
-  Json parsed = Json::parse(text, nullptr, false);
+  Json parsed = codec::json_or_null(text, codec::kOwnJson);
   if (parsed.is_object()) return parsed;
   return Error(Code::kInternal, "a Ceph monitor's answer is not what was expected");
 }
@@ -75,7 +77,7 @@ Result<Spaces> ask_spaces(Cluster& cluster) {
 
 Result<Pools> parse_pools(const std::string& answer) {
   constexpr uint64_t kErasureType = 3;
-  const Json list = Json::parse(answer, nullptr, false);
+  const Json list = codec::json_or_null(answer, codec::kOwnJson);
   if (!list.is_array()) {
     return Error(Code::kInternal, "a Ceph monitor's list of pools is not what was expected");
   }

@@ -2,30 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
+
+#include "common/codec/json_reader.h"
 
 namespace strata::codec {
 namespace {
 
-// Nesting is checked on the text, before the parser recurses into what it builds.
-bool deeper_than(std::string_view text, int limit) {
-  int depth = 0;
-  bool quoted = false;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (quoted) {
-      if (c == '\\') ++i;
-      if (c == '"') quoted = false;
-    } else if (c == '"') {
-      quoted = true;
-    } else if (c == '[' || c == '{') {
-      if (++depth > limit) return true;
-    } else if (c == ']' || c == '}') {
-      --depth;
-    }
-  }
-  return false;
-}
+// No real document of the greatest length has shorter values on average.
+constexpr size_t kBytesOfValueMin = 4;
+constexpr size_t kValuesAlways = 1024;
 
 Error wrong_member(const char* name, std::string_view what) {
   return Error(Code::kInvalidArgument, fmt::format("the member '{}' must be {}", name, what));
@@ -34,16 +21,10 @@ Error wrong_member(const char* name, std::string_view what) {
 }  // namespace
 
 Result<nlohmann::json> parse_json(std::string_view text, size_t bytes_max) {
-  if (text.size() > bytes_max) {
-    return Error(Code::kTooLarge, fmt::format("JSON of more than {} bytes", bytes_max));
-  }
-  if (deeper_than(text, kJsonDepthMax)) {
-    return Error(Code::kInvalidArgument,
-                 fmt::format("JSON nested more than {} levels", kJsonDepthMax));
-  }
-  nlohmann::json value = nlohmann::json::parse(text, nullptr, false);
-  if (value.is_discarded()) return Error(Code::kInvalidArgument, "the text is not valid JSON");
-  return value;
+  return parse_json(
+      text, JsonLimits{.bytes_max = bytes_max,
+                       .depth_max = kJsonDepthMax,
+                       .values_max = std::max(bytes_max / kBytesOfValueMin, kValuesAlways)});
 }
 
 std::string dump_json(const nlohmann::json& value, int indent) {

@@ -9,10 +9,14 @@ namespace strata::codec {
 namespace {
 
 // What the first pass guarantees, so that pugixml and the copy below never meet a surprise: no
-// DOCTYPE, no more elements than the limit, no deeper than the limit, no unknown entity.
+// DOCTYPE, no more elements, attributes and texts than the limit, no deeper than the limit, no
+// unknown entity.
 constexpr std::string_view kReason = "malformed_xml";
 constexpr size_t kEntityBytesMax = 10;  // "#x10FFFF" and room for leading zeros
 constexpr size_t kDepthCeiling = 256;   // the copy is recursive: more depth than this is refused
+// Attributes and pieces of text: so many for each element that is allowed, and some to spare.
+constexpr size_t kLeavesOfElement = 2;
+constexpr size_t kLeavesToSpare = 256;
 
 Error malformed(std::string_view why) {
   return {Code::kInvalidArgument, kReason, "the XML is not acceptable: " + std::string(why)};
@@ -61,8 +65,9 @@ class Scanner {
     while (!left_.empty()) {
       const size_t markup = std::min(left_.find('<'), left_.size());
       const std::string_view data = left_.substr(0, markup);
-      if (depth_ == 0 && data.find_first_not_of(" \t\r\n") != data.npos) {
-        return malformed("text stands outside the root element");
+      if (data.find_first_not_of(" \t\r\n") != data.npos) {
+        if (depth_ == 0) return malformed("text stands outside the root element");
+        TRY(count_leaf());
       }
       if (data.find("]]>") != data.npos) return malformed("\"]]>\" stands in character data");
       TRY(check_entities(data));
@@ -78,6 +83,7 @@ class Scanner {
     if (left_.starts_with("<!--")) return skip_comment();
     if (left_.starts_with("<![CDATA[")) {
       if (depth_ == 0) return malformed("CDATA stands outside the root element");
+      TRY(count_leaf());
       return skip_past("]]>", "a CDATA section does not end");
     }
     if (left_.starts_with("<!")) return malformed("a DOCTYPE or other declaration is not allowed");
@@ -115,6 +121,7 @@ class Scanner {
         TRY(check_entities(left_.substr(value_begin, at - value_begin)));
         quote = 0;
       } else if (c == '"' || c == '\'') {
+        TRY(count_leaf());
         quote = c;
         value_begin = at + 1;
       } else if (c == '<') {
@@ -139,6 +146,12 @@ class Scanner {
     return {};
   }
 
+  // pugixml makes a node of each attribute, CDATA section and text between two pieces of markup.
+  Status count_leaf() {
+    if (++leaves_ <= limits_.elements_max * kLeavesOfElement + kLeavesToSpare) return {};
+    return malformed("it has too many attributes and texts");
+  }
+
   static Status check_entities(std::string_view data) {
     for (size_t at = data.find('&'); at != data.npos; at = data.find('&', at + 1)) {
       const std::string_view rest = data.substr(at + 1, kEntityBytesMax + 3);
@@ -154,6 +167,7 @@ class Scanner {
   const XmlLimits& limits_;
   size_t depth_ = 0;
   size_t elements_ = 0;
+  size_t leaves_ = 0;
 };
 
 Status check_characters(std::string_view text) {
@@ -181,6 +195,11 @@ std::string local_name(std::string_view name) {
 bool copy_element(const pugi::xml_node& from, XmlElement& to, size_t depth_left) {
   if (depth_left == 0) return false;
   to.name = local_name(from.name());
+  size_t elements = 0;
+  for (const pugi::xml_node& node : from.children()) {
+    if (node.type() == pugi::node_element) ++elements;
+  }
+  to.children.reserve(elements);
   for (const pugi::xml_node& node : from.children()) {
     if (node.type() == pugi::node_pcdata || node.type() == pugi::node_cdata) {
       to.text += node.value();

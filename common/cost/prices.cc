@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "common/codec/toml_reader.h"
+
 namespace strata::cost {
 namespace {
 
@@ -43,14 +45,12 @@ Error bad_price(std::string_view table, std::string_view key, std::string_view w
   return {Code::kInvalidArgument, fmt::format("[{}] {}: {}", table, key, why)};
 }
 
-// The packaged toml++ reports by exception; it ends here.
 Result<toml::table> parse_prices(std::string_view text) {
-  try {
-    return toml::parse(text);
-  } catch (const toml::parse_error& error) {
-    return Error(Code::kInvalidArgument,
-                 fmt::format("line {}: {}", error.source().begin.line, error.description()));
+  auto parsed = codec::parse_toml(text);
+  if (const auto* const fault = std::get_if<codec::TomlFault>(&parsed)) {
+    return Error(Code::kInvalidArgument, fmt::format("line {}: {}", fault->line, fault->why));
   }
+  return std::get<toml::table>(std::move(parsed));
 }
 
 void lay_over(toml::table& under, const toml::table& over) {

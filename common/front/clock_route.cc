@@ -6,16 +6,15 @@
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
 #include "common/codec/json.h"
+#include "common/codec/json_reader.h"
 
 namespace strata::front {
 namespace {
 
-constexpr size_t kClockRequestBytesMax = 1024;
+constexpr codec::JsonLimits kClockRequest{.bytes_max = 1024, .depth_max = 1, .values_max = 16};
 
 Result<std::chrono::seconds> advance_in(const std::string& body) {
-  const nlohmann::json request = body.size() > kClockRequestBytesMax
-                                     ? nlohmann::json()
-                                     : nlohmann::json::parse(body, nullptr, false);
+  const nlohmann::json request = codec::json_or_null(body, kClockRequest);
   const bool alone = request.is_object() && request.size() == 1;
   const nlohmann::json said = alone ? request.value("advance", nlohmann::json()) : nlohmann::json();
   double seconds = 0;

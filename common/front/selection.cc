@@ -4,6 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "common/codec/json_reader.h"
+
 namespace strata::front {
 
 namespace {
@@ -70,8 +72,8 @@ Result<std::string> select_fields(const std::string& document, std::string_view 
   Selection wanted;
   TRY(read_selection(fields, wanted, 0));
   if (!fields.empty()) return bad_fields();
-  const Json whole = Json::parse(document, nullptr, false);
-  if (whole.is_discarded()) return Error(Code::kInternal, "an answer that is no JSON");
+  const Json whole = codec::json_or_null(document, codec::kOwnJson);
+  if (whole.is_null()) return Error(Code::kInternal, "an answer that is no JSON");
   return select(whole, wanted).dump();
 }
 

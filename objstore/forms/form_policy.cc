@@ -5,6 +5,7 @@
 
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
+#include "common/codec/json_reader.h"
 #include "common/codec/text.h"
 #include "objstore/forms/reasons.h"
 
@@ -13,6 +14,10 @@ namespace strata::forms {
 namespace {
 
 using Json = nlohmann::json;
+
+// Wide enough that a policy with too many conditions is told so.
+constexpr codec::JsonLimits kFormPolicyJson{
+    .bytes_max = 64 * kKiB, .depth_max = kPolicyDepthMax, .values_max = 40 * kConditionsMax};
 
 Error invalid(std::string_view why) {
   return {Code::kInvalidArgument, reason::kInvalidPolicy, "Invalid Policy: " + std::string(why)};
@@ -44,24 +49,6 @@ std::string without_dollar_escapes(std::string_view json) {
     out += json[i];
   }
   return out;
-}
-
-// Depth is bounded before the parser recurses.
-bool is_too_deep(std::string_view json) {
-  size_t depth = 0;
-  bool in_string = false;
-  for (size_t i = 0; i < json.size(); ++i) {
-    const char c = json[i];
-    if (in_string) {
-      if (c == '\\') ++i;
-      if (c == '"') in_string = false;
-      continue;
-    }
-    if (c == '"') in_string = true;
-    if ((c == '[' || c == '{') && ++depth > kPolicyDepthMax) return true;
-    if ((c == ']' || c == '}') && depth > 0) --depth;
-  }
-  return false;
 }
 
 std::optional<uint64_t> number_of(const Json& json) {
@@ -161,8 +148,7 @@ Result<FormPolicy> FormPolicy::parse(std::string_view base64) {
   std::erase_if(compact, [](char c) { return c == '\r' || c == '\n' || c == ' ' || c == '\t'; });
   const std::optional<std::string> text = codec::from_base64(compact);
   if (!text || !codec::is_utf8(*text)) return invalid("Invalid Base64 or UTF-8.");
-  if (is_too_deep(*text)) return invalid("Invalid JSON.");
-  const Json document = Json::parse(without_dollar_escapes(*text), nullptr, false);
+  const Json document = codec::json_or_null(without_dollar_escapes(*text), kFormPolicyJson);
   if (!document.is_object()) return invalid("Invalid JSON.");
   FormPolicy policy;
   TRY(FormPolicyReader::read(document, policy));

@@ -205,6 +205,7 @@ class GcsDialect::Steps final : public wire::ObjectSteps {
             identity_,
             identity_.caller,
             body,
+            document_memory_,
             names_[0],
             names_[1],
             names_[2],
@@ -303,7 +304,9 @@ class GcsDialect::Steps final : public wire::ObjectSteps {
       own_head_->chunked = true;
     }
     const Call call = this_call(*body);
-    CO_TRY_ASSIGN(Answer done, co_await row_->handler(call));
+    Result<Answer> handled = co_await row_->handler(call);
+    document_memory_ = MemoryLease();
+    CO_TRY_ASSIGN(Answer done, std::move(handled));
     const std::string_view fields = query_.get("fields");
     if (!fields.empty() && !done.body.empty() &&
         done.head.fields.get("content-type") == kJsonType) {
@@ -336,6 +339,7 @@ class GcsDialect::Steps final : public wire::ObjectSteps {
   std::unique_ptr<UploadPreview> preview_;
   std::optional<http::RequestHead> own_head_;  // where the operation sees another than was sent
   Identity identity_;
+  mutable MemoryLease document_memory_;
 };
 
 GcsDialect::GcsDialect(wire::Service service, Config config)

@@ -3,6 +3,8 @@
 #include <functional>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json_reader.h"
+
 namespace strata::iam {
 
 namespace {
@@ -11,8 +13,8 @@ using Json = nlohmann::json;
 
 // nlohmann's exceptions end here: whatever is missing or of another type makes the row corrupt.
 Status decode_with(std::string_view text, const std::function<Status(const Json&)>& read) {
-  const Json json = Json::parse(text, nullptr, false);
-  if (json.is_discarded() || !json.is_object()) {
+  const Json json = codec::json_or_null(text, codec::kOwnJson);
+  if (!json.is_object()) {
     return Error(Code::kCorrupt, "a row of the directory is no JSON object");
   }
   try {

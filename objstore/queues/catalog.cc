@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/codec/json.h"
+#include "common/codec/json_reader.h"
 #include "objstore/queues/rows.h"
 
 namespace strata::queues {
@@ -16,7 +17,7 @@ namespace {
 Result<std::optional<Resource>> resource_in(const std::optional<replica::Row>& row) {
   if (!row) return std::optional<Resource>();
   try {
-    return std::optional(nlohmann::json::parse(row->value).get<Resource>());
+    return std::optional(codec::json_or_null(row->value, codec::kOwnJson).get<Resource>());
   } catch (const nlohmann::json::exception&) {
     return Error(Code::kCorrupt, "the record of " + name_in_row(row->key) + " cannot be read");
   }

@@ -4,6 +4,7 @@
 
 #include "common/base/bytes.h"
 #include "common/codec/json.h"
+#include "common/codec/json_reader.h"
 
 namespace strata::queues {
 
@@ -43,7 +44,7 @@ Result<Message> decode_message(std::string_view value) {
   const size_t end = value.find('\n');
   if (end == std::string_view::npos) return unreadable_record();
   try {
-    auto message = nlohmann::json::parse(value.substr(0, end)).get<Message>();
+    auto message = codec::json_or_null(value.substr(0, end), codec::kOwnJson).get<Message>();
     message.body = value.substr(end + 1);
     return message;
   } catch (const nlohmann::json::exception&) {

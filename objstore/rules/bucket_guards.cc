@@ -4,6 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "common/codec/json_reader.h"
+
 namespace strata::rules {
 
 namespace {
@@ -37,7 +39,7 @@ bool BucketGuards::admits(std::string_view client) const {
 std::shared_ptr<const BucketGuards> guards_of(const object::BucketSettings& settings) {
   const std::string* const text = settings.find(object::BucketSetting::kGoogle);
   if (text == nullptr) return nullptr;
-  const GuardJson own = GuardJson::parse(*text, nullptr, false);
+  const GuardJson own = codec::json_or_null(*text, codec::kOwnJson);
   BucketGuards guards;
   const GuardJson& filter = guard_member(own, kIpFilterMember);
   if (guard_member(filter, "mode") == "Enabled") {

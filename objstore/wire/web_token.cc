@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/codec/json_reader.h"
 #include "common/codec/text.h"
 
 namespace strata::wire {
@@ -10,6 +11,9 @@ namespace strata::wire {
 namespace {
 
 using Json = nlohmann::json;
+
+constexpr codec::JsonLimits kTokenJson{
+    .bytes_max = kTokenBytesMax, .depth_max = 32, .values_max = 4096};
 
 // base64url without padding.
 std::optional<std::string> decode_part(std::string_view text) {
@@ -23,7 +27,7 @@ std::optional<std::string> decode_part(std::string_view text) {
 std::optional<Json> json_part(std::string_view text) {
   const std::optional<std::string> plain = decode_part(text);
   if (!plain) return std::nullopt;
-  Json parsed = Json::parse(*plain, nullptr, false);
+  Json parsed = codec::json_or_null(*plain, kTokenJson);
   if (!parsed.is_object()) return std::nullopt;
   return parsed;
 }

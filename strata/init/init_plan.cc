@@ -12,7 +12,9 @@
 #include "common/base/typed.h"
 #include "common/codec/json.h"
 #include "common/codec/json_as_xml.h"
+#include "common/codec/json_reader.h"
 #include "common/codec/text.h"
+#include "common/codec/toml_reader.h"
 #include "strata/control/control_volumes.h"
 #include "strata/init/init_events.h"
 #include "strata/init/init_keys.h"
@@ -22,39 +24,35 @@ namespace {
 
 using nlohmann::json;
 
-// Only the parser's exception says where the fault is. Its text is left out: it may quote a secret.
+constexpr codec::JsonLimits kInitJson{.bytes_max = kInitBytesMax,
+                                      .depth_max = codec::kJsonDepthMax,
+                                      .values_max = codec::kTomlValuesMax};
+
+// The parser's own text is left out: it may quote a secret.
 std::string json_syntax_error(std::string_view text, const Error& error) {
-  try {
-    [[maybe_unused]] const json parsed = json::parse(text);
-  } catch (const json::parse_error& fault) {
-    const std::string_view before = text.substr(0, fault.byte == 0 ? 0 : fault.byte - 1);
-    return fmt::format("line {}: not valid JSON{}", std::ranges::count(before, '\n') + 1,
-                       trim_lines(before).ends_with(',') ? " after a comma" : "");
-  } catch (const json::exception&) {
-    return error.message;
-  }
-  return error.message;
+  const std::optional<size_t> fault = codec::find_json_fault(text, kInitJson);
+  if (!fault) return error.message;
+  const std::string_view before = text.substr(0, *fault);
+  return fmt::format("line {}: not valid JSON{}", std::ranges::count(before, '\n') + 1,
+                     trim_lines(before).ends_with(',') ? " after a comma" : "");
 }
 
-// JSON if it begins with a brace, else TOML. The packaged toml++ reports by exception; it ends
-// here.
+// JSON if it begins with a brace, else TOML.
 Result<json> parse_document(std::string_view text, std::string_view name) {
   if (text.size() > kInitBytesMax) {
     return bad_init(fmt::format("{} is larger than {}", name, format_size(kInitBytesMax)));
   }
   if (trim_lines(text).starts_with('{')) {
-    Result<json> document = codec::parse_json(text, kInitBytesMax);
+    Result<json> document = codec::parse_json(text, kInitJson);
     if (document.ok()) return document;
     return bad_init(fmt::format("{}: {}", name, json_syntax_error(text, document.error())));
   }
-  std::ostringstream as_json;
-  try {
-    const toml::table table = toml::parse(text, name);
-    as_json << toml::json_formatter(table);
-  } catch (const toml::parse_error& error) {
-    return bad_init(fmt::format("{}, line {}: {}", name, error.source().begin.line,
-                                std::string(error.description())));
+  const auto parsed = codec::parse_toml(text);
+  if (const auto* const fault = std::get_if<codec::TomlFault>(&parsed)) {
+    return bad_init(fmt::format("{}, line {}: {}", name, fault->line, fault->why));
   }
+  std::ostringstream as_json;
+  as_json << toml::json_formatter(std::get<toml::table>(parsed));
   return codec::parse_json(as_json.str(), 2 * kInitBytesMax);
 }
 

@@ -3,6 +3,7 @@
 #include <toml++/toml.h>
 
 #include "common/base/typed.h"
+#include "common/codec/toml_reader.h"
 #include "common/io/text_file.h"
 #include "strata/options/options.h"
 #include "strata/options/typed_values.h"
@@ -59,15 +60,6 @@ std::string unknown_key(std::string_view key) {
                      meant ? fmt::format("did you mean '{}'? ", *meant) : "");
 }
 
-// The packaged toml++ reports by exception; it ends here.
-Result<toml::table> parse_toml(std::string_view text, std::string_view file) {
-  try {
-    return toml::parse(text, file);
-  } catch (const toml::parse_error& error) {
-    return bad_entry(file, error.source(), fmt::format("not valid TOML: {}", error.description()));
-  }
-}
-
 }  // namespace
 
 Status read_toml(std::string_view text, std::string_view name, OptionValues& into) {
@@ -76,8 +68,12 @@ Status read_toml(std::string_view text, std::string_view name, OptionValues& int
                  fmt::format("{} is larger than {}; a configuration is a few lines", name,
                              format_size(kConfigBytesMax)));
   }
-  TRY_ASSIGN(const toml::table table, parse_toml(text, name));
-  for (const auto& [key, node] : table) {
+  const auto parsed = codec::parse_toml(text);
+  if (const auto* const fault = std::get_if<codec::TomlFault>(&parsed)) {
+    return Error(Code::kInvalidArgument,
+                 fmt::format("{}, line {}: not valid TOML: {}", name, fault->line, fault->why));
+  }
+  for (const auto& [key, node] : std::get<toml::table>(parsed)) {
     const std::optional<size_t> option = find_option_by_key(key.str());
     if (!option) {
       return bad_entry(name, node.source(), unknown_key(key.str()));

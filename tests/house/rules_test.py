@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """The house rules that a program can check: length of files, a README of at most 40 lines in each
 folder of code, no folder for leftovers, no unfinished business, no sleeping tests, no pairs of
-references, nothing that only makes sense on one machine."""
+references, nothing that only makes sense on one machine, one reader for each format, one test for
+the owner."""
 
 import pathlib
 import re
@@ -21,6 +22,25 @@ PRINTS = re.compile(r"<iostream>|\bstd::(cout|cerr|clog|puts|fputs|printf|fprint
 # A pair that converts what it is given refers to a temporary: gone when it is read.
 REFERENCES = re.compile(r"\b(pair|tuple)<[^;(){}]*\bconst [\w:]+(<[\w:, ]*>)?&[,>]")
 HOSTS = re.compile(r"deb\.debian\.org|pypi\.org|crates\.io|npmjs\.(org|com)|repo1?\.maven")
+# (where it holds, what it finds, the files that may, what to do)
+PROGRAM = ("common/", "objstore/", "blockdev/", "strata/")
+ONE_PLACE = [
+    (PROGRAM, re.compile(r"([Jj]son|\bNode)(<[^;]*>)?::(parse|sax_parse|accept|from_[a-z]+)\(|\"_json\b"),
+     ("common/codec/json_reader.cc",), "read JSON by common/codec/json_reader.h, which bounds it first"),
+    (PROGRAM, re.compile(r"\btoml::parse(_file)?\(|\"_toml\b"),
+     ("common/codec/toml_reader.cc",), "read TOML by common/codec/toml_reader.h, which bounds it first"),
+    (PROGRAM, re.compile(r"\bpugi::"),
+     ("common/codec/xml_reader.cc",), "read XML by common/codec/xml.h, which bounds it first"),
+    (("bench/",), re.compile(r"\bjson\.loads?\(|\bfrom json import|\btoml(lib|i)\b|\b(import|from) xml\b"),
+     ("bench/common/documents.py",), "read it by bench/common/documents.py, which bounds it first"),
+    (("deploy/kubernetes/csi/",), re.compile(r"\b(import|from) xml\b"),
+     ("deploy/kubernetes/csi/strata_csi/xml_answer.py",), "read XML by xml_answer.py, which bounds it first"),
+    # These make principals, evaluate policies, or describe a caller; none grants by the kind alone.
+    (PROGRAM, re.compile(r"\bCallerKind::kRoot\b"),
+     ("common/access/owner.h", "common/access/caller.cc", "common/access/evaluate.cc",
+      "common/access/global_context.cc", "objstore/iam/principals.cc", "objstore/iam/sts.cc", "objstore/iam/users.cc"),
+     "a narrowed session has this kind too: ask access::is_owner"),
+]
 CODE = (".h", ".cc", ".py", ".sh")
 
 
@@ -47,6 +67,9 @@ def main():
                     problems.append(f"{path}:{number}: print by strata/base/terminal.h, which keeps users' text text")
                 if parts.suffix in (".h", ".cc") and REFERENCES.search(line):
                     problems.append(f"{path}:{number}: let the pair hold a value or a pointer")
+                for where, pattern, allowed, advice in ONE_PLACE:
+                    if path.startswith(where) and path not in allowed and pattern.search(line):
+                        problems.append(f"{path}:{number}: {advice}")
                 if HOSTS.search(line):
                     problems.append(f"{path}:{number}: names a package registry")
         if parts.suffix in (".h", ".cc") and not path.startswith("tests/unit/"):

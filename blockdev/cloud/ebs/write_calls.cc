@@ -9,6 +9,7 @@
 #include "blockdev/cloud/ebs/ebs_operations.h"
 #include "common/base/parse.h"
 #include "common/codec/json.h"
+#include "common/codec/json_reader.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
 
@@ -101,7 +102,11 @@ Result<CloudEncryption::DataKey> new_data_key(const EbsCall& call, const StartWi
 }
 
 Result<StartWish> read_start(const std::string& body) {
-  const Result<json> parsed = codec::parse_json(body, codec::kJsonRequestBytesMax);
+  // Its tree fits into the memory that is taken for a block.
+  constexpr codec::JsonLimits kLimits{.bytes_max = codec::kJsonRequestBytesMax,
+                                      .depth_max = codec::kJsonDepthMax,
+                                      .values_max = 2048};
+  const Result<json> parsed = codec::parse_json(body, kLimits);
   if (!parsed.ok() || !parsed->is_object() ||
       (parsed->contains("Tags") && !(*parsed)["Tags"].is_array())) {
     return ebs_error(ebs::kValue, "The body is not a JSON object of StartSnapshot's.");

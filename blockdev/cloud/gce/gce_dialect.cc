@@ -7,6 +7,7 @@
 #include "blockdev/cloud/gce/gce_names.h"
 #include "blockdev/cloud/gce/operation_resource.h"
 #include "common/codec/json.h"
+#include "common/codec/json_reader.h"
 #include "common/front/batch.h"
 #include "common/front/selection.h"
 #include "common/http/site.h"
@@ -17,8 +18,11 @@ namespace {
 using nlohmann::json;
 
 constexpr size_t kGceBodyMax = 256 * kKiB;
-constexpr uint64_t kGceCallBytes = kMiB;  // with its answer
-constexpr size_t kGceBatchMax = 1000;     // as gcloud sends them
+constexpr codec::JsonLimits kGceJsonLimits{
+    .bytes_max = kGceBodyMax, .depth_max = codec::kJsonDepthMax, .values_max = 2048};
+// With its tree and its answer.
+constexpr uint64_t kGceCallBytes = kMiB + kGceJsonLimits.values_max * codec::kJsonValueBytes;
+constexpr size_t kGceBatchMax = 1000;  // as gcloud sends them
 constexpr std::string_view kGceBatchPath = "/batch/compute/v1";
 constexpr std::string_view kGceJson = "application/json; charset=UTF-8";
 
@@ -102,7 +106,7 @@ class GceDialect::Steps final : public CloudSteps {
     const GceMethod& method = *route_.method;
     json body = json::object();
     if (!body_.empty()) {
-      TRY_ASSIGN(body, codec::parse_json(body_, kGceBodyMax));
+      TRY_ASSIGN(body, codec::parse_json(body_, kGceJsonLimits));
     }
     if (!body.is_object()) return gce_error(gce::kInvalid, "The body is no JSON object.");
     TRY(check_gce_request(method, query, body));

@@ -107,13 +107,14 @@ AnswerTask put_block_list(const Call& call) {
   TransferBody body(call.body, std::move(stated));
   const Call verified{call.service,  call.operation, call.head,   call.target, call.query,
                       call.identity, body,           call.bucket, call.rules,  call.settings};
-  CO_TRY_ASSIGN(const std::string text, co_await read_document(verified, kBlockListBytesMax));
+  CO_TRY_ASSIGN(front::Document list, co_await read_document(verified, kBlockListBytesMax));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
   CO_TRY(
       apply_tier(call.fields().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
   object::CommitBlocksRequest commit;
   commit.cause = call.cause;
-  CO_TRY_ASSIGN(commit.blocks, parse_block_list(text));
+  CO_TRY_ASSIGN(commit.blocks, parse_block_list(list.text));
+  list.parsed_into(0);  // the tree is gone
   commit.bucket = call.bucket.name;
   commit.key = call.target.blob;
   commit.attributes = blob.attributes;

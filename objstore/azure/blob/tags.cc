@@ -45,8 +45,8 @@ AnswerTask get_blob_tags(const Call& call) {
 }
 
 AnswerTask set_blob_tags(const Call& call) {
-  CO_TRY_ASSIGN(const std::string text, co_await read_document(call, kTagsBytesMax));
-  CO_TRY_ASSIGN(const object::Tags tags, parse_tags(text));
+  CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kTagsBytesMax));
+  CO_TRY_ASSIGN(const object::Tags tags, parse_tags(body.text));
   CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
   object::UpdateRequest update;
   update.cause = call.cause;

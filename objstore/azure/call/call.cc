@@ -4,17 +4,11 @@
 
 #include <utility>
 
-#include "common/async/take_memory.h"
+#include "common/codec/xml.h"
 #include "common/http/server.h"
 #include "common/http/site.h"
 
 namespace strata::azure {
-
-namespace {
-
-constexpr uint64_t kDocumentCopies = 8;  // of a document's bytes, once it is parsed
-
-}  // namespace
 
 std::string address_of_account(const Call& call) {
   if (call.target.in_host) return http::address_of_request(call.head, http::HostNames::kResource);
@@ -28,12 +22,10 @@ Answer xml_answer(std::string document, int status) {
   return answer;
 }
 
-async::Task<Result<std::string>> read_document(const Call& call, size_t bytes_max) {
-  const uint64_t stated = std::min<uint64_t>(call.head.content_length.value_or(0), bytes_max);
-  CO_TRY_ASSIGN(const MemoryLease memory,
-                co_await async::take_memory(call.service.memory, stated * kDocumentCopies));
-  Result<std::string> text = co_await http::read_all(call.body, bytes_max);
-  co_return std::move(text);
+async::Task<Result<front::Document>> read_document(const Call& call, size_t bytes_max) {
+  const front::DocumentLimits limits{bytes_max,
+                                     codec::XmlLimits().elements_max * front::kXmlElementBytes};
+  return front::read_document(call.body, call.head.content_length, limits, call.service.memory);
 }
 
 std::string make_uuid(RandomSource& random) {

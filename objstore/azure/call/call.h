@@ -9,6 +9,7 @@
 #include "common/async/byte_source.h"
 #include "common/base/random.h"
 #include "common/front/answer.h"
+#include "common/front/document.h"
 #include "common/front/parameters.h"
 #include "common/front/rules.h"
 #include "common/http/message.h"
@@ -58,8 +59,10 @@ struct Call {
 
 [[nodiscard]] Answer xml_answer(std::string document, int status = 200);
 
-// The request's document, within the memory that the server may use. Bounded; RequestBodyTooLarge.
-[[nodiscard]] async::Task<Result<std::string>> read_document(const Call& call, size_t bytes_max);
+// The request's document, with memory for its tree: keep it while that is used.
+// RequestBodyTooLarge.
+[[nodiscard]] async::Task<Result<front::Document>> read_document(const Call& call,
+                                                                 size_t bytes_max);
 
 // An id that nobody can guess: 8-4-4-4-12 hex digits.
 [[nodiscard]] std::string make_uuid(RandomSource& random);

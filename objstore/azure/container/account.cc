@@ -56,8 +56,8 @@ AnswerTask get_user_delegation_key(const Call& call) {
     co_return refuse_with(code::kAuthenticationFailed, "AuthenticationErrorDetail",
                           "Only authentication scheme Bearer is supported");
   }
-  CO_TRY_ASSIGN(const std::string text, co_await read_document(call, kKeyInfoBytesMax));
-  const Result<codec::XmlElement> info = codec::parse_xml(text);
+  CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kKeyInfoBytesMax));
+  const Result<codec::XmlElement> info = codec::parse_xml(body.text);
   if (!info.ok() || info->name != "KeyInfo") co_return refuse(code::kInvalidXml);
   if (!info->child_text("DelegatedUserTid").empty()) co_return not_supported("DelegatedUserTid");
   const std::string_view start_text = info->child_text("Start");

@@ -93,8 +93,8 @@ AnswerTask get_container_acl(const Call& call) {
 
 AnswerTask set_container_acl(const Call& call) {
   CO_TRY(check_own_account(call));
-  CO_TRY_ASSIGN(const std::string text, co_await read_document(call, kAclBytesMax));
-  CO_TRY_ASSIGN(const std::vector<StoredPolicy> policies, parse_policies(text));
+  CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kAclBytesMax));
+  CO_TRY_ASSIGN(const std::vector<StoredPolicy> policies, parse_policies(body.text));
   CO_TRY_ASSIGN(const std::string access, public_access_field(call));
   ContainerState changed;
   object::BucketEdit edit = [&](const object::BucketInfo& bucket,

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/access/bucket_policy.h"
+#include "common/codec/json_reader.h"
 
 namespace strata::azure {
 
@@ -15,7 +16,7 @@ using Json = nlohmann::json;
 // The bucket's policy, or an empty one.
 Json policy_in(const object::BucketSettings& settings) {
   const std::string* const text = settings.find(object::BucketSetting::kPolicy);
-  Json policy = text == nullptr ? Json() : Json::parse(*text, nullptr, false);
+  Json policy = text == nullptr ? Json() : codec::json_or_null(*text, codec::kOwnJson);
   if (!policy.is_object()) policy = {{"Version", "2012-10-17"}};
   if (!policy.contains("Statement")) policy["Statement"] = Json::array();
   // One statement may stand without its list.

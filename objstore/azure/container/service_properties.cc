@@ -1,6 +1,7 @@
 // Get and Set Blob Service Properties. What they say takes effect on every container.
 #include <utility>
 
+#include "common/access/owner.h"
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/call/permission.h"
 #include "objstore/azure/container/service_document.h"
@@ -79,7 +80,8 @@ Status require_changes(const Call& call, const Buckets& all, const ServiceDocume
   if (other_cors) TRY(require_of_container(call, kCors));
   if (before.keep_deleted != after.keep_deleted) TRY(require_of_container(call, kKeep));
   // All accounts share the CORS rules: only the server's owner sets them for the others.
-  const bool for_others = call.identity.caller.account == call.service.directory.owner_account();
+  const bool for_others =
+      access::is_owner(*call.identity.caller.principal, call.service.directory.owner_account());
   for (const object::BucketInfo& bucket : all) {
     const bool own = is_own(call, bucket);
     if (other_cors && (own || !for_others)) TRY(require_of_bucket(call, kCors, bucket));
@@ -118,8 +120,8 @@ AnswerTask get_service_properties(const Call& call) {
 }
 
 AnswerTask set_service_properties(const Call& call) {
-  CO_TRY_ASSIGN(const std::string text, co_await read_document(call, kPropertiesBytesMax));
-  const auto attempt = [&call, &text] { return try_set_properties(call, text); };
+  CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kPropertiesBytesMax));
+  const auto attempt = [&call, &body] { return try_set_properties(call, body.text); };
   CO_TRY(co_await object::until_not_raced(attempt));
   co_return empty_answer(202);
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/access/bucket_access.h"
+#include "common/codec/json_reader.h"
 #include "common/codec/text.h"
 #include "common/front/parameters.h"
 #include "objstore/gcs/call/access_lists.h"
@@ -207,7 +208,7 @@ AnswerTask lock_retention(const Call& call) {
 }
 
 AnswerTask get_storage_layout(const Call& call) {
-  const Json bucket = Json::parse(bucket_json(call.bucket, ""), nullptr, false);
+  const Json bucket = codec::json_or_null(bucket_json(call.bucket, ""), codec::kOwnJson);
   JsonText out;
   out.open().text("kind", "storage#storageLayout").text("bucket", call.bucket_name);
   out.text("location", text_in(bucket, "location"));

@@ -12,6 +12,7 @@
 
 #include "common/access/bucket_access.h"
 #include "common/access/bucket_policy.h"
+#include "common/codec/json_reader.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
 #include "objstore/gcs/bucket/iam_condition.h"
@@ -91,7 +92,7 @@ const Role* role_of_sid(std::string_view sid) {
 // The bucket's policy, or an empty one.
 Json policy_in(const object::BucketSettings& settings) {
   const std::string* const text = settings.find(object::BucketSetting::kPolicy);
-  Json policy = text == nullptr ? Json() : Json::parse(*text, nullptr, false);
+  Json policy = text == nullptr ? Json() : codec::json_or_null(*text, codec::kOwnJson);
   if (!policy.is_object()) policy = {{"Version", "2012-10-17"}};
   if (!policy.contains("Statement")) policy["Statement"] = Json::array();
   // One statement may stand without its list.

@@ -8,6 +8,7 @@
 #include "common/access/bucket_access.h"
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
+#include "common/codec/json_reader.h"
 #include "common/codec/text.h"
 #include "common/front/parameters.h"
 #include "objstore/gcs/call/access_lists.h"
@@ -266,7 +267,7 @@ void add_lists(const object::BucketInfo& bucket, std::string_view address,
     text.open();
     write_entries(text, name, *acl, {address, bucket.name, {}, 0, of_objects});
     text.close();
-    out[name] = Json::parse(std::move(text).take())[name];
+    out[name] = codec::json_or_null(std::move(text).take(), codec::kOwnJson)[name];
   };
   add("acl", acl_of_bucket(*bucket.settings, owner_id), false);
   add("defaultObjectAcl", default_object_acl(*bucket.settings, owner_id), true);
@@ -288,7 +289,7 @@ Json access_json(const BucketSettings& settings) {
 Json own_settings(const BucketSettings& settings) {
   const std::string* const kept = settings.find(BucketSetting::kGoogle);
   if (kept == nullptr) return Json::object();
-  Json parsed = Json::parse(*kept, nullptr, false);
+  Json parsed = codec::json_or_null(*kept, codec::kOwnJson);
   return parsed.is_object() ? parsed : Json::object();
 }
 

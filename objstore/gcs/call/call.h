@@ -9,6 +9,7 @@
 
 #include "common/async/byte_source.h"
 #include "common/async/task.h"
+#include "common/base/memory_account.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
 #include "common/front/answer.h"
@@ -44,6 +45,7 @@ struct Call {
   const Identity& identity;
   const access::Caller& caller;  // the identity's
   async::ByteSource& body;
+  MemoryLease& document_memory;  // see read_document
   // The names in the path, decoded; empty where it has none.
   const std::string& bucket_name;
   const std::string& object_name;

@@ -4,6 +4,8 @@
 
 #include "common/async/take_memory.h"
 #include "common/base/parse.h"
+#include "common/codec/json_reader.h"
+#include "common/front/document.h"
 #include "common/http/server.h"
 #include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/call/object_resource.h"
@@ -14,7 +16,8 @@ namespace strata::gcs {
 
 namespace {
 
-constexpr uint64_t kDocumentCopies = 8;  // of a document's bytes, once it is parsed
+constexpr front::DocumentLimits kJsonDocument{
+    .bytes_max = kJsonBytesMax, .tree_bytes_max = kJsonValuesMax * codec::kJsonValueBytes};
 constexpr size_t kCrcBytes = 4;
 constexpr size_t kDigestBytes = 16;
 
@@ -27,6 +30,13 @@ Status add_stated(std::string value, std::string_view name, std::string& into) {
   if (!into.empty() && into != value) return bad_hash(name);
   into = std::move(value);
   return {};
+}
+
+Result<Json> parse_document(const Call& call, front::Document body) {
+  TRY_ASSIGN(Json tree, parse_json_object(body.text));
+  body.parsed_into(codec::count_values(tree) * codec::kJsonValueBytes);
+  call.document_memory = std::move(body.memory);
+  return tree;
 }
 
 }  // namespace
@@ -69,12 +79,18 @@ Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call,
   return rules::permitted_choice(call.settings, std::move(choice));
 }
 
+async::Task<Result<Json>> document_of(const Call& call, std::string_view text) {
+  front::Document body{std::string(text), {}};
+  const uint64_t needed = kJsonDocument.memory_bytes(body.text.size());
+  CO_TRY_ASSIGN(body.memory, co_await async::take_memory(call.service.memory, needed));
+  co_return parse_document(call, std::move(body));
+}
+
 async::Task<Result<Json>> read_document(const Call& call) {
-  const uint64_t stated = std::min<uint64_t>(call.head.content_length.value_or(0), kJsonBytesMax);
-  CO_TRY_ASSIGN(const MemoryLease memory,
-                co_await async::take_memory(call.service.memory, stated * kDocumentCopies));
-  CO_TRY_ASSIGN(const std::string text, co_await http::read_all(call.body, kJsonBytesMax));
-  co_return parse_json_object(text);
+  CO_TRY_ASSIGN(front::Document body,
+                co_await front::read_document(call.body, call.head.content_length, kJsonDocument,
+                                              call.service.memory));
+  co_return parse_document(call, std::move(body));
 }
 
 Status add_stated_fields(const http::Fields& fields, StatedHashes& stated) {

@@ -27,8 +27,10 @@ void add_kms_terms(std::string_view key, wire::Terms& terms);
 [[nodiscard]] Result<std::optional<encryption::Choice>> encryption_of_new(
     const Call& call, std::string_view stated_key);
 
-// The request's document, within the memory that the server may use.
+// The request's document, with memory for its tree until the operation ends.
 [[nodiscard]] async::Task<Result<Json>> read_document(const Call& call);
+// The same for one that has been read as a part of the body. The text outlives the task.
+[[nodiscard]] async::Task<Result<Json>> document_of(const Call& call, std::string_view text);
 
 // What a client states of the bytes it sends; raw, empty where it says nothing.
 struct StatedHashes {

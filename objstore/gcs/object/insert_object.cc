@@ -64,7 +64,7 @@ AnswerTask insert_related(const Call& call) {
                 http::boundary_of(call.head.fields.get("content-type"), "multipart/related"));
   RelatedBody body(call.body, boundary);
   CO_TRY(co_await body.read_head());
-  CO_TRY_ASSIGN(const Json document, parse_json_object(body.json()));
+  CO_TRY_ASSIGN(const Json document, co_await document_of(call, body.json()));
   CO_TRY_ASSIGN(NewObject object, co_await new_object(call, document));
   if (object.attributes.content_type.empty()) object.attributes.content_type = body.content_type();
   CO_TRY_ASSIGN(const object::ObjectInfo info,

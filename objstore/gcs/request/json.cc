@@ -4,6 +4,7 @@
 #include <array>
 
 #include "common/base/parse.h"
+#include "common/codec/json_reader.h"
 #include "common/codec/text.h"
 #include "objstore/gcs/request/errors.h"
 
@@ -56,15 +57,11 @@ Result<Json> parse_json_object(std::string_view text) {
   text = trim(text);
   if (text.empty()) return Json::object();
   if (text.size() > kJsonBytesMax) return no_json("the document is too long");
-  bool too_deep = false;
-  const Json::parser_callback_t watch = [&too_deep](int depth, Json::parse_event_t, Json&) {
-    too_deep = too_deep || static_cast<size_t>(depth) > kJsonDepthMax;
-    return !too_deep;
-  };
-  Json parsed = Json::parse(text, watch, false);
-  if (too_deep) return no_json("the document is nested too deeply");
-  if (parsed.is_null()) return Json::object();
-  if (!parsed.is_object()) return no_json("the body is not a JSON object");
+  Result<Json> parsed = codec::parse_json(
+      text, {.bytes_max = kJsonBytesMax, .depth_max = kJsonDepthMax, .values_max = kJsonValuesMax});
+  if (!parsed.ok()) return no_json(parsed.error().message);
+  if (parsed->is_null()) return Json::object();
+  if (!parsed->is_object()) return no_json("the body is not a JSON object");
   return parsed;
 }
 

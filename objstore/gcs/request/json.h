@@ -15,6 +15,7 @@ using Json = nlohmann::json;
 
 inline constexpr size_t kJsonBytesMax = kMiB;
 inline constexpr size_t kJsonDepthMax = 24;
+inline constexpr size_t kJsonValuesMax = 120'000;  // 100 lifecycle rules of 1,000 prefixes
 
 // An object; an empty text and `null` are one without members, as clients send them for "nothing to
 // say". parseError for anything else, and past a bound.

@@ -4,6 +4,7 @@
 #include "common/base/parse.h"
 #include "common/codec/text.h"
 #include "common/codec/xml.h"
+#include "common/front/document.h"
 #include "common/http/server.h"
 #include "objstore/gcs/call/customer_key.h"
 #include "objstore/gcs/call/operations.h"
@@ -15,7 +16,9 @@ namespace strata::gcs {
 
 namespace {
 
-constexpr size_t kPartsXmlBytesMax = 2 * kMiB;
+constexpr front::DocumentLimits kPartsDocument{
+    .bytes_max = codec::XmlLimits().bytes_max,
+    .tree_bytes_max = codec::XmlLimits().elements_max * front::kXmlElementBytes};
 
 Result<std::vector<object::CompletePart>> parse_parts(std::string_view text) {
   TRY_ASSIGN(const codec::XmlElement root, codec::parse_xml(text));
@@ -72,10 +75,13 @@ AnswerTask xml_put_part(const Call& call) {
 }
 
 AnswerTask xml_complete_parts(const Call& call) {
-  CO_TRY_ASSIGN(const std::string text, co_await http::read_all(call.body, kPartsXmlBytesMax));
+  CO_TRY_ASSIGN(front::Document list,
+                co_await front::read_document(call.body, call.head.content_length, kPartsDocument,
+                                              call.service.memory));
   object::CompleteRequest complete;
   complete.cause = call.cause;
-  CO_TRY_ASSIGN(complete.parts, parse_parts(text));
+  CO_TRY_ASSIGN(complete.parts, parse_parts(list.text));
+  list.parsed_into(0);  // the tree is gone
   CO_TRY_ASSIGN(complete.conditions, xml_conditions(call));
   complete.bucket = call.bucket_name;
   complete.key = call.object_name;

@@ -2,13 +2,22 @@
 
 #include "common/async/take_memory.h"
 #include "common/codec/json.h"
+#include "common/codec/json_reader.h"
+#include "common/front/document.h"
 #include "objstore/queues/aws/call.h"
 
 namespace strata::queues {
 namespace {
 
 constexpr size_t kCallBytesMax = 4 * kMiB;  // a message of 1 MiB, every byte of it escaped
-constexpr uint64_t kCopiesOfBody = 4;       // as it came, parsed, as a message, as a row
+constexpr codec::JsonLimits kCallJson{
+    .bytes_max = kCallBytesMax, .depth_max = codec::kJsonDepthMax, .values_max = kCallValuesMax};
+constexpr front::DocumentLimits kSqsCall{.bytes_max = kCallBytesMax,
+                                         .tree_bytes_max = kCallValuesMax * codec::kJsonValueBytes};
+// A topic's filters read a message of 256 KiB as JSON, and a value has two bytes at least.
+constexpr front::DocumentLimits kSnsCall{
+    .bytes_max = kCallBytesMax,
+    .tree_bytes_max = (kCallValuesMax + 128 * kKiB) * codec::kJsonValueBytes};
 
 }  // namespace
 
@@ -24,17 +33,19 @@ class QueueDialect::Steps final : public front::Steps {
   async::Task<Status> identify() override {
     request_.summary.operation = "unknown";
     const http::RequestHead& head = request_.head;
-    const uint64_t bytes = head.content_length.value_or(head.method == "GET" ? 0 : kCallBytesMax);
-    if (bytes > kCallBytesMax) co_return bad_parameter("A request has at most 4 MiB.");
-    CO_TRY_ASSIGN(memory_, co_await async::take_memory(dialect_.memory_, kCopiesOfBody * bytes));
-    CO_TRY_ASSIGN(body_, co_await http::read_all(request_.body, kCallBytesMax));
+    if (head.content_length.value_or(0) > kCallBytesMax) {
+      co_return bad_parameter("A request has at most 4 MiB.");
+    }
+    const front::DocumentLimits limits = sqs_ ? kSqsCall : kSnsCall;
+    CO_TRY_ASSIGN(body_, co_await front::read_document(request_.body, head.content_length, limits,
+                                                       dialect_.memory_));
     co_return read_call();
   }
 
   Status authenticate() override {
     call_.region = call_.ground.region;
     if (request_.head.fields.find("authorization") != nullptr) {
-      TRY_ASSIGN(front::Sender sender, dialect_.authenticate_(request_.head, body_));
+      TRY_ASSIGN(front::Sender sender, dialect_.authenticate_(request_.head, body_.text));
       request_.caller = std::move(sender.caller);
       if (!is_plain_name(sender.region, 64)) return bad_parameter("The region is not valid.");
       call_.region = std::move(sender.region);
@@ -56,7 +67,7 @@ class QueueDialect::Steps final : public front::Steps {
     }
     CO_TRY_ASSIGN(const Json result, co_await call_.operation->run(call_));
     front::Answer answer = answer_with(result);
-    memory_ = MemoryLease();
+    body_.memory = MemoryLease();
     CO_TRY_ASSIGN(answer.memory, co_await async::take_memory(dialect_.memory_, answer.body.size()));
     co_return std::move(answer);
   }
@@ -75,11 +86,14 @@ class QueueDialect::Steps final : public front::Steps {
  private:
   Status read_call() {
     const http::RequestHead& head = request_.head;
+    const std::string_view text = body_.text;
     if (json_) {
-      TRY_ASSIGN(call_.input, codec::parse_json(body_.empty() ? "{}" : body_, kCallBytesMax));
+      TRY_ASSIGN(call_.input, codec::parse_json(text.empty() ? "{}" : text, kCallJson));
     } else {
-      TRY_ASSIGN(call_.input, read_form(body_.empty() ? head.query : body_));
+      TRY_ASSIGN(call_.input, read_form(text.empty() ? std::string_view(head.query) : text));
     }
+    // A long poll holds it for a while.
+    if (sqs_) body_.parsed_into(codec::count_values(call_.input) * codec::kJsonValueBytes);
     TRY(settle_types(call_.input));
     const std::string name =
         json_ ? std::string(head.fields.get("x-amz-target").substr(kSqsTarget.size()))
@@ -102,8 +116,7 @@ class QueueDialect::Steps final : public front::Steps {
   const QueueDialect& dialect_;
   const bool sqs_;
   const bool json_;
-  MemoryLease memory_;
-  std::string body_;
+  front::Document body_;
   Call call_;
 };
 

@@ -6,6 +6,7 @@
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
 #include "common/codec/json.h"
+#include "common/codec/json_reader.h"
 #include "common/codec/text.h"
 #include "objstore/queues/aws/attributes.h"
 #include "objstore/queues/aws/filter_policy.h"
@@ -64,8 +65,8 @@ struct Outlet {
 
 std::vector<const Publication*> wanted_by(const Subscriber& subscriber,
                                           std::span<const Publication> publications) {
-  const auto policy = nlohmann::json::parse(text_at(subscriber.attributes, "FilterPolicy"), nullptr,
-                                            /*allow_exceptions=*/false);
+  const auto policy =
+      codec::json_or_null(text_at(subscriber.attributes, "FilterPolicy"), codec::kOwnJson);
   const bool on_body =
       ascii_iequals(text_at(subscriber.attributes, "FilterPolicyScope"), "MessageBody");
   std::vector<const Publication*> wanted;

@@ -12,6 +12,9 @@ namespace strata::queues {
 
 using Json = nlohmann::json;
 
+// Of a request, in either protocol. Ten messages with ten attributes each have less than 1,000.
+inline constexpr size_t kCallValuesMax = 10'000;
+
 // A form, with "Attribute.1.Name" and "Tags.member.1.Key" as maps and lists.
 [[nodiscard]] Result<Json> read_form(std::string_view text);
 

@@ -17,12 +17,17 @@ bool is_among(std::string_view name, std::initializer_list<std::string_view> nam
   return std::ranges::find(names, name) != names.end();
 }
 
-Status put_field(Json& tree, std::string_view name, std::string value) {
+// values: how many the tree has.
+Status put_field(Json& tree, size_t& values, std::string_view name, std::string value) {
   Json* at = &tree;
   for (std::string_view rest = name; !rest.empty() && !at->is_string();) {
     const std::string part(rest.substr(0, rest.find('.')));
     rest.remove_prefix(std::min(rest.size(), part.size() + 1));
     at = &(*at)[part];
+    if (at->is_null() && ++values > kCallValuesMax) {
+      return bad_parameter("The names of the parameters have more than " +
+                           std::to_string(kCallValuesMax) + " parts.");
+    }
   }
   if (!at->is_null()) return bad_parameter("The parameter " + clipped(name) + " comes twice.");
   *at = std::move(value);
@@ -111,6 +116,7 @@ bool settle_member(const std::string& name, Json& value) {
 
 Result<Json> read_form(std::string_view text) {
   Json tree = Json::object();
+  size_t values = 1;
   for (size_t count = 0; !text.empty(); ++count) {
     const std::string_view field = text.substr(0, text.find('&'));
     text.remove_prefix(std::min(text.size(), field.size() + 1));
@@ -123,7 +129,7 @@ Result<Json> read_form(std::string_view text) {
       return refusal("MalformedQueryString",
                      "The request is not a percent-encoded UTF-8 form of at most 2000 parameters.");
     }
-    if (!name->empty()) TRY(put_field(tree, *name, std::move(*value)));
+    if (!name->empty()) TRY(put_field(tree, values, *name, std::move(*value)));
   }
   return reshaped(std::move(tree));
 }

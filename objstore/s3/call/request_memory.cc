@@ -3,13 +3,17 @@
 #include <algorithm>
 
 #include "common/base/parse.h"
+#include "common/front/document.h"
+#include "objstore/object/records/types.h"
 #include "objstore/s3/request/limits.h"
 
 namespace strata::s3 {
 namespace {
 
-// A document is there as text, as a tree and as what it means.
-constexpr uint64_t kDocumentCopies = 8;
+// The largest document: a list of parts, with eight elements for each.
+constexpr front::DocumentLimits kLargestDocument{
+    .bytes_max = kCompleteXmlBytesMax,
+    .tree_bytes_max = front::kXmlElementBytes * 8 * object::kPartNumberMax};
 // A listed key: its record, and its lines in the answer.
 constexpr uint64_t kListedBytes = 2 * kKiB;
 
@@ -26,8 +30,8 @@ uint64_t entries_max(const Query& query) noexcept {
 uint64_t memory_needed(const OperationInfo& operation, const VerifiedRequest& request) noexcept {
   if (operation.is(Trait::kList)) return entries_max(request.query()) * kListedBytes;
   if (operation.is(Trait::kStream) || request.form() != nullptr) return 0;
-  return std::min<uint64_t>(request.head().content_length.value_or(0), kCompleteXmlBytesMax) *
-         kDocumentCopies;
+  const http::RequestHead& head = request.head();
+  return kLargestDocument.memory_bytes(head.content_length.value_or(head.chunked ? UINT64_MAX : 0));
 }
 
 }  // namespace strata::s3

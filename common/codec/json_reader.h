@@ -1,0 +1,45 @@
+// The one way from JSON text to a tree. Length, depth and the number of values are checked on the
+// text, before anything is built.
+//
+// Thread rule: pure.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string_view>
+
+#include "common/base/bytes.h"
+#include "common/base/result.h"
+
+namespace strata::codec {
+
+struct JsonLimits {
+  size_t bytes_max = 0;
+  size_t depth_max = 0;   // of objects and arrays
+  size_t values_max = 0;  // the document, each member and each item
+};
+
+// For what this program wrote itself or has accepted before, as records and answers, and for the
+// answers of a Ceph cluster. None of them comes near these.
+inline constexpr JsonLimits kOwnJson{
+    .bytes_max = 256 * kMiB, .depth_max = 64, .values_max = 4'000'000};
+
+// What a value takes in a tree at most, without the bytes of its name and text.
+inline constexpr uint64_t kJsonValueBytes = 160;
+
+// kTooLarge past bytes_max; kInvalidArgument past the other limits and for bad syntax.
+[[nodiscard]] Result<nlohmann::json> parse_json(std::string_view text, const JsonLimits& limits);
+// The same, with null in place of an error.
+[[nodiscard]] nlohmann::json json_or_null(std::string_view text, const JsonLimits& limits);
+// The same, with members in their order. A name that comes twice in one object is refused too.
+[[nodiscard]] Result<nlohmann::ordered_json> parse_ordered_json(std::string_view text,
+                                                                const JsonLimits& limits);
+
+// How many bytes stand before the first fault of syntax. nullopt without one, and past a limit.
+[[nodiscard]] std::optional<size_t> find_json_fault(std::string_view text,
+                                                    const JsonLimits& limits);
+
+// The values of a tree, as JsonLimits counts them.
+[[nodiscard]] size_t count_values(const nlohmann::json& tree);
+
+}  // namespace strata::codec

@@ -1,0 +1,28 @@
+// The one way from TOML text to a tree. Depth and the number of values are checked on the text,
+// before anything is built; whoever reads the file bounds its length.
+//
+// Thread rule: pure.
+#pragma once
+
+#include <toml++/toml.h>
+
+#include <string>
+#include <string_view>
+#include <variant>
+
+namespace strata::codec {
+
+// The parts of a table's header and of a dotted key, arrays and inline tables, all together.
+inline constexpr size_t kTomlDepthMax = 32;
+// Each part of a header or key, and each item of an array.
+inline constexpr size_t kTomlValuesMax = 250'000;
+
+struct TomlFault {
+  size_t line = 0;  // from 1
+  std::string why;
+};
+
+// A fault for bad syntax, and past a limit.
+[[nodiscard]] std::variant<toml::table, TomlFault> parse_toml(std::string_view text);
+
+}  // namespace strata::codec
