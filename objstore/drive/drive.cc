@@ -46,7 +46,6 @@ Status Drive::finish_open() {
   const std::string blobs = io::join_path(path(), kBlobsFolder);
   TRY(io::create_directories(setup_.files, blobs));
   const std::string index_path = io::join_path(path(), kIndexFolder);
-  TRY(io::create_directories(setup_.files, index_path));
   const auto failed = [this](const Error& error) { index_failed(error); };
   TRY_ASSIGN(index_, Index::open(setup_.files, index_path, setup_.cache, failed, reserve_.get()));
   note_damage_at_open();

@@ -89,12 +89,6 @@ Status Drive::start_reclaimer() {
   const auto as_writer = [this](std::function<Status()> work) {
     return run_as_writer(std::move(work));
   };
-  const auto check_value = [seed = seed_](std::string_view key, std::string_view value) -> Status {
-    const std::optional<Id128> id = Id128::from_key(key);
-    if (!id) return Error(Code::kCorrupt, "its key is no id");
-    TRY(decode_small(seed, {.id = *id, .size_bytes = small_bytes_of_record(value.size())}, value));
-    return {};
-  };
   // The index itself reports a write that failed (index_failed).
   const auto failed = [this](const Error& error) {
     look_for_folder();
@@ -108,7 +102,7 @@ Status Drive::start_reclaimer() {
                                       .room = [this] { return room_beyond_reserve(); },
                                       .usable = usable,
                                       .as_writer = as_writer,
-                                      .check_value = check_value,
+                                      .check_value = small_record_check(seed_),
                                       .damaged = failed},
                         .short_of_space = short_of_space,
                         .failed = failed});

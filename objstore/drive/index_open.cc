@@ -94,6 +94,7 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
                                            IndexCache& cache,
                                            std::function<void(const Error&)> failed,
                                            ReserveFile* reserve) {
+  TRY(io::create_directories(files, path));
   TRY(check_table_versions(files, path));
   TRY_ASSIGN(const std::optional<TornEnd> torn, check_logs(files, path));
   TRY(check_manifest(files, path));

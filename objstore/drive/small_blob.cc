@@ -87,6 +87,15 @@ Result<Bytes> decode_small(RecordSeed seed, const BlobName& blob, std::string_vi
   return data;
 }
 
+Index::ValueCheck small_record_check(RecordSeed seed) {
+  return [seed](std::string_view key, std::string_view value) -> Status {
+    const std::optional<Id128> id = Id128::from_key(key);
+    if (!id) return Error(Code::kCorrupt, "its key is no id");
+    TRY(decode_small(seed, {.id = *id, .size_bytes = small_bytes_of_record(value.size())}, value));
+    return {};
+  };
+}
+
 SmallRead::SmallRead(const BlobName& blob, uint64_t offset, uint64_t blocks)
     : blob_(blob),
       offset_(offset < blob.size_bytes ? round_down(offset, unit_of(blob.size_bytes)) : 0) {

@@ -24,6 +24,9 @@ inline constexpr uint64_t kWholeBlobBytesMax = 128 * kKiB;
 [[nodiscard]] Result<Bytes> decode_small(RecordSeed seed, const BlobName& blob,
                                          std::string_view record);
 
+// decode_small for whoever has only a key and a value of kData.
+[[nodiscard]] Index::ValueCheck small_record_check(RecordSeed seed);
+
 // One read of a small blob: all of it, or some of its blocks. By one thread at a time.
 class SmallRead {
  public:

@@ -91,6 +91,7 @@ TEST_F(OnlyDrive, verify_finds_a_damaged_record_that_a_start_needs_and_a_scrub_m
   tests::ReplicaFixture fixture({disk.get()}, 1);
   ASSERT_TRUE(fixture.start().ok());
   ASSERT_TRUE(fixture.put("new", "in a record only").ok());
+  ASSERT_TRUE(fixture.put("so that its block is not written again", std::string(5'000, 'p')).ok());
   const auto damaged = [&] {
     return fixture.store().inspector().damaged_drives([] { return true; }).value().size();
   };

@@ -38,11 +38,13 @@ inline void clean_drive(io::FileSystem& disk, const std::string& path, bool merg
   drive::IndexCache cache(kMiB);
   const auto index = drive::Index::open(disk, path + "/index", cache, [](const Error&) {});
   if (!index.ok()) return;
+  const auto seed = drive::RecordSeed::of_cluster(drive::read_identity(disk, path).value().cluster);
   drive::GarbageCollector collector({.index = **index,
                                      .capacity_bytes = kUsedDiskBytes,
                                      .room = [] { return kUsedDiskBytes / 2; },
                                      .usable = [] { return Status(); },
-                                     .as_writer = [](const auto& work) { return work(); }});
+                                     .as_writer = [](const auto& work) { return work(); },
+                                     .check_value = drive::small_record_check(seed)});
   for (int steps = 0; steps < kCleaningStepsMax; ++steps) {
     const Result<bool> worked = collector.step(drive::Urgency::kShortOfSpace);
     if (worked.ok() && !*worked) break;

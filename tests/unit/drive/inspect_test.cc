@@ -184,7 +184,7 @@ TEST_F(DriveInspectionTest, a_damaged_and_a_missing_blob_file_are_found) {
 }
 
 TEST_F(DriveInspectionTest, damage_to_the_index_itself_is_found) {
-  fixture.stop();
+  fixture.store().settle();  // not stopped, for then no record is left to replay
   for (const std::string& name : std::vector<std::string>(disk.list("/d0/index").value())) {
     if (!name.ends_with(".seg")) continue;
     const std::string log = "/d0/index/" + name;
@@ -193,6 +193,7 @@ TEST_F(DriveInspectionTest, damage_to_the_index_itself_is_found) {
     EXPECT_FALSE(DriveInspection::open(disk, "/d0").ok());
     flip(disk, log, kSecondRecord);
   }
+  fixture.stop();
   EXPECT_FALSE(look(true).damaged());
   ASSERT_TRUE(io::write_file_atomic(disk, "/d0/index.damaged", as_bytes("why")).ok());
   EXPECT_TRUE(look(false).damaged());
