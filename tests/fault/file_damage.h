@@ -81,8 +81,9 @@ class FileDamage {
 };
 
 // The places of one file, by seed. The ends of files are where most of their structure is.
+// several: both ends, the middle and all of it, and not one of these.
 inline std::vector<FileDamage> damages_of(io::FileSystem& disk, const std::string& path, Harm harm,
-                                          RandomSource& random) {
+                                          bool several, RandomSource& random) {
   constexpr uint64_t kPageBytes = 4096;
   constexpr uint64_t kEndBytes = 64;
   if (harm == Harm::kRemove) return {FileDamage(path, harm, 0)};
@@ -96,7 +97,7 @@ inline std::vector<FileDamage> damages_of(io::FileSystem& disk, const std::strin
   if (exhaustive()) {
     const uint64_t stride = tests::number_from("STRATA_TEST_STRIDE", kPageBytes);
     for (uint64_t at = random.below(stride); at < size; at += stride) places.push_back(at);
-  } else {
+  } else if (!several) {
     places = {places[random.below(places.size())]};
   }
   std::vector<FileDamage> damages;

@@ -4,7 +4,7 @@
 // With three copies everything must be right, also on the new drive alone. With one copy each
 // answer is right or an error, or the start is refused; a replacement copies all or does not end;
 // and when the damage is undone everything is there again.
-// Without STRATA_TEST_EXHAUSTIVE=1 each file gets each kind of damage at one place, by seed.
+// Without STRATA_TEST_EXHAUSTIVE=1 most files get each kind of damage at one place, by seed.
 #include "tests/fault/file_damage.h"
 
 #include "common/base/log.h"
@@ -24,6 +24,15 @@ std::vector<std::string> files_of_drive(io::FileSystem& disk, std::string_view e
   std::vector<std::string> paths = files_below(disk, "/d0");
   std::erase_if(paths, [&](const std::string& path) { return !path.ends_with(end); });
   std::ranges::sort(paths);
+  return paths;
+}
+
+std::vector<std::string> tables_with(io::FileSystem& disk, std::string_view text) {
+  std::vector<std::string> paths = files_of_drive(disk, ".sst");
+  std::erase_if(paths, [&](const std::string& path) {
+    const ByteVector all = io::read_file(disk, path, kGiB).value();
+    return as_text(all).find(text) == std::string::npos;
+  });
   return paths;
 }
 
@@ -141,10 +150,21 @@ class EveryFile : public ::testing::TestWithParam<uint32_t> {
   void harm_every_file(Harm harm) {
     const UsedStore used(GetParam(), kLargeRows, seed_);
     io::FileSystem& disk = *used.disks()[0];
+    const std::string newest = files_of_drive(disk, ".seg").back();
     std::vector<FileDamage> damages;
     for (const std::string& path : files_of_drive(disk, "")) {
       if (!is_wanted(path)) continue;
-      std::ranges::copy(damages_of(disk, path, harm, random_), std::back_inserter(damages));
+      // These two have an end that a crash may tear, which damage must not pass for.
+      const bool grows = path == newest || path.find("/MANIFEST-") != std::string::npos;
+      std::ranges::copy(damages_of(disk, path, harm, grows, random_), std::back_inserter(damages));
+    }
+    try_all(used, damages);
+  }
+  // A walk comes to that block from the file before, and must not take it for the end.
+  void flip_first_blocks(const UsedStore& used, const std::vector<std::string>& paths) {
+    std::vector<FileDamage> damages;
+    for (const std::string& path : paths) {
+      if (is_wanted(path)) damages.emplace_back(path, Harm::kFlip, random_.below(32));
     }
     try_all(used, damages);
   }
@@ -157,11 +177,7 @@ class EveryFile : public ::testing::TestWithParam<uint32_t> {
 TEST_P(EveryFile, is_of_a_drive_with_several_tables_that_was_cleaned_and_has_more_to_clean) {
   const UsedStore used(GetParam(), kLargeRows, seed_);
   const Disks disks = copy_of(used.disks());
-  const auto holds_rows = [&](const std::string& path) {
-    const ByteVector all = io::read_file(*disks[0], path, kGiB).value();
-    return as_text(all).find(std::string(kLargeRows.metadata_bytes, 'n')) != std::string::npos;
-  };
-  EXPECT_GE(std::ranges::count_if(files_of_drive(*disks[0], ".sst"), holds_rows), 3);
+  EXPECT_GE(tables_with(*disks[0], std::string(kLargeRows.metadata_bytes, 'n')).size(), 3U);
   const std::vector<std::string> segments = files_of_drive(*disks[0], ".seg");
   ASSERT_GE(segments.size(), 4U);
   EXPECT_FALSE(segments.front().ends_with(drive::segment_name(1)));
@@ -189,14 +205,18 @@ TEST_P(EveryFile, may_be_removed) {
   harm_every_file(Harm::kRemove);
 }
 
-// A walk comes to that block from the file before, and must not take it for the end.
 TEST_P(EveryFile, of_a_table_may_have_a_bad_first_block) {
+  const UsedStore used(GetParam(), kLargeRows, seed_);
+  flip_first_blocks(used, files_of_drive(*used.disks()[0], ".sst"));
+}
+
+// The cleaner goes by them. A table file has the name of its table in it.
+TEST_P(EveryFile, of_the_places_of_many_bodies_may_have_a_bad_first_block) {
   const UsedStore used(GetParam(), kManyBodies, seed_);
-  std::vector<FileDamage> damages;
-  for (const std::string& path : files_of_drive(*used.disks()[0], ".sst")) {
-    if (is_wanted(path)) damages.emplace_back(path, Harm::kFlip, random_.below(32));
-  }
-  try_all(used, damages);
+  const std::vector<std::string> paths =
+      tables_with(*used.disks()[0], exhaustive() ? "" : "places");
+  EXPECT_GE(paths.size(), 2U);
+  flip_first_blocks(used, paths);
 }
 
 INSTANTIATE_TEST_SUITE_P(Copies, EveryFile, ::testing::Values(1U, 3U),
