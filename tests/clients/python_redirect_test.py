@@ -56,6 +56,15 @@ class Boto3(boto3_redirect.Redirect):
             os.environ["AWS_ENDPOINT_URL_DYNAMODB"] = self.cloud
             self.reaches_cloud(boto3_redirect.session().client("dynamodb").list_tables, "POST / ")
 
+    def test_that_server_may_be_the_users_own_and_have_any_loopback_address(self):
+        os.environ["AWS_ENDPOINT_URL_DYNAMODB"] = self.cloud
+        with self.strata.exported():
+            self.assertEqual(boto3_redirect.session().client("dynamodb").meta.endpoint_url, self.strata.endpoint)
+            for url, kept in ((self.cloud, True), ("http://127.0.0.2:1", True), ("http://127.0.0.1.example", False)):
+                os.environ["AWS_ENDPOINT_URL_DYNAMODB"] = url
+                self.assertEqual(boto3_redirect.session().client("dynamodb").meta.endpoint_url,
+                                 url if kept else self.strata.endpoint)
+
 
 class Fixtures(WithMockCloud):
     def test_clients_that_a_program_makes_at_import(self):

@@ -7,6 +7,7 @@ import contextlib
 import functools
 import gc
 import os
+import re
 import sys
 import threading
 import weakref
@@ -21,7 +22,7 @@ from strata_storage.server import Server
 # The parameters of Session.create_client after the service's name.
 PARAMETERS = ("region_name", "api_version", "use_ssl", "verify", "endpoint_url", "aws_access_key_id",
               "aws_secret_access_key", "aws_session_token", "config", "aws_account_id")
-LOOPBACK = ("127.0.0.1", "::1", "localhost")
+LOOPBACK = re.compile(r"127(\.\d+){3}|::1|0\.0\.0\.0|(.+\.)?localhost")
 
 _lock = threading.RLock()
 _active: list["_Redirect"] = []  # the innermost block is last
@@ -43,7 +44,6 @@ class _Redirect:
         self.server = server
         self.undo = contextlib.ExitStack()
         self._user_keys = functools.cache(user_keys)
-        self._earlier_endpoints = aws_endpoints.endpoints_in_environment()
         self._earlier_sessions: set[Any] = set()
 
     def _knows(self, credentials: Any) -> bool:
@@ -72,8 +72,9 @@ class _Redirect:
     def take_new(self, client: Any) -> None:
         """For good: a client that outlives the block does not turn to AWS then."""
         url = client.meta.endpoint_url
-        set_by_test = aws_endpoints.endpoints_in_environment() - self._earlier_endpoints - {self.server.endpoint}
-        if url not in set_by_test or urlsplit(url).hostname not in LOOPBACK:
+        # The user's own variables were taken away when the block began.
+        set_by_test = aws_endpoints.endpoints_in_environment() - {self.server.endpoint}
+        if url not in set_by_test or not LOOPBACK.fullmatch(urlsplit(url).hostname or ""):
             aws_endpoints.set_endpoint(client, self.server.endpoint, contextlib.ExitStack())
         _clients[client] = self.server.access_key
 
