@@ -1,13 +1,17 @@
 """Under the Python package's fixtures no client of the three clouds reaches the developer's own account."""
 
 import asyncio
+import functools
 import os
 import unittest
 
 import gcsfs
+from azure.core import PipelineClient
+from azure.core.rest import HttpRequest
 from azure.storage.blob import BlobServiceClient, aio
 from azure.storage.filedatalake import DataLakeServiceClient
 from google.auth.credentials import AnonymousCredentials
+from google.auth.transport.requests import AuthorizedSession
 from google.cloud import storage
 from google.oauth2.credentials import Credentials
 
@@ -118,6 +122,21 @@ class GoogleAndAzure(WithMockCloud):
         with self.strata.exported():
             self.reaches_cloud(lambda: google.create_bucket("shop"))
             self.reaches_cloud(lambda: azure.create_container("shop"))
+
+    def test_only_the_services_that_strata_stands_in_for_are_refused(self):
+        google = AuthorizedSession(AnonymousCredentials()).get
+
+        def azure(url):
+            PipelineClient(url, policies=[]).send_request(HttpRequest("GET", url))
+
+        for send, place in ((google, "shop.storage.googleapis.com"), (google, "storage.us-east1.rep.googleapis.com"),
+                            (google, "www.googleapis.com/upload/storage/v1"), (google, "compute.mtls.googleapis.com"),
+                            (azure, "developer.z1.blob.storage.azure.net"), (azure, "a.queue.core.chinacloudapi.cn")):
+            self.assert_refused_in_the_block_only(functools.partial(send, "https://" + place))
+        with self.strata.exported():
+            for send, place in ((google, "sheets.googleapis.com"), (google, "www.googleapis.com/drive/v3/files"),
+                                (azure, "developer.vault.azure.net")):
+                self.reaches_cloud(functools.partial(send, "https://" + place), "CONNECT")
 
     def test_another_emulator_is_no_cloud(self):
         with strata_storage.Emulator() as other, self.strata.exported(), other.exported():

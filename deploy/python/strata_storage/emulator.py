@@ -68,7 +68,7 @@ class Emulator(Server):
     @contextlib.contextmanager
     def exported(self) -> Iterator[None]:
         """For a `with` block, environment() is the environment of this process, and all its botocore clients without
-        an endpoint_url use this server. Google's and Azure's clients raise RealCloudError before they reach a cloud."""
+        an endpoint_url use this server. Google's and Azure's raise RealCloudError before they reach real storage."""
         with aws_redirect.redirected(self, self._user_keys), refusals.google_refused(), refusals.azure_refused():
             with clients.exported(self.environment()):
                 yield

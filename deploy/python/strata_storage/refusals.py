@@ -1,4 +1,4 @@
-"""Stops Google's and Azure's clients before they reach the user's own accounts.
+"""Stops Google's and Azure's clients before they reach the user's own storage.
 
 They are not led to the server, as botocore's are: Azure's have the account in their URLs and signatures, and Google's
 would first fetch a token from Google. Each context manager is entered before the environment is changed."""
@@ -14,8 +14,10 @@ from strata_storage import server
 from strata_storage.control import RealCloudError
 from strata_storage.patches import wrapped
 
-GOOGLE_DOMAINS = ("googleapis.com",)
-AZURE_DOMAINS = ("windows.net", "azure.com", "azure.net", "usgovcloudapi.net", "chinacloudapi.cn")
+# Patterns for the start of HOST/PATH. Only what Strata stands in for: a test may mock or use the other services.
+GOOGLE_STORAGE = (r"([^/]+\.)?(storage|compute)([.-][^/]+)?\.googleapis\.com/"
+                  r"|[^/]+\.googleapis\.com(/\w+)?/(storage|compute)/")
+AZURE_STORAGE = r"[^/]+\.(core\.(windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)|storage\.azure\.net)/"
 
 
 def _address(url: str) -> str:
@@ -23,10 +25,10 @@ def _address(url: str) -> str:
 
 
 class _Cloud:
-    """A cloud's own domains, and the endpoints that the user's environment names in its place."""
+    """A cloud's own storage, and the endpoints that the user's environment names in its place."""
 
-    def __init__(self, domains: Collection[str], configured: Collection[str], advice: str) -> None:
-        self._suffixes = tuple("." + domain for domain in domains)
+    def __init__(self, own: str, configured: Collection[str], advice: str) -> None:
+        self._own = re.compile(own)
         self._configured = {_address(url) for url in configured if url}
         self._advice = advice
 
@@ -34,7 +36,8 @@ class _Cloud:
         address = _address(url)
         if any(address in one.listeners.values() for one in server.running):
             return
-        if address in self._configured or (urlsplit(url).hostname or "").rstrip(".").endswith(self._suffixes):
+        parts = urlsplit(url)
+        if address in self._configured or self._own.match((parts.hostname or "").rstrip(".") + (parts.path or "/")):
             raise RealCloudError(f"this request would go to {address} instead of Strata, and was not sent; "
                                  + self._advice)
 
@@ -42,7 +45,7 @@ class _Cloud:
 @contextlib.contextmanager
 def google_refused() -> Iterator[None]:
     """Covers the libraries that send with google-auth's sessions, and gcsfs."""
-    cloud = _Cloud(GOOGLE_DOMAINS, [os.environ.get(name, "") for name in ("STORAGE_EMULATOR_HOST",
+    cloud = _Cloud(GOOGLE_STORAGE, [os.environ.get(name, "") for name in ("STORAGE_EMULATOR_HOST",
                                                                           "API_ENDPOINT_OVERRIDE")],
                    "make Google's client during the test, or use strata.gcs()")
 
@@ -63,7 +66,7 @@ def google_refused() -> Iterator[None]:
 def azure_refused() -> Iterator[None]:
     """Covers the libraries that are built on azure-core."""
     configured = re.findall(r"(?i)Endpoint=([^;]+)", os.environ.get("AZURE_STORAGE_CONNECTION_STRING", ""))
-    cloud = _Cloud(AZURE_DOMAINS, configured, "make Azure's client during the test, from the variable "
+    cloud = _Cloud(AZURE_STORAGE, configured, "make Azure's client during the test, from the variable "
                    "AZURE_STORAGE_CONNECTION_STRING, or use strata.azure()")
 
     def run(original: Any, pipeline: Any, /, request: Any, **keywords: Any) -> Any:
