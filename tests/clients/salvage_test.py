@@ -95,7 +95,9 @@ class Salvage(unittest.TestCase):
         self.assert_served(but=("k7", "large"))
         for key in ("k7", "large"):
             self.assertGreaterEqual(self.ask("GET", key).status, 500)
-        self.assertEqual(self.ask("GET", "large", headers={"Range": "bytes=2000000-"}).body, BODIES["large"][2_000_000:])
+        rest = self.ask("GET", "large", headers={"range": "bytes=2000000-"})
+        self.assertEqual(rest.status, 206, rest.body[:400])
+        self.assertTrue(rest.body == BODIES["large"][2_000_000:])
         self.assertEqual(self.ask("DELETE", "k7").status, 204)
 
     def test_refusals_make_nothing(self):
