@@ -15,7 +15,7 @@ FORGET = """awk '$1 ~ "^/dev/(loop|nbd|ublkb)" {print $2}' /proc/self/mounts | x
 MOUNTS = {
     "tmpfs": 'mount -t tmpfs -o size={size} tmpfs "$1"',
     "ext4": 'truncate -s {size} "$1.ext4" && mkfs.ext4 -q -m 0 "$1.ext4" && mount -o loop "$1.ext4" "$1"',
-    "xfs": 'truncate -s {size} "$1.xfs" && mkfs.xfs -q "$1.xfs" && mount -o loop "$1.xfs" "$1"',
+    "xfs": 'truncate -s {size} "$1.xfs" && mkfs.xfs -q -f "$1.xfs" && mount -o loop "$1.xfs" "$1"',
 }
 
 
