@@ -26,8 +26,8 @@ struct OldLock {
 // FileSystem::lock would make the file, and needs to be allowed to write it.
 Result<OldLock> lock_old_drive(io::FileSystem& files, const std::string& drive) {
   const std::string path = io::join_path(drive, "lock");
-  const Error in_use(Code::kConflict,
-                     fmt::format("drive {} is in use by a strata process; stop it first", drive));
+  Error in_use(Code::kConflict,
+               fmt::format("drive {} is in use by a strata process; stop it first", drive));
   OldLock held;
   auto file = files.open(path, {});
   if (!file.ok()) {

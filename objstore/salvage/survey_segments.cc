@@ -258,7 +258,9 @@ Status survey_segments(SurveyJob& job) {
   if (end.complete || end.position < flushed) {
     const bool ends_there = head && head->closed && Survey::position_of(head->flushed) == flushed &&
                             end.position < flushed;
-    const std::string what = "the records are missing in " + end_of_segments(end.position);
+    // Segments in front of the one where a replay begins may have been removed by the cleaner.
+    const uint64_t needed = std::max(end.position, survey.tables_from >> 32 << 32);
+    const std::string what = "the records are missing in " + end_of_segments(needed);
     survey.note(what);
     survey.gaps.push_back({end.position, ends_there ? flushed : Survey::kEnd, what});
   } else if (!head && !end.sealed) {

@@ -2,7 +2,6 @@
 // what orders the traces of that kind. Its value is the struct as it is in memory, then the text.
 #include "objstore/salvage/traces.h"
 
-#include <cstring>
 #include <type_traits>
 
 namespace strata::salvage {
@@ -57,7 +56,7 @@ template <typename Fields>
 Fields fields_of(std::string_view value) {
   CHECK(value.size() >= sizeof(Fields), "a trace is read as it was written");
   Fields fields;
-  std::memcpy(&fields, value.data(), sizeof fields);
+  value.copy(reinterpret_cast<char*>(&fields), sizeof fields);
   return fields;
 }
 
