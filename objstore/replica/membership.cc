@@ -189,6 +189,24 @@ void place_known_folders(Members& members, std::vector<Folder>& folders, drive::
   }
 }
 
+// Each opening on a full disk gives up what its drive can spare (open_room.h). Together that may be
+// enough for the drives that came first.
+void open_again_with_room(Members& members, std::vector<Folder>& folders,
+                          drive::IndexCache& cache) {
+  for (Folder& folder : folders) {
+    if (!folder.found.identity || !folder.trouble || folder.trouble->code != Code::kNoSpace)
+      continue;
+    const drive::Identity identity = *folder.found.identity;
+    const auto place = std::ranges::find(members.all, folder.option->path, &Member::path);
+    if (place == members.all.end()) continue;
+    auto found = drive::look_at_folder(*folder.option->files, folder.option->path);
+    if (!found.ok() || !found->identity || found->identity->drive != identity.drive) continue;
+    folder.found = std::move(found).value();
+    folder.trouble.reset();
+    open_member(*place, folder, identity, static_cast<size_t>(place - members.all.begin()), cache);
+  }
+}
+
 // An empty folder in the place of a missing member: as the same drive if nothing was ever written,
 // else as a new drive, so that the missing one is refused when it comes back.
 Status fill_place(Members& members, Member& member, size_t number, Folder& folder, bool unborn,
@@ -353,6 +371,7 @@ Result<Members> open_members(const ReplicaSetOptions& options, drive::IndexCache
     if (!here) members.incoming.push_back(absent(record));
   }
   place_known_folders(members, folders, cache);
+  open_again_with_room(members, folders, cache);
   for (const Folder& folder : folders) {
     if (folder.trouble && folder.trouble->reason == drive::kReasonIndexNewer)
       return *folder.trouble;
