@@ -99,7 +99,7 @@ Status Index::suspend_failing_merges() const {
   for (size_t i = 0; i < kFamilies; ++i) {
     if (impl_->merges.failures[i] < kMergeFailuresMax) continue;
     if (std::exchange(impl_->merges_suspended[i], true)) continue;
-    // This also lifts the limit on unmerged files at which writes stall.
+    // This also lifts the limit on unmerged files at which writes are slowed.
     TRY(merge_outcome(
         impl_->database->SetOptions(impl_->tables[i], {{"disable_auto_compactions", "true"}})));
     return Error(Code::kCorrupt, kReasonIndexDamaged,

@@ -10,6 +10,7 @@
 #include <cstdarg>
 #include <cstdio>
 #include <cstring>
+#include <limits>
 #include <numeric>
 
 #include "common/base/descriptors.h"
@@ -164,6 +165,9 @@ rocksdb::ColumnFamilyOptions table_options(size_t table, Scale scale,
   options.max_bytes_for_level_base = 4 * options.target_file_size_base;
   options.max_compaction_bytes = merge_bytes_max(scale);
   options.periodic_compaction_seconds = 0;
+  // Writes are slowed while files wait to be merged, but never stopped: with damage or on a full
+  // disk the merge may never come, and a start would hang.
+  options.level0_stop_writes_trigger = std::numeric_limits<int>::max();
   options.paranoid_file_checks = true;  // a new file is read back before its sources go
   pin_format(options);
   rocksdb::BlockBasedTableOptions blocks;

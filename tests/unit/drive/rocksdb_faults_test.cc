@@ -126,6 +126,8 @@ TEST_F(RocksdbFaults, a_table_that_cannot_be_merged_does_not_stop_writes) {
     put(Table::kRows, key(kKeys), key(i));
     ASSERT_TRUE(index_->checkpoint().ok());
   }
+  ASSERT_TRUE(open().ok());
+  put(Table::kRows, key(0), "after a start");
   EXPECT_EQ(get(Table::kRows, key(kKeys)), key(49));
   EXPECT_EQ(get(Table::kRows, key(kKeys - 1)), std::string(500, 'r'));
 }
