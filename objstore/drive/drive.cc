@@ -69,7 +69,6 @@ Status Drive::finish_open() {
 void Drive::note_damage_at_open() {
   for (const Error& damage : index_->damage_at_open()) {
     log::error("corrupt", {{"drive", path()}, {"error", damage.to_string()}});
-    note_index_damage(damage);
     if (damage.reason != kReasonIndexDamaged) ++repaired_at_open_;
   }
 }

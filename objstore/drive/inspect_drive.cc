@@ -299,7 +299,7 @@ Result<Description> DriveInspection::summary(bool verify,
   if (is_index_damaged(files_, path_)) {
     out.add_damage(0, 0,
                    fmt::format("{}: a server has found the index damaged; the next start "
-                               "fills the drive from the others, or repairs what it can",
+                               "repairs it, or fills the drive from the others",
                                io::join_path(path_, kIndexDamagedName)));
   }
   out.add("verified",

@@ -55,14 +55,8 @@ Status read_first_records(const drive::Drive& drive) {
   return {};
 }
 
-struct Survey {
+std::vector<size_t> marked_members(const ReplicaSetOptions& options, Members& members) {
   std::vector<size_t> marked;
-  bool enough_are_good = false;
-};
-
-Survey survey_damage(const ReplicaSetOptions& options, Members& members) {
-  Survey survey;
-  std::vector<size_t> good;
   for (size_t i = 0; i < members.all.size(); ++i) {
     Member& member = members.all[i];
     if (member.record.is_lost()) continue;  // its folder, if there is one, is not a member's
@@ -71,24 +65,21 @@ Survey survey_damage(const ReplicaSetOptions& options, Members& members) {
       const Status read = read_first_records(*member.drive);
       if (!read.ok()) member.drive->note_index_damage(read.error());
     }
-    if (files != nullptr && drive::is_index_damaged(*files, member.path)) {
-      survey.marked.push_back(i);
-    } else if (is_good(member)) {
-      good.push_back(i);
-    }
+    if (files != nullptr && drive::is_index_damaged(*files, member.path)) marked.push_back(i);
   }
-  // With fewer, a change that succeeded might be on the damaged drives only.
+  return marked;
+}
+
+// Whether the other drives have every change that succeeded, in tables that are good to their ends.
+bool can_do_without(Members& members, const std::vector<size_t>& marked) {
   const size_t majority = members.replicas / 2 + 1;
-  if (survey.marked.empty() || good.size() + (members.replicas - majority) < members.all.size()) {
-    return survey;
-  }
-  // That they open says little: those that are to fill it must be readable to their ends.
   size_t sound = 0;
-  survey.enough_are_good = std::ranges::any_of(good, [&](size_t number) {
-    return has_sound_tables(*members.all[number].drive) &&
-           ++sound + members.replicas > members.all.size();
-  });
-  return survey;
+  for (size_t i = 0; i < members.all.size(); ++i) {
+    Member& member = members.all[i];
+    if (member.record.is_lost() || std::ranges::count(marked, i) > 0) continue;
+    if (is_good(member) && has_sound_tables(*member.drive)) ++sound;
+  }
+  return sound + (members.replicas - majority) >= members.all.size();
 }
 
 void repair_in_place(const ReplicaSetOptions& options, Members& members, size_t number,
@@ -127,13 +118,13 @@ void rebuild(const ReplicaSetOptions& options, Members& members, size_t number,
 }  // namespace
 
 void rebuild_damaged(const ReplicaSetOptions& options, Members& members, drive::IndexCache& cache) {
-  Survey survey = survey_damage(options, members);
-  if (!survey.enough_are_good && !survey.marked.empty()) {
-    for (const size_t number : survey.marked) repair_in_place(options, members, number, cache);
-    survey = survey_damage(options, members);
+  // A mark is the word of one read: what a repair finds good is kept.
+  for (const size_t number : marked_members(options, members)) {
+    repair_in_place(options, members, number, cache);
   }
-  if (!survey.enough_are_good) return;
-  for (const size_t number : survey.marked) rebuild(options, members, number, cache);
+  const std::vector<size_t> marked = marked_members(options, members);
+  if (marked.empty() || !can_do_without(members, marked)) return;
+  for (const size_t number : marked) rebuild(options, members, number, cache);
 }
 
 }  // namespace strata::replica

@@ -1,5 +1,6 @@
-// Rebuilding: a drive whose index files are damaged gets a new, empty index and is filled from the
-// other drives, when these can be relied on without it. Else single flipped bits are corrected.
+// Rebuilding: a drive whose index files are damaged has single flipped bits corrected. If that is
+// not enough, it gets a new, empty index and is filled from the other drives, when these can be
+// relied on without it.
 //
 // Thread rule: one thread, before any drive takes changes.
 #pragma once

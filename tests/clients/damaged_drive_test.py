@@ -86,6 +86,16 @@ class OnlyDrive(unittest.TestCase):
         self.assertIn("reader", self.server.run_verb("user", "list").stdout)
         self.assertEqual(self.statuses(), [200] * OBJECTS)
 
+    def test_a_bit_that_verify_has_found_in_a_table_is_corrected_by_the_next_start(self):
+        self.server.stop()
+        self.server.start()
+        table = next(path for path in self.index.glob("*.sst") if b"blobs" in path.read_bytes()[-4096:])
+        flip(table, table.stat().st_size - 20)  # in the footer's padding, which no request reads
+        self.assertEqual(self.server.run_verb("verify", "demo", check=False).returncode, 1)
+        self.server.stop()
+        self.server.start()
+        self.server.run_verb("verify", "demo")
+
     def test_verify_reads_what_a_start_needs(self):
         flip(self.segment, self.header_of(5) + 3)
         run = self.server.run_verb("verify", "demo", check=False)

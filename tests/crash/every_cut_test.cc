@@ -140,6 +140,7 @@ TEST_F(EveryCut, of_a_rebuild_loses_nothing_and_the_next_start_ends_it) {
   for (const Step& step : short_history()) ASSERT_TRUE(first.apply(step).ok());
   first.stop();
   ASSERT_TRUE(io::write_file_atomic(base(), "/d0/index.damaged", as_bytes(why)).ok());
+  ASSERT_TRUE(io::write_file_atomic(base(), "/d0/index/CURRENT", as_bytes(why)).ok());
   const uint64_t seed = test_seed();
   SCOPED_TRACE("STRATA_TEST_SEED=" + std::to_string(seed));
   SeededRandom random(seed);

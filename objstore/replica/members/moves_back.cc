@@ -84,6 +84,9 @@ Status Moves::bring_back(const DriveFolderOption& folder) {
   const View& now = core_.view();
   const bool only_copy = core_.replicas == 1 && now.current.place_of(place.seat) != nullptr;
   if (!can_be_filled && !only_copy) return cannot;
+  if (drive::is_index_damaged(*folder.files, folder.path)) {
+    TRY(drive::repair_index(*folder.files, folder.path));
+  }
   // What its index held is not needed: it is filled from the others.
   if (!only_copy && drive::is_index_damaged(*folder.files, folder.path) &&
       sound_drives_know_all(core_)) {

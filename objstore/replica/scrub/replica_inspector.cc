@@ -32,9 +32,8 @@ int64_t verified_ms(const drive::Drive& drive, ScrubPart part, std::string_view 
   return range && range->sequence >= sequence ? range->started_ms : 0;
 }
 
-Status verify_index(const drive::Drive& drive, const std::function<bool()>& go_on) {
+Status verify_tables(const drive::Drive& drive, const std::function<bool()>& go_on) {
   TRY(drive.index().verify_manifest());
-  TRY(drive.index().verify_replay());
   TableCheck tables(drive);
   uint64_t bytes = 0;
   for (bool ended = false; !ended && go_on();) {
@@ -158,7 +157,11 @@ Result<std::vector<DriveDamage>> ReplicaInspector::damaged_drives(
   std::vector<DriveDamage> found;
   for (const Place& place : core_.view().current.places) {
     if (!core_.seat(place.seat).in_service()) continue;
-    const Status good = verify_index(core_.drive(place.seat), go_on);
+    drive::Drive& drive = core_.drive(place.seat);
+    Status good = verify_tables(drive, go_on);
+    if (!good.ok()) drive.note_index_damage(good.error());  // for the next start
+    const Result<uint64_t> replayed = drive.index().verify_replay();
+    if (good.ok() && !replayed.ok()) good = replayed.error();
     if (!go_on()) return stopped();
     if (good.ok()) continue;
     found.push_back(

@@ -46,6 +46,7 @@ TEST_F(ScrubIndex, a_damaged_file_is_found_and_the_next_start_makes_the_index_an
   // The last byte of a file is read by nobody who has the file open.
   const std::string path = index_files(1, ".sst").front();
   flip(1, path, disks_[1].info(path).value().size_bytes - 1);
+  flip(1, path, disks_[1].info(path).value().size_bytes - 2);  // one bit alone would be corrected
   pass();
   EXPECT_EQ(counts().index, 1u);
   EXPECT_GE(fixture_.store().status().corrupt_found, 1u);

@@ -170,6 +170,16 @@ TEST_F(SecondWitness, an_index_is_not_discarded_while_the_others_are_damaged_too
   EXPECT_TRUE(rows.ok() && rows->size() == 30);
 }
 
+TEST_F(SecondWitness, an_index_is_not_discarded_for_a_mark_alone) {
+  put_rows_and_stop();
+  const std::string mark = "/d0/" + std::string(drive::kIndexDamagedName);
+  ASSERT_TRUE(io::write_file_atomic(disks_[0], mark, {}).ok());
+  ASSERT_TRUE(fixture_.start().ok());
+  fixture_.stop();
+  EXPECT_TRUE(has_row(0, "7"));
+  EXPECT_FALSE(disks_[0].info(mark).ok());
+}
+
 TEST_F(SecondWitness, a_drive_that_is_filled_does_not_call_absent_what_the_others_cannot_read) {
   put_rows_and_stop();
   for (const size_t drive : {1, 2}) damage_record(disks_[drive], folder(drive), Table::kRows, "7");
