@@ -167,7 +167,7 @@ class OwnerTable(WithServer):
     def test_setting_the_cors_rules_of_other_accounts_on_azure(self):
         self.client("s3", "other account").create_bucket(Bucket="theirs")
         self.client("s3").create_bucket(Bucket="ours")
-        for caller, status in (("administrator", 403), ("other account", 403), ("owner", 202)):
+        for caller, status in (("other account", 403), ("administrator", 202), ("owner", 202)):
             keys = Keys(self.callers[caller].access_key, self.callers[caller].secret_key)
             rules = ("<StorageServiceProperties><Cors><CorsRule><AllowedOrigins>*</AllowedOrigins><AllowedMethods>GET"
                      "</AllowedMethods><AllowedHeaders/><ExposedHeaders/><MaxAgeInSeconds>1</MaxAgeInSeconds>"

@@ -1,7 +1,6 @@
 // Get and Set Blob Service Properties. What they say takes effect on every container.
 #include <utility>
 
-#include "common/access/owner.h"
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/call/permission.h"
 #include "objstore/azure/container/service_document.h"
@@ -79,9 +78,9 @@ Status require_changes(const Call& call, const Buckets& all, const ServiceDocume
   const bool other_cors = settings::render_cors(before.cors) != settings::render_cors(after.cors);
   if (other_cors) TRY(require_of_container(call, kCors));
   if (before.keep_deleted != after.keep_deleted) TRY(require_of_container(call, kKeep));
-  // All accounts share the CORS rules: only the server's owner sets them for the others.
-  const bool for_others =
-      access::is_owner(*call.identity.caller.principal, call.service.directory.owner_account());
+  // All accounts share the CORS rules: only the owner's account sets them for the others.
+  const bool for_others = call.identity.caller.account == call.service.directory.owner_account() &&
+                          !call.identity.caller.principal->narrowed;
   for (const object::BucketInfo& bucket : all) {
     const bool own = is_own(call, bucket);
     if (other_cors && (own || !for_others)) TRY(require_of_bucket(call, kCors, bucket));
