@@ -24,15 +24,7 @@ Result<uint64_t> whole_number(std::string_view text) {
 Result<VolumeSpec> parse_volume(const CrashArguments& arguments, const std::string& no_mounts) {
   VolumeSpec out{.filesystem = ascii_lower(arguments.filesystem),
                  .mount_options = arguments.mount_options};
-  if (out.filesystem.empty()) {
-    if (!no_mounts.empty() && arguments.replay.empty() && needs_filesystem(arguments)) {
-      return Error(Code::kInvalidArgument,
-                   fmt::format("the commands use $CRASH_DIR, but {}; without a filesystem they "
-                               "can only use the disk at $CRASH_NBD",
-                               no_mounts));
-    }
-    out.filesystem = no_mounts.empty() ? "ext4" : "none";
-  }
+  if (out.filesystem.empty()) out.filesystem = no_mounts.empty() ? "ext4" : "none";
   const bool xfs = out.filesystem == "xfs";
   const uint64_t least = xfs ? 300 * kMiB : out.has_filesystem() ? 16 * kMiB : 0;
   TRY_ASSIGN(out.size_bytes, option_in_range("--size", parse_size(arguments.size), least,
