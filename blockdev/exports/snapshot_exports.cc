@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "blockdev/device/exclusive_name.h"
 #include "blockdev/volume/export_name.h"
 #include "common/base/log.h"
 
@@ -42,6 +43,15 @@ Result<std::unique_ptr<device::ExportLease>> SnapshotExports::lease_for(std::str
 bool SnapshotExports::is_volume(std::string_view name) const {
   const auto parsed = volume::parse_export_name(name);
   if (!parsed) return false;
+  // A snapshot may be called "exclusive".
+  if (device::split_exclusive(name).plain.size() + 1 == kSnapshotExport.size()) {
+    const auto snapshots = snapshots_.list(std::string(snapshot::kOwnPlace));
+    const std::string_view called = name.substr(kSnapshotExport.size());
+    if (snapshots.ok() &&
+        std::ranges::count(*snapshots, called, &snapshot::SnapshotInfo::name) > 0) {
+      return false;
+    }
+  }
   const std::vector<device::ExportInfo> volumes = volumes_.exports();
   return std::ranges::any_of(
       volumes, [&](const device::ExportInfo& one) { return one.name == parsed->volume; });

@@ -32,6 +32,15 @@ TEST_F(Exports, a_snapshot_is_read_only_for_everybody) {
   EXPECT_FALSE(exports.lease("snap:none").ok());
 }
 
+TEST_F(Exports, a_snapshot_called_exclusive_keeps_its_name_beside_a_volume_called_snap) {
+  ASSERT_TRUE(catalog().create("snap", kMiB).ok());
+  ASSERT_TRUE(catalog().create("db", 2 * kMiB).ok());
+  ASSERT_TRUE(snapshot("db", "exclusive").ok());
+  SnapshotExports exports(catalog(), service());
+  EXPECT_EQ(exports.lease("snap:exclusive").value()->device().geometry().size_bytes, 2 * kMiB);
+  EXPECT_EQ(exports.lease("snap:exclusive-1").value()->device().geometry().size_bytes, kMiB);
+}
+
 TEST_F(Exports, a_volume_called_snap_is_had_by_every_form_of_its_name) {
   ASSERT_TRUE(catalog().create("snap", kMiB).ok());
   ASSERT_TRUE(catalog().create("db", 2 * kMiB).ok());
