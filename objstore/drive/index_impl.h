@@ -13,7 +13,6 @@
 #include <deque>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -72,7 +71,6 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   MergeState merges;
   // Touched by the thread that frees space.
   std::array<bool, kFamilies> merges_suspended{};
-  std::set<uint32_t> kept_segments;  // a copy of one of their values could not be read back
   struct {
     std::atomic<uint64_t> records{0};
     std::atomic<uint64_t> removals{0};

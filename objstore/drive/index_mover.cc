@@ -1,6 +1,11 @@
 #include "objstore/drive/index_mover.h"
 
+#include <fmt/format.h>
+
 #include <utility>
+
+#include "common/codec/text.h"
+#include "objstore/drive/rocksdb_env.h"
 
 namespace strata::drive {
 
@@ -11,6 +16,15 @@ constexpr uint64_t kMovedAtOnceBytes = 512 * kKiB;
 constexpr int kCopiesMax = 4;
 }  // namespace
 
+Error index_is_closing() {
+  return Error(Code::kClosed, "the index is being closed");
+}
+
+Error has_bad_value(const std::string& file, std::string_view key, const Error& error) {
+  return Error(Code::kCorrupt, fmt::format("{} stays, because the blob {} in it is bad: {}", file,
+                                           codec::to_hex(key), error.message));
+}
+
 Status Index::Mover::add(Moved moved) {
   bytes_ += moved.value.size();
   waiting_.push_back(std::move(moved));
@@ -19,7 +33,7 @@ Status Index::Mover::add(Moved moved) {
 
 Status Index::Mover::finish() {
   bytes_ = 0;
-  if (index_->reclaim_ends) return Error(Code::kClosed, "the index is being closed");
+  if (index_->reclaim_ends) return index_is_closing();
   // The writer's function owns what it needs: it may still run when as_writer_ has given up.
   const auto values = std::make_shared<Values>(std::exchange(waiting_, {}));
   for (int copies = 0; copies < kCopiesMax && !values->empty(); ++copies) {
@@ -27,10 +41,10 @@ Status Index::Mover::finish() {
     MediumReader medium(index_->segments);
     std::erase_if(*values, [&](const Moved& one) {
       const Place place = one.place.value_or(Place());
-      const Result<Bytes> copy = medium.read(place.at, place.bytes);
+      const Result<Bytes> copy =
+          with_descriptor([&] { return medium.read(place.at, place.bytes); });
       return copy.ok() && as_text(*copy) == one.value;
     });
-    unproven_ = !values->empty();
   }
   if (values->empty()) return {};
   return Error(Code::kIo, "a value that was moved within " + index_->path + " reads back wrong");

@@ -12,6 +12,11 @@
 
 namespace strata::drive {
 
+[[nodiscard]] Error index_is_closing();
+// Why a file stays.
+[[nodiscard]] Error has_bad_value(const std::string& file, std::string_view key,
+                                  const Error& error);
+
 class Index::Mover {
  public:
   // as_writer: outlives this.
@@ -27,8 +32,6 @@ class Index::Mover {
   // A value that has been removed or replaced meanwhile is left alone.
   [[nodiscard]] Status add(Moved moved);
   [[nodiscard]] Status finish();
-  // Whether a value has been given a place at which it has not been read yet.
-  [[nodiscard]] bool has_unproven_copy() const noexcept { return unproven_; }
 
  private:
   using Values = std::vector<Moved>;
@@ -40,7 +43,6 @@ class Index::Mover {
   const AsWriter& as_writer_;
   Values waiting_;
   uint64_t bytes_ = 0;
-  bool unproven_ = false;
 };
 
 }  // namespace strata::drive

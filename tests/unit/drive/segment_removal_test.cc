@@ -75,6 +75,20 @@ TEST_F(SegmentRemoval, a_copy_that_does_not_read_back_is_written_again) {
   expect_all_values();
 }
 
+TEST_F(SegmentRemoval, a_bad_copy_that_an_interrupted_attempt_left_is_written_again) {
+  const uint64_t copies_at = end();
+  const auto then_killed = [](const std::function<Status()>& work) -> Status {
+    TRY(work());
+    return Error(Code::kClosed, "killed");
+  };
+  ASSERT_FALSE(index_->remove_segment(first_, then_killed, check).ok());
+  stop();
+  tests::zero_in_file(disk_, path(2), copies_at + 8'192, 4'096);
+  ASSERT_TRUE(open().ok());
+  ASSERT_TRUE(index_->remove_segment(index_->segments().value().front(), here, check).ok());
+  expect_all_values();
+}
+
 TEST_F(SegmentRemoval, one_that_is_cut_or_missing_is_known_as_that) {
   EXPECT_FALSE(first_.lost_values);
   tests::cut_file(disk_, path(1), first_.bytes / 2);
