@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <optional>
 #include <utility>
 
 #include "common/base/check.h"
@@ -35,6 +36,20 @@ uint64_t sum_of_sizes(std::span<const std::string_view> values) {
   uint64_t bytes = 0;
   for (const std::string_view value : values) bytes += value.size();
   return bytes;
+}
+
+// Reads a block until two reads agree on its first bytes: they are going to be written back.
+Status read_twice(io::File& file, uint64_t offset, size_t bytes, MutableBytes block) {
+  constexpr int kReadsMax = 8;
+  std::optional<std::string> before;
+  for (int reads = 0; reads < kReadsMax; ++reads) {
+    TRY_ASSIGN(const size_t got, file.read_at(offset, block));
+    if (got < bytes) continue;
+    const std::string_view now = as_text(Bytes(block).first(bytes));
+    if (before == now) return {};
+    before = std::string(now);
+  }
+  return Error(Code::kIo, "the last block of the newest segment reads differently each time");
 }
 
 bool may_pass(const Error& error) {
@@ -86,7 +101,7 @@ Status SegmentWriter::start(SegmentPoint end) {
   TRY_ASSIGN(std::shared_ptr<io::File> file, open(end.segment));
   if (end.offset > 0) {
     const MutableBytes last_block(buffer_.get(), kSegmentBlockBytes);
-    TRY(file->read_at(blocks_down(end.offset), last_block));
+    TRY(read_twice(*file, blocks_down(end.offset), end.offset % kSegmentBlockBytes, last_block));
   }
   TRY(file->truncate(end.offset));
   TRY(file->sync());

@@ -76,6 +76,25 @@ TEST_F(Replay, does_not_cut_off_records_after_one_wrong_read) {
   }
 }
 
+TEST_F(Replay, does_not_write_back_what_one_read_of_the_last_block_got_wrong) {
+  for (uint64_t skip = 0; skip < 10; ++skip) {
+    ASSERT_TRUE(index_->end_segment(here).ok());
+    put(Table::kData, key(skip), std::string(3'900, 'v'));
+    stop();
+    const fault::FaultRule once{.operation = fault::Operation::kRead,
+                                .path_contains = ".seg",
+                                .effect = fault::Effect::kFlipBit,
+                                .skip = skip,
+                                .times = 1};
+    ASSERT_TRUE(faulty_.set_plan({.seed = skip, .rules = {once}}).ok());
+    ASSERT_TRUE(open().ok());
+    ASSERT_TRUE(faulty_.set_plan({}).ok());
+    put(Table::kRows, "row", "in the same block");
+    ASSERT_TRUE(open().ok());
+    ASSERT_EQ(get(Table::kData, key(skip)), std::string(3'900, 'v'));
+  }
+}
+
 TEST_F(Replay, needs_no_segment_after_a_clean_stop_and_says_what_is_wrong_with_it) {
   put(Table::kData, "front", std::string(5'000, 'f'));
   put(Table::kRows, "row", "kept");
