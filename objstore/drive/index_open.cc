@@ -43,8 +43,10 @@ std::optional<std::string> last_key_of(rocksdb::Iterator& values) {
 Result<std::optional<LogHead>> head_if_good(io::FileSystem& files, const std::string& path,
                                             std::vector<Error>& damage) {
   auto head = read_log_head(files, path);
-  if (!head.ok() && head.error().code == Code::kCorrupt) head = read_log_head(files, path);
-  if (head.ok() || head.error().code != Code::kCorrupt) return head;
+  if (!head.ok()) head = read_log_head(files, path);
+  if (head.ok() || (head.error().code != Code::kCorrupt && head.error().code != Code::kIo)) {
+    return head;
+  }
   damage.push_back(head.error());
   return std::optional<LogHead>();
 }

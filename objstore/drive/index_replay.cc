@@ -113,6 +113,11 @@ Result<SegmentPoint> Index::Impl::replay_into_tables(const std::optional<ReplayP
 Status Index::Impl::replay(const std::optional<LogHead>& found) {
   count_nothing();
   TRY_ASSIGN(const std::optional<ReplayPoint> point, stored_point(rocksdb::kReadAllTier));
+  TRY_ASSIGN(const Found noted_before, look_up(Table::kMeta, "", Tier::kDisk));
+  if (!found && noted_before.state == Found::State::kFound) {
+    log::warning("drive.no_head",
+                 {{"path", path}, {"note", "a segment that has lost its end may go unnoticed"}});
+  }
   TRY(flush_newest(segments));
   TRY_ASSIGN(const bool cut, has_lost_values_only(segments, point, found, damage_at_open));
   uint64_t replayed_bytes = 0;
@@ -130,6 +135,8 @@ Status Index::Impl::replay(const std::optional<LogHead>& found) {
   const bool scarce = reserve != nullptr && reserve->is_scarce();
   if (written.ok() && (cut || (fits && !scarce))) written = flush_tables(true);
   if (!written.ok()) return to_error(written, "writing the index");
+  // One that could not be read cannot be written in place either.
+  if (!found) (void)segments.files().remove_file(io::join_path(path, kLogHeadName));
   return head.open(segments.files(), path, reserve, {.flushed = end});
 }
 

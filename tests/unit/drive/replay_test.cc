@@ -136,6 +136,15 @@ TEST_F(Replay, does_without_a_damaged_or_missing_head) {
   EXPECT_EQ(get(Table::kRows, "row"), "kept");
 }
 
+TEST_F(Replay, does_without_a_head_that_cannot_be_read) {
+  put(Table::kRows, "row", "kept");
+  const fault::FaultRule bad{.operation = fault::Operation::kRead, .path_contains = "/head"};
+  ASSERT_TRUE(faulty_.set_plan({.rules = {bad}}).ok());
+  ASSERT_TRUE(open().ok());
+  EXPECT_EQ(index_->damage_at_open().size(), 1u);
+  EXPECT_EQ(get(Table::kRows, "row"), "kept");
+}
+
 TEST_F(Replay, what_it_would_need_is_verified_while_the_index_is_open) {
   put(Table::kRows, "row", "kept");
   ASSERT_TRUE(index_->verify_replay().ok());
