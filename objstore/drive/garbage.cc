@@ -135,7 +135,11 @@ Result<bool> GarbageCollector::step(Urgency urgency) {
   // Segments first: those without a live value make room for all else.
   const Result<uint64_t> cleaned = cleaner_.step(tolerated);
   lacked_room_ = !cleaned.ok() && cleaned.error().code == Code::kNoSpace;
-  if (!cleaned.ok() && !lacked_room_) return cleaned.error();
+  if (!cleaned.ok() && !lacked_room_) {
+    // Damage to the places keeps every segment, but not the garbage of the other tables.
+    if (cleaned.error().code == Code::kCorrupt) (void)merge_tables(tolerated);
+    return cleaned.error();
+  }
   const bool emptied = cleaned.ok() && *cleaned > 0;
   if (emptied) freed_bytes_ += *cleaned;
   TRY_ASSIGN(const bool merged, merge_tables(tolerated));
