@@ -65,6 +65,18 @@ Status cut_zeros(io::FileSystem& files, const std::string& log) {
   return file->sync();
 }
 
+// From a reserve that is large enough to go on with the rest.
+void leave_some_free(io::FileSystem& files, const std::string& path, ReserveFile& reserve) {
+  const uint64_t before = reserve.bytes_left();
+  if (before < kReserveFileBytesMin) return;
+  const auto space = files.space(path);
+  if (!space.ok()) return;
+  (void)reserve.with_room(ReserveFile::Use::kFile, kSegmentBlockBytes, [&]() -> Status {
+    if (space->available_bytes + (before - reserve.bytes_left()) >= kLeftFreeBytes) return {};
+    return Error(Code::kNoSpace, "too little is free");
+  });
+}
+
 }  // namespace
 
 Result<bool> make_room_to_open(io::FileSystem& files, const std::string& index_path,
@@ -75,6 +87,7 @@ Result<bool> make_room_to_open(io::FileSystem& files, const std::string& index_p
     // Zeros that a program of format 1 kept for its next logs.
     if (name.starts_with("spare-")) TRY(files.remove_file(io::join_path(index_path, name)));
   }
+  leave_some_free(files, index_path, reserve);
   TRY_ASSIGN(const Logs logs, look_at_logs(files, index_path, *names));
   TRY_ASSIGN(const io::Space space, files.space(index_path));
   const uint64_t room = space.available_bytes + reserve.bytes_left();

@@ -13,6 +13,10 @@ namespace strata::drive {
 
 class ReserveFile;
 
+// What reserves leave free, for the small files and sockets that a start makes outside of the
+// drives. XFS makes none with less than about 200 KiB.
+inline constexpr uint64_t kLeftFreeBytes = 512 * kKiB;
+
 // Whether space is so short that the opening should write nothing that it can do without; then what
 // the index's folder can spare has been given up, and the reserve knows (ReserveFile::is_scarce).
 // After check_logs and cut_off (log_check.h), before anything else opens the index.

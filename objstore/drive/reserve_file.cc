@@ -8,6 +8,7 @@
 #include "common/base/log.h"
 #include "common/base/thread.h"
 #include "objstore/drive/identity.h"
+#include "objstore/drive/open_room.h"
 
 namespace strata::drive {
 
@@ -139,9 +140,9 @@ bool ReserveFile::allocate_some() {
   const auto free = wiring_.files.space(folder);
   // Where the drive's folder is gone, its path may mean another disk.
   if (!free.ok() || !wiring_.files.info(io::join_path(folder, kIdentityName)).ok()) return false;
-  const uint64_t bytes =
-      std::min({wiring_.share.refill_bytes_max(free->available_bytes), kAllocatedBytesMax,
-                round_down(free->available_bytes / 2, kDiskBlockBytes)});
+  const uint64_t usable = free->available_bytes - std::min(free->available_bytes, kLeftFreeBytes);
+  const uint64_t bytes = std::min({wiring_.share.refill_bytes_max(usable), kAllocatedBytesMax,
+                                   round_down(usable / 2, kDiskBlockBytes)});
   if (bytes == 0) return false;
   const auto file = wiring_.files.open(wiring_.path, {.write = true, .create = true});
   if (!file.ok()) return false;

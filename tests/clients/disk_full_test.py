@@ -287,6 +287,13 @@ class ManyClients(unittest.TestCase):
     def test_bodies_in_files(self):
         self.keeps_a_sixteenth_free(3, MIB + 1)
 
+    def test_a_start_after_another_program_took_the_last_block(self):
+        self.begin(3)
+        kept = self.fill(BODY)
+        self.server.kill()
+        self.others.fill()
+        self.start_read_and_empty(BODY, kept)
+
     def test_a_start_after_a_kill_without_reserves_and_without_a_free_block(self):
         def kill_under_load(kept):
             wait_for(lambda: len(kept) >= 10, 60, "some objects")
