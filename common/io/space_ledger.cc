@@ -91,17 +91,20 @@ struct SpaceShare::Account {
       if (claim.counts) claimed += claim.bytes;
     }
   }
-  // What was released may never have been written, or be counted twice: that refuses nobody.
+  // The last of the room is given only on what the filesystem says now. And what was released may
+  // never have been written, or be counted twice: that refuses nobody.
   [[nodiscard]] Status admit(uint64_t bytes) {
     look();
-    Status fits = check(bytes);
-    if (fits.ok() || released == 0) return fits;
+    if (bytes + reserve() / kPromisedDivisor <= room()) return check(bytes);
+    if (bytes > room() && released == 0) return check(bytes);
     read_space();
     return check(bytes);
   }
+  [[nodiscard]] uint64_t room() const {
+    return less(space.available_bytes, kept() + pending() + claimed);
+  }
   [[nodiscard]] Status check(uint64_t bytes) const {
-    const uint64_t room = less(space.available_bytes, kept() + pending() + claimed);
-    if (bytes <= room && space.available_files >= kReserveFiles) return {};
+    if (bytes <= room() && space.available_files >= kReserveFiles) return {};
     if (space.available_files < kReserveFiles) {
       return Error(Code::kNoSpace, "the filesystem has no room for more files; delete some");
     }
@@ -109,7 +112,7 @@ struct SpaceShare::Account {
         Code::kNoSpace,
         fmt::format("the disk is full ({} bytes free, of which {} are kept for deletes and "
                     "for what is being written); delete something or add space",
-                    space.available_bytes, less(space.available_bytes, room)));
+                    space.available_bytes, less(space.available_bytes, room())));
   }
 };
 
