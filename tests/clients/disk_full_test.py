@@ -255,7 +255,8 @@ class ManyClients(unittest.TestCase):
         return kept
 
     def start_read_and_empty(self, body, kept):
-        self.server.start()
+        if self.server.process.poll() is not None:
+            self.server.start()
         wire = self.wire()
         listed = re.findall("<Key>(.*?)</Key>", wire.request("GET", "/full", {"list-type": 2}).text())
         self.assertLessEqual(set(kept), set(listed))
@@ -305,6 +306,14 @@ class ManyClients(unittest.TestCase):
             os.truncate(folder / "reserve", 0)
         subprocess.run(["sync", "-f", str(self.mount)], check=True)
         self.others.fill()
+        try:
+            self.server.start()
+        except RuntimeError:
+            # XFS makes no file with less than about 200 KiB free, which may be more than the drives can spare.
+            if not self.mount.with_suffix(".xfs").exists():
+                raise
+            self.assertIn("No space left on device", self.server.log().splitlines()[-1])
+            os.truncate(self.others.path, self.others.path.stat().st_size - 4 * MIB)
         self.start_read_and_empty(BODY, kept)
         wait_for(lambda: self.free_bytes() >= 15 * MIB, 60, "space to come back")
 
