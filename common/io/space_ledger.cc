@@ -91,13 +91,10 @@ struct SpaceShare::Account {
       if (claim.counts) claimed += claim.bytes;
     }
   }
-  // The last of the room is given only on what the filesystem says now. And what was released may
-  // never have been written, or be counted twice: that refuses nobody.
+  // The last of the room is given, or refused, only on what the filesystem says now.
   [[nodiscard]] Status admit(uint64_t bytes) {
     look();
-    if (bytes + reserve() / kPromisedDivisor <= room()) return check(bytes);
-    if (bytes > room() && released == 0) return check(bytes);
-    read_space();
+    if (bytes + reserve() / kPromisedDivisor > room()) read_space();
     return check(bytes);
   }
   [[nodiscard]] uint64_t room() const {
