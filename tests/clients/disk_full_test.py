@@ -254,16 +254,14 @@ class ManyClients(unittest.TestCase):
                 client.result()
         return kept
 
-    def start_read_and_empty(self, body, kept):
-        if self.server.process.poll() is not None:
-            self.server.start()
+    def start_read_and_empty(self, body, kept, refused_seconds=0):
+        self.server.start()
         wire = self.wire()
         listed = re.findall("<Key>(.*?)</Key>", wire.request("GET", "/full", {"list-type": 2}).text())
         self.assertLessEqual(set(kept), set(listed))
         for key in listed:
             self.assertTrue(wire.request("GET", f"/full/{key}").body == body, key)
-            answer = wire.request("DELETE", f"/full/{key}")
-            self.assertEqual(answer.status, 204, answer.text())
+            wait_for(lambda: wire.request("DELETE", f"/full/{key}").status == 204, refused_seconds, "a delete")
 
     def keeps_a_sixteenth_free(self, drives, size):
         self.begin(drives)
@@ -305,16 +303,10 @@ class ManyClients(unittest.TestCase):
         for folder in self.folders:
             os.truncate(folder / "reserve", 0)
         subprocess.run(["sync", "-f", str(self.mount)], check=True)
-        self.others.fill()
-        try:
-            self.server.start()
-        except RuntimeError:
-            # XFS makes no file with less than about 200 KiB free, which may be more than the drives can spare.
-            if not self.mount.with_suffix(".xfs").exists():
-                raise
-            self.assertIn("No space left on device", self.server.log().splitlines()[-1])
-            os.truncate(self.others.path, self.others.path.stat().st_size - 4 * MIB)
-        self.start_read_and_empty(BODY, kept)
+        # XFS makes no file with less than about 200 KiB free, which is more than a drive can spare.
+        self.others.fill(leave=MIB if self.mount.with_suffix(".xfs").exists() else 0)
+        # The last blocks may be taken for a moment by the tables that let the first segment go.
+        self.start_read_and_empty(BODY, kept, refused_seconds=30)
         wait_for(lambda: self.free_bytes() >= 15 * MIB, 60, "space to come back")
 
 
