@@ -140,10 +140,12 @@ bool ReserveFile::allocate_some() {
   const auto free = wiring_.files.space(folder);
   // Where the drive's folder is gone, its path may mean another disk.
   if (!free.ok() || !wiring_.files.info(io::join_path(folder, kIdentityName)).ok()) return false;
-  // Room for deletes goes first: tables would take what is left free.
-  const uint64_t left_free = left_ < kLeftFreeBytes ? 0 : kLeftFreeBytes;
-  const uint64_t usable = free->available_bytes - std::min(free->available_bytes, left_free);
-  const uint64_t bytes = std::min({wiring_.share.refill_bytes_max(usable), kAllocatedBytesMax,
+  // One piece for deletes goes first: tables would take what is left free.
+  const bool first = left_ < kPieceBytesMin;
+  const uint64_t usable =
+      free->available_bytes - std::min(free->available_bytes, first ? 0 : kLeftFreeBytes);
+  const uint64_t bytes = std::min({wiring_.share.refill_bytes_max(usable),
+                                   first ? kPieceBytesMin - left_ : kAllocatedBytesMax,
                                    round_down(usable / 2, kDiskBlockBytes)});
   if (bytes == 0) return false;
   const auto file = wiring_.files.open(wiring_.path, {.write = true, .create = true});
