@@ -164,8 +164,10 @@ Result<io::SpaceHold> Drive::hold_for_change(const Change& change) {
 
 Result<io::SpaceHold> Drive::hold_for_repair(uint64_t bytes) {
   const uint64_t room = room_beyond_reserve();
-  io::SpaceHold held = share_->hold_always(bytes);  // first, so that repairs count each other
-  if (share_->pending_bytes() <= room) return held;
+  if (share_->pending_bytes() + bytes <= room) {
+    io::SpaceHold held = share_->hold_always(bytes);
+    if (share_->pending_bytes() <= room) return held;  // else another one asked in the same moment
+  }
   return refused(Error(Code::kNoSpace, "the disk is too full for a repair"));
 }
 
