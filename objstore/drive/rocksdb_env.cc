@@ -11,6 +11,7 @@
 #include "objstore/drive/reserve_file.h"
 #include "objstore/drive/rocksdb_no_rest.h"
 #include "objstore/drive/rocksdb_options_file.h"
+#include "objstore/drive/rocksdb_properties.h"
 
 namespace strata::drive {
 
@@ -220,7 +221,11 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   IOStatus NewRandomAccessFile(const std::string& path, const FileOptions&,
                                std::unique_ptr<rocksdb::FSRandomAccessFile>* result,
                                IODebugContext*) override {
-    return open_as<RandomFile>(path, io::OpenOptions{}, result);
+    auto file = open_patiently(path, {});
+    const Result<uint64_t> size = file.ok() ? (*file)->size() : file.error();
+    if (!size.ok()) return to_io_status(size.error());
+    *result = std::make_unique<RandomFile>(std::move(file).value());
+    return path.ends_with(".sst") ? check_properties(**result, *size) : IOStatus::OK();
   }
   IOStatus NewRandomRWFile(const std::string& path, const FileOptions&,
                            std::unique_ptr<rocksdb::FSRandomRWFile>* result,

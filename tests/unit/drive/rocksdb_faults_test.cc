@@ -110,6 +110,21 @@ TEST_F(RocksdbFaults, the_manifest_that_is_in_use_is_never_removed) {
   EXPECT_EQ(tests::paths_with(disk_, kFolder, kManifestPrefix), std::vector{manifest});
 }
 
+TEST_F(RocksdbFaults, a_bit_in_the_properties_of_a_table_is_an_error) {
+  put(Table::kRows, "row", "value");
+  stop();
+  const std::string table = tests::paths_with(disk_, kFolder, ".sst").back();
+  const ByteVector bytes = io::read_file(disk_, table, kMiB).value();
+  // The last bytes of that block say how to parse it, and the metaindex follows.
+  const size_t metaindex = as_text(Bytes(bytes)).rfind("partitionedfilter.");
+  for (size_t at = metaindex - 16; at < metaindex; ++at) {
+    tests::flip_in_file(disk_, table, at, 7);
+    expect_damaged();
+    tests::flip_in_file(disk_, table, at, 7);
+  }
+  EXPECT_TRUE(open().ok());
+}
+
 TEST_F(RocksdbFaults, a_table_that_cannot_be_merged_does_not_stop_writes) {
   const std::string file = fill_level(Table::kRows).front();
   stop();
