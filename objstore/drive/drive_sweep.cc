@@ -48,7 +48,7 @@ Status Drive::free_leftovers() {
     batch.remove(Table::kDropped, cursor.key());
   }
   // The rest is only space, and no reason to keep the drive closed.
-  const Status walked = cursor.status();
+  Status walked = cursor.status();
   if (!walked.ok() && walked.error().reason != kReasonIndexDamaged) return walked;
   if (!walked.ok()) note_index_damage(walked.error());
   return batch.empty() ? Status() : write_now(batch);

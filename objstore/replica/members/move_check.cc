@@ -238,7 +238,7 @@ Status MoveCheck::check_body(uint64_t& bytes) {
                                         " does not keep what it is given");
     }
     if (owned) {
-      const Status copied = copy_data(core_, body.blob, body.placement, body.seat, 0);
+      Status copied = copy_data(core_, body.blob, body.placement, body.seat, 0);
       body.copied_again = copied.ok();
       if (copied.ok()) return {};
       TRY(drive.health());

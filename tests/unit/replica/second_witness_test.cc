@@ -14,7 +14,7 @@ std::vector<std::string> index_files_with(io::FileSystem& disk, const std::strin
   std::vector<std::string> paths;
   const std::vector<std::string> names = disk.list(drive + "/index").value();
   for (const std::string& name : names) {
-    const std::string path = drive + "/index/" + name;
+    const std::string path = io::join_path(drive + "/index", name);
     if (!name.ends_with(end)) continue;
     const ByteVector all = io::read_file(disk, path, kGiB).value();
     if (as_text(all).find(text) != std::string::npos) paths.push_back(path);
