@@ -71,7 +71,7 @@ std::vector<size_t> marked_members(const ReplicaSetOptions& options, Members& me
 }
 
 // Whether the other drives have every change that succeeded, in tables that are good to their ends.
-bool can_do_without(Members& members, const std::vector<size_t>& marked) {
+bool others_have_everything(Members& members, const std::vector<size_t>& marked) {
   const size_t majority = members.replicas / 2 + 1;
   size_t sound = 0;
   for (size_t i = 0; i < members.all.size(); ++i) {
@@ -123,7 +123,7 @@ void rebuild_damaged(const ReplicaSetOptions& options, Members& members, drive::
     repair_in_place(options, members, number, cache);
   }
   const std::vector<size_t> marked = marked_members(options, members);
-  if (marked.empty() || !can_do_without(members, marked)) return;
+  if (marked.empty() || !others_have_everything(members, marked)) return;
   for (const size_t number : marked) rebuild(options, members, number, cache);
 }
 
