@@ -57,9 +57,9 @@ inline constexpr std::string_view kReasonForeignFolder = "foreign_folder";
 [[nodiscard]] Status check_index_is_there(io::FileSystem& files, const std::string& path);
 // Whether the index is missing, or was found damaged (Drive::note_index_damage).
 [[nodiscard]] bool is_index_damaged(io::FileSystem& files, const std::string& path);
-// For a drive that others cannot fill, and whose folder is locked: corrects single flipped bits in
-// the index's files (flipped_bits.h) and returns how many. If all of them are good then, the mark
-// of Drive::note_index_damage goes.
+// For a drive whose folder is locked: corrects single flipped bits in the index's files
+// (flipped_bits.h) and returns how many. If all of them are good then, the mark of
+// Drive::note_index_damage goes.
 [[nodiscard]] Result<size_t> repair_index(io::FileSystem& files, const std::string& path);
 // Puts the index aside, so that the drive opens as one that holds nothing. For a drive whose folder
 // is locked, and that others can fill.

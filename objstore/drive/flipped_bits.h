@@ -1,8 +1,8 @@
 // Single flipped bits in the files that an index needs in order to open.
 //
 // A checksum tells which bit is wrong if only one is: CRC32C by its remainder, a short header by
-// trying each. That is for a drive that no other can replace. One bit is found in each table, each
-// record of the manifest, each header and list of operations that a start replays, and in CURRENT.
+// trying each. One bit is found in each table, each record of the manifest, each header and list of
+// operations that a start replays, and in CURRENT.
 //
 // Every call may block.
 #pragma once
