@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "common/base/check.h"
 #include "objstore/drive/index.h"
 
 namespace strata::tests {
@@ -13,6 +14,15 @@ void with_index(io::FileSystem& disk, const std::string& drive, Change change) {
   drive::IndexCache cache(kMiB);
   auto index = drive::Index::open(disk, drive + "/index", cache, [](const Error&) {}).value();
   change(*index);
+}
+
+// Leaves RocksDB nothing to merge by itself, also after the next start. A test that names table
+// files of an open index needs this, or they go while it looks at them.
+inline void merge_tables(drive::Index& index) {
+  CHECK(index.checkpoint().ok());
+  for (size_t table = 0; table < drive::kFamilies; ++table) {
+    CHECK(index.merge(static_cast<drive::Table>(table), {}, {}).ok());
+  }
 }
 
 // Changes one bit of the record; false when there is none.

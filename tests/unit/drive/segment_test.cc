@@ -4,6 +4,7 @@
 #include "common/base/log.h"
 #include "objstore/drive/index.h"
 #include "tests/disk/memory_file_system.h"
+#include "tests/support/damage.h"
 
 namespace strata::drive {
 namespace {
@@ -166,10 +167,11 @@ TEST_F(Segments, a_reader_keeps_the_tables_that_the_writer_merges_away) {
     ASSERT_TRUE(index_->write(batch, true).ok());
     ASSERT_TRUE(index_->checkpoint().ok());
   }
+  index_.reset();  // beside a merge the reader would have to try again
   const auto reader = Index::open_to_read(disk_, "/index", cache_).value();
-  const std::vector<IndexFile> tables = index_->files().value();
-  index_.reset();
-  for (const IndexFile& table : tables) (void)disk_.remove_file("/index/" + table.name);
+  for (const std::string& table : tests::paths_with(disk_, "/index", ".sst")) {
+    ASSERT_TRUE(disk_.remove_file(table).ok());
+  }
   for (size_t table = 0; table < kTables; ++table) {
     const auto found = reader->get(static_cast<Table>(table), "a", Tier::kDisk);
     ASSERT_TRUE(found.ok()) << found.error().to_string();

@@ -15,8 +15,10 @@ class ScrubIndex : public ScrubTest {
     for (size_t i = 0; i < kKeys; ++i) {
       ASSERT_TRUE(fixture_.put_blob("key" + std::to_string(i), std::string(2'000, 'x')).ok());
     }
-    // Started anew, the tables are in files.
     fixture_.stop();
+    for (size_t i = 0; i < kDrives; ++i) {
+      tests::with_index(disks_[i], folder(i), tests::merge_tables);
+    }
     ASSERT_TRUE(fixture_.start().ok());
   }
   std::vector<std::string> index_files(size_t drive, const std::string& suffix) {
