@@ -109,11 +109,13 @@ void expect_scrub_mends(const KnownStore& known, const Disks& disks) {
   ReplicaFixture fixture(pointers_to(disks), 3);
   ASSERT_TRUE(fixture.start().ok());
   fixture.stop();
-  // A start leaves files behind; then there is nothing left to be found.
+  // At any moment a merge may replace the file, without reading its damaged padding.
   const bool is_there = !content_of(*disks[0], "/d0").ok();
   ASSERT_TRUE(fixture.start().ok());
-  EXPECT_EQ(scrub_finds_something(fixture), is_there);
+  const bool found = scrub_finds_something(fixture);
   fixture.stop();
+  EXPECT_TRUE(is_there || !found) << "the scrub found what was not there";
+  EXPECT_TRUE(found || content_of(*disks[0], "/d0").ok()) << "the scrub missed it";
   ASSERT_TRUE(fixture.start().ok());
   ASSERT_TRUE(fixture.resync().ok());
   const Findings findings = known.read_everything(fixture);

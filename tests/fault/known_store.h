@@ -16,6 +16,7 @@
 #include "objstore/drive/blob_file.h"
 #include "objstore/drive/drive.h"
 #include "objstore/drive/index.h"
+#include "objstore/drive/manifest_check.h"
 #include "objstore/replica/placement.h"
 #include "objstore/replica/scrub/scrub.h"
 #include "tests/disk/memory_file_system.h"
@@ -235,7 +236,9 @@ inline Result<Content> content_of(io::FileSystem& disk, const std::string& drive
   TRY_ASSIGN(const drive::DriveFolder folder, drive::look_at_folder(disk, drive));
   const auto seed = drive::RecordSeed::of_cluster(folder.identity->cluster);
   drive::IndexCache cache(kMiB);
-  TRY_ASSIGN(auto index, drive::Index::open(disk, drive + "/index", cache, [](const Error&) {}));
+  // Only to read: else a merge could remove a damaged file before it is verified.
+  TRY(drive::check_manifest(disk, drive + "/index"));
+  TRY_ASSIGN(auto index, drive::Index::open_to_read(disk, drive + "/index", cache));
   TRY(index->verify());
   for (const drive::Table table :
        {drive::Table::kRows, drive::Table::kData, drive::Table::kBlobs}) {
