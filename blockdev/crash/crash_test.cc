@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -64,11 +65,8 @@ class CrashTest {
     output_.note(fmt::format("The recording has {} ({}).", describe_workload(recording_),
                              format_size(recording_.bytes)));
     mounts_ = recording_.volume.has_filesystem() && why_no_mounts().empty();
-    if (lacks_mount()) {
-      if (needs_filesystem(arguments_)) return checker_needs_mount();
-      note_nbd_only();
-    }
-    if (settings_.state) return check_counted(*settings_.state);
+    if (lacks_mount()) note_nbd_only();
+    if (settings_.state) return check_one(*settings_.state);
     TRY(check_without_cut());
     StatePicker picker(recording_, settings_.seed);
     while (report_.states < settings_.states && !report_.failed) {
@@ -93,10 +91,12 @@ class CrashTest {
   // The recording has a filesystem that this process cannot mount.
   [[nodiscard]] bool lacks_mount() const { return recording_.volume.has_filesystem() && !mounts_; }
 
-  static Error checker_needs_mount() {
+  // No cut touches a plain folder, so what a checker says of it is no verdict.
+  [[nodiscard]] Status require_checker_on_disk() const {
+    if (checker_used_disk_ || !(lacks_mount() || left_files_off_disk_)) return {};
     return Error(Code::kInvalidArgument,
-                 fmt::format("the checker does not use the disk at $CRASH_NBD, and the recording's "
-                             "filesystem is not in $CRASH_DIR, because {}",
+                 fmt::format("the checker does not use the disk at $CRASH_NBD, and no filesystem "
+                             "is mounted at $CRASH_DIR, because {}",
                              why_no_mounts()));
   }
 
@@ -169,14 +169,22 @@ class CrashTest {
       setup.environment.emplace_back("CRASH_MARKS=/dev/null");
       TRY(run_to_success("setup", setup));
     }
-    if (mounts_) TRY(host::run_or_fail({"sync", "-f", folder_.mount_point()}, kSyncTime));
+    if (mounts_) {
+      TRY(host::run_or_fail({"sync", "-f", folder_.mount_point()}, kSyncTime));
+    } else {
+      TRY(folder_.make_plain_folder());  // the setup may have removed it
+    }
     output_.note("Recording the workload.");
     TRY_ASSIGN(MarkPipe marks, MarkPipe::create(folder_.marks()));
     UserCommand workload = user_command(arguments_.run, disk);
     workload.wake = marks.descriptor();
     TRY(disk.begin(std::move(marks)));
     TRY(run_to_success("workload", workload));
-    return mounts_ ? commit_journal() : Status();
+    if (mounts_) return commit_journal();
+    // The checker of a bare disk may tell by the missing folder that nothing is mounted.
+    const bool has_files = rmdir(folder_.mount_point().c_str()) != 0 && errno == ENOTEMPTY;
+    left_files_off_disk_ = has_files && arguments_.filesystem.empty();
+    return {};
   }
 
   // Left alone, a filesystem commits its journal seconds before it writes back data. An unmount
@@ -192,6 +200,10 @@ class CrashTest {
     return {};
   }
 
+  [[nodiscard]] CrashState without_cut() const {
+    return {recording_.workload.size(), layers::Keep::kAll};
+  }
+
   // Tells a wrong checker from a bug.
   Status check_without_cut() {
     if (std::ranges::none_of(recording_.workload, &Entry::changes_disk)) {
@@ -200,11 +212,20 @@ class CrashTest {
       if (!why_no_mounts().empty()) message += " (" + why_no_mounts() + ")";
       return Error(Code::kInvalidArgument, message);
     }
-    TRY_ASSIGN(const auto failed, check({recording_.workload.size(), layers::Keep::kAll}));
+    TRY_ASSIGN(const auto failed, check(without_cut()));
+    TRY(require_checker_on_disk());
     if (!failed) return {};
     return Error(Code::kInvalidArgument,
                  fmt::format("even without a power cut, after the whole workload, {}\n{}",
                              failed->what, indented(failed->output)));
+  }
+
+  Status check_one(const CrashState& state) {
+    TRY(check_counted(state));
+    if (arguments_.check.empty() || require_checker_on_disk().ok()) return {};
+    // In a state before the first mark it may have had nothing to look for.
+    TRY(check(without_cut()));
+    return require_checker_on_disk();
   }
 
   Status check_counted(const CrashState& state) {
@@ -223,7 +244,8 @@ class CrashTest {
     LogDevice disk(recording_.volume.size_bytes, std::move(scratch), std::move(crashed.content));
     ServedDisk served(disk, folder_);
     TRY(served.listen());
-    TRY(mounts_ ? served.attach() : folder_.make_plain_folder());
+    if (mounts_) TRY(served.attach());
+    if (lacks_mount()) TRY(folder_.make_plain_folder());
     const Status mounted = mounts_ ? served.mount(recording_.volume) : Status();
     TRY(disk.catch_up());
     report_.ready_seconds.push_back(
@@ -244,9 +266,7 @@ class CrashTest {
     UserCommand checker = user_command(arguments_.check, disk);
     checker.environment.push_back("CRASH_LAST_MARK=" + failed.last_mark.value_or(""));
     TRY_ASSIGN(CommandEnd end, run_user_command(checker));
-    // What it says of an empty folder is no verdict on the state.
     checker_used_disk_ = checker_used_disk_ || served.was_used();
-    if (lacks_mount() && !checker_used_disk_) return checker_needs_mount();
     if (end.failure.empty()) return std::optional<FailedState>();
     failed.what = "the checker " + end.failure;
     failed.output = std::move(end.output);
@@ -287,6 +307,7 @@ class CrashTest {
   Recording recording_;
   CrashReport report_;
   bool mounts_ = false;
+  bool left_files_off_disk_ = false;  // the workload, in place of a mount that it could not have
   bool checker_used_disk_ = false;
   bool discard_recording_ = false;
   bool progress_shown_ = false;

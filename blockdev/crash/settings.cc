@@ -47,11 +47,6 @@ Result<VolumeSpec> parse_volume(const CrashArguments& arguments, const std::stri
 
 }  // namespace
 
-bool needs_filesystem(const CrashArguments& arguments) {
-  const std::string all = arguments.setup + '\n' + arguments.run + '\n' + arguments.check;
-  return all.find("CRASH_DIR") != std::string::npos && all.find("CRASH_NBD") == std::string::npos;
-}
-
 Result<CrashSettings> parse_settings(const CrashArguments& arguments,
                                      const std::string& no_mounts) {
   const bool complete = arguments.replay.empty()

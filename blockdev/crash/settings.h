@@ -22,7 +22,4 @@ struct CrashSettings {
 [[nodiscard]] Result<CrashSettings> parse_settings(const CrashArguments& arguments,
                                                    const std::string& no_mounts);
 
-// Whether the commands name $CRASH_DIR and not $CRASH_NBD, and so are of no use on a bare disk.
-[[nodiscard]] bool needs_filesystem(const CrashArguments& arguments);
-
 }  // namespace strata::crash

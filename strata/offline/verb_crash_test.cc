@@ -10,7 +10,7 @@ namespace {
 
 constexpr const char* kCrashTestFooter =
     "The commands run in sh, in the current folder, with these variables:\n"
-    "  CRASH_DIR        where the filesystem is mounted; that needs root\n"
+    "  CRASH_DIR        where the filesystem is mounted; without root, a folder off the disk\n"
     "  CRASH_NBD        the disk's NBD URI, with --fs none or without root\n"
     "  CRASH_MARKS      the workload writes a line to this file to set a mark;\n"
     "                   the checker reads from it the marks that were set before the cut\n"

@@ -173,7 +173,7 @@ class NothingMounted(Runs):
         self.refused(1, "mounting needs root", "--run", self.SAVE, "--check", "true", **self.user)
 
     def test_a_script_that_needs_it_spares_the_current_folder(self):
-        for more in [], ["--fs", "none"], ["--setup", "sh save.sh"]:
+        for more in [], ["--fs", "none"], ["--setup", "sh save.sh"], ["--setup", "rmdir $CRASH_DIR"]:
             self.refused(1, "$CRASH_DIR is not on it", "--run", "sh save.sh", "--check", "true", *more, **self.user)
 
     def test_a_script_that_uses_the_bare_disk_works(self):
@@ -181,16 +181,29 @@ class NothingMounted(Runs):
         (self.project / "write.sh").chmod(0o644)
         self.assertTrue(self.report("--run", "sh write.sh $CRASH_DIR", "--check", "true", **self.user)["passed"])
 
+    def test_the_checker_of_a_bare_disk_finds_no_folder(self):
+        self.assertTrue(self.report("--run", OverNbd.WRITE, "--check", "! test -e $CRASH_DIR", **self.user)["passed"])
+
+    def test_files_that_are_not_on_the_disk_give_no_verdict(self):
+        run = ("--run", f"echo hi > $CRASH_DIR/a; {OverNbd.WRITE}")
+        self.refused(1, "the checker does not use the disk", *run, "--check", "grep hi $CRASH_DIR/a", **self.user)
+        both = f"grep hi $CRASH_DIR/a && {nbdsh('h.pread(512, 0)')}"
+        self.assertTrue(self.report(*run, "--check", both, "--states", 2, **self.user)["passed"])
+
     def test_a_checker_that_needs_the_mount_gives_no_verdict_on_a_replay(self):
         if reason := why_not("mkfs.ext4"):
             self.skipTest(reason)
         recording = self.folder / "recording"
-        self.report("--size", "32M", "--run", self.SAVE, "--check", "true", "--states", 1, "--recording", recording)
+        self.report("--size", "32M", "--run", self.SAVE + "; echo saved > $CRASH_MARKS", "--check", "true", "--states", 1,
+                    "--recording", recording)
         recording.chmod(0o644)
         for check, more in (self.SAVE, []), ("sh save.sh", []), ("sh save.sh; false", ["--state", "1:all"]):
             self.refused(1, "mounting needs root", "--replay", recording, "--check", check, *more, **self.user)
-        self.assertTrue(self.report("--replay", recording, "--check", nbdsh("h.pread(512, 0)"), "--states", 2,
-                                    **self.user)["passed"])
+        (self.project / "read.sh").write_text('[ -z "$CRASH_LAST_MARK" ] || ' + nbdsh("h.pread(512, 0)"))
+        (self.project / "read.sh").chmod(0o644)
+        for more in ["--states", 2], ["--state", "0:none"]:
+            report = self.report("--replay", recording, "--check", "sh read.sh $CRASH_DIR", *more, **self.user)
+            self.assertTrue(report["passed"])
 
 
 class OverNbd(Runs):
