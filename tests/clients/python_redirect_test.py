@@ -60,13 +60,14 @@ class Boto3(boto3_redirect.Redirect):
             os.environ["AWS_ENDPOINT_URL_DYNAMODB"] = self.cloud
             self.reaches_cloud(boto3_redirect.session().client("dynamodb").list_tables, "POST / ")
 
-    def test_that_server_may_be_the_users_own_and_have_any_loopback_address(self):
+    def test_that_server_may_be_the_users_own_and_remote_for_a_service_that_strata_lacks(self):
         os.environ["AWS_ENDPOINT_URL_DYNAMODB"] = self.cloud
         with self.strata.exported():
             self.assertEqual(boto3_redirect.session().client("dynamodb").meta.endpoint_url, self.strata.endpoint)
-            for url, kept in ((self.cloud, True), ("http://127.0.0.2:1", True), ("http://127.0.0.1.example", False)):
-                os.environ["AWS_ENDPOINT_URL_DYNAMODB"] = url
-                self.assertEqual(boto3_redirect.session().client("dynamodb").meta.endpoint_url,
+            for service, url, kept in (("dynamodb", self.cloud, True), ("dynamodb", "http://tables.example", True),
+                                       ("s3", "http://127.0.0.2:1", True), ("s3", "http://127.0.0.1.example", False)):
+                os.environ["AWS_ENDPOINT_URL_" + service.upper()] = url
+                self.assertEqual(boto3_redirect.session().client(service).meta.endpoint_url,
                                  url if kept else self.strata.endpoint)
 
 

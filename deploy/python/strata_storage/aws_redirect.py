@@ -22,6 +22,7 @@ from strata_storage.server import Server
 # The parameters of Session.create_client after the service's name.
 PARAMETERS = ("region_name", "api_version", "use_ssl", "verify", "endpoint_url", "aws_access_key_id",
               "aws_secret_access_key", "aws_session_token", "config", "aws_account_id")
+SERVED = ("s3", "s3control", "sts", "iam", "sqs", "sns", "ec2", "ebs")
 LOOPBACK = re.compile(r"127(\.\d+){3}|::1|0\.0\.0\.0|(.+\.)?localhost")
 
 _lock = threading.RLock()
@@ -74,7 +75,8 @@ class _Redirect:
         url = client.meta.endpoint_url
         # The user's own variables were taken away when the block began.
         set_by_test = aws_endpoints.endpoints_in_environment() - {self.server.endpoint}
-        if url not in set_by_test or not LOOPBACK.fullmatch(urlsplit(url).hostname or ""):
+        is_local = LOOPBACK.fullmatch(urlsplit(url).hostname or "")
+        if url not in set_by_test or (client.meta.service_model.service_name in SERVED and not is_local):
             aws_endpoints.set_endpoint(client, self.server.endpoint, contextlib.ExitStack())
         _clients[client] = self.server.access_key
 

@@ -14,7 +14,7 @@ from strata_storage import server
 from strata_storage.control import RealCloudError
 from strata_storage.patches import wrapped
 
-# Patterns for the start of HOST/PATH. Only what Strata stands in for: a test may mock or use the other services.
+# Patterns for the start of HOST/PATH. Storage accounts and disks only: a test may mock or use the other services.
 GOOGLE_STORAGE = (r"([^/]+\.)?(storage|compute)([.-][^/]+)?\.googleapis\.com/"
                   r"|[^/]+\.googleapis\.com(/\w+)?/(storage|compute)/")
 AZURE_STORAGE = r"[^/]+\.(core\.(windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)|storage\.azure\.net)/"
