@@ -127,8 +127,6 @@ class Drive {
   // The record of a small blob (small_blob.h), checked.
   [[nodiscard]] Result<std::string> small_record(const BlobName& blob) const;
   [[nodiscard]] Result<std::optional<BlobRecord>> blob_record(const Id128& id) const;
-  // Whether two different reads of the index agree that the blob has no record.
-  [[nodiscard]] Result<bool> is_unowned(const Id128& id) const;
 
   // Blob files.
   [[nodiscard]] Result<BlobFileWriter> create_blob(const Id128& id);
@@ -243,6 +241,8 @@ class Drive {
   [[nodiscard]] bool is_folder_gone() const;
   [[nodiscard]] Result<uint64_t> repair_log_start();
   void note_damage_at_open();
+  // Whether two different reads of the index agree that the blob has no record.
+  [[nodiscard]] Result<bool> is_unowned(const Id128& id) const;
   [[nodiscard]] Status sweep();
   [[nodiscard]] Status free_leftovers();
   [[nodiscard]] Status run_as_writer(std::function<Status()> work);

@@ -68,6 +68,16 @@ std::optional<Bit> bit_of_fragment(MutableBytes rest) {
   return is_good() ? bit : std::nullopt;
 }
 
+// In a long list, other damage may look like one bit.
+bool are_operations_with(Bit bit, Bytes damaged) {
+  ByteVector corrected(damaged.begin(), damaged.end());
+  corrected[bit.offset] ^= bit.mask;
+  for (std::string_view rest = as_text(Bytes(corrected)); !rest.empty();) {
+    if (!take_operation(rest)) return false;
+  }
+  return true;
+}
+
 // Each step reads through the bits that are known by then.
 class BitSearch {
  public:
@@ -165,7 +175,8 @@ class BitSearch {
       at.offset += kRecordHeaderBytes;
       TRY_ASSIGN(const Bytes operations, reader.read(at, header->operation_bytes));
       const uint32_t difference = digest::crc32c(operations) ^ header->operation_sum;
-      if (const std::optional<Bit> bit = bit_by_crc(difference, operations.size())) {
+      const std::optional<Bit> bit = bit_by_crc(difference, operations.size());
+      if (bit && are_operations_with(*bit, operations)) {
         found_.push_back({path, at.offset + bit->offset, operations[bit->offset] ^ bit->mask});
       }
       at = header->last ? SegmentPoint{at.segment + 1, 0}

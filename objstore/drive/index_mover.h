@@ -1,6 +1,6 @@
 // Index::Mover: writes values anew, at the end of the newest segment, and reads each copy back.
 //
-// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+// It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
 
 #include <memory>

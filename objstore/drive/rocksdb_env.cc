@@ -225,7 +225,7 @@ class SeamFileSystem final : public rocksdb::FileSystem {
     const Result<uint64_t> size = file.ok() ? (*file)->size() : file.error();
     if (!size.ok()) return to_io_status(size.error());
     *result = std::make_unique<RandomFile>(std::move(file).value());
-    return path.ends_with(".sst") ? check_properties(**result, *size) : IOStatus::OK();
+    return path.ends_with(".sst") ? check_properties(**result, path, *size) : IOStatus::OK();
   }
   IOStatus NewRandomRWFile(const std::string& path, const FileOptions&,
                            std::unique_ptr<rocksdb::FSRandomRWFile>* result,

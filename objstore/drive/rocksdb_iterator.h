@@ -4,7 +4,7 @@
 // the rest of a level and ends well. It does so even in a table without such a range. So iterators
 // are told to ignore deleted ranges, and where there are some, a look-up confirms each key.
 //
-// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+// It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
 
 #include <rocksdb/db.h>

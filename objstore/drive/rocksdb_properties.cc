@@ -51,7 +51,8 @@ rocksdb::IOStatus read_block(const rocksdb::FSRandomAccessFile& table, BlockHand
 
 }  // namespace
 
-rocksdb::IOStatus check_properties(const rocksdb::FSRandomAccessFile& table, uint64_t size_bytes) {
+rocksdb::IOStatus check_properties(const rocksdb::FSRandomAccessFile& table,
+                                   const std::string& path, uint64_t size_bytes) {
   if (size_bytes < kTableFooterBytes) return {};
   std::string text;
   rocksdb::IOStatus read =
@@ -70,7 +71,8 @@ rocksdb::IOStatus check_properties(const rocksdb::FSRandomAccessFile& table, uin
   const Bytes all = as_bytes(text);
   const auto sum = static_cast<uint32_t>(digest::xxh3(all.first(block->bytes)));
   if (text[block->bytes] == 0 && sum == load_little<uint32_t>(&all[block->bytes + 1])) return {};
-  return rocksdb::IOStatus::Corruption("the properties of a table do not match their checksum");
+  return rocksdb::IOStatus::Corruption("the properties of " + path +
+                                       " do not match their checksum");
 }
 
 }  // namespace strata::drive

@@ -1,7 +1,7 @@
 // RocksDB parses the block of a table's properties before it compares the block's checksum. Debian
 // builds it with assertions, so one flipped bit there would end the process at every start.
 //
-// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+// It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
 
 #include <rocksdb/file_system.h>
@@ -10,6 +10,6 @@ namespace strata::drive {
 
 // Corruption if that block is bad. Whatever else is wrong with the table is left to RocksDB.
 [[nodiscard]] rocksdb::IOStatus check_properties(const rocksdb::FSRandomAccessFile& table,
-                                                 uint64_t size_bytes);
+                                                 const std::string& path, uint64_t size_bytes);
 
 }  // namespace strata::drive

@@ -202,8 +202,9 @@ Status check_seal(const SegmentFiles& segments, SegmentPoint end) {
   const SegmentPoint at{end.segment, static_cast<uint32_t>(end.offset - kRecordHeaderBytes)};
   for (int reads = 0; reads < 2; ++reads) {
     MediumReader reader(segments);
-    TRY_ASSIGN(const Bytes header, reader.read(at, kRecordHeaderBytes));
-    if (decode_header(header, at)) return {};
+    const Result<Bytes> header = reader.read(at, kRecordHeaderBytes);
+    if (!header.ok() && header.error().code != Code::kIo) return header.error();
+    if (header.ok() && decode_header(*header, at)) return {};
   }
   return damaged_segment(segments.path(end.segment),
                          fmt::format("is damaged at its end, byte {}", at.offset));

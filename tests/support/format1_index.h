@@ -38,13 +38,17 @@ class Format1Index {
       families.back().options.enable_blob_files =
           static_cast<drive::Table>(i) == drive::Table::kData;
     }
+    const auto open = [&] {
 #if ROCKSDB_MAJOR >= 10
-    CHECK(rocksdb::DB::Open(options, path, families, &tables_, &database_).ok());
+      return rocksdb::DB::Open(options, path, families, &tables_, &database_);
 #else
-    rocksdb::DB* opened = nullptr;
-    CHECK(rocksdb::DB::Open(options, path, families, &tables_, &opened).ok());
-    database_.reset(opened);
+      rocksdb::DB* opened = nullptr;
+      rocksdb::Status status = rocksdb::DB::Open(options, path, families, &tables_, &opened);
+      database_.reset(opened);
+      return status;
 #endif
+    };
+    CHECK(drive::with_threads(env_, open).value().ok());
   }
   ~Format1Index() {
     for (auto* table : tables_) CHECK(database_->DestroyColumnFamilyHandle(table).ok());

@@ -63,12 +63,12 @@ TEST_F(Replay, keeps_the_last_flushed_record_when_only_its_value_is_bad) {
 
 TEST_F(Replay, does_not_cut_off_records_after_one_wrong_read) {
   for (uint64_t seed = 0; seed < 20; ++seed) {
-    put(Table::kData, key(seed), std::string(60'000, 'v'));
+    put(Table::kData, key(seed), std::string(200'000, 'v'));
     index_.reset();
     const fault::FaultRule once{.operation = fault::Operation::kRead,
                                 .path_contains = ".seg",
                                 .effect = fault::Effect::kFlipBit,
-                                .skip = seed % 2,
+                                .skip = seed % 3,
                                 .times = 1};
     ASSERT_TRUE(faulty_.set_plan({.seed = seed, .rules = {once}}).ok());
     ASSERT_TRUE(open().ok());
@@ -139,6 +139,17 @@ TEST_F(Replay, does_without_a_damaged_or_missing_head) {
 TEST_F(Replay, does_without_a_head_that_cannot_be_read) {
   put(Table::kRows, "row", "kept");
   const fault::FaultRule bad{.operation = fault::Operation::kRead, .path_contains = "/head"};
+  ASSERT_TRUE(faulty_.set_plan({.rules = {bad}}).ok());
+  ASSERT_TRUE(open().ok());
+  EXPECT_EQ(index_->damage_at_open().size(), 1u);
+  EXPECT_EQ(get(Table::kRows, "row"), "kept");
+}
+
+TEST_F(Replay, does_without_a_segment_whose_end_cannot_be_read_after_a_clean_stop) {
+  put(Table::kRows, "row", "kept");
+  stop();
+  const fault::FaultRule bad{.operation = fault::Operation::kRead,
+                             .path_contains = segment_name(1)};
   ASSERT_TRUE(faulty_.set_plan({.rules = {bad}}).ok());
   ASSERT_TRUE(open().ok());
   EXPECT_EQ(index_->damage_at_open().size(), 1u);
