@@ -67,6 +67,11 @@ async::Task<Status> hide_snapshots(object::ObjectStore& objects, std::string reg
 
 // They lie together, as one object does: with one copy of everything on one drive.
 Error without_accounts(const Error& error) {
+  if (error.reason == drive::kReasonIndexDamaged) {
+    return error.with_context(
+        "the accounts and users cannot be read (`strata drive salvage` copies what can be read of "
+        "a damaged drive)");
+  }
   if (error.reason != object::reason::kTooFewDrives) {
     return error.with_context("the accounts and users cannot be read");
   }
