@@ -192,7 +192,7 @@ class FileSource final : public ByteSource {
     }
     if (!asked.value) {
       report_bad(core_, bad, "blob", blob_.id.to_hex());
-      if (asked.bad.empty()) asked.bad = std::move(bad);
+      asked.bad = std::move(bad);
       co_return nobody_has_it(core_, asked, placement_, "no drive has a good copy of the data");
     }
     if (!bad.empty()) heal_blob(core_, bad, placement_, blob_);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/async/when_all.h"
+#include "common/base/description.h"
 #include "objstore/transfer/family_copy.h"
 
 namespace strata::transfer {
@@ -95,6 +96,10 @@ async::Task<Status> Transfer::apply(Change change) {
     co_return removed;
   }
   Status copied = co_await copy_row(stores, *change.source, change.target);
+  if (!copied.ok() && copied.error().code == Code::kCorrupt) {
+    co_return copied.error().with_context("the record " + printable(change.source->key) +
+                                          " (`strata verify` finds damaged objects)");
+  }
   co_return copied;
 }
 
