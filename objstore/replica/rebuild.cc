@@ -70,14 +70,14 @@ std::vector<size_t> marked_members(const ReplicaSetOptions& options, Members& me
   return marked;
 }
 
-// Whether the other drives have every change that succeeded, in tables that are good to their ends.
+// Whether the other drives have every change that succeeded, and can supply it.
 bool others_have_everything(Members& members, const std::vector<size_t>& marked) {
   const size_t majority = members.replicas / 2 + 1;
   size_t sound = 0;
   for (size_t i = 0; i < members.all.size(); ++i) {
     Member& member = members.all[i];
     if (member.record.is_lost() || std::ranges::count(marked, i) > 0) continue;
-    if (is_good(member) && has_sound_tables(*member.drive)) ++sound;
+    if (is_good(member) && is_sound(*member.drive)) ++sound;
   }
   return sound + (members.replicas - majority) >= members.all.size();
 }

@@ -36,13 +36,21 @@ Result<bool> TableCheck::step(uint64_t& bytes) {
   return left_->empty();
 }
 
-bool has_sound_tables(drive::Drive& drive) {
+Result<bool> has_lost_values(const drive::Drive& drive) {
+  TRY_ASSIGN(const std::vector<drive::SegmentUsage> segments, drive.index().segments());
+  return std::ranges::any_of(segments, &drive::SegmentUsage::lost_values);
+}
+
+bool is_sound(drive::Drive& drive) {
   TableCheck check(drive);
-  for (uint64_t bytes = 0;;) {
-    const Result<bool> ended = check.step(bytes);
-    if (!ended.ok()) drive.note_index_damage(ended.error());
-    if (!ended.ok() || *ended) return ended.ok();
+  Result<bool> ended = false;
+  for (uint64_t bytes = 0; ended.ok() && !*ended;) ended = check.step(bytes);
+  if (!ended.ok()) {
+    drive.note_index_damage(ended.error());
+    return false;
   }
+  const Result<bool> lost = has_lost_values(drive);
+  return lost.ok() && !*lost;
 }
 
 }  // namespace strata::replica

@@ -29,7 +29,11 @@ class TableCheck {
   std::optional<drive::IndexFileCheck> file_;
 };
 
-// All steps at once. A drive with damage gets the mark of Drive::note_index_damage.
-[[nodiscard]] bool has_sound_tables(drive::Drive& drive);
+// Whether a segment with live values is missing or cut short. Walks over the places of all values.
+[[nodiscard]] Result<bool> has_lost_values(const drive::Drive& drive);
+
+// Whether another drive may be emptied on this one's word: its tables verify, and its segments hold
+// every value. A drive with damaged tables gets the mark of Drive::note_index_damage.
+[[nodiscard]] bool is_sound(drive::Drive& drive);
 
 }  // namespace strata::replica

@@ -69,7 +69,8 @@ Result<std::vector<Join::Seen>> Join::gather(const std::vector<size_t>& sources)
   table_done_ = false;
   std::vector<Seen> found;
   uint64_t bytes = 0;
-  for (size_t keys = 0; keys < kJoinKeysMax; ++keys) {
+  bool stopped = false;  // the next step goes on from there, with other sources if there are any
+  for (size_t keys = 0; keys < kJoinKeysMax && !stopped; ++keys) {
     std::optional<std::string> first;
     for (const Walk& walk : walks) {
       if (walk.cursor.valid() && (!first || walk.cursor.key() < *first)) {
@@ -94,7 +95,7 @@ Result<std::vector<Join::Seen>> Join::gather(const std::vector<size_t>& sources)
       }
       if (walk.seat != seat_ || serves) seen.there.emplace_back(walk.seat, std::move(record));
       walk.cursor.next();
-      TRY(blame(walk.seat, walk.cursor.status()));
+      if (!blame(walk.seat, walk.cursor.status()).ok()) stopped = true;
     }
     from_ = *first + '\0';
     ++keys_seen_;

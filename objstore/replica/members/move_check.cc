@@ -20,6 +20,14 @@ namespace {
 constexpr uint64_t kCheckedBytesMax = 4 * kMiB;
 constexpr size_t kCheckedPiecesMax = 4096;
 constexpr size_t kWalkedKeysMax = 512;
+
+Status verify_manifest_and_replay(drive::Drive& drive) {
+  TRY(drive.index().verify_manifest());
+  if (drive.index().verify_replay().ok()) return {};
+  TRY(drive.checkpoint());  // then no start needs the damaged record
+  TRY(drive.index().verify_replay());
+  return {};
+}
 }  // namespace
 
 // What one drive has under a key.
@@ -38,6 +46,8 @@ MoveCheck::MoveCheck(Core& core, std::map<size_t, uint64_t> gaining)
 void MoveCheck::begin() {
   witnesses_ = core_.serving();
   unchecked_ = witnesses_;
+  unproven_.clear();
+  for (const auto& [seat, begun_at] : gaining_) unproven_.push_back(seat);
   tables_.reset();
   table_damage_.clear();
   walked_ = Table::kBlobs;
@@ -48,19 +58,36 @@ void MoveCheck::begin() {
   unreadable_.clear();
 }
 
+// One word for both could give up, unseen, bodies that a salvage would get back.
 bool MoveCheck::accept_loss(size_t seat) {
   if (!blamed_.contains(seat)) return false;
-  loss_accepted_ = true;
+  (held_by_tables_ ? bad_tables_accepted_ : loss_accepted_) = true;
   return true;
 }
 
-Error MoveCheck::held_by(const std::string& what) const {
-  const std::string& path = core_.seat(*blamed_.begin()).path;
+Error MoveCheck::hold_for_tables() {
+  held_by_tables_ = true;
+  return Error(Code::kCorrupt,
+               fmt::format("the move waits, because drive {0} has a damaged index ({1}). After "
+                           "`strata drive accept-loss {0}` it goes on if all records and bodies "
+                           "can be read; else cancel it, and salvage the drive",
+                           core_.seat(*blamed_.begin()).path, table_damage_));
+}
+
+Error MoveCheck::hold_for_unreadable() {
+  held_by_tables_ = false;
+  keys_.assign(unreadable_.begin(), unreadable_.end());
+  unreadable_.clear();
   return Error(
       Code::kCorrupt,
-      fmt::format("the move waits, because drive {0} has {1}. To go on without what cannot "
-                  "be read, `strata drive accept-loss {0}`",
-                  path, what));
+      fmt::format(
+          "the move waits, because drive {0} has damaged records or bodies of which there "
+          "is no good copy ({1}{2}); {3}. To go on without what cannot be read, `strata "
+          "drive accept-loss {0}`",
+          core_.seat(*blamed_.begin()).path, walked_ ? "at least " : "", keys_.size(),
+          bad_tables_accepted_
+              ? "a salvage may get them back, but only before the move has ended"
+              : "`strata verify` finds their objects, which may be deleted or overwritten"));
 }
 
 Result<MoveCheck::Verdict> MoveCheck::step(uint64_t& bytes) {
@@ -79,7 +106,7 @@ Status MoveCheck::check_witnesses() {
   if (core_.view().current.knows_all(witnesses_.size())) return {};
   Error why = table_damage_.empty()
                   ? core_.too_few_drives_for_all("too few drives are in service to check the move")
-                  : held_by("a damaged index (" + table_damage_ + ")");
+                  : hold_for_tables();
   begin();
   return why;
 }
@@ -92,15 +119,12 @@ Status MoveCheck::next_piece(uint64_t& bytes) {
     keys_.pop_front();
   } else if (walked_ && unreadable_.size() < kUnreadableMax) {
     walk(bytes);
-  } else if (unreadable_.empty()) {
-    verdict_ = Verdict::kComplete;
+  } else if (!unreadable_.empty()) {
+    return hold_for_unreadable();
+  } else if (!unproven_.empty()) {
+    return check_gaining_index(bytes);
   } else {
-    keys_.assign(unreadable_.begin(), unreadable_.end());
-    unreadable_.clear();
-    return held_by(
-        fmt::format("damaged records or bodies of which there is no good copy ({}{}); `strata "
-                    "verify` finds their objects, which may be deleted or overwritten",
-                    walked_ ? "at least " : "", keys_.size()));
+    verdict_ = Verdict::kComplete;
   }
   return {};
 }
@@ -121,7 +145,33 @@ Status MoveCheck::check_tables(uint64_t& bytes) {
   if (!ended.ok() && ended.error().code == Code::kBusy) return ended.error();
   tables_.reset();
   unchecked_.pop_back();
-  if (!ended.ok() && !loss_accepted_) distrust(seat, ended.error());
+  if (!ended.ok() && !bad_tables_accepted_) distrust(seat, ended.error());
+  return {};
+}
+
+// Look-ups are answered from memory. A start needs the files.
+Status MoveCheck::check_gaining_index(uint64_t& bytes) {
+  const size_t seat = unproven_.back();
+  drive::Drive& drive = core_.drive(seat);
+  if (!tables_) tables_.emplace(drive);
+  const Result<bool> ended = tables_->step(bytes);
+  if (ended.ok() && !*ended) return {};
+  tables_.reset();
+  const Status good = ended.ok() ? verify_manifest_and_replay(drive) : ended.error();
+  if (!good.ok()) {
+    const Code code = good.error().code;
+    if (code != Code::kCorrupt && code != Code::kIo && code != Code::kNotFound) return good;
+    drive.note_index_damage(good.error());
+    const bool known = bad_tables_accepted_ && std::ranges::count(witnesses_, seat) > 0;
+    // With more copies the next start fills it from the others.
+    if (core_.replicas == 1 && !known) {
+      return Error(Code::kCorrupt,
+                   fmt::format("the move waits, because drive {} does not keep what it is given "
+                               "({}); cancel the move",
+                               drive.path(), good.error().message));
+    }
+  }
+  unproven_.pop_back();
   return {};
 }
 

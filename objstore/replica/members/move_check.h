@@ -3,7 +3,8 @@
 //   - the table files of the drives that serve have their checksums, so no walk ended early. With
 //     other copies it is enough that the drives with sound tables know everything;
 //   - every key of these drives is looked up on each drive that gains it;
-//   - every body that was copied is read back, and is copied again if it is bad.
+//   - every body that was copied is read back, and is copied again if it is bad;
+//   - the drives that gain something have, on the medium, all that a start needs.
 // What no drive has a good copy of holds the move: until it can be read, is deleted, or an operator
 // accepts its loss.
 //
@@ -34,7 +35,8 @@ class MoveCheck {
   // A bounded piece; what it reads is added to `bytes`. kCorrupt while the move is held; the next
   // steps look again at what holds it.
   [[nodiscard]] Result<Verdict> step(uint64_t& bytes);
-  // The move goes on without what cannot be read. False unless this drive is one that holds it.
+  // The move goes on in spite of what holds it now: damaged tables, or else what cannot be read.
+  // False unless this drive is one that holds it.
   [[nodiscard]] bool accept_loss(size_t seat);
 
  private:
@@ -57,6 +59,7 @@ class MoveCheck {
   [[nodiscard]] Status check_witnesses();
   [[nodiscard]] Status next_piece(uint64_t& bytes);
   [[nodiscard]] Status check_tables(uint64_t& bytes);
+  [[nodiscard]] Status check_gaining_index(uint64_t& bytes);
   void distrust(size_t seat, const Error& error);
   void walk(uint64_t& bytes);
   [[nodiscard]] Result<Copy> copy_on(size_t seat, const Key& key) const;
@@ -65,13 +68,15 @@ class MoveCheck {
   [[nodiscard]] Result<bool> read_body(const Body& body, uint64_t& bytes);
   [[nodiscard]] Status check_body(uint64_t& bytes);
   void note_unreadable(Key key, const std::vector<size_t>& seats, const Error& error);
-  [[nodiscard]] Error held_by(const std::string& what) const;
+  [[nodiscard]] Error hold_for_tables();
+  [[nodiscard]] Error hold_for_unreadable();
 
   Core& core_;
   const std::map<size_t, uint64_t> gaining_;
   Verdict verdict_ = Verdict::kNoneYet;
   std::vector<size_t> witnesses_;  // the drives that serve, but for those with damaged tables
   std::vector<size_t> unchecked_;  // of these: their tables are still to be read, the last first
+  std::vector<size_t> unproven_;   // the same of the drives that gain, at the end
   std::optional<TableCheck> tables_;
   std::optional<drive::Table> walked_;  // absent: the walks have ended
   std::string from_;
@@ -81,6 +86,8 @@ class MoveCheck {
   std::vector<Key> unreadable_;
   std::set<size_t> blamed_;  // drives with damage that holds the move
   std::string table_damage_;
+  bool held_by_tables_ = false;
+  bool bad_tables_accepted_ = false;
   bool loss_accepted_ = false;
 };
 

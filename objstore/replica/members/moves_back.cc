@@ -16,7 +16,7 @@ constexpr Duration kReturnedCloseWait = std::chrono::seconds(10);
 bool sound_drives_know_all(Core& core) {
   size_t sound = 0;
   return std::ranges::any_of(core.serving(), [&](size_t seat) {
-    return has_sound_tables(core.drive(seat)) && core.view().current.knows_all(++sound);
+    return is_sound(core.drive(seat)) && core.view().current.knows_all(++sound);
   });
 }
 
@@ -123,6 +123,9 @@ Status Moves::accept_loss(const std::string& which) {
   if (lost.member.is_lost()) return {};
   if (core_.seat(lost.seat).in_service()) {
     if (resync_.accept_unreadable(lost.seat)) return {};
+    if (const std::string hindrance = resync_.hindrance(); !hindrance.empty()) {
+      return Error(Code::kConflict, "accepting a loss would not help: " + hindrance);
+    }
     return Error(Code::kConflict, fmt::format("{} is in service: `strata drive drain` or `replace` "
                                               "it, and nothing is lost",
                                               called(lost)));

@@ -135,12 +135,6 @@ ReplicaSet::ReplicaSet(std::unique_ptr<drive::IndexCache> cache, std::unique_ptr
   scrub_ = std::make_unique<Scrub>(*core_, clock, workers.scrub_period);
   inspector_ = std::make_unique<ReplicaInspector>(*core_);
   orphans_ = std::make_unique<OrphanSweep>(*core_, clock, workers.orphan_age);
-  // A segment that has lost its end has lost copies, which a scrub finds and makes again.
-  for (size_t i = 0; i < core_->seats(); ++i) {
-    if (!core_->seat(i).drive) continue;
-    const std::vector<Error>& damage = core_->drive(i).index().damage_at_open();
-    if (std::ranges::count(damage, drive::kReasonIndexDamaged, &Error::reason) > 0) scrub_->begin();
-  }
 }
 
 ReplicaSet::~ReplicaSet() = default;

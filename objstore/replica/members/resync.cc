@@ -104,6 +104,9 @@ Result<worker::Step> Resync::step() {
   const std::lock_guard lock(mutex_);
   const bool held = !done.ok() && done.error().code == Code::kCorrupt;
   hindrance_ = held ? done.error().message : std::string();
+  if (held && done.error().reason == drive::kReasonIndexDamaged) {
+    hindrance_ += "; cancel the move, and salvage that drive";
+  }
   if (!done.ok()) {
     progress_.note = done.error().message;
   } else if (done->more) {

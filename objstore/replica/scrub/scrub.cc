@@ -8,6 +8,7 @@
 
 #include "common/base/log.h"
 #include "objstore/replica/healer.h"
+#include "objstore/replica/table_check.h"
 
 namespace strata::replica {
 
@@ -94,6 +95,7 @@ Result<worker::Step> Scrub::step() {
       return worker::Step{.bytes = 0, .more = false, .wait = kRepairsWait};
     }
   }
+  look_for_lost_values(drives);
   if (at_.part == ScrubPart::kNone) {
     if (!hurry_ && until_next_pass() > Duration::zero()) {
       publish();
@@ -127,6 +129,18 @@ Result<worker::Step> Scrub::step() {
   const bool more = at_.part != ScrubPart::kNone;
   return worker::Step{
       .bytes = bytes, .more = more, .wait = std::min(kBetweenRoundsMax, until_next_pass())};
+}
+
+// A pass that is under way may be past them, so a new one begins.
+void Scrub::look_for_lost_values(const std::vector<size_t>& drives) {
+  if (core_.replicas == 1 || blobs_.file_under_way() || index_.file_under_way()) return;
+  for (const size_t member : drives) {
+    if (!looked_at_.insert(member).second) continue;
+    const Result<bool> lost = has_lost_values(core_.drive(member));
+    if (!lost.ok() || !*lost) continue;
+    at_.part = ScrubPart::kNone;
+    hurry_.store(true);
+  }
 }
 
 void Scrub::begin_pass() {

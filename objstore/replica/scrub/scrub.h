@@ -4,7 +4,8 @@
 // A pass goes through the notes, the log, the dropped blobs, the rows and the blobs, each on all
 // drives at once, key by key; then through the files of each drive's index. It is spread over the
 // period; a pass that was asked for is not. Where it stands, and when each range of keys was last
-// verified, is kept on the drives themselves, so that it goes on there after a restart.
+// verified, is kept on the drives themselves, so that it goes on there after a restart. A drive
+// that has lost a segment, or the end of one, causes a new pass at once.
 //
 // Thread rule: as Worker; counts() and verified() from any thread.
 #pragma once
@@ -14,6 +15,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -61,6 +63,7 @@ class Scrub final : public worker::Worker {
   [[nodiscard]] int64_t wall_ms() const;
   [[nodiscard]] std::vector<size_t> members() const;
   void load();
+  void look_for_lost_values(const std::vector<size_t>& drives);
   void begin_pass();
   void end_pass();
   void end_part();
@@ -93,6 +96,7 @@ class Scrub final : public worker::Worker {
   ScrubPosition at_;
   uint64_t findings_before_ = 0;  // counts_->findings() when at_.findings was last brought up
   std::map<size_t, OpenRange> ranges_;
+  std::set<size_t> looked_at_;  // by look_for_lost_values, once after each opening of a drive
   uint64_t bytes_unsaved_ = 0;
   SteadyTime saved_at_{};
   std::string blob_key_;  // of the file under way
