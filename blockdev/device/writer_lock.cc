@@ -7,6 +7,8 @@
 #include <chrono>
 #include <thread>
 
+#include "blockdev/device/byte_lock.h"
+
 namespace strata::device {
 namespace {
 
@@ -15,18 +17,9 @@ constexpr off_t kWriterByte = 1000;
 // The kernel's own wait for a lock has no deadline.
 constexpr std::chrono::milliseconds kWriterLockPause{2};
 
-struct flock writer_byte(short type) {
-  struct flock lock{};
-  lock.l_type = type;
-  lock.l_whence = SEEK_SET;
-  lock.l_start = kWriterByte;
-  lock.l_len = 1;
-  return lock;
-}
-
 // Whether what is in the way is not this lock. On NFS, flock(2) locks all bytes.
 bool is_under_other_lock(int fd) {
-  struct flock found = writer_byte(F_WRLCK);
+  struct flock found = byte_lock(F_WRLCK, kWriterByte);
   if (fcntl(fd, F_OFD_GETLK, &found) != 0) return true;
   return found.l_type != F_UNLCK && (found.l_start != kWriterByte || found.l_len != 1);
 }
@@ -35,7 +28,7 @@ bool is_under_other_lock(int fd) {
 
 Status take_writer_lock(int fd, const std::string& name, Deadline deadline) {
   for (;;) {
-    struct flock lock = writer_byte(F_WRLCK);
+    struct flock lock = byte_lock(F_WRLCK, kWriterByte);
     if (fcntl(fd, F_OFD_SETLK, &lock) == 0) return {};
     if ((errno != EAGAIN && errno != EACCES) || is_under_other_lock(fd)) return {};
     if (deadline.passed(std::chrono::steady_clock::now())) {
@@ -49,7 +42,7 @@ Status take_writer_lock(int fd, const std::string& name, Deadline deadline) {
 }
 
 void release_writer_lock(int fd) noexcept {
-  struct flock lock = writer_byte(F_UNLCK);
+  struct flock lock = byte_lock(F_UNLCK, kWriterByte);
   (void)fcntl(fd, F_OFD_SETLK, &lock);
 }
 

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "blockdev/device/byte_lock.h"
 #include "blockdev/volume/catalog.h"
 
 namespace strata::volume {
@@ -22,23 +23,14 @@ constexpr off_t kReading = 0;
 constexpr off_t kWriting = 1;
 constexpr off_t kResizing = 3;
 
-struct flock one_byte(short type, off_t offset) {
-  struct flock lock{};
-  lock.l_type = type;
-  lock.l_whence = SEEK_SET;
-  lock.l_start = offset;
-  lock.l_len = 1;
-  return lock;
-}
-
 // Both take a filesystem without locks for one on which nobody holds any.
 bool share_byte(int fd, off_t offset) {
-  struct flock lock = one_byte(F_RDLCK, offset);
+  struct flock lock = device::byte_lock(F_RDLCK, offset);
   return fcntl(fd, F_OFD_SETLK, &lock) == 0 || (errno != EAGAIN && errno != EACCES);
 }
 
 bool others_hold_byte(int fd, off_t offset) {
-  struct flock lock = one_byte(F_WRLCK, offset);
+  struct flock lock = device::byte_lock(F_WRLCK, offset);
   return fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
