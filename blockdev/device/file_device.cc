@@ -11,7 +11,6 @@
 #include <algorithm>
 #include <bit>
 #include <cerrno>
-#include <chrono>
 #include <fstream>
 
 #include "blockdev/device/file_queue.h"
@@ -25,8 +24,6 @@ namespace {
 constexpr uint32_t kSectorBytes = 512;
 // Serves every disk and filesystem in use when the kernel does not tell what it needs.
 constexpr uint32_t kSafeBlockBytes = 4096;
-// For the last writes of a server that was killed. On a healthy disk they take milliseconds.
-constexpr std::chrono::seconds kEarlierWriterWait{10};
 constexpr uint32_t kBlockBytesMax = 64 * 1024;
 
 uint32_t power_of_two_or(uint32_t value, uint32_t otherwise) {

@@ -8,20 +8,23 @@
 #include <thread>
 
 #include "blockdev/device/byte_lock.h"
+#include "common/base/unique_fd.h"
 
 namespace strata::device {
 namespace {
 
 // Apart from the bytes from 100 and from 200 on, by which QEMU and ImageLock say what they use.
 constexpr off_t kWriterByte = 1000;
-// The kernel's own wait for a lock has no deadline.
-constexpr std::chrono::milliseconds kWriterLockPause{2};
+
+bool is_writer_lock(const struct flock& found) {
+  return found.l_type != F_UNLCK && found.l_start == kWriterByte && found.l_len == 1;
+}
 
 // Whether what is in the way is not this lock. On NFS, flock(2) locks all bytes.
 bool is_under_other_lock(int fd) {
   struct flock found = byte_lock(F_WRLCK, kWriterByte);
   if (fcntl(fd, F_OFD_GETLK, &found) != 0) return true;
-  return found.l_type != F_UNLCK && (found.l_start != kWriterByte || found.l_len != 1);
+  return found.l_type != F_UNLCK && !is_writer_lock(found);
 }
 
 }  // namespace
@@ -31,14 +34,22 @@ Status take_writer_lock(int fd, const std::string& name, Deadline deadline) {
     struct flock lock = byte_lock(F_WRLCK, kWriterByte);
     if (fcntl(fd, F_OFD_SETLK, &lock) == 0) return {};
     if ((errno != EAGAIN && errno != EACCES) || is_under_other_lock(fd)) return {};
-    if (deadline.passed(std::chrono::steady_clock::now())) {
-      return Error(Code::kBusy,
-                   fmt::format("{} is still being written by another server, or by one that was "
-                               "killed while its disk did not answer; try again later",
-                               name));
-    }
+    if (deadline.passed(std::chrono::steady_clock::now())) return still_written(name);
     std::this_thread::sleep_for(kWriterLockPause);
   }
+}
+
+bool has_writer_lock(const std::string& path) {
+  const UniqueFd file(open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  struct flock found = byte_lock(F_WRLCK, kWriterByte);
+  return file.valid() && fcntl(file.get(), F_OFD_GETLK, &found) == 0 && is_writer_lock(found);
+}
+
+Error still_written(const std::string& name) {
+  return Error(Code::kBusy,
+               fmt::format("{} is still being written by another server, or by one that was "
+                           "killed while its disk did not answer; try again later",
+                           name));
 }
 
 void release_writer_lock(int fd) noexcept {

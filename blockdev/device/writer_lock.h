@@ -5,6 +5,7 @@
 // written and flushed. But it keeps its open file alive, and with that a lock on that very file.
 #pragma once
 
+#include <chrono>
 #include <string>
 
 #include "common/base/deadline.h"
@@ -12,10 +13,21 @@
 
 namespace strata::device {
 
+// For the last writes of a server that was killed. On a healthy disk they take milliseconds.
+inline constexpr std::chrono::seconds kEarlierWriterWait{10};
+// Between two tries. The kernel's own wait for a lock has no deadline.
+inline constexpr std::chrono::milliseconds kWriterLockPause{2};
+
 // fd: the descriptor that the writes will use. Blocks while another open file of the image has the
 // lock; kBusy at the deadline. Succeeds without a lock on a filesystem that has none, and where
 // another program's lock covers it.
 [[nodiscard]] Status take_writer_lock(int fd, const std::string& name, Deadline deadline);
+
+// Whether an open file of the image has the lock now, be it one of this process. False if that
+// cannot be found out.
+[[nodiscard]] bool has_writer_lock(const std::string& path);
+// kBusy, for whoever has waited for the lock in vain.
+[[nodiscard]] Error still_written(const std::string& name);
 
 // For when no write is under way. To close the descriptor is not enough: a ring may let go of a
 // registered file later.

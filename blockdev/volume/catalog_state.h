@@ -63,6 +63,8 @@ struct Entry {
   std::vector<layers::LayerSpec> layers;
   std::optional<SteadyTime> layers_since;
   SteadyTime paused_until{};  // under device_mutex
+  // Set by the first client that waits for a killed server's writes. Under device_mutex.
+  std::optional<Deadline> earlier_writer_deadline;
 };
 
 // Two mutexes, so that a client's lease never waits for the disk that a create or remove is busy
@@ -151,6 +153,12 @@ struct Catalog::Impl {
   // Notes why a volume could not be opened; gives the error for the client.
   [[nodiscard]] Error not_opened(Entry& entry, const Error& error);
   [[nodiscard]] Result<FsckReport> fsck(Entry& entry, FsckOptions wanted);
+
+  // earlier_writer.cc. Whether the volume is closed and writes of a killed server can still reach
+  // its image. The caller holds no mutex.
+  [[nodiscard]] bool has_earlier_writer(Entry& entry) const;
+  // kBusy if they do not end in time.
+  [[nodiscard]] Status wait_for_earlier_writer(Entry& entry) const;
 
   // encrypted.cc. The error names the volume.
   [[nodiscard]] Result<crypto::Secret> open_data_key(const Metadata& metadata) const;

@@ -53,6 +53,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
     // The user may have put another file in the image's place, which must be locked first.
     const auto disk = catalog_.metadata_of(*entry_).device;
     if (disk && disk->is_image()) catalog_.examine(*entry_, Depth::kFiles);
+    TRY(catalog_.wait_for_earlier_writer(*entry_));
     const Status opened = use_device();
     if (!opened.ok()) return catalog_.not_opened(*entry_, opened.error());
     const std::lock_guard tables(catalog_.mutex);
@@ -249,11 +250,12 @@ Result<std::unique_ptr<device::ExportLease>> Catalog::lease_for(std::string_view
 
 bool Catalog::may_wait(std::string_view name) const {
   const auto asked = parse_export_name(name);
-  if (!asked || impl_->cluster == nullptr) return false;
-  const std::lock_guard lock(impl_->mutex);
+  if (!asked) return false;
+  std::unique_lock lock(impl_->mutex);
   const bool only = asked->volume.empty() && impl_->volumes.size() == 1;
   const auto entry = only ? impl_->volumes.begin()->second : impl_->find(asked->volume);
-  return entry != nullptr && entry->in_cluster;
+  lock.unlock();
+  return entry != nullptr && (entry->in_cluster || impl_->has_earlier_writer(*entry));
 }
 
 Result<std::unique_ptr<device::ExportLease>> Catalog::hold(std::string_view name) {
