@@ -89,7 +89,8 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
   }
   const auto allocated = volume.value("allocated_bytes", uint64_t{0});
   Attached out;
-  if (job.alive(volume)) {
+  TRY_ASSIGN(const bool alive, job.alive(volume));
+  if (alive) {
     out.attachment = *job.known();
     out.already = true;
     out.why = "it was attached already";
@@ -177,7 +178,8 @@ Result<bool> detach_volume(io::FileSystem& files, const std::string& data,
   if (!shown.ok() && shown.error().code != Code::kClosed && shown.error().code != Code::kNotFound) {
     return shown.error();
   }
-  TRY(job.undo(!shown.ok() || !job.alive(*shown)));
+  TRY_ASSIGN(const bool alive, shown.ok() ? job.alive(*shown) : Result<bool>(false));
+  TRY(job.undo(!alive));
   return true;
 }
 

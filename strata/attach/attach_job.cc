@@ -47,11 +47,20 @@ bool AttachJob::connected(const nlohmann::json& shown) const {
   return std::ranges::count(tokens, volume::short_token(known_->token)) > 0;
 }
 
-bool AttachJob::alive(const nlohmann::json& shown) const {
+Result<bool> AttachJob::alive(const nlohmann::json& shown) const {
   if (!known_ || known_->device.empty() || !connected(shown)) return false;
   if (known_->method == "fuse") {
     const auto loops = host::loops_over(store_.disk_path(volume_));
     if (std::find(loops.begin(), loops.end(), known_->device) == loops.end()) return false;
+    // A read would wait for it, and no signal ends a wait for a block device. To kill the process
+    // would lose what the device's users have not flushed.
+    if (const pid_t stopped = stopped_file_server(); stopped != 0) {
+      return Error(Code::kBusy,
+                   fmt::format("process {0}, which serves {1}, is stopped; the volume stays "
+                               "attached. Continue it with `kill -CONT {0}`, or give up unflushed "
+                               "writes with `kill -KILL {0}`, and try again",
+                               stopped, known_->device));
+    }
   }
   return host::is_readable(known_->device);
 }

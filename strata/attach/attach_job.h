@@ -33,8 +33,8 @@ class AttachJob {
   void remember(const host::Attachment& attachment) { known_ = attachment; }
   // The device is there, and the server is connected to it. That a read succeeds says neither: what
   // the page cache holds can be read long after the server died. `shown` is what the server says of
-  // the volume.
-  [[nodiscard]] bool alive(const nlohmann::json& shown) const;
+  // the volume. kBusy while the process that serves its file is stopped.
+  [[nodiscard]] Result<bool> alive(const nlohmann::json& shown) const;
   // Makes the device, with its partitions. What the user should know of it is added to `why`.
   [[nodiscard]] Status connect(host::Attachment& attachment, const UblkOptions& options,
                                std::string& why);
@@ -59,6 +59,8 @@ class AttachJob {
   [[nodiscard]] Status release_device(const std::string& device, bool force);
   // It ends when the server has released the volume.
   [[nodiscard]] Status wait_for_file_server();
+  // The process that serves the file if a signal or a debugger keeps it stopped, else 0.
+  [[nodiscard]] pid_t stopped_file_server() const;
   // The server may not have seen them end, and would keep the volume for them.
   void end_connections() const;
   // The process that serves exactly this file, or 0.

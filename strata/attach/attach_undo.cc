@@ -8,6 +8,7 @@
 
 #include <array>
 #include <filesystem>
+#include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "blockdev/host/command.h"
@@ -24,6 +25,17 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::chrono::seconds kUndoTime{20};
+// A tracer stops a process again and again, but only for a moment.
+constexpr std::chrono::seconds kStoppedTime{2};
+
+// Source: proc_pid_status(5).
+bool is_stopped(pid_t process) {
+  std::ifstream status(fmt::format("/proc/{}/status", process));
+  for (std::string line; std::getline(status, line);) {
+    if (line.starts_with("State:\tT") || line.starts_with("State:\tt")) return true;
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -34,6 +46,8 @@ Status AttachJob::undo(bool force) {
     known_.reset();
     return {};
   }
+  // Each step below would wait for it, and a dead device has nothing to lose.
+  if (const pid_t stopped = force ? stopped_file_server() : 0; stopped != 0) kill(stopped, SIGKILL);
   if (known_ && !known_->mount.empty()) TRY(unmount(known_->mount, force));
   const std::string disk = store_.disk_path(volume_);
   std::vector<std::string> devices = host::loops_over(disk);
@@ -133,6 +147,12 @@ Status AttachJob::wait_for_file_server() {
   if (wait_until(gone, kUndoTime)) return {};
   return Error(Code::kTimeout,
                fmt::format("process {}, which serves the file, does not end", process));
+}
+
+pid_t AttachJob::stopped_file_server() const {
+  const pid_t process = process_with_argument(store_.disk_path(volume_));
+  const auto runs = [process] { return !is_stopped(process); };
+  return process == 0 || wait_until(runs, kStoppedTime) ? 0 : process;
 }
 
 // Without a server there are none. While a disk that hangs holds their requests, the server gives

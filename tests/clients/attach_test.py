@@ -1,10 +1,13 @@
 """strata volume attach and detach: twice, busy, blank or not, partitioned, after kill -9."""
 
+import contextlib
 import os
 import pathlib
 import shutil
+import signal
 import struct
 import subprocess
+import threading
 import unittest
 
 from attached_volume import AttachedVolumes
@@ -122,6 +125,55 @@ class Attach(AttachedVolumes):
             old = self.attach("db")
             self.assertFalse(old["already"], "that device leads nowhere")
             self.assertIn("writer: the attachment", self.verb("show", "db").stdout)
+
+    @contextlib.contextmanager
+    def stopped_file_server(self, name):
+        """Gives the id of the process that serves the attachment's file."""
+        wanted = f"\0{self.server.data.resolve()}/attached/{name}".encode()
+        found = []
+        for line in pathlib.Path("/proc").glob("[0-9]*/cmdline"):
+            with contextlib.suppress(OSError):
+                if wanted in (words := line.read_bytes()) and b"\0volume\0" in words:
+                    found.append(int(line.parent.name))
+        self.assertEqual(len(found), 1)
+        process = os.pidfd_open(found[0])
+        self.addCleanup(os.close, process)
+
+        def resume():
+            with contextlib.suppress(ProcessLookupError):
+                signal.pidfd_send_signal(process, signal.SIGCONT)
+
+        # A command that waits for the device cannot be killed at its timeout.
+        rescue = threading.Timer(40, resume)
+        rescue.start()
+        signal.pidfd_send_signal(process, signal.SIGSTOP)
+        try:
+            yield found[0]
+            self.assertTrue(rescue.is_alive(), "a command waited for the stopped process")
+        finally:
+            rescue.cancel()
+            resume()
+
+    def test_a_stopped_file_server_is_named_and_not_waited_for(self):
+        self.verb("create", "db", "64M")
+        self.attach("db", "--as", "fuse", "--mount", str(self.mount), "--mkfs", "ext4")
+        (self.mount / "unflushed").write_bytes(b"kept")
+        with self.stopped_file_server("db") as process:
+            for command in "detach", "attach":
+                self.assertIn(f"kill -CONT {process}", self.refused(command, "db"))
+        self.verb("detach", "db")
+        self.attach("db", "--mount", str(self.mount))
+        self.assertEqual((self.mount / "unflushed").read_bytes(), b"kept")
+
+    def test_a_stopped_file_server_of_a_broken_attachment_is_killed(self):
+        self.verb("create", "db", "64M")
+        self.attach("db", "--as", "fuse", "--mount", str(self.mount), "--mkfs", "ext4")
+        (self.mount / "unflushed").write_bytes(b"lost")
+        with self.stopped_file_server("db"):
+            self.server.kill()
+            self.server.start()
+            self.assertFalse(self.attach("db")["already"])
+            (self.mount / "new").write_bytes(b"new")
 
     def test_the_data_folder_and_the_mount_are_reached_through_links(self):
         self.verb("create", "db", "64M")
