@@ -47,15 +47,13 @@ struct WriteOrder::Member {
     pollfd asked{socket, POLLRDHUP, 0};
     return poll(&asked, 1, 0) <= 0;
   }
-  // Whether it is in the way of a new member, or that in its way.
-  [[nodiscard]] bool conflicts_with(const Claim& other) const noexcept {
-    if (!claim.exclusive && !other.exclusive) return false;
-    return (claim.client_id.empty() || claim.client_id != other.client_id) && is_connected();
+  [[nodiscard]] bool is_same_client(const Claim& other) const noexcept {
+    return !claim.client_id.empty() && claim.client_id == other.client_id;
   }
   // The end of a dead client's handshake may come late too, and must not end its successor.
   [[nodiscard]] bool keeps_out(const Claim& other) const noexcept {
     return claim.exclusive && (!other.exclusive || other.connection < claim.connection) &&
-           conflicts_with(other);
+           !is_same_client(other) && is_connected();
   }
 
   int socket = -1;
@@ -82,10 +80,13 @@ Result<std::unique_ptr<WriteOrder::Writer>> WriteOrder::join(int socket, size_t 
     return errno_error(errno, "watching a client's socket");
   }
   for (const auto& other : members_) {
-    if (!other->conflicts_with(member->claim)) continue;
-    log::warning("nbd.taken_over",
-                 {{"connection", other->claim.connection}, {"by", member->claim.connection}});
-    other->overtaken.store(true);
+    if (!member->claim.exclusive || other->is_same_client(member->claim)) continue;
+    // One that has hung up keeps its requests. It loses only replies, which it may never read.
+    if (other->is_connected()) {
+      log::warning("nbd.taken_over",
+                   {{"connection", other->claim.connection}, {"by", member->claim.connection}});
+      other->overtaken.store(true);
+    }
     ::shutdown(other->socket, SHUT_RDWR);
   }
   members_.push_back(member);

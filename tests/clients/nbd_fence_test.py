@@ -5,13 +5,14 @@ import itertools
 import json
 import os
 import shutil
+import socket
 import subprocess
 import unittest
 
 from attached_volume import AttachedVolumes
 from ec2_instances_test import own_call
 from ec2_test import ZONE, client
-from nbd_late_write import BLOCK, DISC, GO, INFO, MULTI_CONN, NEW, OLD, READ_ONLY, WRITE, ZERO, Client, request
+from nbd_late_write import BLOCK, DISC, GO, INFO, MULTI_CONN, NEW, OLD, READ, READ_ONLY, WRITE, ZERO, Client, request
 from strata_server import StrataServer, wait_for
 
 
@@ -63,6 +64,19 @@ class Exclusive(Fenced):
         with self.connect("v:exclusive", tcp=False) as hasty:
             hasty.sendall(b"".join(request(WRITE, at, data=b"u") for at in range(300)) + request(DISC))
         self.assertEqual(self.connect("v:exclusive").first_block()[:300], b"u" * 300)
+
+    def test_a_half_closed_client_that_takes_no_replies_does_not_hold_up_the_successor(self):
+        for tcp, export in itertools.product((True, False), ("v", "v:exclusive")):
+            with self.subTest(tcp=tcp, export=export), self.connect(export, tcp) as stuck:
+                stuck.sendall(request(READ, 0, 1 << 20) * 200 + request(WRITE, data=OLD))
+                stuck.shutdown(socket.SHUT_WR)
+                stuck.reply()
+                with self.connect("v:exclusive") as successor:
+                    self.assertEqual(successor.first_block()[:8], OLD[:8])
+                    successor.save(NEW)
+                    self.wait_for_connections(1)
+                    self.assertEqual(successor.first_block()[:8], NEW[:8])
+                self.wait_for_connections(0)
 
     def test_others_read_meanwhile_and_write_afterwards(self):
         reader = self.connect("v:ro")
