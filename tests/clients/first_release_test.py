@@ -3,33 +3,20 @@
 The file runs in a network of its own, where the default ports are free and no other server can be reached.
 """
 
-import ctypes
-import fcntl
-import os
-import pathlib
 import socket
-import struct
 import subprocess
 import unittest
 
+import own_network
 from plain_http import AMAZON, OWNER, Keys, Line, Request, Version4, shared_key
 from strata_server import StrataServer, wait_for
 
 DEFAULT_PORTS = {"gcs": 4443, "azure": 10000, "gce": 4445}
 NO_ROOT_PAIR = {"STRATA_ROOT_USER": "", "STRATA_ROOT_PASSWORD": ""}
-CLONE_NEWUSER, CLONE_NEWNET = 0x10000000, 0x40000000
-SIOCSIFFLAGS, IFF_UP = 0x8914, 1
 
 
 def setUpModule():
-    user, group = os.geteuid(), os.getegid()
-    if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET | (CLONE_NEWUSER if user else 0)) != 0:
-        raise OSError(ctypes.get_errno(), "these tests need a network namespace: run as root, or allow user namespaces")
-    if user:
-        for name, text in (("setgroups", "deny"), ("uid_map", f"{user} {user} 1"), ("gid_map", f"{group} {group} 1")):
-            pathlib.Path("/proc/self", name).write_text(text)
-    with socket.socket() as any_socket:
-        fcntl.ioctl(any_socket, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
+    own_network.enter()
 
 
 def at(port):

@@ -18,12 +18,15 @@ def request(command, offset=0, length=0, data=b""):
 
 
 class Client(socket.socket):
-    """address: HOST:PORT, or the path of a Unix socket. Without an export it stays in the handshake."""
+    """address: HOST:PORT, or the path of a Unix socket. Without an export it stays in the handshake.
+    source: the IP address to connect from."""
 
-    def __init__(self, address, export=None):
+    def __init__(self, address, export=None, source=None):
         local = address.startswith("/")
         super().__init__(socket.AF_UNIX if local else socket.AF_INET)
         self.settimeout(30)
+        if source:
+            self.bind((source, 0))
         host, _, port = address.rpartition(":")
         self.connect(address if local else (host, int(port)))
         self.take(18)
