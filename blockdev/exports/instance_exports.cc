@@ -35,6 +35,7 @@ InstanceExports::Asked InstanceExports::understood(std::string_view name) const 
   out.name = found->name + std::string(name.substr(parsed->volume.size()));
   out.volume_id = found->id;
   out.is_local = !found->in_cluster;
+  out.read_only = parsed->read_only;
   return out;
 }
 
@@ -49,12 +50,15 @@ Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease(std::string_
 Status InstanceExports::check_let_in(const Asked& asked, std::string_view client) {
   if (asked.volume_id.empty()) return {};
   if (may_be_stale(asked)) TRY(instances_.refresh());
-  if (!instances_.lets_in(asked.volume_id, client)) {
-    return Error(
-        Code::kConflict, volume::kInUseReason,
-        fmt::format("the volume {} is attached to another machine than {}", asked.name, client));
+  if (instances_.lets_in(asked.volume_id, client)) return {};
+  const bool reserved = instances_.reservation(asked.volume_id).has_value();
+  if (instances_.handovers().refuses(asked.volume_id, client, reserved)) {
+    return Error(Code::kConflict, volume::kInUseReason,
+                 fmt::format("the volume {} was detached by force; attach it again", asked.name));
   }
-  return {};
+  return Error(
+      Code::kConflict, volume::kInUseReason,
+      fmt::format("the volume {} is attached to another machine than {}", asked.name, client));
 }
 
 Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::string_view name,
@@ -65,6 +69,7 @@ Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::str
     asked = understood(name);
   }
   TRY(check_let_in(asked, client));
+  if (!asked.read_only) instances_.handovers().end_stopped(asked.volume_id);
   TRY_ASSIGN(auto lease, others_.lease_for(asked.name, client));
   // Whoever has attached the volume meanwhile may have looked for its clients too early.
   TRY(check_let_in(asked, client));
@@ -73,7 +78,8 @@ Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::str
 
 bool InstanceExports::may_wait(std::string_view name) const {
   const Asked asked = understood(name);
-  return may_be_stale(asked) || others_.may_wait(asked.name);
+  return may_be_stale(asked) || instances_.handovers().was_stopped(asked.volume_id) ||
+         others_.may_wait(asked.name);
 }
 
 }  // namespace strata::exports

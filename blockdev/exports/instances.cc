@@ -71,11 +71,13 @@ Result<Instance> Instances::add(const std::string& account, const std::string& n
     return Error(Code::kInvalidArgument, "the address of an instance is an IPv4 or IPv6 address");
   }
   Instance out;
+  std::string before;  // its address
   const auto enter = [&](InstanceList& list) -> Status {
     const auto there = std::ranges::find_if(list.instances, [&](const Instance& one) {
       return one.account == account && one.name == name && !one.is_terminated();
     });
     if (there != list.instances.end()) {
+      before = there->address;
       if (address) there->address = *address;
       out = *there;
       return {};
@@ -92,6 +94,12 @@ Result<Instance> Instances::add(const std::string& account, const std::string& n
     return {};
   };
   TRY(update(enter));
+  const auto client = client_at(address.value_or(""));
+  if (!client || client == client_at(before)) return out;
+  for (const Reservation& one : reservations()) {
+    if (one.instance != out.id) continue;
+    TRY(handovers_.follow_address(one.volume, *client, !before.empty()));
+  }
   return out;
 }
 
@@ -229,10 +237,16 @@ bool Instances::is_for_this_host(const Reservation& one) const {
 bool Instances::lets_in(std::string_view volume, std::string_view client) const {
   const auto list = now();
   const auto found = std::ranges::find(list->reservations, volume, &Reservation::volume);
-  if (found == list->reservations.end()) return true;
-  const auto owner = std::ranges::find(list->instances, found->instance, &Instance::id);
-  return owner == list->instances.end() || owner->address.empty() ||
-         client_at(owner->address) == client;
+  const bool reserved = found != list->reservations.end();
+  if (handovers_.refuses(volume, client, reserved)) return false;
+  const std::string owner = reserved ? client_of(found->instance) : std::string();
+  return owner.empty() || owner == client;
+}
+
+std::string Instances::client_of(std::string_view instance) const {
+  const auto list = now();
+  const auto found = std::ranges::find(list->instances, instance, &Instance::id);
+  return found == list->instances.end() ? "" : client_at(found->address).value_or("");
 }
 
 }  // namespace strata::exports

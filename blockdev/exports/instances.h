@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "blockdev/chunks/object_place.h"
+#include "blockdev/exports/handovers.h"
 #include "blockdev/exports/instance_list.h"
 #include "blockdev/volume/catalog.h"
 #include "common/base/random.h"
@@ -56,7 +57,7 @@ class Instances {
   void refuse_changes(bool refuse) noexcept { refuses_changes_ = refuse; }
 
   // The account's instance of that name, new or there already. An address replaces the one before;
-  // without one that stays.
+  // without one that stays. Connections of other addresses to its volumes are closed.
   [[nodiscard]] Result<Instance> add(const std::string& account, const std::string& name,
                                      const std::optional<std::string>& address);
   // kNotFound; kConflict while a volume is kept for it that still exists.
@@ -87,8 +88,11 @@ class Instances {
   [[nodiscard]] Result<bool> has_volume(const Reservation& one, const InstanceList& list,
                                         const volume::Catalog& volumes) const;
   // Whether a client, as device::ExportTable::lease_for() takes it, may use the volume: not if it
-  // is kept for an instance with another address.
+  // is kept for an instance with another address, or handovers() refuses it.
   [[nodiscard]] bool lets_in(std::string_view volume, std::string_view client) const;
+  // What a client from the instance's address is called; empty if it has none, or is not there.
+  [[nodiscard]] std::string client_of(std::string_view instance) const;
+  [[nodiscard]] Handovers& handovers() noexcept { return handovers_; }
 
   [[nodiscard]] std::shared_ptr<const InstanceList> now() const;
   // Any change. The edit's error changes nothing.
@@ -122,6 +126,7 @@ class Instances {
   const io::Clock& clock_;
   RandomSource& random_;
   const InstanceStore store_;
+  Handovers handovers_;
   std::atomic<bool> refuses_changes_{false};
   std::mutex changing_;  // before mutex_
   mutable std::mutex mutex_;

@@ -167,6 +167,8 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
   TRY_ASSIGN(self->instances_, exports::Instances::open(files, options.data, ground.clock, random,
                                                         {&own->store().place(),
                                                          ground.peers.shared(), self->server_id_}));
+  self->instances_->handovers().serve(*volumes,
+                                      std::bind_front(&BlockHalf::disconnect, self.get()));
   self->guarded_exports_ =
       std::make_unique<exports::InstanceExports>(*self->exports_, *volumes, *self->instances_);
   std::vector<exports::MemoryVolume> in_memory;

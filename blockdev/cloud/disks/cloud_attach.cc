@@ -143,7 +143,9 @@ Status CloudVolumes::attach_now(const std::string& account, const std::string& i
     }
     return device_in_use(device);
   }
-  return wanted == ground_.host_instance() ? attach_here(*found, wish) : keep_for(*found, wish);
+  TRY(wanted == ground_.host_instance() ? attach_here(*found, wish) : keep_for(*found, wish));
+  ground_.instances.handovers().forget(found->info.id);
+  return {};
 }
 
 Status CloudVolumes::attach_here(const CloudVolume& volume, const AttachWish& wish) {
@@ -175,6 +177,8 @@ Status CloudVolumes::wait_for_clients(const CloudVolume& volume, bool closing) c
   std::string user;
   Status known;
   const auto nobody = [&] {
+    // Each time, for a client that had its lease and was still in its handshake.
+    if (closing) ground_.disconnect(volume.info.name);
     if (shared) known = ground_.catalog.catch_up();
     const auto now = ground_.catalog.show(volume.info.name);
     if (!now.ok() || (now->clients == 0 && (!shared || now->user_elsewhere.empty()))) return true;
@@ -185,6 +189,11 @@ Status CloudVolumes::wait_for_clients(const CloudVolume& volume, bool closing) c
   const std::chrono::seconds leaving = shared ? kLeavingClusterTime : kLeavingTime;
   if (wait_until(nobody, closing ? kClosingTime : leaving)) return known;
   return cloud::error(cloud::kVolumeInUse, volume.id + " is still used by " + user);
+}
+
+Status CloudVolumes::end_clients(const CloudVolume& volume) const {
+  if (ground_.peers().shared()) TRY(ground_.catalog.evict(volume.info.name));
+  return wait_for_clients(volume, true);
 }
 
 Status CloudVolumes::reserve(const CloudVolume& volume, const AttachWish& wish) {
@@ -224,7 +233,15 @@ Status CloudVolumes::reserve(const CloudVolume& volume, const AttachWish& wish) 
 Status CloudVolumes::keep_for(const CloudVolume& volume, const AttachWish& wish) {
   TRY(reserve(volume, wish));
   // Asked after it is kept: whoever comes now is that machine, or let in for want of an address.
-  if (Status alone = wait_for_clients(volume); !alone.ok()) {
+  Status alone = wait_for_clients(volume);
+  if (!alone.ok() && ground_.instances.handovers().was_forced(volume.info.id)) {
+    // The machine that it was taken from has come back, and the new address will keep it out.
+    const auto now = ground_.catalog.show(volume.info.name);
+    if (now.ok() && !ground_.instances.lets_in(volume.info.id, now->writer)) {
+      alone = end_clients(volume);
+    }
+  }
+  if (!alone.ok()) {
     TRY(ground_.instances.release(volume.info.id, wish.instance));
     return alone;
   }
@@ -233,22 +250,27 @@ Status CloudVolumes::keep_for(const CloudVolume& volume, const AttachWish& wish)
 }
 
 Status CloudVolumes::release(const CloudVolume& volume, bool force) {
+  exports::Instances& instances = ground_.instances;
+  // A client that reconnects would be back before it is seen to have left.
+  std::optional<exports::Handovers::Refusal> refusal;
+  if (force) refusal.emplace(instances.handovers(), volume.info.id);
   Status left = wait_for_clients(volume);
-  if (!left.ok() && force) {
-    ground_.disconnect(volume.info.name);
-    if (ground_.peers().shared()) TRY(ground_.catalog.evict(volume.info.name));
-    left = wait_for_clients(volume, true);
-  }
+  const bool closes = !left.ok() && force;
+  if (closes) left = end_clients(volume);
   if (!left.ok()) return cloud::error(cloud::kIncorrectState, left.error().message);
-  TRY(ground_.instances.release(volume.info.id, volume.attachment->instance));
+  const std::string client = instances.client_of(volume.attachment->instance);
+  TRY(instances.release(volume.info.id, volume.attachment->instance));
+  if (closes) instances.handovers().note_forced(volume.info.id, client);
   log::info("disks.released", {{"volume", volume.id}, {"force", force}});
   return {};
 }
 
 Status CloudVolumes::discard(const std::string& account, const std::string& id) {
+  std::optional<exports::Handovers::Refusal> refusal;  // until it is gone
   {
     TRY_ASSIGN(const Lock use, lock_use(id));
     TRY_ASSIGN(const CloudVolume found, find(account, id));
+    refusal.emplace(ground_.instances.handovers(), found.info.id);
     if (found.attachment && !found.attached) TRY(release(found, true));
   }
   if (remove(account, id).ok()) return {};

@@ -177,6 +177,7 @@ Status CloudVolumes::remove(const std::string& account, const std::string& id) {
   const Status removed = ground_.volumes.remove(found.info.name);
   if (!removed.ok() && removed.error().code == Code::kNotFound) return cloud::no_volume(found.id);
   if (!removed.ok()) return change_error(removed.error());
+  ground_.instances.handovers().forget(found.info.id);
   const Status forgotten = notes_.remove(found.id);
   if (!forgotten.ok()) {
     log::warning("disks.note_left", {{"volume", found.id}, {"error", forgotten.error().message}});

@@ -195,8 +195,10 @@ class CloudVolumes {
   [[nodiscard]] Status reserve(const CloudVolume& volume, const AttachWish& wish);
   [[nodiscard]] Status keep_for(const CloudVolume& volume, const AttachWish& wish);
   [[nodiscard]] Status release(const CloudVolume& volume, bool force);
-  // VolumeInUse if it still has some then, on whichever server.
+  // VolumeInUse if it still has some then, on whichever server. closing: it closes this server's.
   [[nodiscard]] Status wait_for_clients(const CloudVolume& volume, bool closing = false) const;
+  // Closes the connections at all servers, and waits for them.
+  [[nodiscard]] Status end_clients(const CloudVolume& volume) const;
   [[nodiscard]] Status carry_out(const exports::HostOrder& order);
   // Makes the shared list say what is attached to this host, by whatever command.
   [[nodiscard]] Status list_attachments();

@@ -150,7 +150,8 @@ GceAnswer detach_disk(const GceCall& call) {
   }
   TRY(call.may("volume", found->volume.id, &found->volume.note.tags));
   TRY(call.may("instance", instance.id));
-  TRY(call.ground.volumes.detach(call.account(), found->volume.id));
+  // Google's call has no option for force, and never waits for the machine.
+  TRY(call.ground.volumes.detach(call.account(), found->volume.id, true));
   return changed_instance(call, instance);
 }
 

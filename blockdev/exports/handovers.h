@@ -1,0 +1,74 @@
+// Handovers: ends the NBD connections of a volume's earlier machine, and keeps them from coming
+// back. What it remembers is this server's own, and is lost when the server stops.
+//
+// Volumes are named by their ids, clients as device::ExportTable::lease_for() takes them.
+//
+// Thread rule: serve() before all else; then from any thread. What waits says so.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "blockdev/volume/catalog.h"
+#include "common/base/result.h"
+
+namespace strata::exports {
+
+class Handovers {
+ public:
+  // While one lives, the volume is refused to every new client.
+  class Refusal {
+   public:
+    Refusal(Handovers& handovers, std::string volume);
+    ~Refusal();
+    Refusal(const Refusal&) = delete;
+    Refusal& operator=(const Refusal&) = delete;
+
+   private:
+    Handovers& handovers_;
+    const std::string volume_;
+  };
+
+  // disconnect: closes this server's NBD connections to the volume of that name, without waiting.
+  // Both outlive this. Without this call there are no connections to end.
+  void serve(volume::Catalog& volumes, std::function<void(const std::string& name)> disconnect);
+
+  // A forced detach has closed connections. client: the address of the instance; empty: it had
+  // none. That address is refused from now on, unless it is this machine's, which all local
+  // programs share.
+  void note_forced(const std::string& volume, std::string client);
+  [[nodiscard]] bool was_forced(std::string_view volume) const;
+  // The volume was attached again, or deleted.
+  void forget(const std::string& volume);
+  // reserved: the volume is kept for an instance, whose address then decides.
+  [[nodiscard]] bool refuses(std::string_view volume, std::string_view client, bool reserved) const;
+
+  // Its instance was stopped. The connections that write now go on until another one wants to.
+  void note_stopped(const std::string& volume);
+  [[nodiscard]] bool was_stopped(std::string_view volume) const;
+  // Before a new client may write: closes those connections, if any are left, and waits for them.
+  void end_stopped(const std::string& volume);
+
+  // The volume's instance has this address now. Closes its connections if another address writes,
+  // or if the instance had another address before (moved), and waits for them.
+  [[nodiscard]] Status follow_address(const std::string& volume, const std::string& client,
+                                      bool moved);
+
+ private:
+  // kNotFound if this server does not have it.
+  [[nodiscard]] Result<volume::VolumeInfo> show(const std::string& volume) const;
+
+  volume::Catalog* volumes_ = nullptr;
+  std::function<void(const std::string&)> disconnect_;
+  std::mutex ending_;  // held by end_stopped(); before mutex_
+  mutable std::mutex mutex_;
+  std::multiset<std::string, std::less<>> refused_;         // under mutex_
+  std::map<std::string, std::string, std::less<>> forced_;  // the client of each; under mutex_
+  std::set<std::string, std::less<>> stopped_;              // under mutex_
+};
+
+}  // namespace strata::exports
