@@ -10,6 +10,7 @@ import csi_driver
 import nbd_certificates
 import nbd_late_write
 from csi_claims import Claims
+from strata_server import wait_for
 
 GIB = csi_driver.GIB
 
@@ -142,6 +143,32 @@ class Nodes(Claims):
             found = reader.first_block()
         self.leave(pod)
         self.assertEqual(found[:8], nbd_late_write.NEW[:8])
+
+    def test_a_volume_that_the_server_offers_read_only_is_not_staged_for_writing(self):
+        volume = self.create("data")
+        context = self.attach(volume)
+        with nbd_late_write.Client(self.server.nbd_address, f"{volume}:attach-{'0' * 32}"):  # another writer
+            said = self.refused("UNAVAILABLE", "Node.NodeStageVolume", volume_id=volume, publish_context=context,
+                                staging_target_path=self.staging(volume),
+                                volume_capability=self.driver.ability(block=True))
+            self.assertIn("read-only", said)
+            self.assert_nothing_is_left()
+        wait_for(lambda: self.server.metric("strata_nbd_connections") == 0, 30, "the writer to leave")
+        pod = self.use(volume, block=True)
+        self.write(pod, nbd_late_write.NEW)
+        self.leave(pod)
+
+    def test_detaching_under_an_earlier_address_does_not_bring_that_address_back(self):
+        earlier = "node/node1/192.0.2.7"
+        old, new = self.create("old"), self.create("new")
+        self.attach(old, earlier)
+        self.attach(new)
+        with nbd_late_write.Client(self.server.nbd_address, new) as node:
+            self.detach(old, earlier)
+            node.save(nbd_late_write.NEW)
+        nodes = {one.volume.volume_id: list(one.status.published_node_ids)
+                 for one in self.call("Controller.ListVolumes").entries}
+        self.assertEqual(nodes, {old: [], new: [self.call("Node.NodeGetInfo").node_id]})
 
     def test_cached_blocks_do_not_hide_that_the_server_was_restarted(self):
         volume = self.create("data")

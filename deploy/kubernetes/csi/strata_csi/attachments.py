@@ -69,7 +69,9 @@ class Attachments:
                 if error.code != Code.NOT_FOUND:
                     raise
                 attached = []
-            only = self.instance(node) if node else None
+            # By name alone: the id may have an address that the node has given up, and registering that
+            # would close the connections of its other volumes.
+            only = self.instance(NodeName(node.name)) if node else None
             for instance in attached:
                 if only in (None, instance):
                     # The orchestrator calls this when the node has let go of the volume, or is lost.

@@ -7,6 +7,7 @@ import mmap
 import os
 import pathlib
 import signal
+import stat
 import struct
 import sys
 import threading
@@ -85,6 +86,9 @@ class Method(Protocol):
     def reaches_server(self, staged: Staged) -> bool:
         """Whether the server answers a read on the connection of a connected device."""
 
+    def takes_writes(self, staged: Staged) -> bool:
+        """Whether the server lets a new connection write. The device's own read-only flag must be off."""
+
     def disconnect(self, staged: Staged) -> None:
         """Removes the device and what served it, also half of it."""
 
@@ -132,6 +136,9 @@ class KernelNbd:
 
     def reaches_server(self, staged: Staged) -> bool:
         return readable(staged.device)
+
+    def takes_writes(self, staged: Staged) -> bool:
+        return attribute(pathlib.Path(staged.device).name, "ro") != "1"
 
     def disconnect(self, staged: Staged) -> None:
         if self.connected(staged):
@@ -189,6 +196,9 @@ class FuseLoop:
     def reaches_server(self, staged: Staged) -> bool:
         # Not the loop device: one that an earlier version made answers from the page cache of this file.
         return readable(str(self.volumes.path(staged.volume, ".disk")))
+
+    def takes_writes(self, staged: Staged) -> bool:
+        return bool(self.volumes.path(staged.volume, ".disk").stat().st_mode & stat.S_IWUSR)
 
     def disconnect(self, staged: Staged) -> None:
         for device in self.loops(staged.volume):

@@ -1,7 +1,8 @@
 """An NBD export shown as one file by FUSE, for a loop device to make a disk of: fuse_file.py FILE URI
 
 Requests are passed on as they come and answered in any order, so a volume sees the queue depth of its users. Nothing
-is cached. It ends when the file is unmounted. The messages are those of linux/fuse.h."""
+is cached. The file's mode shows whether the export is read-only. It ends when the file is unmounted. The messages are
+those of linux/fuse.h."""
 
 import contextlib
 import ctypes
@@ -30,6 +31,7 @@ UNDER_WAY_MAX = 256
 class FuseFile:
     def __init__(self, fuse: int, disk: nbd.NBD) -> None:
         self.fuse, self.disk, self.size = fuse, disk, disk.get_size()
+        self.read_only = disk.is_read_only()
 
     def answer(self, unique: int, body: bytes = b"", error: int = 0) -> None:
         with contextlib.suppress(OSError):  # nobody waits for it any more
@@ -79,8 +81,9 @@ class FuseFile:
                 "=4I2H2IH34x", 7, min(minor, 31), 0, flags & (ASYNC_READ | BIG_WRITES | ASYNC_DIO | MAX_PAGES),
                 UNDER_WAY_MAX, UNDER_WAY_MAX, TRANSFER_BYTES_MAX, 0, TRANSFER_BYTES_MAX // PAGE_BYTES))
         elif opcode == GETATTR:
+            mode = 0o400 if self.read_only else 0o600
             self.answer(unique, struct.pack("=Q8x3Q36x2I12xI4x", 1 << 31, 1, self.size, self.size // 512,
-                                            stat.S_IFREG | 0o600, 1, PAGE_BYTES))
+                                            stat.S_IFREG | mode, 1, PAGE_BYTES))
         elif opcode == STATFS:
             self.answer(unique, struct.pack("=40x3I28x", PAGE_BYTES, 0, PAGE_BYTES))
         elif opcode == OPEN:

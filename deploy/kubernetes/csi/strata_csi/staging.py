@@ -62,6 +62,9 @@ class Staging:
             try:
                 self.methods[staged.method].connect(staged, export.exclusive())
                 self.set_read_only(staged, False, False)  # its last user may have left the flag
+                if staged.writable() and not self.methods[staged.method].takes_writes(staged):
+                    raise CallError(Code.UNAVAILABLE, f"the server offers {staged.volume} read-only: another client "
+                                                      "still writes to it, or the volume itself is read-only")
                 self.volumes.save(staged)
             except Exception:
                 self.disconnect(staged)
