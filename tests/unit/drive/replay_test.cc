@@ -62,13 +62,13 @@ TEST_F(Replay, keeps_the_last_flushed_record_when_only_its_value_is_bad) {
 }
 
 TEST_F(Replay, does_not_cut_off_records_after_one_wrong_read) {
-  for (uint64_t seed = 0; seed < 20; ++seed) {
+  for (uint64_t seed = 0; seed < 24; ++seed) {
     put(Table::kData, key(seed), std::string(200'000, 'v'));
     index_.reset();
     const fault::FaultRule once{.operation = fault::Operation::kRead,
                                 .path_contains = ".seg",
                                 .effect = fault::Effect::kFlipBit,
-                                .skip = seed % 3,
+                                .skip = seed % 8,
                                 .times = 1};
     ASSERT_TRUE(faulty_.set_plan({.seed = seed, .rules = {once}}).ok());
     ASSERT_TRUE(open().ok());

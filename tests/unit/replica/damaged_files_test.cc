@@ -34,7 +34,7 @@ class LostSegment : public ScrubTest {
   void SetUp() override {
     ScrubTest::SetUp();
     for (size_t i = 0; i < kBlobs; ++i) {
-      ASSERT_TRUE(fixture_.put_blob(std::to_string(i), tests::random_text(i, 3'000)).ok());
+      refs_.push_back(fixture_.put_blob(std::to_string(i), tests::random_text(i, 3'000)).value());
     }
     pass();
     fixture_.stop();
@@ -50,6 +50,8 @@ class LostSegment : public ScrubTest {
     const std::string path = folder(drive) + "/index/" + drive::segment_name(1);
     ASSERT_TRUE(disks_[drive].remove_file(path).ok());
   }
+
+  std::vector<BlobRef> refs_;
 };
 
 TEST_F(LostSegment, makes_a_drive_no_witness_for_emptying_another) {
@@ -59,7 +61,9 @@ TEST_F(LostSegment, makes_a_drive_no_witness_for_emptying_another) {
   remove_first_segment(1);
   remove_first_segment(2);
   ASSERT_TRUE(fixture_.start().ok());
-  EXPECT_TRUE(disks_[0].info("/d0/index/" + drive::segment_name(1)).ok());
+  for (size_t i = 0; i < kBlobs; ++i) {
+    EXPECT_TRUE(fixture_.read_blob(std::to_string(i), refs_[i]).ok()) << i;
+  }
 }
 
 TEST_F(LostSegment, is_made_up_for_by_a_scrub_that_nobody_asked_for) {
