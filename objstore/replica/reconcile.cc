@@ -4,6 +4,7 @@
 
 #include "common/base/log.h"
 #include "common/digest/checksum.h"
+#include "objstore/replica/order.h"
 #include "objstore/replica/recovery.h"
 
 namespace strata::replica {
@@ -30,7 +31,10 @@ bool Reconciler::belongs(uint64_t placement) const {
 }
 
 Status Reconciler::row(const std::string& key, uint64_t placement) {
-  const std::vector<size_t> sources = speakers(placement);
+  return row_from(key, speakers(placement));
+}
+
+Status Reconciler::row_from(const std::string& key, const std::vector<size_t>& sources) {
   if (sources.empty()) return {};
   if (std::ranges::find(sources, target_) != sources.end()) return {};
   Status unread;
@@ -84,7 +88,10 @@ Status Reconciler::damaged_row(const std::string& key, size_t source) {
 }
 
 Status Reconciler::blob(const drive::Id128& id, uint64_t placement) {
-  const std::vector<size_t> sources = speakers(placement);
+  return blob_from(id, speakers(placement));
+}
+
+Status Reconciler::blob_from(const drive::Id128& id, const std::vector<size_t>& sources) {
   if (sources.empty()) return {};
   if (std::ranges::find(sources, target_) != sources.end()) return {};
   auto truth = drive(sources.front()).blob_record(id);
@@ -165,6 +172,21 @@ void Reconciler::remove_log(uint64_t sequence) {
   batch_.remove(Table::kLog, drive::encode_log_key(sequence));
 }
 
+void Reconciler::begin_log_anew() {
+  uint64_t furthest = 0;
+  for (const Standing& standing : standing_) furthest = std::max(furthest, standing.position);
+  const uint64_t start = epoch_start(epoch_of(furthest) + 1);
+  batch_.remove_range(Table::kLog, drive::encode_log_key(0), drive::encode_log_key(~uint64_t{0}));
+  batch_.put(Table::kMeta, drive::kLogStartName,
+             drive::encode_number(drive(target_).seed(), drive::kLogStartName, start - 1));
+  put_log({.sequence = start,
+           .agreed = start,
+           .placement = 0,
+           .marker = true,
+           .rows = {},
+           .blobs = {}});
+}
+
 Status Reconciler::mark_filling() {
   if (marked_) return {};
   marked_ = true;
@@ -176,6 +198,10 @@ Status Reconciler::mark_filling() {
 Status Reconciler::write_if_large() {
   if (batch_.bytes() < drive(target_).scaled(kRecoveryBatchBytes)) return {};
   TRY(mark_filling());
+  return write();
+}
+
+Status Reconciler::write() {
   TRY(drive(target_).write_now(batch_));
   room_.clear();
   return {};

@@ -47,17 +47,27 @@ class Reconciler {
 
   [[nodiscard]] Status row(const std::string& key, uint64_t placement);
   [[nodiscard]] Status blob(const drive::Id128& id, uint64_t placement);
+  // The same, as they are on these drives.
+  [[nodiscard]] Status row_from(const std::string& key, const std::vector<size_t>& sources);
+  [[nodiscard]] Status blob_from(const drive::Id128& id, const std::vector<size_t>& sources);
   // The target's log gets the entry, or loses it.
   void put_log(const drive::LogRecord& entry);
   void remove_log(uint64_t sequence);
+  // After a comparison its log has gaps, and nobody may rely on it: all that it keeps is the marker
+  // of an epoch that no drive had reached.
+  void begin_log_anew();
   [[nodiscard]] drive::Batch& batch() noexcept { return batch_; }
 
+  // Writes what has gathered.
+  [[nodiscard]] Status write();
   // Writes what has gathered, once there is much of it, marking the drive first.
   [[nodiscard]] Status write_if_large();
   // Writes the rest, without the mark, and removes files that no record owns any more.
   [[nodiscard]] Status finish();
   // From now on an interrupted recovery leaves a drive that is known to be incomplete.
   [[nodiscard]] Status mark_filling();
+  // Until finish() the drive stays marked, or not marked, as it is.
+  void keep_mark() noexcept { marked_ = true; }
   [[nodiscard]] uint64_t changed() const noexcept { return changed_; }
 
  private:

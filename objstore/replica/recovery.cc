@@ -6,6 +6,7 @@
 #include <set>
 
 #include "common/base/log.h"
+#include "objstore/replica/drive_union.h"
 #include "objstore/replica/order.h"
 #include "objstore/replica/reconcile.h"
 
@@ -54,6 +55,8 @@ class Recovery {
   void stand_aside(size_t number, const Error& error);
   [[nodiscard]] bool was_needed(size_t member) const;
   [[nodiscard]] bool nobody_speaks_any_more() const;
+  [[nodiscard]] bool only_a_union_knows() const;
+  [[nodiscard]] Status unite_if_needed();
   [[nodiscard]] bool enough_speak() const;
   [[nodiscard]] bool one_speaks_for_all() const;
   [[nodiscard]] bool can_do_without(size_t member);
@@ -116,10 +119,6 @@ void Recovery::survey() {
     const bool others = placement_.replicas() > 1 && furthest > epoch_start(1);
     if (others && standing.position == 0) standing.filling = true;
   }
-  if (nobody_speaks_any_more()) {
-    // What they hold is all that there is.
-    for (Standing& standing : standing_) standing.filling = false;
-  }
 }
 
 // Whether it is marked because a start was cut short that compared it, and that needed it. Then it
@@ -142,6 +141,39 @@ bool Recovery::nobody_speaks_any_more() const {
     some_fill = some_fill || fills;
   }
   return some_lost && some_fill;
+}
+
+// No drive is to be waited for, and too many are incomplete: salvages have left them so. Drives
+// that are empty, or whose log is damaged, take the operator's word.
+bool Recovery::only_a_union_knows() const {
+  if (enough_speak()) return false;
+  uint64_t complete = 0;  // how far the furthest of each kind stands
+  uint64_t salvaged = 0;
+  for (size_t i = 0; i < members_.all.size(); ++i) {
+    if (members_.all[i].record.is_lost()) continue;
+    const Standing& standing = standing_[i];
+    if (!usable(i) || !damage_[i].empty() || standing.position == 0) return false;
+    if (!standing.filling) complete = std::max(complete, standing.position);
+    // A salvage that is in doubt lets nobody rely on any of the log.
+    if (standing.filling && standing.log_start >= standing.position) {
+      salvaged = std::max(salvaged, standing.position);
+    }
+  }
+  // The complete ones may have been away while those served that were salvaged later.
+  return !one_speaks_for_all() || salvaged > complete;
+}
+
+// What the drives hold is then all that there is.
+Status Recovery::unite_if_needed() {
+  if (!nobody_speaks_any_more() && (placement_.replicas() == 1 || !only_a_union_knows())) return {};
+  if (placement_.replicas() == 1 || std::ranges::count_if(members_.all, &Member::in_service) < 2) {
+    for (Standing& standing : standing_) standing.filling = false;
+    return {};
+  }
+  const Status united = unite_drives(members_, placement_, standing_);
+  if (!united.ok()) return united.error().with_context("the drives cannot complete each other");
+  survey();
+  return {};
 }
 
 // All missing drives may belong to one placement, and of the drives that have a change any one may
@@ -197,7 +229,7 @@ Status Recovery::check_quorum() const {
     if (member.drive) {
       const Status health = member.drive->health();
       state = !health.ok()         ? health.error().message
-              : damage_[i].empty() ? "was being filled when strata stopped"
+              : damage_[i].empty() ? "was salvaged, or was being filled when strata stopped"
                                    : damage_[i];
     }
     reasons += fmt::format("; drive {} ({}): {}", member.record.drive.to_hex(),
@@ -208,11 +240,16 @@ Status Recovery::check_quorum() const {
       "each of those: what only they had is lost";
   constexpr std::string_view kWhenWaiting =
       "nothing is lost: end what hinders the others, then start again";
+  constexpr std::string_view kWhenAllAreThere =
+      "`strata drive salvage` a drive that is damaged; if one has nothing of use, take its folder "
+      "away and start with `--accept-loss ID`";
+  const std::string_view advice = gone > 0      ? kWhenGone
+                                  : waiting > 0 ? kWhenWaiting
+                                                : kWhenAllAreThere;
   return Error(
       Code::kIo,
       fmt::format("only {} of {} drives can be used, too few to know the current state; {}{}",
-                  speaking, members_.all.size(),
-                  waiting > 0 && gone == 0 ? kWhenWaiting : kWhenGone, reasons));
+                  speaking, members_.all.size(), advice, reasons));
 }
 
 bool Recovery::logs_reach(size_t target) const {
@@ -313,22 +350,7 @@ Status Recovery::by_comparison(size_t target) {
       TRY(compare_table(target, source, table, reconciler));
     }
   }
-  // Its log has gaps now: nobody may rely on it. The marker follows, and a new beginning.
-  const uint64_t all = ~uint64_t{0};
-  uint64_t furthest = 0;
-  for (const Standing& standing : standing_) furthest = std::max(furthest, standing.position);
-  reconciler.batch().remove_range(Table::kLog, drive::encode_log_key(0),
-                                  drive::encode_log_key(all));
-  reconciler.batch().put(Table::kMeta, drive::kLogStartName,
-                         drive::encode_number(drive(target).seed(), drive::kLogStartName,
-                                              epoch_start(epoch_of(furthest) + 1) - 1));
-  LogRecord marker{.sequence = epoch_start(epoch_of(furthest) + 1),
-                   .agreed = epoch_start(epoch_of(furthest) + 1),
-                   .placement = 0,
-                   .marker = true,
-                   .rows = {},
-                   .blobs = {}};
-  reconciler.put_log(marker);
+  reconciler.begin_log_anew();
   TRY(reconciler.finish());
   log::info("drive.filled",
             {{"path", members_.all[target].path}, {"changes", reconciler.changed()}});
@@ -388,6 +410,7 @@ void Recovery::write_markers(uint64_t start) {
 
 Result<Recovered> Recovery::run() {
   survey();
+  TRY(unite_if_needed());
   TRY(check_quorum());
   uint64_t furthest = 0;
   for (size_t i = 0; i < standing_.size(); ++i) {

@@ -16,6 +16,9 @@
 // stands furthest of the others speaks. With one copy of everything each drive speaks for itself,
 // and a drive that is away only takes its own with it.
 //
+// When no drive is to be waited for and too few are complete, as after a salvage of most of them,
+// each first gets what any of them has (drive_union.h).
+//
 // At the end every drive gets the marker of a new epoch. A drive that comes back without it stands
 // behind all that have it.
 //

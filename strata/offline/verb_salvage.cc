@@ -61,7 +61,8 @@ std::vector<std::string> steps_after_salvage(const SalvageArguments& arguments,
   if (salvaged.identity.replicas == 1) return steps;
   if (salvaged.filling) {
     steps.emplace_back(
-        "The other drives then fill it with what it lacks. If they are gone for good, start with "
+        "The other drives then fill it with what it lacks, also if they were salvaged too. If they "
+        "are gone for good, start with "
         "--accept-loss ID for each, as the refused start says: what was salvaged then counts.");
   }
   if (salvaged.losses > 0) {
