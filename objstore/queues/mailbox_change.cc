@@ -5,31 +5,33 @@
 
 namespace strata::queues {
 
-Error message_is_gone(replica::Store& store) {
-  if (store.gateways() == nullptr) return {Code::kCorrupt, "a row of a message is missing"};
-  return {Code::kConflict, replica::kReasonRaced, "another server has removed the message"};
+Error rows_disagree() {
+  return {Code::kCorrupt, kRowsDisagree, "a row of a message is missing"};
 }
 
 MailboxChange::MailboxChange(replica::Store& store, std::string mailbox,
-                             std::optional<replica::Row> row, Totals totals, uint64_t now_ms)
+                             std::optional<replica::Row> seen, Totals totals, uint64_t now_ms)
     : store_(store), mailbox_(std::move(mailbox)), now_ms_(now_ms), totals_(std::move(totals)) {
   mutation_.placement = placement_of(mailbox_);
-  mutation_.seen.push_back({row_name(RowKind::kTotals, mailbox_), std::move(row)});
+  mutation_.seen.push_back({row_name(RowKind::kTotals, mailbox_), std::move(seen)});
+}
+
+async::Task<Result<std::optional<replica::Row>>> MailboxChange::row(RowKind kind,
+                                                                    std::string tail) {
+  return store_.get(mutation_.placement, row_name(kind, mailbox_, tail));
 }
 
 async::Task<Result<std::optional<MessageHead>>> MailboxChange::head(std::string place) {
-  CO_TRY_ASSIGN(const auto row, co_await store_.get(mutation_.placement,
-                                                    row_name(RowKind::kHead, mailbox_, place)));
-  if (!row) co_return std::optional<MessageHead>();
-  CO_TRY_ASSIGN(const MessageHead found, decode_head(row->value));
+  CO_TRY_ASSIGN(const auto stored, co_await row(RowKind::kHead, std::move(place)));
+  if (!stored) co_return std::optional<MessageHead>();
+  CO_TRY_ASSIGN(const MessageHead found, decode_head(stored->value));
   co_return std::optional(found);
 }
 
 async::Task<Result<Message>> MailboxChange::message(std::string place) {
-  CO_TRY_ASSIGN(const auto row, co_await store_.get(mutation_.placement,
-                                                    row_name(RowKind::kBody, mailbox_, place)));
-  if (!row) co_return message_is_gone(store_);
-  CO_TRY_ASSIGN(Message found, decode_message(row->value));
+  CO_TRY_ASSIGN(const auto stored, co_await row(RowKind::kBody, place));
+  if (!stored) co_return rows_disagree();
+  CO_TRY_ASSIGN(Message found, decode_message(stored->value));
   found.sent_ms = number_in(place);
   co_return std::move(found);
 }
@@ -38,15 +40,28 @@ async::Task<Result<std::vector<replica::Row>>> MailboxChange::oldest(RowKind kin
                                                                      size_t count) {
   std::string& floor = kind == RowKind::kDue ? totals_.due_floor : totals_.head_floor;
   if (totals_.messages == 0 || floor >= end) co_return std::vector<replica::Row>();
-  const std::string start = row_name(kind, mailbox_);
-  replica::ScanRequest scan{start + floor, start + end, count, mutation_.placement};
-  CO_TRY_ASSIGN(std::vector<replica::Row> rows, co_await store_.scan(std::move(scan)));
-  const size_t tail_bytes = kPlaceBytes + (kind == RowKind::kDue ? sizeof(uint64_t) : 0);
-  for (replica::Row& row : rows) {
-    row.key.erase(0, start.size());
-    if (row.key.size() != tail_bytes) co_return Error(Code::kCorrupt, "a message has a bad name");
-  }
+  CO_TRY_ASSIGN(std::vector<replica::Row> rows, co_await scan(kind, floor, end, count));
   floor = rows.empty() ? end : rows.front().key;
+  co_return std::move(rows);
+}
+
+async::Task<Result<std::vector<replica::Row>>> MailboxChange::rows_from(RowKind kind,
+                                                                        std::string from,
+                                                                        size_t count) {
+  return scan(kind, std::move(from), "\xff", count);
+}
+
+async::Task<Result<std::vector<replica::Row>>> MailboxChange::scan(RowKind kind, std::string from,
+                                                                   std::string end, size_t count) {
+  if (from >= end) co_return std::vector<replica::Row>();
+  const std::string start = row_name(kind, mailbox_);
+  replica::ScanRequest request{start + from, start + end, count, mutation_.placement};
+  CO_TRY_ASSIGN(std::vector<replica::Row> rows, co_await store_.scan(std::move(request)));
+  const size_t tail_bytes = kPlaceBytes + (kind == RowKind::kDue ? sizeof(uint64_t) : 0);
+  for (replica::Row& one : rows) {
+    one.key.erase(0, start.size());
+    if (one.key.size() != tail_bytes) co_return Error(Code::kCorrupt, "a message has a bad name");
+  }
   co_return std::move(rows);
 }
 
@@ -83,6 +98,15 @@ void MailboxChange::remove(const std::string& place, const MessageHead& head) {
   mutation_.deletes.push_back(row_name(RowKind::kBody, mailbox_, place));
   totals_.messages -= std::min<uint64_t>(totals_.messages, 1);
   totals_.bytes -= std::min(totals_.bytes, head.bytes);
+}
+
+void MailboxChange::remove_row(RowKind kind, const std::string& tail) {
+  mutation_.deletes.push_back(row_name(kind, mailbox_, tail));
+}
+
+void MailboxChange::set_totals(Totals totals) {
+  totals_ = std::move(totals);
+  counted_anew_ = true;
 }
 
 void MailboxChange::close() {

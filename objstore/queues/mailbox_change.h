@@ -14,23 +14,29 @@ namespace strata::queues {
 
 class MailboxChange {
  public:
-  // The store outlives this. row: of the totals, read before anything else of the mailbox.
-  MailboxChange(replica::Store& store, std::string mailbox, std::optional<replica::Row> row,
+  // The store outlives this. seen: the row of the totals, read before anything else of the mailbox.
+  MailboxChange(replica::Store& store, std::string mailbox, std::optional<replica::Row> seen,
                 Totals totals, uint64_t now_ms);
 
   [[nodiscard]] const Totals& totals() const noexcept { return totals_; }
   [[nodiscard]] uint64_t now_ms() const noexcept { return now_ms_; }
   [[nodiscard]] bool is_empty() const noexcept {
-    return mutation_.puts.empty() && mutation_.deletes.empty();
+    return !counted_anew_ && mutation_.puts.empty() && mutation_.deletes.empty();
   }
 
   // These read what was there before this change.
+  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> row(RowKind kind,
+                                                                     std::string tail);
   [[nodiscard]] async::Task<Result<std::optional<MessageHead>>> head(std::string place);
   [[nodiscard]] async::Task<Result<Message>> message(std::string place);
   // Rows of kDue or kHead from the floor to `end`, with their tails as keys. Raises the floor past
   // the deleted rows before the first.
   [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> oldest(RowKind kind, std::string end,
                                                                       size_t count);
+  // Rows of kDue, kHead or kBody, whatever the totals say, with their tails as keys.
+  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> rows_from(RowKind kind,
+                                                                         std::string from,
+                                                                         size_t count);
 
   void add(const Message& message);
   void update(const std::string& place, uint64_t due_before_ms, const MessageHead& head);
@@ -38,17 +44,24 @@ class MailboxChange {
   // Of a mailbox without messages: its last row goes.
   void close();
 
+  // For a repair: these leave the counts to the caller.
+  void put_head(const std::string& place, const MessageHead& head);  // and its due row
+  void remove_row(RowKind kind, const std::string& tail);
+  void set_totals(Totals totals);
+
   // Fails with kReasonRaced if another server has changed the mailbox since.
   [[nodiscard]] async::Task<Status> commit();
 
  private:
-  void put_head(const std::string& place, const MessageHead& head);
+  [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> scan(RowKind kind, std::string from,
+                                                                    std::string end, size_t count);
 
   replica::Store& store_;
   const std::string mailbox_;
   const uint64_t now_ms_;
   Totals totals_;
   bool closed_ = false;
+  bool counted_anew_ = false;
   replica::Mutation mutation_;
 };
 
@@ -56,7 +69,8 @@ class MailboxChange {
 inline constexpr std::string_view kNeverReceived = "n";
 inline constexpr std::string_view kWasReceived = "r";
 
-// Somebody else has removed what a scan has just found, or it is lost.
-[[nodiscard]] Error message_is_gone(replica::Store& store);
+// The rows of a mailbox do not fit together: another server is changing them, or some are lost.
+inline constexpr std::string_view kRowsDisagree = "rows_disagree";  // with kCorrupt
+[[nodiscard]] Error rows_disagree();
 
 }  // namespace strata::queues

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 
+#include "common/base/log.h"
 #include "common/base/parse.h"
 #include "objstore/queues/catalog.h"
+#include "objstore/queues/mailbox_repair.h"
 
 namespace strata::queues {
 namespace {
@@ -15,10 +17,15 @@ constexpr uint64_t kReceivedBytesEnough = kMiB;
 constexpr uint64_t kDeadHiddenMs = 30'000;
 constexpr uint64_t kHiddenCountedMax = 120'000;  // as many as SQS lets be in flight
 constexpr size_t kRaisedMax = 4096;
+constexpr size_t kCheckedMax = 250'000;
+
+bool needs_repair(const Status& done) {
+  return !done.ok() && done.error().reason == kRowsDisagree;
+}
 
 // In all of these, what is referred to outlives the task.
 
-async::Task<Status> take_due(replica::Store& store, MailboxChange& change, const Receiving& how,
+async::Task<Status> take_due(MailboxChange& change, const Receiving& how,
                              std::vector<Received>& taken) {
   taken.clear();
   const uint64_t now = change.now_ms();
@@ -30,7 +37,7 @@ async::Task<Status> take_due(replica::Store& store, MailboxChange& change, const
     Received one;
     one.place = row.key.substr(sizeof(uint64_t));
     CO_TRY_ASSIGN(const std::optional<MessageHead> head, co_await change.head(one.place));
-    if (!head) co_return message_is_gone(store);
+    if (!head || head->due_ms != number_in(row.key)) co_return rows_disagree();
     CO_TRY_ASSIGN(one.message, co_await change.message(one.place));
     one.head = *head;
     one.dead = how.receives_max != 0 && head->receives >= how.receives_max;
@@ -111,7 +118,16 @@ async::Task<Status> Mailboxes::change_once(const std::string& mailbox, const Ste
                 co_await store_.get(placement_of(mailbox), row_name(RowKind::kTotals, mailbox)));
   CO_TRY_ASSIGN(Totals totals, take_totals(mailbox, row));
   MailboxChange made(store_, mailbox, row, std::move(totals), now_ms());
-  CO_TRY(co_await step(made));
+  const Status stepped = co_await step(made);
+  if (needs_repair(stepped)) {
+    // Every change rewrites the totals: if they are the same, nobody else was at work.
+    CO_TRY_ASSIGN(const auto now,
+                  co_await store_.get(placement_of(mailbox), row_name(RowKind::kTotals, mailbox)));
+    const bool same =
+        row && now ? row->sequence == now->sequence && row->value == now->value : !row && !now;
+    if (!same) co_return Error(Code::kConflict, replica::kReasonRaced, "another server was faster");
+  }
+  CO_TRY(stepped);
   if (!made.is_empty()) {
     CO_TRY(co_await made.commit());
   } else if (row) {
@@ -122,6 +138,59 @@ async::Task<Status> Mailboxes::change_once(const std::string& mailbox, const Ste
 
 async::Task<Status> Mailboxes::change(const std::string& mailbox, const Step& step) {
   const async::KeyMutex::Guard guard = co_await locks_.lock(mailbox);
+  CO_TRY(co_await check_at_first_use(mailbox));
+  Status done = co_await change_in_turn(mailbox, step);
+  if (!needs_repair(done)) co_return done;
+  CO_TRY(co_await repair(mailbox));
+  done = co_await change_in_turn(mailbox, step);
+  co_return done;
+}
+
+// No receive would meet a message whose due row is lost, or that the totals do not count. Only
+// drives are salvaged, and only while their one server is stopped: so once a run is enough.
+async::Task<Status> Mailboxes::check_at_first_use(const std::string& mailbox) {
+  if (store_.gateways() != nullptr) co_return Status();
+  const size_t hash = std::hash<std::string>{}(mailbox);
+  {
+    const std::lock_guard lock(checked_mutex_);
+    if (checked_.contains(hash)) co_return Status();
+  }
+  const Step step = check_counts;
+  Status checked = co_await change_in_turn(mailbox, step);
+  if (needs_repair(checked)) checked = co_await repair(mailbox);
+  if (!checked.ok()) {
+    if (checked.error().code != Code::kCorrupt) co_return checked;
+    // Damage somewhere in the mailbox does not keep the rest from being used.
+    log::error("corrupt", {{"queue", mailbox}, {"error", checked.error().to_string()}});
+  }
+  const std::lock_guard lock(checked_mutex_);
+  if (checked_.size() == kCheckedMax) checked_.clear();
+  checked_.insert(hash);
+  co_return Status();
+}
+
+async::Task<Status> Mailboxes::repair(const std::string& mailbox) {
+  MailboxRepair reached;
+  MailboxRepair next;
+  const Step step = [&](MailboxChange& made) {
+    next = reached;
+    return repair_some(made, next);
+  };
+  size_t restored = 0;
+  while (!reached.is_done()) {
+    CO_TRY(co_await change_in_turn(mailbox, step));
+    reached = next;
+    restored += reached.restored;
+    if (reached.lost > 0) {
+      log::error("queue.messages_lost", {{"queue", mailbox}, {"messages", reached.lost}});
+    }
+  }
+  log::warning("queue.repaired", {{"queue", mailbox}, {"rows_restored", restored}});
+  ++arrivals(mailbox);
+  co_return Status();
+}
+
+async::Task<Status> Mailboxes::change_in_turn(const std::string& mailbox, const Step& step) {
   for (int attempt = 0; attempt < kRacesMax; ++attempt) {
     Status done = co_await change_once(mailbox, step);
     if (!was_raced(done)) co_return done;
@@ -169,7 +238,7 @@ async::Task<Status> Mailboxes::send(std::string mailbox, std::span<const Message
 
 async::Task<Result<std::vector<Received>>> Mailboxes::receive(std::string mailbox, Receiving how) {
   std::vector<Received> taken;
-  const Step step = [&](MailboxChange& made) { return take_due(store_, made, how, taken); };
+  const Step step = [&](MailboxChange& made) { return take_due(made, how, taken); };
   CO_TRY(co_await change(mailbox, step));
   co_return std::move(taken);
 }

@@ -1,5 +1,6 @@
 // Mailboxes: messages that wait to be received, as rows of the store. A mailbox begins with its
 // first message. Each change is one durable commit, and nothing of a message stays in memory.
+// One that has lost rows is repaired when it is first used, or when a receive meets the gap.
 //
 // Thread rule: any loop.
 #pragma once
@@ -11,6 +12,7 @@
 #include <mutex>
 #include <span>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "common/async/key_mutex.h"
@@ -85,9 +87,13 @@ class Mailboxes {
 
  private:
   using Step = std::function<async::Task<Status>(MailboxChange&)>;
-  // Runs the step and commits, again if another server was faster. Both outlive the task.
+  // Runs the step and commits, after a repair if one is needed. Both outlive the task.
   [[nodiscard]] async::Task<Status> change(const std::string& mailbox, const Step& step);
+  // These need the mailbox's lock. The first tries again if another server was faster.
+  [[nodiscard]] async::Task<Status> change_in_turn(const std::string& mailbox, const Step& step);
   [[nodiscard]] async::Task<Status> change_once(const std::string& mailbox, const Step& step);
+  [[nodiscard]] async::Task<Status> check_at_first_use(const std::string& mailbox);
+  [[nodiscard]] async::Task<Status> repair(const std::string& mailbox);
   [[nodiscard]] async::Task<Result<Totals>> totals_of(std::string mailbox);
   [[nodiscard]] Status check_limits(const Totals& totals) const;
   [[nodiscard]] uint64_t now_ms() const;
@@ -108,6 +114,8 @@ class Mailboxes {
   std::array<std::atomic<uint64_t>, 1024> arrivals_{};
   std::mutex raised_mutex_;
   std::map<std::string, Raised> raised_;  // guarded by raised_mutex_
+  std::mutex checked_mutex_;
+  std::unordered_set<size_t> checked_;  // guarded by checked_mutex_: hashes of names
 };
 
 }  // namespace strata::queues

@@ -1,0 +1,31 @@
+// Repair of a mailbox that has lost rows, as a salvage may leave it. A message is its body: its
+// other rows and the totals are made anew from what is left, and no body is ever removed.
+//
+// Thread rule: one task, which holds the mailbox's lock. What is referred to outlives the task.
+#pragma once
+
+#include <string>
+
+#include "objstore/queues/mailbox_change.h"
+
+namespace strata::queues {
+
+// Fails with rows_disagree() unless there are as many heads and due rows as the totals say. It
+// reads all of those, and changes nothing.
+[[nodiscard]] async::Task<Status> check_counts(MailboxChange& change);
+
+// A repair under way.
+struct MailboxRepair {
+  size_t stage = 0;
+  std::string from{};  // a tail
+  // Of the last step: they count once it is committed.
+  size_t lost = 0;      // messages without a body, which are dropped
+  size_t restored = 0;  // rows
+
+  [[nodiscard]] bool is_done() const;
+};
+
+// Puts the next step into the change, and moves the repair past it.
+[[nodiscard]] async::Task<Status> repair_some(MailboxChange& change, MailboxRepair& repair);
+
+}  // namespace strata::queues
