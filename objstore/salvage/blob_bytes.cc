@@ -34,6 +34,7 @@ Result<std::optional<std::string>> BlobBytes::read_small(
         open_name_ = name;
       }
       record = open_.read(copy->offset, copy->bytes);
+      TRY(open_.status());
     }
     if (drive::decode_small(seed_, blob, record).ok()) return std::optional(std::string(record));
   }
@@ -73,6 +74,7 @@ Result<bool> BlobBytes::copy_file(const drive::BlobName& blob) {
           sum.size() == sizeof(uint64_t) ? load_little<uint64_t>(sum.data()) : ~computed[block];
     }
   }
+  TRY(file.status());
   TRY(writer.finish(blob.size_bytes, stored));
   if (stored == computed) return true;
   if (std::ranges::equal(stored, computed, std::not_equal_to())) TRY(to_.files.remove_file(path));

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/io/file_system.h"
 
@@ -25,12 +26,21 @@ class DamagedFile {
   // Valid until the next call; shorter than asked only at the end of the file. Pages that give an
   // error read as zeros, which no checksum accepts.
   [[nodiscard]] std::string_view read(uint64_t offset, uint64_t bytes);
+  // How many calls of read() have returned such zeros.
+  [[nodiscard]] uint64_t failed_reads() const noexcept { return failed_reads_; }
+  // An error of a read that is no damage. Ask before anything is concluded from what was read.
+  [[nodiscard]] Status status() const { return status_; }
 
  private:
+  bool read_into(uint64_t offset, MutableBytes out);
+
   std::unique_ptr<io::File> file_;
   uint64_t size_ = 0;
   std::string window_;
   uint64_t window_at_ = 0;
+  std::vector<uint64_t> failed_pages_;  // their offsets, of the window
+  uint64_t failed_reads_ = 0;
+  Status status_;
 };
 
 }  // namespace strata::salvage

@@ -29,6 +29,7 @@ class DriveCopy {
     weigh_log();
     TRY(walk(Table::kRows, &DriveCopy::copy_row));
     TRY(walk(Table::kBlobs, &DriveCopy::copy_blob));
+    if (lacks_unknown_table()) TRY(walk(Table::kRows, &DriveCopy::name_absent_row));
     // After the rows: names_every_row() of a later salvage relies on that.
     TRY(walk(Table::kLog, &DriveCopy::copy_log_entry));
     TRY(index_.write_out(false));
@@ -39,6 +40,7 @@ class DriveCopy {
     index_.index().seal();
     result_.identity = job_.identity;
     result_.identity.format = drive::kDriveFormat;
+    result_.unproven = survey_.unproven;
     result_.damage = survey_.damage;
     result_.damage_not_listed = survey_.damage_not_listed;
     return result_;
@@ -108,7 +110,7 @@ class DriveCopy {
 
   // Whether the log names every row that the hole had.
   [[nodiscard]] bool names_every_row(const Hole& hole) const {
-    if (!log_is_witness_) return false;
+    if (!log_is_witness_ || survey_.unproven) return false;
     if (log_start_ == 0 && log_from_first_start_) return true;
     return job_.identity.replicas == 1 && log_first_write_ && hole.first_write > *log_first_write_;
   }
@@ -137,9 +139,12 @@ class DriveCopy {
     const Mention& mention = traces.mention;
     const bool in_lost_record =
         mention.in_gap && mention.sequence > survey_.tables_sequence && survey_.has_lost_changes();
+    const bool was_put = verdict.record || (traces.in_history && !traces.in_history->removed &&
+                                            traces.in_history->sequence == mention.sequence);
     const bool lacks_change =
         mention.sequence > verdict.sequence &&
-        (in_lost_record || !verdict.holes.empty() || (verdict.record && !survey_.manifest.whole));
+        (in_lost_record || !verdict.holes.empty() || (was_put && survey_.unproven));
+    has_lost_row_ = has_lost_row_ || lacks_change || verdict.bad_record;
     const auto leave_out = [&] {
       return lacks_change || verdict.bad_record ? traces_.add(traces.key, Flaw::kMissing)
                                                 : Status();
@@ -158,9 +163,34 @@ class DriveCopy {
                       Reference{blob.size_bytes, row.sequence, row.placement, blob.in_index},
                       traces.key));
     }
+    TRY(check_current_row(traces.key));
     ++result_.rows;
     last_sequence_ = std::max(last_sequence_, row.sequence);
     return index_.put(Table::kRows, traces.key, *verdict.record);
+  }
+
+  // A server finds older versions only through the current one, whose row sorts in front of them.
+  Status check_current_row(std::string_view key) {
+    const bool may_be_lost = has_lost_row_ || survey_.unproven || survey_.has_lost_changes() ||
+                             !survey_.holes_of(Table::kRows).empty();
+    std::string current = may_be_lost ? current_row_of(key) : "";
+    if (current.empty() || current == checked_row_) return {};
+    if (checked_row_.empty()) TRY(index_.write_out(false));
+    checked_row_ = std::move(current);
+    TRY_ASSIGN(const drive::Index::Found found,
+               index_.index().get(Table::kRows, checked_row_, drive::Tier::kDisk));
+    return found.value.empty() ? traces_.add(checked_row_, Flaw::kHidesVersions) : Status();
+  }
+
+  // Whether rows are lost that no hole or gap accounts for.
+  [[nodiscard]] bool lacks_unknown_table() const {
+    return survey_.unproven && (has_lost_row_ || unnamed_blobs_ > 0) &&
+           survey_.holes_of(Table::kRows).empty() && !survey_.has_lost_changes();
+  }
+
+  Status name_absent_row(const KeyTraces& traces, const Verdict& verdict) {
+    if (verdict.record || traces.mention.sequence <= verdict.sequence) return {};
+    return traces_.add(traces.key, Flaw::kMissing);
   }
 
   Result<bool> copy_bytes(const drive::BlobName& blob, const KeyTraces& traces) {
@@ -197,6 +227,7 @@ class DriveCopy {
       if (!is_dropped(verdict)) continue;
       TRY(traces_.add(row.text, Flaw::kMaybeOutdated));
       lost_records_ = true;
+      has_lost_row_ = true;  // or the blob's record, and its rows may have gone the same way
     }
     last_sequence_ = std::max(last_sequence_, record.sequence);
     // Also without its bytes: a read must report damage, and a scrub repair it.
@@ -228,11 +259,12 @@ class DriveCopy {
     for (const Hole& hole : survey_.holes_of(Table::kRows)) {
       if (!names_every_row(hole)) tell(loss_of_hole(hole));
     }
+    if (lacks_unknown_table()) tell(loss_of_hole({}));
     for (const Gap& gap : survey_.gaps) {
       if (!gap.in_tables) tell(loss_of_changes(gap.what));
     }
-    // Without a manifest, such blobs are the only sign that a table of rows is missing.
-    if (unnamed_blobs_ > 0 && (lost_records_ || has_bad_unnamed_ || !survey_.manifest.whole)) {
+    lost_records_ = lost_records_ || survey_.unproven;
+    if (unnamed_blobs_ > 0 && (lost_records_ || has_bad_unnamed_)) {
       tell(loss_of_bodies(unnamed_blobs_, unnamed_bytes_));
     }
   }
@@ -282,6 +314,8 @@ class DriveCopy {
   bool log_is_witness_ = false;              // it names every change of a row after log_start_
   std::optional<uint64_t> log_first_write_;  // and so every write to the tables after this one
   bool lost_records_ = false;
+  bool has_lost_row_ = false;
+  std::string checked_row_;     // by check_current_row
   uint64_t unnamed_blobs_ = 0;  // that no row refers to
   uint64_t unnamed_bytes_ = 0;
   bool has_bad_unnamed_ = false;

@@ -55,7 +55,7 @@ void take_new_file(FieldReader& fields, Edit& edit) {
   ListedTable table;
   table.level = fields.number();
   const uint64_t number = fields.number();
-  fields.number();  // its size
+  table.size_bytes = fields.number();
   for (std::string* const bound : {&table.first_key, &table.last_key}) {
     const std::optional<TableEntry> entry = split_internal_key(fields.text());
     if (!entry) return fields.fail();
@@ -123,6 +123,7 @@ void apply_edit(Edit edit, Manifest& manifest) {
   for (const uint64_t number : edit.deleted) manifest.tables.erase(number);
   for (auto& [number, table] : edit.added) {
     table.family = edit.family;
+    table.damages_before = manifest.damages;
     manifest.tables[number] = std::move(table);
   }
   manifest.logs.insert(edit.logs.begin(), edit.logs.end());
@@ -136,20 +137,20 @@ void apply_edit(Edit edit, Manifest& manifest) {
 
 Manifest read_manifest(DamagedFile& file) {
   Manifest manifest;
-  bool damaged = false;
   bool in_group = false;
   const auto record = [&](std::string_view bytes) {
     Edit edit;
     FieldReader fields(bytes);
     while (!fields.rest().empty()) take_edit_field(fields, edit);
-    damaged = damaged || !fields.ok();
+    if (!fields.ok()) ++manifest.damages;
     in_group = edit.edits_to_come > 0;
     if (fields.ok()) apply_edit(std::move(edit), manifest);
     return Status();
   };
   const Result<uint64_t> end = read_records(
-      file, {.record = record, .skipped = [&](uint64_t, uint64_t) { damaged = true; }});
-  manifest.whole = !damaged && !in_group && *end == file.size() && manifest.next_file > 0;
+      file, {.record = record, .skipped = [&](uint64_t, uint64_t) { ++manifest.damages; }});
+  if (in_group || *end != file.size() || manifest.next_file == 0) ++manifest.damages;
+  manifest.whole = manifest.damages == 0;
   return manifest;
 }
 

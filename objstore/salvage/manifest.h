@@ -17,9 +17,12 @@ struct ListedTable {
   std::string last_key{};
   uint64_t first_write = 0;  // the least and the greatest TableEntry::write_number
   uint64_t last_write = 0;
+  uint64_t size_bytes = 0;
+  uint64_t damages_before = 0;  // places in the manifest in front of its record
 };
 
 struct Manifest {
+  uint64_t damages = 0;                    // places where records are lost
   bool whole = false;                      // else all below is what its readable records say
   std::map<uint64_t, ListedTable> tables;  // by the number of the file
   // By family: its tables have what the write-ahead logs with lower numbers have.

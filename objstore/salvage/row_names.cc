@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <map>
+
 #include "common/base/description.h"
 #include "objstore/iam/directory.h"
 #include "objstore/object/records/inspect.h"
@@ -68,6 +70,43 @@ RowLabel label_row(std::string_view key, std::string_view value) {
   return {object::describe_row(key, value).what,
           row->kind == RowKind::kNote ? std::string(row->bucket) : object::label_of_row(key),
           detail_of_row(*row, value)};
+}
+
+std::string current_row_of(std::string_view key) {
+  const auto row = object::rows::parse(key);
+  if (!row || row->kind != RowKind::kVersion) return {};
+  return object::rows::object(row->bucket, row->key);
+}
+
+std::vector<std::string> kinds_between(std::string_view from, std::string_view to) {
+  namespace rows = object::rows;
+  const auto kind_of = [](const std::string& row) { return row.substr(0, 1); };
+  const std::map<std::string, std::string_view> kinds = {
+      {rows::buckets_head(), "buckets"},
+      {kind_of(rows::objects_head("")), "objects"},
+      {kind_of(rows::versions_head("")), "older versions"},
+      {kind_of(rows::soft_deleted_head("")), "soft-deleted versions"},
+      {kind_of(rows::snapshots_head("")), "snapshots"},
+      {kind_of(rows::uploads_head("")), "uploads"},
+      {kind_of(rows::parts_head("")), "parts"},
+      {kind_of(rows::blocks_head("")), "blocks"},
+      {rows::note(""), "notes"},
+      {rows::events_head(), "events"},
+      {std::string(1, iam::kRowKind), "account records"},
+      {queues::rows_of_kind(queues::RowKind::kResource), "queues and topics"},
+      {queues::rows_of_kind(queues::RowKind::kTotals), "queue totals"},
+      {queues::rows_of_kind(queues::RowKind::kHead), "heads of queue messages"},
+      {queues::rows_of_kind(queues::RowKind::kBody), "bodies of queue messages"},
+      {queues::rows_of_kind(queues::RowKind::kDue), "due times of queue messages"}};
+  std::vector<std::string> between;
+  for (const auto& [head, name] : kinds) {
+    if (from.starts_with(head) || to.starts_with(head)) {
+      between.push_back(fmt::format("some {}", name));
+    } else if (from < head && (to.empty() || head < to)) {
+      between.push_back(fmt::format("all {}", name));
+    }
+  }
+  return between;
 }
 
 }  // namespace strata::salvage

@@ -23,4 +23,10 @@ struct RowLabel {
 // value: empty if it is lost. Nothing of a secret is in the label.
 [[nodiscard]] RowLabel label_row(std::string_view key, std::string_view value = {});
 
+// The object row that has the current version, of the row of an older one; else empty.
+[[nodiscard]] std::string current_row_of(std::string_view key);
+
+// "some buckets", "all events", ...: what lies between two keys. An empty one is no bound.
+[[nodiscard]] std::vector<std::string> kinds_between(std::string_view from, std::string_view to);
+
 }  // namespace strata::salvage

@@ -5,7 +5,7 @@
 //   1. Nothing in the old drive is made, changed or removed.
 //   2. Every record and block that the new drive serves has passed its checksum.
 //   3. A row that differs from the old drive's last state is named by a loss, or lies in the range
-//      of one, or there is a loss of changes.
+//      of one, or there is a loss of changes, or the result is `unproven`.
 //   4. The new folder has an identity, and so is a drive, only when all else in it is durable.
 //
 // Thread rule: any one thread. It blocks for as long as the copy takes.
@@ -46,6 +46,8 @@ struct Salvaged {
   uint64_t blob_bytes = 0;
   uint64_t losses = 0;
   bool filling = false;  // it does not speak for the cluster until others have filled it
+  // The manifest is damaged or old, and nothing else proves that no table file is gone.
+  bool unproven = false;
   std::vector<std::string> damage{};  // to files of the index, whether or not it cost anything
   uint64_t damage_not_listed = 0;
 };

@@ -13,6 +13,19 @@ namespace {
 
 constexpr size_t kDamageNotesMax = 1000;
 
+// Only the manifest says which table files there were. Those that it does not list, as after a
+// kill, need no proof if the history has all their records.
+void weigh_manifest(Survey& survey) {
+  const uint64_t listed_to = survey.listed_to.value_or(Survey::kEnd);
+  const auto is_behind = [&](const Gap& gap) { return gap.in_tables && gap.to > listed_to; };
+  survey.unproven =
+      !survey.manifest.whole || listed_to == 0 || std::ranges::any_of(survey.gaps, is_behind);
+  for (size_t family = 0; survey.unproven && family < drive::kFamilies; ++family) {
+    std::vector<Hole>& holes = survey.holes[family];
+    if (is_traced(family) && !survey.has_table[family] && holes.empty()) holes.emplace_back();
+  }
+}
+
 // Decides which gaps the tables make up for, and which holes the history does.
 void weigh_sources(Survey& survey) {
   uint64_t held = survey.tables_from;
@@ -28,7 +41,11 @@ void weigh_sources(Survey& survey) {
   }
   const bool has_everything =
       survey.gaps.empty() && !survey.has_write_ahead_log && survey.first_sequence == first_marker();
-  if (has_everything) survey.holes = {};
+  if (has_everything) {
+    survey.holes = {};
+  } else {
+    weigh_manifest(survey);
+  }
 }
 
 }  // namespace

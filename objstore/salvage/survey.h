@@ -23,7 +23,7 @@ struct Hole {
     std::string key;
     bool included = false;
   };
-  std::string file;
+  std::string file;             // empty: one that is gone, and that the manifest does not name
   std::optional<Bound> from{};  // absent: from the first key, to the last
   std::optional<Bound> to{};
   uint64_t level = kUnknownLevel;
@@ -49,6 +49,10 @@ struct Survey {
 
   // Tables.
   Manifest manifest;
+  // Set if tables were taken that it does not list: its own have the records up to this position.
+  std::optional<uint64_t> listed_to;
+  bool unproven = false;  // a table file may be gone without leaving a hole
+  std::array<bool, drive::kFamilies> has_table{};
   std::array<std::vector<Hole>, drive::kFamilies> holes;
   uint64_t tables_from = 0;     // they have every record in front of this position
   uint64_t tables_through = 0;  // and some up to this one

@@ -45,6 +45,8 @@ class WriteAheadSurvey {
           const uint64_t end,
           read_records(file, {.record = [this](std::string_view batch) { return take(batch); },
                               .skipped = skipped}));
+      TRY(file.status());
+      if (file.failed_reads() > 0) add_gap(fmt::format("index/{} gives read errors", name()));
       if (end == 0 && listed.contains(number))
         add_gap(fmt::format("index/{} is missing or empty", name()));
     }
@@ -127,7 +129,7 @@ Status survey_value_file(SurveyJob& job, uint64_t number) {
     const auto value_bytes = fields.fixed<uint64_t>();
     fields.bytes(kValueHeaderBytes - sizeof key_bytes - sizeof value_bytes);
     const std::string_view key = fields.bytes(sizeof(drive::Id128));
-    if (!fields.ok() || key_bytes != key.size() || value_bytes > file.size()) return {};
+    if (!fields.ok() || key_bytes != key.size() || value_bytes > file.size()) return file.status();
     TRY(job.traces.add(key, Copy{Copy::In::kValueFile, number, at + kHeadBytes, value_bytes}));
     at += kHeadBytes + value_bytes;
   }

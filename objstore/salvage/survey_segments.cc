@@ -48,9 +48,10 @@ class SegmentSurvey {
         size_(std::min(file_.size(), drive::kSegmentBytesLimit)) {}
 
   struct End {
-    uint64_t position = 0;  // behind the last good record
-    bool complete = false;  // that record ends the segment
-    bool sealed = false;    // it is empty, and only zeros follow
+    uint64_t position = 0;    // behind the last good record
+    bool complete = false;    // that record ends the segment
+    bool sealed = false;      // it is empty, and only zeros follow
+    bool unreadable = false;  // a read error hides what follows
   };
   // flushed: a position up to which records are known to have been durable; it is raised by what
   // they say themselves. A bad record behind it is the torn end that a crash leaves.
@@ -60,8 +61,10 @@ class SegmentSurvey {
     size_t gaps = 0;
     uint64_t good_to = 0;
     for (uint64_t at = 0; at < size_ && !end.complete;) {
+      const uint64_t failed_reads = file_.failed_reads();
       const std::optional<RecordHeader> header = good_record(at, position(at) >= flushed);
       if (!header) {
+        end.unreadable = file_.failed_reads() > failed_reads;
         if (position(good_to) >= flushed) break;
         at = next_header(at + drive::kRecordAlignment);
         continue;
@@ -72,14 +75,14 @@ class SegmentSurvey {
       end = {position(good_to), header->last, header->operation_bytes == 0 && !header->last};
       at = good_to;
     }
-    if (end.complete) return end;
-    if (!has_only_zeros(good_to)) {
+    if (!end.complete && !has_only_zeros(good_to)) {
       end.sealed = false;
       const bool torn = end.position >= flushed;
       job_.survey.note(fmt::format("index/{} {} from byte {} on", drive::segment_name(number_),
                                    torn ? "has an unfinished write" : "is damaged", good_to));
       if (!torn) TRY(find_mentions(good_to, size_));
     }
+    TRY(file_.status());
     return end;
   }
 
@@ -129,7 +132,8 @@ class SegmentSurvey {
     return sum == expected;
   }
 
-  // The values of a record that was flushed are verified one by one, when they are copied.
+  // The values of a record that was flushed are verified one by one, when they are copied. Its
+  // operations are read once, into operations_: a second read may fail.
   std::optional<RecordHeader> good_record(uint64_t at, bool may_be_torn) {
     const std::optional<RecordHeader> header = header_at(at);
     if (!header || header->operation_bytes > kOperationBytesMax ||
@@ -138,15 +142,16 @@ class SegmentSurvey {
       return std::nullopt;
     }
     at += drive::kRecordHeaderBytes;
-    const bool good = has_sum(at, header->operation_bytes, header->operation_sum) &&
+    operations_ = file_.read(at, header->operation_bytes);
+    const bool good = operations_.size() == header->operation_bytes &&
+                      digest::crc32c(as_bytes(operations_)) == header->operation_sum &&
                       (!may_be_torn || has_sum(at + header->operation_bytes, header->value_bytes,
                                                header->value_sum));
     return good ? header : std::nullopt;
   }
 
   Status take_record(uint64_t at, const RecordHeader& header, uint64_t end) {
-    std::string_view operations =
-        file_.read(at + drive::kRecordHeaderBytes, header.operation_bytes);
+    std::string_view operations = operations_;
     uint64_t value_at = at + drive::kRecordHeaderBytes + header.operation_bytes;
     uint64_t sequence = next_sequence(operations);
     while (const std::optional<Operation> one = drive::take_operation(operations)) {
@@ -207,6 +212,7 @@ class SegmentSurvey {
   const uint32_t number_;
   DamagedFile file_;
   const uint64_t size_;
+  std::string operations_;  // of the last good record
 };
 
 Result<std::optional<drive::LogHead>> head_if_readable(SurveyJob& job) {
@@ -263,6 +269,11 @@ Status survey_segments(SurveyJob& job) {
     const std::string what = "the records are missing in " + end_of_segments(needed);
     survey.note(what);
     survey.gaps.push_back({end.position, ends_there ? flushed : Survey::kEnd, what});
+  } else if (end.unreadable && !(head && head->closed)) {
+    const std::string what = "records may be missing in " + end_of_segments(end.position) +
+                             ", where it gives read errors";
+    survey.note(what);
+    survey.gaps.push_back({end.position, Survey::kEnd, what});
   } else if (!head && !end.sealed) {
     survey.gaps.push_back(
         {end.position, Survey::kEnd,

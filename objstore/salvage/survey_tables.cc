@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "common/base/parse.h"
 #include "objstore/drive/manifest_check.h"
@@ -26,6 +27,7 @@ constexpr uint8_t kInValueFile = 1;
 Result<std::string> choose_manifest(SurveyJob& job) {
   TRY_ASSIGN(DamagedFile current, job.open(drive::kCurrentName));
   const std::string_view named = current.read(0, kCurrentBytesMax);
+  TRY(current.status());
   std::string newest;
   uint64_t newest_number = 0;
   for (const std::string& name : job.names) {
@@ -45,11 +47,12 @@ Result<std::string> choose_manifest(SurveyJob& job) {
 class TableSurvey {
  public:
   TableSurvey(SurveyJob& job, uint64_t number)
-      : job_(job), name_(numbered_name(number, kTableSuffix)) {
+      : job_(job), number_(number), name_(numbered_name(number, kTableSuffix)) {
     open_hole_.file = name_;
     const auto listed = job.survey.manifest.tables.find(number);
     if (listed == job.survey.manifest.tables.end()) return;
     const ListedTable& table = listed->second;
+    listed_ = &table;
     family_ = table.family;
     open_hole_.from = {table.first_key, true};
     open_hole_.to = {table.last_key, true};
@@ -61,11 +64,19 @@ class TableSurvey {
   Status run() {
     TRY_ASSIGN(DamagedFile file, job_.open(name_));
     TRY_ASSIGN(const std::optional<TableProperties> properties, read_table_properties(file));
+    TRY(file.status());
+    if (properties && is_another_table(*properties, file.size())) {
+      job_.survey.note(fmt::format("index/{} has the content of another file", name_));
+      if (listed_ != nullptr) close_hole(open_hole_.to);
+      publish_holes();
+      return {};
+    }
     if (properties) family_ = properties->family;
     const TableVisitor visitor{.entry = [this](const TableEntry& entry) { return take(entry); },
                                .skipped = [this](uint64_t from, uint64_t to) { skip(from, to); }};
     TRY_ASSIGN(const uint64_t end,
                read_table(file, properties ? properties->data_bytes : file.size(), visitor));
+    TRY(file.status());
     if (!properties) {
       job_.survey.note(
           fmt::format("index/{} {}", name_, file.is_missing() ? "is missing" : "has lost its end"));
@@ -76,14 +87,33 @@ class TableSurvey {
       skip(end, properties->data_bytes);
     }
     if (skipping_) close_hole(open_hole_.to);
-    for (size_t family = 0; family < drive::kFamilies; ++family) {
-      if (family_.value_or(family) != family) continue;
-      std::ranges::copy(holes_, std::back_inserter(job_.survey.holes[family]));
-    }
+    publish_holes();
     return {};
   }
 
+  // After run(): whether this file can have been made by a merge of that one. A flush has only
+  // later writes.
+  [[nodiscard]] bool may_replace(uint64_t number, const ListedTable& gone) const {
+    const bool removal_may_be_lost = gone.damages_before < job_.survey.manifest.damages;
+    return number_ > number && family_ == gone.family && first_write_ <= gone.last_write &&
+           (listed_ == nullptr || removal_may_be_lost);
+  }
+
  private:
+  [[nodiscard]] bool is_another_table(const TableProperties& properties, uint64_t bytes) const {
+    if (properties.number != 0 && properties.number != number_) return true;
+    return listed_ != nullptr &&
+           (listed_->family != properties.family || listed_->size_bytes != bytes);
+  }
+
+  void publish_holes() {
+    for (size_t family = 0; family < drive::kFamilies; ++family) {
+      if (family_.value_or(family) != family) continue;
+      if (!family_ && has_blob_records_ && static_cast<Table>(family) != Table::kBlobs) continue;
+      std::ranges::copy(holes_, std::back_inserter(job_.survey.holes[family]));
+    }
+  }
+
   void skip(uint64_t from, uint64_t to) {
     job_.survey.note(fmt::format("index/{} is damaged in the bytes {} to {}", name_, from, to));
     skipping_ = true;
@@ -95,25 +125,51 @@ class TableSurvey {
     skipping_ = false;
   }
 
-  // Of a file without its end and without a manifest. The other tables follow from these.
+  // Of a file without its end and without a manifest. `blobs` and `dropped` have the same records,
+  // so neither can be taken.
   void guess_family(const TableEntry& entry) {
-    const bool blob_key = drive::Id128::from_key(entry.key).has_value();
+    const std::optional<drive::Id128> blob = drive::Id128::from_key(entry.key);
+    const Result<uint64_t> sequence = drive::decode_log_key(entry.key);
     if (drive::decode_row(job_.seed, entry.key, entry.value).ok()) {
       family_ = static_cast<uint64_t>(Table::kRows);
-    } else if (blob_key && drive::decode_place(entry.value).ok()) {
+    } else if (sequence.ok() && drive::decode_log(job_.seed, *sequence, entry.value).ok()) {
+      family_ = static_cast<uint64_t>(Table::kLog);
+    } else if (entry.key.empty() ? drive::decode_replay_point(entry.value).has_value()
+                                 : is_mark(entry)) {
+      family_ = static_cast<uint64_t>(Table::kMeta);
+    } else if ((blob || entry.key.empty()) && drive::decode_place(entry.value).ok()) {
       family_ = static_cast<uint64_t>(Table::kPlaces);
+    } else if (blob && drive::decode_blob(job_.seed, *blob, entry.value).ok()) {
+      has_blob_records_ = true;
     }
+  }
+
+  [[nodiscard]] bool is_mark(const TableEntry& entry) const {
+    return drive::decode_number(job_.seed, entry.key, entry.value).ok() ||
+           drive::decode_note(job_.seed, entry.key, entry.value).ok();
+  }
+
+  // Blocks of another file among damaged bytes must not end the hole.
+  [[nodiscard]] bool is_foreign(const TableEntry& entry) const {
+    if (listed_ != nullptr && (entry.key < listed_->first_key || entry.key > listed_->last_key)) {
+      return true;
+    }
+    return skipping_ && family_ == static_cast<uint64_t>(Table::kRows) &&
+           entry.type == EntryType::kPut &&
+           !drive::decode_row(job_.seed, entry.key, entry.value).ok();
   }
 
   Status take(const TableEntry& entry) {
     if (!family_) guess_family(entry);
-    if (!family_) {
+    if (!family_ || is_foreign(entry)) {
       skipping_ = true;
       return {};
     }
+    first_write_ = std::min(first_write_, entry.write_number);
     if (skipping_) close_hole(Hole::Bound{std::string(entry.key), false});
     open_hole_.from = {std::string(entry.key), false};
     if (*family_ >= drive::kFamilies) return {};
+    job_.survey.has_table[*family_] = true;
     const auto table = static_cast<Table>(*family_);
     if (entry.key.empty() && (table == Table::kMeta || table == Table::kPlaces)) {
       take_point(table, entry.value);
@@ -167,9 +223,13 @@ class TableSurvey {
   }
 
   SurveyJob& job_;
+  const uint64_t number_;
   const std::string name_;
+  const ListedTable* listed_ = nullptr;
   std::optional<uint64_t> family_;
-  Hole open_hole_;  // all that follows the last entry
+  bool has_blob_records_ = false;
+  uint64_t first_write_ = UINT64_MAX;  // the least of its entries
+  Hole open_hole_;                     // all that follows the last entry
   bool skipping_ = false;
   std::vector<Hole> holes_;
 };
@@ -177,24 +237,46 @@ class TableSurvey {
 // A file that a whole manifest does not list was merged away or never finished. But the manifest
 // may have been cut between two records: then it lacks the newest files, or lists some that are
 // gone.
-Result<std::vector<uint64_t>> choose_tables(const SurveyJob& job) {
+Result<bool> is_taken_unlisted(const SurveyJob& job, uint64_t number, bool some_missing) {
   const Manifest& manifest = job.survey.manifest;
+  if (!manifest.whole) return true;
+  if (number < manifest.next_file && !some_missing) return false;
+  TRY_ASSIGN(DamagedFile file, job.open(numbered_name(number, kTableSuffix)));
+  TRY_ASSIGN(const std::optional<TableProperties> finished, read_table_properties(file));
+  TRY(file.status());
+  return finished.has_value();
+}
+
+Status survey_files(SurveyJob& job, std::string_view manifest_name) {
+  Survey& survey = job.survey;
   const std::vector<uint64_t> there = job.numbered(kTableSuffix);
-  if (!manifest.whole) return there;
-  std::vector<uint64_t> chosen;
-  bool some_missing = false;
-  for (const auto& [number, table] : manifest.tables) {
-    chosen.push_back(number);
-    some_missing = some_missing || !std::ranges::binary_search(there, number);
+  std::vector<uint64_t> missing;
+  std::vector<TableSurvey> read;
+  for (const auto& [number, table] : survey.manifest.tables) {
+    if (std::ranges::binary_search(there, number)) {
+      TRY(read.emplace_back(job, number).run());
+    } else {
+      missing.push_back(number);
+    }
   }
   for (const uint64_t number : there) {
-    if (manifest.tables.contains(number)) continue;
-    if (number < manifest.next_file && !some_missing) continue;
-    TRY_ASSIGN(DamagedFile file, job.open(numbered_name(number, kTableSuffix)));
-    TRY_ASSIGN(const std::optional<TableProperties> finished, read_table_properties(file));
-    if (finished) chosen.push_back(number);
+    if (survey.manifest.tables.contains(number)) continue;
+    TRY_ASSIGN(const bool taken, is_taken_unlisted(job, number, !missing.empty()));
+    if (!taken) continue;
+    if (!survey.listed_to) survey.listed_to = survey.tables_from;
+    TRY(read.emplace_back(job, number).run());
   }
-  return chosen;
+  for (const uint64_t number : missing) {
+    const auto replaces = [&](const TableSurvey& one) {
+      return one.may_replace(number, survey.manifest.tables.at(number));
+    };
+    if (std::ranges::none_of(read, replaces)) {
+      TRY(TableSurvey(job, number).run());
+    } else if (std::exchange(survey.manifest.whole, false)) {
+      survey.note(fmt::format("index/{} is older than the table files", manifest_name));
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -204,11 +286,10 @@ Status survey_tables(SurveyJob& job) {
   if (!name.empty()) {
     TRY_ASSIGN(DamagedFile file, job.open(name));
     job.survey.manifest = read_manifest(file);
+    TRY(file.status());
     if (!job.survey.manifest.whole) job.survey.note(fmt::format("index/{} is damaged", name));
   }
-  TRY_ASSIGN(const std::vector<uint64_t> numbers, choose_tables(job));
-  for (const uint64_t number : numbers) TRY(TableSurvey(job, number).run());
-  return {};
+  return survey_files(job, name);
 }
 
 }  // namespace strata::salvage

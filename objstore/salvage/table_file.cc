@@ -111,14 +111,75 @@ std::optional<BlockExtent> find_block(DamagedFile& file, uint64_t at, uint64_t e
   return std::nullopt;
 }
 
+// Good blocks that follow each other without a byte between them, in the order of keys.
+struct BlockRun {
+  uint64_t from = 0;
+  uint64_t to = 0;
+  std::string first_key{};
+  std::string last_key{};
+};
+
 // Without the end of the data, other blocks of the file are met too: removals of ranges, and
 // perhaps parts of the index.
-bool continues_table(std::string_view entries, const std::optional<std::string>& before) {
-  FieldReader fields(entries);
-  std::string key;
-  take_entry(fields, key);
-  const std::optional<TableEntry> first = split_internal_key(key);
-  return first && first->type != EntryType::kRemoveRange && (!before || first->key >= *before);
+std::optional<BlockRun> run_of_block(DamagedFile& file, uint64_t at, uint64_t end) {
+  const std::optional<BlockExtent> block = find_block(file, at, end);
+  if (!block) return std::nullopt;
+  std::optional<BlockRun> run;
+  FieldReader fields(file.read(at, block->entry_bytes));
+  for (std::string key; !fields.rest().empty();) {
+    take_entry(fields, key);
+    const std::optional<TableEntry> entry = split_internal_key(key);
+    if (!entry || entry->type == EntryType::kRemoveRange) break;
+    if (!run) run = {.from = at, .to = at + block->bytes, .first_key = std::string(entry->key)};
+    run->last_key = entry->key;
+  }
+  return run;
+}
+
+// It takes the place of the runs that have later keys, if it is longer than they are together.
+void keep_in_order(std::vector<BlockRun>& kept, BlockRun run) {
+  size_t staying = kept.size();
+  for (uint64_t bytes = 0; staying > 0 && kept[staying - 1].last_key > run.first_key; --staying) {
+    bytes += kept[staying - 1].to - kept[staying - 1].from;
+    if (bytes >= run.to - run.from) return;
+  }
+  kept.resize(staying);
+  kept.push_back(std::move(run));
+}
+
+std::vector<BlockRun> find_runs(DamagedFile& file, uint64_t end) {
+  std::vector<BlockRun> kept;
+  std::optional<BlockRun> run;
+  for (uint64_t at = 0; at < end;) {
+    std::optional<BlockRun> block = run_of_block(file, at, end);
+    at = block ? block->to : at + 1;
+    if (!block) continue;
+    if (run && run->to == block->from && run->last_key <= block->first_key) {
+      run->to = block->to;
+      run->last_key = std::move(block->last_key);
+      continue;
+    }
+    if (run) keep_in_order(kept, std::move(*run));
+    run = std::move(block);
+  }
+  if (run) keep_in_order(kept, std::move(*run));
+  return kept;
+}
+
+Status visit_block(DamagedFile& file, uint64_t at, const BlockExtent& block,
+                   const TableVisitor& visitor) {
+  FieldReader fields(file.read(at, block.entry_bytes));
+  for (std::string key; !fields.rest().empty();) {
+    const std::string_view value = take_entry(fields, key);
+    std::optional<TableEntry> entry = split_internal_key(key);
+    if (!fields.ok() || !entry || entry->type == EntryType::kRemoveRange) {
+      visitor.skipped(at, at + block.bytes);
+      continue;
+    }
+    entry->value = value;
+    TRY(visitor.entry(*entry));
+  }
+  return {};
 }
 
 // The value of a key in a block of names, whose offset and length `handle` has.
@@ -165,36 +226,27 @@ Result<std::optional<TableProperties>> read_table_properties(DamagedFile& file) 
   const std::string handle = look_up_name(file, handles, "rocksdb.properties");
   const std::string family = look_up_name(file, handle, "rocksdb.column.family.id");
   const std::string data_bytes = look_up_name(file, handle, "rocksdb.data.size");
+  const std::string number = look_up_name(file, handle, "rocksdb.original.file.number");
   if (family.empty() || data_bytes.empty()) return none;
   return std::optional(TableProperties{.family = FieldReader(family).number(),
-                                       .data_bytes = FieldReader(data_bytes).number()});
+                                       .data_bytes = FieldReader(data_bytes).number(),
+                                       .number = FieldReader(number).number()});
 }
 
 Result<uint64_t> read_table(DamagedFile& file, uint64_t data_bytes, const TableVisitor& visitor) {
-  const uint64_t end = std::min(data_bytes, file.size());
   uint64_t good_to = 0;
-  std::optional<std::string> last_key;
-  for (uint64_t at = 0; at < end;) {
-    const std::optional<BlockExtent> block = find_block(file, at, end);
-    const std::string_view entries = block ? file.read(at, block->entry_bytes) : "";
-    if (!block || !continues_table(entries, last_key)) {
-      ++at;
-      continue;
-    }
-    if (good_to < at) visitor.skipped(good_to, at);
-    FieldReader fields(entries);
-    for (std::string key; !fields.rest().empty();) {
-      const std::string_view value = take_entry(fields, key);
-      std::optional<TableEntry> entry = split_internal_key(key);
-      if (!fields.ok() || !entry || entry->type == EntryType::kRemoveRange) {
-        visitor.skipped(at, at + block->bytes);
+  for (const BlockRun& run : find_runs(file, std::min(data_bytes, file.size()))) {
+    for (uint64_t at = run.from; at < run.to;) {
+      // A page that could be read before may give an error now.
+      const std::optional<BlockExtent> block = find_block(file, at, run.to);
+      if (!block) {
+        ++at;
         continue;
       }
-      entry->value = value;
-      last_key = entry->key;
-      TRY(visitor.entry(*entry));
+      if (good_to < at) visitor.skipped(good_to, at);
+      TRY(visit_block(file, at, *block, visitor));
+      good_to = at += block->bytes;
     }
-    good_to = at += block->bytes;
   }
   return good_to;
 }

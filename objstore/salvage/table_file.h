@@ -31,6 +31,7 @@ struct TableEntry {
 struct TableProperties {
   uint64_t family = 0;
   uint64_t data_bytes = 0;  // the blocks of entries come first, and end here
+  uint64_t number = 0;      // in the name under which it was written; 0: not known
 };
 // Absent if the end of the file is damaged. drive::newer_index for a later format.
 [[nodiscard]] Result<std::optional<TableProperties>> read_table_properties(DamagedFile& file);
@@ -41,7 +42,8 @@ struct TableVisitor {
   // The bytes [from, to) in front of the next entry are no good block.
   std::function<void(uint64_t from, uint64_t to)> skipped;
 };
-// Walks the first `data_bytes` of the file. Returns where the last good block ends.
+// Walks the first `data_bytes` of the file. Returns where the last good block ends. Of good blocks
+// that are out of order with each other, the lesser part counts as being in a wrong place.
 [[nodiscard]] Result<uint64_t> read_table(DamagedFile& file, uint64_t data_bytes,
                                           const TableVisitor& visitor);
 

@@ -52,7 +52,7 @@ struct Reference {
   bool in_index = false;
 };
 // What is wrong with a row. Of several, the last in this order counts.
-enum class Flaw : uint8_t { kMissing, kMaybeOutdated, kOutdated, kDamaged };
+enum class Flaw : uint8_t { kMissing, kHidesVersions, kMaybeOutdated, kOutdated, kDamaged };
 
 // A trace, with the record or the row's key that belongs to it.
 template <typename Fields>
