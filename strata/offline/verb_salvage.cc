@@ -1,6 +1,9 @@
 #include "strata/offline/verb_salvage.h"
 
+#include <sys/stat.h>
+
 #include <CLI/CLI.hpp>
+#include <cstdio>
 #include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -24,10 +27,17 @@ struct SalvageArguments {
 constexpr const char* kSalvageFooter =
     "Needs no server, and is refused while one has OLD open. OLD is only read. NEW gets its\n"
     "identity, so the two are never used together. docs/guides/drives.md explains the losses.\n"
-    "Exit status 0: nothing is lost. 1: something is lost, or the salvage failed. After a loss\n"
-    "the file NEW/identity exists; after a failure it does not, and --json has \"error\".\n"
+    "Exit status 0: nothing is lost. 1: something is or may be lost, or the salvage failed. Only\n"
+    "after a failure the file NEW/identity does not exist, and --json has \"error\".\n"
     "Example:\n"
     "  strata drive salvage /mnt/disk2/strata /mnt/disk5/strata > lost.txt";
+
+constexpr const char* kUnprovenText =
+    "Without a whole manifest, nothing proves that all table files were there. If one is gone,\n"
+    "records may be missing or older that are not listed here.\n";
+constexpr const char* kLeftText =
+    "This drive has left its cluster: it was drained or replaced. The new drive has the same\n"
+    "identity, so a server refuses it too, and it cannot be put into service.\n";
 
 // Links are followed, so that no other name hides that NEW lies in OLD.
 std::string resolved_path(const std::string& path) {
@@ -47,8 +57,21 @@ std::string shell_word(const std::string& path) {
   return word + "'";
 }
 
+// The server runs as the owner of the old drive. Empty if the new one has the same.
+std::string owner_to_give(const SalvageArguments& arguments) {
+  struct stat old_folder{};
+  struct stat new_file{};
+  const std::string identity = io::join_path(arguments.new_path, drive::kIdentityName);
+  if (::stat(arguments.old_path.c_str(), &old_folder) != 0 ||
+      ::stat(identity.c_str(), &new_file) != 0 || old_folder.st_uid == new_file.st_uid) {
+    return {};
+  }
+  return fmt::format("{}:{}", old_folder.st_uid, old_folder.st_gid);
+}
+
 std::vector<std::string> steps_after_salvage(const SalvageArguments& arguments,
                                              const salvage::Salvaged& salvaged) {
+  if (!salvaged.identity.is_member()) return {};
   const std::string old_path = absolute_path(arguments.old_path);
   const std::string old_word = shell_word(old_path);
   const std::string new_word = shell_word(absolute_path(arguments.new_path));
@@ -58,6 +81,10 @@ std::vector<std::string> steps_after_salvage(const SalvageArguments& arguments,
       fmt::format("Start the server as before. If the new drive is to stay on its own disk, move "
                   "only the old one away, and start with --drive {} in its place.",
                   new_word)};
+  if (const std::string owner = owner_to_give(arguments); !owner.empty()) {
+    steps.insert(steps.begin(), fmt::format("Give it to the owner of the old one: chown -RH {} {}",
+                                            owner, new_word));
+  }
   if (salvaged.identity.replicas == 1) return steps;
   if (salvaged.filling) {
     steps.emplace_back(
@@ -98,6 +125,8 @@ class SalvageReport {
                        {"bodies", salvaged.blobs},
                        {"body_bytes", salvaged.blob_bytes},
                        {"filling", salvaged.filling},
+                       {"unproven", salvaged.unproven},
+                       {"left", !salvaged.identity.is_member()},
                        {"damage", salvaged.damage},
                        {"damage_not_listed", salvaged.damage_not_listed},
                        {"next", steps}});
@@ -109,9 +138,13 @@ class SalvageReport {
     }
     out += lines("Salvaged into {}: {} records, and {} bodies with {}.\n", arguments_.new_path,
                  salvaged.rows, salvaged.blobs, format_size(salvaged.blob_bytes));
-    out += salvaged.losses == 0 ? "Nothing is lost.\n"
-                                : lines("Losses, listed above: {}.\n", salvaged.losses);
-    out += "To put the new drive into service:\n";
+    if (salvaged.losses > 0) {
+      out += lines("Losses, listed above: {}.\n", salvaged.losses);
+    } else {
+      out += salvaged.unproven ? "No loss was found.\n" : "Nothing is lost.\n";
+    }
+    if (salvaged.unproven) out += kUnprovenText;
+    out += salvaged.identity.is_member() ? "To put the new drive into service:\n" : kLeftText;
     for (size_t i = 0; i < steps.size(); ++i) out += lines("  {}. {}\n", i + 1, steps[i]);
     print(out);
   }
@@ -141,7 +174,14 @@ ExitCode run_salvage(const SalvageArguments& arguments) {
     return salvaged.error().code == Code::kInvalidArgument ? ExitCode::kUsage : ExitCode::kFailed;
   }
   report.done(*salvaged);
-  return salvaged->losses == 0 ? ExitCode::kOk : ExitCode::kFailed;
+  if (std::ferror(stdout) != 0) {
+    print_error(
+        fmt::format("the report could not be written to standard output (losses: {}); to "
+                    "see it, empty {} and salvage again",
+                    salvaged->losses, arguments.new_path));
+    return ExitCode::kFailed;
+  }
+  return salvaged->losses == 0 && !salvaged->unproven ? ExitCode::kOk : ExitCode::kFailed;
 }
 
 }  // namespace

@@ -2,11 +2,13 @@
 
 import hashlib
 import json
+import os
+import pathlib
 import subprocess
 import unittest
 
 from s3_wire import Wire
-from strata_server import ACCESS_KEY, BINARY, SECRET_KEY, StrataServer
+from strata_server import ACCESS_KEY, BINARY, SECRET_KEY, StrataServer, wait_for
 
 BODIES = {f"k{n}": hashlib.sha256(bytes([n])).digest() * 100 for n in range(40)}
 BODIES["large"] = b"0123456789abcdef" * 200_000
@@ -99,6 +101,48 @@ class Salvage(unittest.TestCase):
         self.assertEqual(rest.status, 206, rest.body[:400])
         self.assertTrue(rest.body == BODIES["large"][2_000_000:])
         self.assertEqual(self.ask("DELETE", "k7").status, 204)
+
+    def test_a_drive_without_manifest_and_early_history_is_not_called_whole(self):
+        archive = pathlib.Path(__file__).parent / "older_data" / "863bbd8-stopped.tar.xz"
+        older = self.server.folder / "older"
+        older.mkdir()
+        subprocess.run(["tar", "-xf", archive, "-C", older], check=True, timeout=60)
+        drive = older / "data" / "drive1"
+        for path in drive.glob("index/MANIFEST-*"):
+            path.unlink()
+        self.assertIn("No loss was found.\nWithout a whole manifest", self.salvage(1, drive, self.new).stdout)
+        report = json.loads(self.salvage(1, drive, older / "other", "--json").stdout)
+        self.assertEqual((report["lost"], report["unproven"]), ([], True))
+
+    def test_a_drive_that_has_left_gets_no_steps(self):
+        self.server.run_verb("drive", "replace", str(self.old), str(self.server.folder / "fresh"))
+        before = (self.old / "identity").read_text().split("\ndrive ")[1].split()[0]
+        wait_for(lambda: (self.old / "identity").read_text().count(before) == 1, 120, "the drive to leave")
+        self.server.stop()
+        output = self.salvage(0).stdout
+        self.assertIn("has left its cluster", output)
+        self.assertNotIn("mv -T", output)
+        report = json.loads(self.salvage(0, self.old, self.server.folder / "other", "--json").stdout)
+        self.assertEqual((report["left"], report["next"]), (True, []))
+
+    @unittest.skipUnless(os.geteuid() == 0, "needs root to give a folder away")
+    def test_the_steps_give_the_new_drive_to_the_owner_of_the_old(self):
+        self.server.stop()
+        self.assertNotIn("chown", self.salvage(0, self.old, self.server.folder / "other").stdout)
+        os.chown(self.old, 12345, 23456)
+        command = self.salvage(0).stdout.split("owner of the old one: ")[1].splitlines()[0]
+        subprocess.run(["sh", "-c", command], check=True, timeout=60)
+        owners = {(path.stat().st_uid, path.stat().st_gid) for path in [self.new, *self.new.rglob("*")]}
+        self.assertEqual(owners, {(12345, 23456)})
+
+    def test_a_report_that_cannot_be_written_is_an_error(self):
+        self.server.stop()
+        for name, options in (("text", []), ("json", ["--json"])):
+            with open("/dev/full", "w") as full:
+                run = subprocess.run([BINARY, "drive", "salvage", self.old, self.server.folder / name, *options],
+                                     stdout=full, stderr=subprocess.PIPE, text=True, timeout=120)
+            self.assertEqual(run.returncode, 1)
+            self.assertIn("could not be written to standard output", run.stderr)
 
     def test_refusals_make_nothing(self):
         self.assertIn("is in use by a strata process", self.salvage(4).stderr)
