@@ -163,23 +163,35 @@ class DriveCopy {
                       Reference{blob.size_bytes, row.sequence, row.placement, blob.in_index},
                       traces.key));
     }
-    TRY(check_current_row(traces.key));
+    TRY(check_rows_needed_by(traces.key));
     ++result_.rows;
     last_sequence_ = std::max(last_sequence_, row.sequence);
     return index_.put(Table::kRows, traces.key, *verdict.record);
   }
 
-  // A server finds older versions only through the current one, whose row sorts in front of them.
-  Status check_current_row(std::string_view key) {
-    const bool may_be_lost = has_lost_row_ || survey_.unproven || survey_.has_lost_changes() ||
-                             !survey_.holes_of(Table::kRows).empty();
-    std::string current = may_be_lost ? current_row_of(key) : "";
-    if (current.empty() || current == checked_row_) return {};
-    if (checked_row_.empty()) TRY(index_.write_out(false));
-    checked_row_ = std::move(current);
+  // Whether this row, which sorts in front of the one being copied, is not on the new drive. False
+  // for none, and for the one that was asked for last.
+  Result<bool> is_newly_missed(std::string row) {
+    if (row.empty() || row == checked_row_) return false;
+    if (!checked_row_.starts_with(row.front())) TRY(index_.write_out(false));
+    checked_row_ = std::move(row);
     TRY_ASSIGN(const drive::Index::Found found,
                index_.index().get(Table::kRows, checked_row_, drive::Tier::kDisk));
-    return found.value.empty() ? traces_.add(checked_row_, Flaw::kHidesVersions) : Status();
+    return found.value.empty();
+  }
+
+  Status check_rows_needed_by(std::string_view key) {
+    // With more drives than copies, a bucket's row may belong on other drives.
+    if (survey_.unproven && job_.identity.members.size() == job_.identity.replicas) {
+      TRY_ASSIGN(const bool lacks_bucket, is_newly_missed(bucket_row_of(key)));
+      has_lost_row_ = has_lost_row_ || lacks_bucket;
+    }
+    const bool may_be_lost = has_lost_row_ || survey_.unproven || survey_.has_lost_changes() ||
+                             !survey_.holes_of(Table::kRows).empty();
+    if (!may_be_lost) return {};
+    // A server finds older versions only through the current one.
+    TRY_ASSIGN(const bool hidden, is_newly_missed(current_row_of(key)));
+    return hidden ? traces_.add(checked_row_, Flaw::kHidesVersions) : Status();
   }
 
   // Whether rows are lost that no hole or gap accounts for.
@@ -315,7 +327,7 @@ class DriveCopy {
   std::optional<uint64_t> log_first_write_;  // and so every write to the tables after this one
   bool lost_records_ = false;
   bool has_lost_row_ = false;
-  std::string checked_row_;     // by check_current_row
+  std::string checked_row_;     // by is_newly_missed
   uint64_t unnamed_blobs_ = 0;  // that no row refers to
   uint64_t unnamed_bytes_ = 0;
   bool has_bad_unnamed_ = false;

@@ -72,6 +72,11 @@ RowLabel label_row(std::string_view key, std::string_view value) {
           detail_of_row(*row, value)};
 }
 
+std::string bucket_row_of(std::string_view key) {
+  const auto row = object::rows::parse(key);
+  return row && row->kind == RowKind::kObject ? object::rows::bucket(row->bucket) : "";
+}
+
 std::string current_row_of(std::string_view key) {
   const auto row = object::rows::parse(key);
   if (!row || row->kind != RowKind::kVersion) return {};

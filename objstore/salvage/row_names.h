@@ -23,6 +23,8 @@ struct RowLabel {
 // value: empty if it is lost. Nothing of a secret is in the label.
 [[nodiscard]] RowLabel label_row(std::string_view key, std::string_view value = {});
 
+// The bucket's row, of an object row; else empty.
+[[nodiscard]] std::string bucket_row_of(std::string_view key);
 // The object row that has the current version, of the row of an older one; else empty.
 [[nodiscard]] std::string current_row_of(std::string_view key);
 
