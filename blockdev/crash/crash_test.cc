@@ -213,8 +213,12 @@ class CrashTest {
       return Error(Code::kInvalidArgument, message);
     }
     TRY_ASSIGN(const auto failed, check(without_cut()));
-    TRY(require_checker_on_disk());
-    if (!failed) return {};
+    Status on_disk = require_checker_on_disk();
+    if (!failed) return on_disk;
+    if (!on_disk.ok()) {
+      return Error(Code::kInvalidArgument, fmt::format("{}; {}\n{}", on_disk.error().message,
+                                                       failed->what, indented(failed->output)));
+    }
     return Error(Code::kInvalidArgument,
                  fmt::format("even without a power cut, after the whole workload, {}\n{}",
                              failed->what, indented(failed->output)));
