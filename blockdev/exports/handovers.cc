@@ -52,7 +52,6 @@ bool Handovers::was_forced(std::string_view volume) const {
 void Handovers::forget(const std::string& volume) {
   const std::lock_guard lock(mutex_);
   forced_.erase(volume);
-  stopped_.erase(volume);
 }
 
 bool Handovers::refuses(std::string_view volume, std::string_view client, bool reserved) const {
@@ -63,30 +62,6 @@ bool Handovers::refuses(std::string_view volume, std::string_view client, bool r
   return found != forced_.end() && found->second == client;
 }
 
-void Handovers::note_stopped(const std::string& volume) {
-  const std::lock_guard lock(mutex_);
-  stopped_.insert(volume);
-}
-
-bool Handovers::was_stopped(std::string_view volume) const {
-  const std::lock_guard lock(mutex_);
-  return stopped_.contains(volume);
-}
-
-void Handovers::end_stopped(const std::string& volume) {
-  if (!was_stopped(volume)) return;
-  // Of a new client's several connections only the first may close any.
-  const std::lock_guard one_at_a_time(ending_);
-  if (!was_stopped(volume)) return;
-  if (const auto found = show(volume); is_written_here(found)) {
-    log::info("instances.connections_ended", {{"volume", found->name}, {"reason", "stopped"}});
-    disconnect_(found->name);
-    (void)wait_until([&] { return !is_written_here(show(volume)); }, kLeaseReturnTime);
-  }
-  const std::lock_guard lock(mutex_);
-  stopped_.erase(volume);
-}
-
 Status Handovers::follow_address(const std::string& volume, const std::string& client, bool moved) {
   if (volumes_ == nullptr) return {};
   const bool shared = moved && volumes_->cluster() != nullptr;
@@ -95,7 +70,7 @@ Status Handovers::follow_address(const std::string& volume, const std::string& c
     return is_written_here(info) && info->writer != client;
   };
   const auto found = show(volume);
-  if (!found.ok() || (!moved && !is_foreign(found))) return {};
+  if (!found.ok() || !found->attachments.empty() || (!moved && !is_foreign(found))) return {};
   log::info("instances.connections_ended", {{"volume", found->name}, {"reason", "new address"}});
   disconnect_(found->name);
   const bool elsewhere = shared && !found->user_elsewhere.empty();

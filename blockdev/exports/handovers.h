@@ -47,14 +47,9 @@ class Handovers {
   // reserved: the volume is kept for an instance, whose address then decides.
   [[nodiscard]] bool refuses(std::string_view volume, std::string_view client, bool reserved) const;
 
-  // Its instance was stopped. The connections that write now go on until another one wants to.
-  void note_stopped(const std::string& volume);
-  [[nodiscard]] bool was_stopped(std::string_view volume) const;
-  // Before a new client may write: closes those connections, if any are left, and waits for them.
-  void end_stopped(const std::string& volume);
-
   // The volume's instance has this address now. Closes its connections if another address writes,
-  // or if the instance had another address before (moved), and waits for them.
+  // or if the instance had another address before (moved), and waits for them. A volume that is
+  // attached on this host is left alone.
   [[nodiscard]] Status follow_address(const std::string& volume, const std::string& client,
                                       bool moved);
 
@@ -64,11 +59,9 @@ class Handovers {
 
   volume::Catalog* volumes_ = nullptr;
   std::function<void(const std::string&)> disconnect_;
-  std::mutex ending_;  // held by end_stopped(); before mutex_
   mutable std::mutex mutex_;
   std::multiset<std::string, std::less<>> refused_;         // under mutex_
   std::map<std::string, std::string, std::less<>> forced_;  // the client of each; under mutex_
-  std::set<std::string, std::less<>> stopped_;              // under mutex_
 };
 
 }  // namespace strata::exports

@@ -35,7 +35,6 @@ InstanceExports::Asked InstanceExports::understood(std::string_view name) const 
   out.name = found->name + std::string(name.substr(parsed->volume.size()));
   out.volume_id = found->id;
   out.is_local = !found->in_cluster;
-  out.read_only = parsed->read_only;
   return out;
 }
 
@@ -69,7 +68,6 @@ Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::str
     asked = understood(name);
   }
   TRY(check_let_in(asked, client));
-  if (!asked.read_only) instances_.handovers().end_stopped(asked.volume_id);
   TRY_ASSIGN(auto lease, others_.lease_for(asked.name, client));
   // Whoever has attached the volume meanwhile may have looked for its clients too early.
   TRY(check_let_in(asked, client));
@@ -78,8 +76,7 @@ Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::str
 
 bool InstanceExports::may_wait(std::string_view name) const {
   const Asked asked = understood(name);
-  return may_be_stale(asked) || instances_.handovers().was_stopped(asked.volume_id) ||
-         others_.may_wait(asked.name);
+  return may_be_stale(asked) || others_.may_wait(asked.name);
 }
 
 }  // namespace strata::exports

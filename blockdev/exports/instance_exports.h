@@ -1,6 +1,5 @@
 // What the NBD server and ublk serve of volumes that are kept for other machines: a volume of an
-// instance with an address is refused to every other machine, this one too. A client that may
-// write first ends the connections from before the instance was stopped (handovers.h).
+// instance with an address is refused to every other machine, this one too.
 //
 // A volume is also had by its id in the clouds' APIs, "vol-0123...", whatever it is called.
 //
@@ -31,7 +30,6 @@ class InstanceExports final : public device::ExportTable {
     std::string name;       // of the export
     std::string volume_id;  // empty: it is no volume
     bool is_local = false;  // only this server has it
-    bool read_only = false;
   };
   [[nodiscard]] Asked understood(std::string_view name) const;
   // Whether another server may just have made or attached it.

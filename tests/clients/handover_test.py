@@ -151,23 +151,18 @@ class Handovers(unittest.TestCase):
             self.register("node", address)
             machine.save(NEW)
 
-    def test_after_a_stop_the_next_writer_ends_the_old_connections(self):
-        instance, root = self.launch()
-        dead = self.connect(root)
-        self.ec2.stop_instances(InstanceIds=[instance])
-        self.ec2.start_instances(InstanceIds=[instance])
-        successors = [self.connect(root) for _ in range(2)]
-        for one in successors:
-            one.save(NEW)
-        dead.deliver()
-        self.assertEqual([one.first_block()[:8] for one in successors], [NEW[:8]] * 2)
+    def test_an_address_does_not_end_an_attachment_on_the_servers_host(self):
+        volume = self.volume_of(self.register("here"))
+        attachment = self.connect(f"{volume}:attach-{'a' * 32}")
+        self.register("here", HERE)
+        attachment.save(NEW)
 
-    def test_a_connection_that_nobody_replaces_outlasts_a_stop(self):
+    def test_a_connection_outlasts_a_stop(self):
         instance, root = self.launch()
         machine = self.connect(root)
         self.ec2.stop_instances(InstanceIds=[instance])
         self.ec2.start_instances(InstanceIds=[instance])
-        reader = self.connect(root + ":ro")
+        reader = self.connect(root)
         machine.save(NEW)
         self.assertEqual(reader.first_block()[:8], NEW[:8])
 

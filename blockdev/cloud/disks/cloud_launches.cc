@@ -127,13 +127,7 @@ Status CloudLaunches::change_state(const std::string& account, const std::string
   TRY_ASSIGN(const CloudInstance found, find_instance(ground_, account, id));
   TRY(check_change(found, wanted));
   if (found.state() == wanted) return {};
-  if (wanted == InstanceState::kTerminated) return terminate(account, id);
-  TRY(set_state(id, wanted));
-  if (wanted != InstanceState::kStopped) return {};
-  for (const exports::Reservation& one : ground_.instances.reservations()) {
-    if (one.instance == id) ground_.instances.handovers().note_stopped(one.volume);
-  }
-  return {};
+  return wanted == InstanceState::kTerminated ? terminate(account, id) : set_state(id, wanted);
 }
 
 void CloudLaunches::finish_abandoned() {

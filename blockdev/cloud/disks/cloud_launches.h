@@ -41,7 +41,6 @@ class CloudLaunches {
   [[nodiscard]] static Status check_change(const CloudInstance& instance,
                                            exports::InstanceState wanted);
   // Terminating detaches all volumes, closes their connections, and deletes those that end with it.
-  // After a stop, a volume's connections last until a new one wants to write.
   [[nodiscard]] Status change_state(const std::string& account, const std::string& id,
                                     exports::InstanceState wanted);
   // Terminates the instances that a server left half launched or half terminated when it died.
