@@ -143,24 +143,26 @@ bool Recovery::nobody_speaks_any_more() const {
   return some_lost && some_fill;
 }
 
-// No drive is to be waited for, and too many are incomplete: salvages have left them so. Drives
-// that are empty, or whose log is damaged, take the operator's word.
+// No drive is to be waited for, and too many are incomplete or lost: salvages have left them so.
+// Drives that are empty, or whose log is damaged, take the operator's word.
 bool Recovery::only_a_union_knows() const {
-  if (enough_speak()) return false;
-  uint64_t complete = 0;  // how far the furthest of each kind stands
-  uint64_t salvaged = 0;
+  const bool enough = enough_speak();
+  const auto is_lost = [](const Member& member) { return member.record.is_lost(); };
+  if (enough && std::ranges::none_of(members_.all, is_lost)) return false;
+  uint64_t complete = UINT64_MAX;  // of the one furthest behind: a placement may have no other
+  uint64_t salvaged = 0;           // of the one furthest ahead
   for (size_t i = 0; i < members_.all.size(); ++i) {
     if (members_.all[i].record.is_lost()) continue;
     const Standing& standing = standing_[i];
     if (!usable(i) || !damage_[i].empty() || standing.position == 0) return false;
-    if (!standing.filling) complete = std::max(complete, standing.position);
+    if (!standing.filling) complete = std::min(complete, standing.position);
     // A salvage that is in doubt lets nobody rely on any of the log.
     if (standing.filling && standing.log_start >= standing.position) {
       salvaged = std::max(salvaged, standing.position);
     }
   }
   // The complete ones may have been away while those served that were salvaged later.
-  return !one_speaks_for_all() || salvaged > complete;
+  return (!enough && !one_speaks_for_all()) || salvaged > complete;
 }
 
 // What the drives hold is then all that there is.

@@ -136,6 +136,27 @@ TEST_F(SalvagedDrives, one_that_was_away_brings_back_nothing_deleted_and_undoes_
   }
 }
 
+TEST_F(SalvagedDrives, one_that_was_away_undoes_no_write_when_the_third_is_lost) {
+  start(3);
+  ASSERT_TRUE(start_without(0).ok());
+  put("late", 100);
+  drop("k4");
+  salvage(1, {"k0"});
+  fixture_->accept_loss = {drive::read_identity(*disks_[2], folder(2))->drive.to_hex()};
+  expect_everything(2);
+}
+
+TEST_F(SalvagedDrives, one_that_was_away_undoes_no_write_beside_a_fourth_that_is_complete) {
+  start(4);
+  ASSERT_TRUE(start_without(0).ok());
+  for (size_t i = 0; i < 30; ++i) put("late" + std::to_string(i), 100);
+  // All stand at the same marker then.
+  ASSERT_TRUE(start_without(0).ok());
+  salvage(1, {});
+  salvage(2, {});
+  expect_everything({});
+}
+
 TEST_F(SalvagedDrives, a_power_cut_during_that_start_loses_nothing) {
   start(3);
   salvage(0, {"k0", "k1"});
