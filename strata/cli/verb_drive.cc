@@ -67,9 +67,9 @@ ExitCode list_drives(const DriveArguments& arguments) {
 
 // Asks for it and says what happens now.
 ExitCode tell_drive(const DriveArguments& arguments, const nlohmann::json& request,
-                    const std::string& what, const char* then = "shows how far it is") {
+                    const std::string& what) {
   const auto text = [&](const nlohmann::json& drives) {
-    std::string out = lines("{}; `strata drive list` {}\n", what, then);
+    std::string out = lines("{}; `strata drive list` shows how far it is\n", what);
     if (drives.value("remembered", false)) {
       out += lines(
           "{} is remembered in the data folder: the next start finds it without "
@@ -107,9 +107,21 @@ ExitCode return_drive(const DriveArguments& arguments) {
 
 ExitCode accept_loss(const DriveArguments& arguments) {
   const std::string drive = drive_name(arguments.drive);
-  return tell_drive(arguments, {{"action", "accept_loss"}, {"drive", drive}},
-                    fmt::format("{} is given up, and what only it had is lost", drive),
-                    "says what may be done with its place");
+  const auto text = [&](const nlohmann::json& answer) {
+    for (const nlohmann::json& one : answer.value("drives", nlohmann::json::array())) {
+      const bool named = one.value("path", "") == drive || one.value("id", "").starts_with(drive);
+      if (named && one.value("in_service", false)) {
+        return lines("the move goes on; `strata drive list` shows whether it waits again\n");
+      }
+    }
+    return lines(
+        "{} is given up, and what only it had is lost; `strata drive list` says what may be done "
+        "with its place\n",
+        drive);
+  };
+  const nlohmann::json request = {{"action", "accept_loss"}, {"drive", drive}};
+  return ask_and_print(arguments.data, "POST", kDrivesPath, codec::dump_json(request),
+                       arguments.json, text);
 }
 
 CLI::App* add_drive_action(CLI::App& verb, const char* name, const char* help,

@@ -71,7 +71,7 @@ Error MoveCheck::hold_for_tables() {
                fmt::format("the move waits, because drive {0} has a damaged index ({1}). After "
                            "`strata drive accept-loss {0}` it goes on if all records and bodies "
                            "can be read; else cancel it, and salvage the drive",
-                           core_.seat(*blamed_.begin()).path, table_damage_));
+                           core_.seat(table_damage_on_).path, table_damage_));
 }
 
 Error MoveCheck::hold_for_unreadable() {
@@ -135,6 +135,7 @@ void MoveCheck::distrust(size_t seat, const Error& error) {
   if (core_.view().current.knows_all(witnesses_.size())) return;
   blamed_.insert(seat);
   table_damage_ = error.message;
+  table_damage_on_ = seat;
 }
 
 Status MoveCheck::check_tables(uint64_t& bytes) {
@@ -175,11 +176,17 @@ Status MoveCheck::check_gaining_index(uint64_t& bytes) {
   return {};
 }
 
-// A drive whose walk stops is no witness, though the walk may go on behind the damage.
+// A drive whose walk stops is no witness, though the walk may go on behind the damage. Once bad
+// tables are accepted, it is enough that the others know the keys which it misses.
 void MoveCheck::walk(uint64_t& bytes) {
   UnionWalk all(core_, witnesses_, *walked_, from_);
   std::optional<std::string> key = all.next_key();
-  while (key && all.stopped().empty() && keys_.size() < kWalkedKeysMax &&
+  const auto misses_nothing = [&] {
+    const size_t stopped = all.stopped().size();
+    return stopped == 0 ||
+           (bad_tables_accepted_ && core_.view().current.knows_all(witnesses_.size() - stopped));
+  };
+  while (key && misses_nothing() && keys_.size() < kWalkedKeysMax &&
          all.bytes() < kCheckedBytesMax) {
     (void)all.take(*key);
     from_ = *key + '\0';
@@ -187,9 +194,11 @@ void MoveCheck::walk(uint64_t& bytes) {
     key = all.next_key();
   }
   bytes += all.bytes();
-  const std::vector<HeldCopy> stops = all.stopped();
-  for (const HeldCopy& stop : stops) distrust(stop.member, *stop.error);
-  if (key || !stops.empty()) return;
+  if (!misses_nothing()) {
+    for (const HeldCopy& stop : all.stopped()) distrust(stop.member, *stop.error);
+    return;
+  }
+  if (key) return;
   from_.clear();
   walked_ = walked_ == Table::kBlobs ? std::optional(Table::kRows) : std::nullopt;
 }

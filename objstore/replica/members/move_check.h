@@ -86,6 +86,7 @@ class MoveCheck {
   std::vector<Key> unreadable_;
   std::set<size_t> blamed_;  // drives with damage that holds the move
   std::string table_damage_;
+  size_t table_damage_on_ = 0;  // a seat
   bool held_by_tables_ = false;
   bool bad_tables_accepted_ = false;
   bool loss_accepted_ = false;

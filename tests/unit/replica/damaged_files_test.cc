@@ -55,7 +55,10 @@ class LostSegment : public ScrubTest {
 };
 
 TEST_F(LostSegment, makes_a_drive_no_witness_for_emptying_another) {
-  damage_block(disks_[0], only_table_with(disks_[0], "/d0", "namelog"), 10);
+  // In the footer's padding, so that the drive can still serve.
+  const std::string table = only_table_with(disks_[0], "/d0", "namelog");
+  const uint64_t size = disks_[0].info(table).value().size_bytes;
+  for (const uint64_t back : {20, 21}) tests::flip_in_file(disks_[0], table, size - back);
   const std::string mark = "/d0/" + std::string(drive::kIndexDamagedName);
   ASSERT_TRUE(io::write_file_atomic(disks_[0], mark, {}).ok());
   remove_first_segment(1);
@@ -90,7 +93,11 @@ TEST_F(DamagedSources, fill_a_drive_between_them) {
   fixture_.disks()[2] = nullptr;
   ASSERT_TRUE(fixture_.start().ok());
   ASSERT_TRUE(fixture_.store().replace_drive(away, {&disks_[2], "/new"}).ok());
-  (void)fixture_.resync();  // the check at its end waits for the damaged tables
+  ASSERT_FALSE(fixture_.resync().ok()) << "the check at its end waits for the damaged tables";
+  ASSERT_TRUE(fixture_.store().accept_drive_loss("/d0").ok());
+  (void)fixture_.resync();  // the sweep that follows the move still meets the damage
+  EXPECT_EQ(fixture_.store().status().drives[2].path, "/new");
+  EXPECT_EQ(fixture_.scan().value().size(), kRows);
   fixture_.stop();
   tests::with_index(disks_[2], "/new", [&](drive::Index& index) {
     EXPECT_EQ(tests::keys_of(index, drive::Table::kRows).size(), kRows);
