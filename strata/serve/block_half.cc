@@ -102,6 +102,13 @@ std::unique_ptr<exports::PowerCuts> make_power_cuts(BlockHalf& half, io::FileSys
       half.catalog(), std::bind_front(&BlockHalf::disconnect, &half), lasting, cut_off});
 }
 
+std::vector<exports::MemoryVolume> memory_volumes_of(const ServeOptions& options) {
+  std::vector<exports::MemoryVolume> volumes;
+  volumes.reserve(options.memory_volumes.size());
+  for (const auto& [name, bytes] : options.memory_volumes) volumes.push_back({name, bytes});
+  return volumes;
+}
+
 }  // namespace
 
 BlockHalf::BlockHalf(const Ground& ground, std::unique_ptr<volume::Catalog> catalog)
@@ -171,11 +178,8 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
                                       std::bind_front(&BlockHalf::disconnect, self.get()));
   self->guarded_exports_ =
       std::make_unique<exports::InstanceExports>(*self->exports_, *volumes, *self->instances_);
-  std::vector<exports::MemoryVolume> in_memory;
-  in_memory.reserve(options.memory_volumes.size());
-  for (const auto& [name, bytes] : options.memory_volumes) in_memory.push_back({name, bytes});
   TRY_ASSIGN(self->all_exports_,
-             exports::MemoryExports::create(*self->guarded_exports_, in_memory));
+             exports::MemoryExports::create(*self->guarded_exports_, memory_volumes_of(options)));
   TRY_ASSIGN(
       self->ublk_,
       exports::UblkDevices::open(

@@ -158,7 +158,7 @@ Status MoveCheck::check_gaining_index(uint64_t& bytes) {
   const Result<bool> ended = tables_->step(bytes);
   if (ended.ok() && !*ended) return {};
   tables_.reset();
-  const Status good = ended.ok() ? verify_manifest_and_replay(drive) : ended.error();
+  Status good = ended.ok() ? verify_manifest_and_replay(drive) : ended.error();
   if (!good.ok()) {
     const Code code = good.error().code;
     if (code != Code::kCorrupt && code != Code::kIo && code != Code::kNotFound) return good;
