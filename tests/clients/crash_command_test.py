@@ -194,8 +194,8 @@ class NothingMounted(Runs):
         if reason := why_not("mkfs.ext4"):
             self.skipTest(reason)
         recording = self.folder / "recording"
-        self.report("--size", "32M", "--run", self.SAVE + "; echo saved > $CRASH_MARKS", "--check", "true", "--states", 1,
-                    "--recording", recording)
+        self.report("--size", "32M", "--run", self.SAVE + "; echo saved > $CRASH_MARKS", "--check", "true",
+                    "--states", 1, "--recording", recording)
         recording.chmod(0o644)
         for check, more in (self.SAVE, []), ("sh save.sh", []), ("sh save.sh; false", ["--state", "1:all"]):
             self.refused(1, "mounting needs root", "--replay", recording, "--check", check, *more, **self.user)
