@@ -1,5 +1,6 @@
 """A Strata server for one test: fresh data folder, free ports, stopped at the end."""
 
+import functools
 import json
 import os
 import pathlib
@@ -18,9 +19,12 @@ SECRET_KEY = "testsecret-0123456789"
 READY_SECONDS = 20
 
 
+@functools.cache
 def has_sanitizer():
-    """A program with one takes several times the memory, and does not run under valgrind."""
-    return re.search(r"lib[at]san", subprocess.run(["ldd", BINARY], capture_output=True, text=True).stdout) is not None
+    """A program with one takes several times the memory, and does not run under valgrind. The symbol is there with
+    GCC's shared runtime and with clang's static one."""
+    program = pathlib.Path(shutil.which(BINARY) or BINARY).read_bytes()
+    return b"__asan_init" in program or b"__tsan_init" in program
 
 
 def wait_for(condition, seconds, what):

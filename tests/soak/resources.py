@@ -8,7 +8,7 @@ import subprocess
 
 from ceph_cluster import POOL
 from kill_load import Lost
-from strata_server import wait_for
+from strata_server import has_sanitizer, wait_for
 
 MIB = 1 << 20
 # What may stay. A drive keeps files for its log; a server keeps caches, and connections to an outside S3 or to Ceph.
@@ -37,10 +37,6 @@ def descriptors(server):
     return sorted(target for target in targets if not target.endswith((".sst", ".blob")))
 
 
-def has_sanitizer(server):
-    return re.search("lib[at]san", pathlib.Path(f"/proc/{server.process.pid}/maps").read_text())
-
-
 class Resources:
     """Made when the servers have started and hold nothing."""
 
@@ -67,7 +63,7 @@ class Resources:
                 yield f"{len(targets)} descriptors, where {self.descriptors_max} may be open: {targets}"
             if gone := [one for one in targets if one.startswith(str(self.system.disk)) and one.endswith("(deleted)")]:
                 yield f"deleted files that are still open: {gone}"
-            if (used := status["memory"]["used_bytes"]) > self.memory_max and not has_sanitizer(server):
+            if (used := status["memory"]["used_bytes"]) > self.memory_max and not has_sanitizer():
                 yield f"{used // MIB} MiB of memory, where {self.memory_max // MIB} may be in use"
 
     def data_in_pool(self):
