@@ -173,7 +173,9 @@ Status Catalog::Impl::begin_exclusive(Entry& entry, std::string_view name) {
     entry.changing = true;
   }
   if (hooks != nullptr) hooks->let_go(entry.metadata.id);
-  const std::unique_lock not_copied(entry.copying, kCopyPatience);
+  // By the system's clock: GCC 12's ThreadSanitizer does not see a lock that waits by another.
+  const std::unique_lock not_copied(entry.copying,
+                                    std::chrono::system_clock::now() + kCopyPatience);
   const std::lock_guard lock(mutex);
   if (entry.holds == 0) return {};
   entry.changing = false;
