@@ -28,7 +28,7 @@ constexpr size_t kOutputMax = 1024UL * 1024;
 constexpr size_t kErrorsMax = 4096;
 
 std::string find_program(const std::string& name) {
-  if (name.find('/') != std::string::npos) return access(name.c_str(), X_OK) == 0 ? name : "";
+  if (name.find('/') != std::string::npos) return ::access(name.c_str(), X_OK) == 0 ? name : "";
   const char* const variable = std::getenv("PATH");
   std::string folders = variable != nullptr ? variable : "";
   folders += ":/usr/sbin:/sbin:/usr/bin:/bin";
@@ -36,7 +36,7 @@ std::string find_program(const std::string& name) {
     const size_t colon = folders.find(':');
     const std::string path = folders.substr(0, colon) + "/" + name;
     folders = colon == std::string::npos ? "" : folders.substr(colon + 1);
-    if (path.front() == '/' && access(path.c_str(), X_OK) == 0) return path;
+    if (path.front() == '/' && ::access(path.c_str(), X_OK) == 0) return path;
   }
   return "";
 }

@@ -21,7 +21,7 @@ namespace strata::object {
 
 namespace {
 
-using Kind = ChangeBytesRequest::Kind;
+using ChangeKind = ChangeBytesRequest::Kind;
 
 // Another text after each change, which is no MD5.
 std::string changed_etag(const std::string& before, std::string_view what, size_t extents) {
@@ -37,12 +37,12 @@ std::optional<Sealing> sealing_of(const std::optional<crypto::Secret>& data_key,
 
 Status apply(const ChangeBytesRequest& request, const TakenBody& taken, ObjectRecord& record) {
   Segment extent;
-  extent.size_bytes = request.kind == Kind::kClear ? request.size_bytes : taken.size_bytes;
+  extent.size_bytes = request.kind == ChangeKind::kClear ? request.size_bytes : taken.size_bytes;
   extent.blob = taken.blob;
-  if (request.kind == Kind::kResize) {
+  if (request.kind == ChangeKind::kResize) {
     resize_extents(record.segments, request.size_bytes);
     record.size_bytes = request.size_bytes;
-  } else if (request.kind == Kind::kAppend) {
+  } else if (request.kind == ChangeKind::kAppend) {
     put_extent(record.segments, record.size_bytes, std::move(extent));
     record.size_bytes += taken.size_bytes;
   } else {
@@ -74,8 +74,9 @@ struct ByteSteps {
                                    const std::optional<crypto::Secret>& data_key,
                                    const replica::Mutation& mutation) {
     std::optional<Extent> range;
-    if (request.kind == Kind::kAppend) range = worth_joining_at_end(record.segments);
-    if (request.kind == Kind::kWrite) range = worth_joining_around(record.segments, request.first);
+    if (request.kind == ChangeKind::kAppend) range = worth_joining_at_end(record.segments);
+    if (request.kind == ChangeKind::kWrite)
+      range = worth_joining_around(record.segments, request.first);
     if (!range) co_return Joined();
     BodyStream body(impl.store, impl.store.pin(), mutation.placement, record, *range, data_key);
     IntakePlan plan;

@@ -46,8 +46,8 @@ front::AnswerTask show_report(std::string_view path, Comparison& comparison,
   co_return std::move(answer);
 }
 
-Status start_as_asked(Comparison& comparison, const std::string& json) {
-  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(json, codec::kJsonRequestBytesMax));
+Status start_as_asked(Comparison& comparison, const std::string& body) {
+  TRY_ASSIGN(const nlohmann::json request, codec::parse_json(body, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const bool quick, codec::json_flag(request, "quick"));
   return comparison.start(quick);
 }

@@ -25,7 +25,7 @@ nlohmann::json drives_json(const replica::StoreStatus& status) {
 }
 
 // Whether a drive is listed by that very path.
-bool is_drive(const Rooms& rooms, const std::string& path) {
+bool names_a_drive(const Rooms& rooms, const std::string& path) {
   const replica::StoreStatus status = rooms.store.status();
   return std::ranges::find(status.drives, path, &replica::DriveStatus::path) != status.drives.end();
 }
@@ -64,7 +64,7 @@ Status tell_drives(const Rooms& rooms, const std::string& text, bool& remembered
     return rooms.store.accept_drive_loss(name_in_store(rooms, drive));
   }
   TRY_ASSIGN(std::string path, codec::json_string(request, "path"));
-  if (!path.starts_with('/') && is_drive(rooms, path)) path = absolute_path(path);
+  if (!path.starts_with('/') && names_a_drive(rooms, path)) path = absolute_path(path);
   if (!path.starts_with('/')) {
     return Error(Code::kInvalidArgument, "the path of a drive begins with /");
   }

@@ -9,7 +9,8 @@
 namespace strata::roof {
 namespace {
 
-constexpr std::array<int, 6> kPassedOn = {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2};
+constexpr std::array<int, 6> kForwardedSignals = {SIGTERM, SIGINT,  SIGHUP,
+                                                  SIGQUIT, SIGUSR1, SIGUSR2};
 constexpr int kSignalStatus = 128;  // of a process that a signal ended, as shells count
 
 // The child's exit status once it has ended.
@@ -29,7 +30,7 @@ std::optional<int> stay_as_init() {
   if (getpid() != 1) return std::nullopt;
   sigset_t set;
   sigemptyset(&set);
-  for (const int signal : kPassedOn) sigaddset(&set, signal);
+  for (const int signal : kForwardedSignals) sigaddset(&set, signal);
   sigaddset(&set, SIGCHLD);
   sigset_t before;
   sigprocmask(SIG_BLOCK, &set, &before);

@@ -46,7 +46,7 @@ std::string resolved_path(const std::string& path) {
   return absolute_path(failed ? path : real.string());
 }
 
-std::string shell_word(const std::string& path) {
+std::string shell_path(const std::string& path) {
   const auto is_plain = [](unsigned char c) {
     return std::isalnum(c) != 0 ||
            std::string_view("/._-").find(static_cast<char>(c)) != std::string_view::npos;
@@ -73,11 +73,11 @@ std::vector<std::string> steps_after_salvage(const SalvageArguments& arguments,
                                              const salvage::Salvaged& salvaged) {
   if (!salvaged.identity.is_member()) return {};
   const std::string old_path = absolute_path(arguments.old_path);
-  const std::string old_word = shell_word(old_path);
-  const std::string new_word = shell_word(absolute_path(arguments.new_path));
+  const std::string old_word = shell_path(old_path);
+  const std::string new_word = shell_path(absolute_path(arguments.new_path));
   std::vector<std::string> steps = {
       fmt::format("With the server stopped: mv -T {0} {1} && mv -T {2} {0}", old_word,
-                  shell_word(old_path + ".damaged"), new_word),
+                  shell_path(old_path + ".damaged"), new_word),
       fmt::format("Start the server as before. If the new drive is to stay on its own disk, move "
                   "only the old one away, and start with --drive {} in its place.",
                   new_word)};

@@ -17,7 +17,7 @@ constexpr std::string_view kMinioHealth = "/minio/health/";
 constexpr std::string_view kMinioMetrics = "/minio/v2/metrics/";
 constexpr std::string_view kLocalStackPaths = "/_localstack/";
 
-bool only_reads(const http::RequestHead& request) {
+bool is_get_or_head(const http::RequestHead& request) {
   return request.method == "GET" || request.method == "HEAD";
 }
 
@@ -79,7 +79,8 @@ async::Task<front::Dialect*> AwsPort::choose(const http::RequestHead& head) {
 async::Task<front::Dialect*> AwsPort::choose_by_path(const http::RequestHead& head) {
   const std::string_view path = head.path;
   // No bucket's name has an underscore.
-  if (path.starts_with(kLocalStackPaths) && only_reads(head) && !localstack_answer(path).empty()) {
+  if (path.starts_with(kLocalStackPaths) && is_get_or_head(head) &&
+      !localstack_answer(path).empty()) {
     co_return this;
   }
   if (path.starts_with(kMinioAdminPaths)) {
@@ -89,7 +90,7 @@ async::Task<front::Dialect*> AwsPort::choose_by_path(const http::RequestHead& he
   }
   const bool for_admin =
       path.starts_with(kMinioHealth) || (public_metrics_ && path.starts_with(kMinioMetrics));
-  if (for_admin && only_reads(head) && !is_signed(head)) {
+  if (for_admin && is_get_or_head(head) && !is_signed(head)) {
     object::VersionName name{
         std::string(kMinioBucket), std::string(path.substr(kMinioBucket.size() + 2)), {}};
     const Result<object::ObjectInfo> there = co_await objects_.describe(std::move(name));

@@ -54,7 +54,7 @@ Error no_rbd_pool() {
 }
 
 // The volumes on Ceph; null where the server has no pool for them.
-Result<std::unique_ptr<volume::ClusterVolumes>> open_cluster(const ServeOptions& options) {
+Result<std::unique_ptr<volume::ClusterVolumes>> open_cluster_volumes(const ServeOptions& options) {
   std::unique_ptr<volume::ClusterVolumes> cluster;
   if (options.rbd_pool.empty()) return cluster;
   auto opened = rbd::RbdVolumes::open(options.rbd_pool);
@@ -138,7 +138,7 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
            .memory = &ground.memory,
            .store = options.store_pool.empty() ? std::string(volume::kDrivesStore)
                                                : "ceph:" + options.store_pool}));
-  TRY_ASSIGN(cluster, open_cluster(options));
+  TRY_ASSIGN(cluster, open_cluster_volumes(options));
   if (cluster) TRY(catalog->use_cluster(*cluster));
   for (const VolumeWish& wish : options.volumes) TRY(ensure_volume(*catalog, wish));
   volume::Catalog* volumes = catalog.get();

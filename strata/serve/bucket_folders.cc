@@ -27,7 +27,7 @@ bool holds_files(const fs::path& folder) {
   return static_cast<bool>(error);
 }
 
-bool is_drive(const fs::path& folder, const ServeOptions& options) {
+bool is_drive_folder(const fs::path& folder, const ServeOptions& options) {
   std::error_code unknown;
   return fs::exists(folder / "identity", unknown) ||
          std::ranges::any_of(options.drives, [&](const std::string& drive) {
@@ -44,7 +44,7 @@ void add_buckets_of_folders(ServeOptions& options) {
     const std::string name = at->path().filename();
     std::error_code unknown;
     if (!at->is_directory(unknown) || !object::check_bucket_name(name).ok() ||
-        std::ranges::count(kOwnFolders, name) != 0 || is_drive(at->path(), options)) {
+        std::ranges::count(kOwnFolders, name) != 0 || is_drive_folder(at->path(), options)) {
       continue;
     }
     if (!holds_files(at->path())) {

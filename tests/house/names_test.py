@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""The files of a room are compiled several at a time, as one text (CMAKE_UNITY_BUILD), and read so by
-clang-tidy. So what two of them keep to themselves has two names: nothing stands in the unnamed namespaces of
-two files of one folder by the same name."""
+"""Files are compiled many at a time, as one text (cmake/strata_units.cmake), and read so by clang-tidy. So what two
+of them keep to themselves has two names: nothing stands by the same name in the unnamed namespaces of two files of one
+namespace of the program, or of one folder of tests."""
 
 import collections
 import pathlib
@@ -13,6 +13,7 @@ TYPE = re.compile(r"(?:template\s*<.*>\s*)?(?:struct|class|enum class|enum) (\w+
 CONSTANT = re.compile(r"const\w* .*?\b(k[A-Z]\w*)")
 FUNCTION = re.compile(r"(\w+)\(")
 MACROS = re.compile(r"[A-Z_]+_P\(|[A-Z_]+\(")
+NAMESPACE = re.compile(r"^namespace (strata[\w:]*)", re.MULTILINE)
 
 
 def local_names(text):
@@ -32,16 +33,19 @@ def local_names(text):
 
 def main():
     problems = 0
-    folders = collections.defaultdict(lambda: collections.defaultdict(list))
+    scopes = collections.defaultdict(lambda: collections.defaultdict(list))
     for top in ("common", "objstore", "blockdev", "strata", "tests"):
         for file in sorted((ROOT / top).rglob("*.cc")):
             if file.parent.name != "fuzz":  # each a program of its own
-                for name in local_names(file.read_text()):
-                    folders[file.parent.relative_to(ROOT)][name].append(file.name)
-    for folder, names in folders.items():
+                text = file.read_text()
+                namespace = NAMESPACE.search(text)
+                scope = namespace[1] if namespace and top != "tests" else file.parent.relative_to(ROOT)
+                for name in local_names(text):
+                    scopes[scope][name].append(str(file.relative_to(ROOT)))
+    for scope, names in scopes.items():
         for name, files in sorted(names.items()):
             if len(files) > 1:
-                print(f"{folder}: '{name}' is local to {' and to '.join(files)}: name them apart")
+                print(f"{scope}: '{name}' is local to {' and to '.join(files)}: name them apart")
                 problems += 1
     print(f"names: {problems} problems")
     return 1 if problems else 0

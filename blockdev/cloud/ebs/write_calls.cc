@@ -22,7 +22,7 @@ constexpr uint64_t kPatienceMin = 10;
 constexpr uint64_t kPatienceMax = 4320;
 constexpr uint64_t kPatienceUsual = 60;
 constexpr uint64_t kVolumeGibMax = 65'536;
-constexpr size_t kTextMax = 255;
+constexpr size_t kEbsTextMax = 255;
 constexpr size_t kKeyArnMax = 2048;
 constexpr std::string_view kStartMembers[] = {"VolumeSize",  "ParentSnapshotId", "Tags",
                                               "Description", "ClientToken",      "Timeout",
@@ -36,7 +36,7 @@ struct StartWish {
   SnapshotWish snapshot;
 };
 
-Result<std::string> text_member(const json& object, const char* name, size_t most = kTextMax) {
+Result<std::string> text_member(const json& object, const char* name, size_t most = kEbsTextMax) {
   if (!object.contains(name) || object[name].is_null()) return std::string();
   const Result<std::string> text = codec::json_string(object, name);
   if (text.ok() && text->size() <= most) return *text;

@@ -14,7 +14,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr size_t kDeviceNameMax = 63;
+constexpr size_t kGceDeviceNameMax = 63;
 
 json instance_json(const GceCall& call, const CloudInstance& instance, const std::string& zone,
                    const std::vector<GoogleDisk>& disks) {
@@ -51,7 +51,7 @@ json changed_instance(const GceCall& call, const CloudInstance& instance) {
 }
 
 bool fits_device_name(const std::string& name) {
-  return !name.empty() && name.size() <= kDeviceNameMax && name.front() != '.' &&
+  return !name.empty() && name.size() <= kGceDeviceNameMax && name.front() != '.' &&
          std::ranges::all_of(name, [](char c) {
            return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                   c == '-' || c == '_' || c == '.';

@@ -21,7 +21,7 @@ std::string operation_zone(const GceCall& call) {
 }
 
 // The store does not answer now: that says nothing of the operation.
-bool may_pass(const Error& error) {
+bool is_transient(const Error& error) {
   return error.code == Code::kBusy || error.code == Code::kClosed || error.code == Code::kTimeout ||
          error.code == Code::kIo;
 }
@@ -30,7 +30,7 @@ bool may_pass(const Error& error) {
 bool snapshot_ended(const GceCall& call, GceOperation& operation) {
   const auto snapshot = call.ground.snapshots.find(call.account(), operation.snapshot);
   if (!snapshot.ok()) {
-    if (may_pass(snapshot.error())) return false;
+    if (is_transient(snapshot.error())) return false;
     operation.problem = "The snapshot was deleted, or cannot be read: " + snapshot.error().message;
   } else if (snapshot->state == SnapshotState::kPending) {
     operation.percent = snapshot->percent;
@@ -47,7 +47,7 @@ bool snapshot_ended(const GceCall& call, GceOperation& operation) {
 bool clone_ended(const GceCall& call, GceOperation& operation) {
   const auto clone = call.ground.volumes.find(call.account(), operation.snapshot);
   if (!clone.ok()) {
-    if (may_pass(clone.error())) return false;
+    if (is_transient(clone.error())) return false;
     operation.problem = "The disk was deleted, or cannot be read: " + clone.error().message;
     return true;
   }

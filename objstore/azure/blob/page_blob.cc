@@ -17,7 +17,7 @@ namespace strata::azure {
 
 namespace {
 
-using Kind = object::ChangeBytesRequest::Kind;
+using ChangeKind = object::ChangeBytesRequest::Kind;
 
 constexpr uint64_t kPage = 512;
 constexpr uint64_t kPagesAtOnceBytes = 4 * kMiB;
@@ -84,7 +84,7 @@ AnswerTask change_pages(const Call& call, object::Extent pages, TransferBody* bo
   change.cause = call.cause;
   change.bucket = call.bucket.name;
   change.key = call.target.blob;
-  change.kind = body == nullptr ? Kind::kClear : Kind::kWrite;
+  change.kind = body == nullptr ? ChangeKind::kClear : ChangeKind::kWrite;
   change.first = pages.first;
   change.size_bytes = pages.length;
   change.body_bytes = pages.length;

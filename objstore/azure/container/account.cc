@@ -26,7 +26,7 @@ std::string uuid_of(std::string_view text) {
                      hex.substr(17, 3), hex.substr(20, 12));
 }
 
-std::string in_seconds(io::WallTime time) {
+std::string iso8601_seconds(io::WallTime time) {
   std::string text = codec::format_iso8601(std::chrono::floor<std::chrono::seconds>(time));
   return text.substr(0, text.find('.')) + "Z";
 }
@@ -73,8 +73,8 @@ AnswerTask get_user_delegation_key(const Call& call) {
   const std::string tid = uuid_of("tenant");
   std::string version(call.fields().get("x-ms-version"));
   if (version.empty()) version = "2020-02-10";
-  const std::string from = in_seconds(*start);
-  const std::string until = in_seconds(*expiry);
+  const std::string from = iso8601_seconds(*start);
+  const std::string until = iso8601_seconds(*expiry);
   const std::string signed_fields = fmt::format(
       "skoid={}&sktid={}&skt={}&ske={}&sks=b&skv={}", oid, tid, codec::uri_encode(from, true),
       codec::uri_encode(until, true), codec::uri_encode(version, true));

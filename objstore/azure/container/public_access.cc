@@ -13,9 +13,9 @@ namespace strata::azure {
 namespace {
 
 constexpr std::string_view kBlobs = "AzurePublicBlobs";
-constexpr std::string_view kContainer = "AzurePublicContainer";
+constexpr std::string_view kContainerAccess = "AzurePublicContainer";
 constexpr PublicStatement kStatements[] = {{kBlobs, "s3:GetObject"},
-                                           {kContainer, "s3:GetObject s3:ListBucket"}};
+                                           {kContainerAccess, "s3:GetObject s3:ListBucket"}};
 
 }  // namespace
 
@@ -34,7 +34,7 @@ Result<std::string> public_access_field(const Call& call) {
 Status set_public_access(const std::string& bucket, const std::string& access,
                          object::BucketSettings& settings) {
   std::vector<std::string_view> wanted;
-  if (!access.empty()) wanted.push_back(access == "blob" ? kBlobs : kContainer);
+  if (!access.empty()) wanted.push_back(access == "blob" ? kBlobs : kContainerAccess);
   TRY(set_public_statements(bucket, kStatements, wanted, settings));
   if (wanted.empty()) return {};
   const access::PublicAccessBlock open{false, false, false, false};

@@ -22,14 +22,14 @@ constexpr std::string_view kKeptHeaders[] = {"host", "origin", "referer", "user-
                                              "x-forwarded-proto"};
 
 template <size_t N>
-bool is_one_of(const std::string_view (&names)[N], std::string_view name) {
+bool is_listed_in(const std::string_view (&names)[N], std::string_view name) {
   return std::ranges::find(names, name) != std::end(names);
 }
 
 // The header that a field stands for; empty if it is none.
 std::string header_of_field(std::string_view name) {
   if (name == "acl") return "x-goog-acl";
-  if (is_one_of(kHeaderFields, name)) return std::string(name);
+  if (is_listed_in(kHeaderFields, name)) return std::string(name);
   if (name.starts_with("x-goog-") || name.starts_with("x-amz-")) return std::string(name);
   return {};
 }
@@ -42,7 +42,7 @@ Result<http::RequestHead> head_of_form(const http::RequestHead& post,
   head.fields = http::Fields();
   head.content_length.reset();
   for (const auto& [name, value] : post.fields.all()) {
-    if (is_one_of(kKeptHeaders, name)) head.fields.add(name, value);
+    if (is_listed_in(kKeptHeaders, name)) head.fields.add(name, value);
   }
   for (const auto& [name, value] : fields.all()) {
     std::string header = header_of_field(name);

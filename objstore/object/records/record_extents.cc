@@ -19,7 +19,7 @@ Shape shape_of(const Segment& extent) {
   return extent.whole_bytes() == extent.size_bytes ? Shape::kWholeBlob : Shape::kRunOfBlob;
 }
 
-uint64_t stored_bytes(uint64_t plain_bytes, bool sealed) {
+uint64_t stored_extent_bytes(uint64_t plain_bytes, bool sealed) {
   return sealed ? encryption::sealed_bytes(plain_bytes, encryption::Form::kPart) : plain_bytes;
 }
 
@@ -42,7 +42,7 @@ void read_run(RecordReader& in, Shape shape, bool sealed, Segment& extent) {
   blob.in_index = in.boolean();
   if (!in.ok()) return;
   std::memcpy(blob.id.bytes.data(), id.data(), id.size());
-  blob.size_bytes = stored_bytes(extent.whole_bytes(), sealed);
+  blob.size_bytes = stored_extent_bytes(extent.whole_bytes(), sealed);
   extent.blob = blob;
 }
 
@@ -61,7 +61,7 @@ void write_extents(RecordWriter& out, const std::vector<Segment>& extents, bool 
       out.varint(extent.first);
     }
     if (extent.blob) {
-      CHECK(extent.blob->size_bytes == stored_bytes(extent.whole_bytes(), sealed));
+      CHECK(extent.blob->size_bytes == stored_extent_bytes(extent.whole_bytes(), sealed));
       out.raw(as_text(extent.blob->id.bytes));
       out.boolean(extent.blob->in_index);
     }
