@@ -115,6 +115,9 @@ class Starts(unittest.TestCase):
             writer.put_object(Bucket="assets", Key=key, Body=b"x", ServerSideEncryption="aws:kms", SSEKMSKeyId=key)
             self.assertEqual(reader.get_object(Bucket="assets", Key=key)["Body"].read(), b"x")
         self.assertEqual(self.started(*keys).boto3().get_object(Bucket="assets", Key="first")["Body"].read(), b"x")
+        without_the_file = self.started().boto3()
+        with self.assertRaises(without_the_file.exceptions.ClientError, msg="the keys are not in the pool"):
+            without_the_file.get_object(Bucket="assets", Key="first")
 
 
 if __name__ == "__main__":

@@ -110,8 +110,10 @@ class Serve(unittest.TestCase):
             self.assertEqual(fetch(url), "v")
             request_id = answer["ResponseMetadata"]["RequestId"]
             wait_for(lambda: request_id in server.log(), 10, "the request's line")
-            lines = [line for line in server.log().splitlines() if line.startswith("{")]
-            self.assertTrue(all("event" in json.loads(line) for line in lines))
+            events = [json.loads(line) for line in server.log().splitlines() if line.startswith("{")]
+            self.assertTrue(all("event" in event for event in events))
+            self.assertIn(("request", request_id), [(event["event"], event.get("id")) for event in events])
+            self.assertNotRegex(server.log(), r"(?m)^\d{4}-\d\d-\d\dT", "a line in the format for people")
             self.assertNotIn(SECRET_KEY, server.log())
             self.assertNotIn("X-Amz-Signature", server.log())
 
