@@ -12,10 +12,13 @@ import re
 import subprocess
 import sys
 import tempfile
+import time
 import tomllib
 import xml.etree.ElementTree as tree
 from collections.abc import Iterator
 from typing import Literal
+
+from progress import Progress, expected_seconds
 
 ALLOWED = pathlib.Path(__file__).resolve().parents[1] / "tests/allowed_skips.toml"
 # Labels of the cases that a plain run leaves out, and the option of ./dev test that runs them.
@@ -84,9 +87,10 @@ def judged(result: Result, allowed: list[str]) -> Result:
     return Result(result.name, "failed", f"skipped, and not listed in {ALLOWED.name}: {result.reason}")
 
 
-def listed(build: pathlib.Path, selection: list[str]) -> list[str]:
+def listed(build: pathlib.Path, selection: list[str]) -> dict[str, list[str]]:
+    """The command of each case, by its name."""
     text = subprocess.check_output(["ctest", "--show-only=json-v1", *selection], cwd=build)
-    return [test["name"] for test in json.loads(text)["tests"]]
+    return {test["name"]: test.get("command", []) for test in json.loads(text)["tests"]}
 
 
 def sanitizer_options(folder: pathlib.Path) -> dict[str, str]:
@@ -104,16 +108,28 @@ def sanitizer_results(folder: pathlib.Path, build: pathlib.Path) -> list[Result]
     return [Result("sanitizers.log", "failed", line) for line in found]
 
 
-def run_ctest(build: pathlib.Path, selection: list[str], environment: dict[str, str]) -> tuple[int, list[tree.Element]]:
+def wait_for(ctest: subprocess.Popen[bytes], log: pathlib.Path, progress: Progress, every_seconds: float) -> int:
+    began = time.monotonic()
+    while True:
+        try:
+            return ctest.wait(every_seconds)
+        except subprocess.TimeoutExpired:
+            print(progress.line(log.read_text(errors="replace"), time.monotonic() - began), flush=True)
+
+
+def run_ctest(build: pathlib.Path, selection: list[str], environment: dict[str, str], progress: Progress,
+              every_seconds: float) -> tuple[int, list[tree.Element]]:
     """Its exit status, and the cases of its report."""
     report = build / "report.xml"
     report.unlink(missing_ok=True)
     with open(build / "tests.log", "wb") as log:
-        status = subprocess.call(
+        ctest = subprocess.Popen(
             ["ctest", "--output-on-failure", "--no-tests=error", "-j", str(len(os.sched_getaffinity(0))),
              "--test-output-size-passed", str(OUTPUT_BYTES_MAX), "--test-output-size-failed", str(OUTPUT_BYTES_MAX),
              "--output-junit", str(report), *selection],
             cwd=build, stdout=log, stderr=log, env={**os.environ, **environment, "GTEST_COLOR": "no"})
+    with ctest:
+        status = wait_for(ctest, build / "tests.log", progress, every_seconds)
     return status, list(tree.parse(report).iter("testcase")) if report.exists() else []
 
 
@@ -126,7 +142,7 @@ def show_failures(cases: list[tree.Element]) -> None:
         print(f"--- {case.get('name')}", *lines, sep="\n")
 
 
-def show_left_out(build: pathlib.Path, selected: list[str]) -> None:
+def show_left_out(build: pathlib.Path, selected: dict[str, list[str]]) -> None:
     left = set(listed(build, [])) - set(selected)
     for label, option in LONG.items():
         if names := left.intersection(listed(build, ["-L", label])):
@@ -141,6 +157,7 @@ def options() -> argparse.Namespace:
     parser.add_argument("--allowed", type=pathlib.Path, default=ALLOWED, help="the skips that pass when CI is set")
     parser.add_argument("--step", nargs=2, action="append", default=[], metavar=("NAME", "STATUS"),
                         help="count a step outside ctest, with its exit status")
+    parser.add_argument("--progress", type=float, default=30, metavar="SECONDS", help="how often to say how far it is")
     parser.add_argument("build", type=pathlib.Path, help="build/PRESET")
     parser.add_argument("selection", nargs=argparse.REMAINDER, help="ctest's options that select cases")
     return parser.parse_args()
@@ -152,7 +169,8 @@ def main() -> int:
     allowed = allowed_skips(given.allowed, given.build.name)
     selected = listed(build, given.selection)
     with tempfile.TemporaryDirectory(prefix="strata-reports-") as folder:
-        status, cases = run_ctest(build, given.selection, sanitizer_options(pathlib.Path(folder)))
+        status, cases = run_ctest(build, given.selection, sanitizer_options(pathlib.Path(folder)),
+                                  Progress(expected_seconds(build, selected)), given.progress)
         results = sanitizer_results(pathlib.Path(folder), build)
     results += [one for case in cases for one in results_of(case.attrib["name"], case)]
     if len(cases) < len(selected):  # by number first: XML may spell a name with odd characters differently

@@ -14,8 +14,8 @@ import tomllib
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-sys.path.insert(0, str(ROOT))
-from tools.report import Result, tests_in  # noqa: E402
+sys.path.insert(0, str(ROOT / "tools"))
+from report import Result, tests_in  # noqa: E402
 
 LIST = HERE / "releases.toml"
 UNRELIABLE = {entry["test"]: entry["why"] for entry in tomllib.loads(LIST.read_text())["unreliable"]}
@@ -135,7 +135,7 @@ def main() -> int:
     if not all(entry.get("why") and entry.get("tests") for entry in listed.get("corrected", [])):
         sys.exit(f"{LIST}: a corrected result needs `tests` and `why`")
     corrected = {test for entry in listed.get("corrected", []) for test in entry["tests"]}
-    os.environ["STRATA_BINARY"] = os.path.abspath(os.environ.get("STRATA_BINARY", ROOT / "build/test/strata"))
+    os.environ["STRATA_BINARY"] = os.path.abspath(os.environ.get("STRATA_BINARY", ROOT / "build/release/strata"))
 
     results = []
     for commit in [given.commit] if given.commit else quick:

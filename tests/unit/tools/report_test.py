@@ -108,6 +108,18 @@ class Report(unittest.TestCase):
         self.case("long", "false", properties="LABELS guest")
         self.assertIn("left out: 1 that run with --guests or --all: long", self.expect(0, (1, 0, 0), "-LE", "guest"))
 
+    def test_progress_is_told_while_a_case_runs(self):
+        os.mkfifo(self.build / "go")
+        self.case("good", "true")
+        self.case("bad", "false")
+        self.case("slow", "cat", self.build / "go", properties='TIMEOUT 20 DEPENDS "good;bad"')
+        with subprocess.Popen([sys.executable, TOOLS / "report.py", "--progress", "0.05", self.build],
+                              stdout=subprocess.PIPE, text=True) as run:
+            line = next((line for line in run.stdout if "2 of 3" in line), None)
+            self.assertRegex(line or "", r"^Testing: 2 of 3 cases, 1 failed, about \d+ min left")
+            (self.build / "go").write_text("")
+            self.assertEqual(run.stdout.read().splitlines()[-1], "2 passed, 1 failed, 0 skipped")
+
     def test_steps_outside_ctest_count(self):
         self.case("good", "true")
         self.expect(1, (2, 1, 0), options=("--step", "fuzz", "0", "--step", "clients", "1"))
