@@ -12,10 +12,11 @@ import threading
 import unittest
 import urllib.request
 
+from seeds import seed_from
 from small_disk import FORGET
 from strata_server import StrataServer, wait_for
 
-SEED = int(os.environ.get("STRATA_DRIVES_SEED", str(random.SystemRandom().randrange(2**32))))
+SEED = seed_from("STRATA_DRIVES_SEED")
 WORKERS = 3
 KEYS_PER_WORKER = 15
 

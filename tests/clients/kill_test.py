@@ -3,7 +3,6 @@ is torn, nothing deleted returns. The short form; the long one is kill_load.py (
 
 STRATA_KILL_SEED repeats a run, as far as threads allow."""
 
-import os
 import pathlib
 import random
 import re
@@ -16,9 +15,10 @@ import urllib.request
 
 import kill_load
 from kill_ledger import Ledger
+from seeds import seed_from
 from strata_server import StrataServer, wait_for
 
-SEED = int(os.environ.get("STRATA_KILL_SEED", str(random.SystemRandom().randrange(2**32))))
+SEED = seed_from("STRATA_KILL_SEED")
 KILLS = 9  # and six more at the end, when each drive in turn is taken away
 
 

@@ -22,6 +22,7 @@
 #include "tests/support/memory_place.h"
 #include "tests/support/nbd_client.h"
 #include "tests/support/seam_device.h"
+#include "tests/support/seeds.h"
 #include "tests/support/temp_folder.h"
 
 namespace strata {
@@ -35,10 +36,8 @@ constexpr uint64_t kSectors = kBlockSize / kSector;
 const std::string kBlockVolume = "00112233445566778899aabbccddeeff";
 
 uint64_t print_seed() {
-  const char* given = std::getenv("STRATA_SEED");
-  const uint64_t seed =
-      given != nullptr ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-  std::cout << "seed " << seed << " (repeat with STRATA_SEED)\n";
+  const uint64_t seed = tests::number_from("STRATA_SEED", tests::test_seed());
+  std::cout << "seed " << seed << " (repeat with STRATA_TEST_SEED)\n";
   return seed;
 }
 

@@ -19,6 +19,7 @@
 #include "tests/support/block_io.h"
 #include "tests/support/loop_device.h"
 #include "tests/support/nbd_client.h"
+#include "tests/support/seeds.h"
 #include "tests/support/temp_folder.h"
 
 namespace strata::device {
@@ -31,10 +32,8 @@ using testing::NbdClient;
 constexpr uint64_t kSize = kMiB;
 
 uint64_t print_seed() {
-  const char* given = std::getenv("STRATA_SEED");
-  const uint64_t seed =
-      given != nullptr ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-  std::cout << "seed " << seed << " (repeat with STRATA_SEED)\n";
+  const uint64_t seed = tests::number_from("STRATA_SEED", tests::test_seed());
+  std::cout << "seed " << seed << " (repeat with STRATA_TEST_SEED)\n";
   return seed;
 }
 

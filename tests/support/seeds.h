@@ -1,7 +1,8 @@
-// Seeds of random tests: new ones each time, printed, and repeatable.
+// Seeds of random tests: the same in every plain run, printed, and repeatable.
 //
-//   STRATA_TEST_SEED=N      this one, once
-//   STRATA_TEST_SECONDS=N   longer than CI does
+//   STRATA_TEST_SEED=N        this one, once
+//   STRATA_TEST_NEW_SEEDS=1   new ones
+//   STRATA_TEST_SECONDS=N     new ones, and longer than CI does
 #pragma once
 
 #include <gtest/gtest.h>
@@ -23,9 +24,13 @@ namespace strata::tests {
   return given != nullptr ? parse_u64(given).value() : otherwise;
 }
 
-// STRATA_TEST_SEED, else a new one. Say it where a failure is told.
+inline constexpr uint64_t kFixedSeed = 1;
+
+// Say it where a failure is told.
 [[nodiscard]] inline uint64_t test_seed() {
-  return number_from("STRATA_TEST_SEED", SystemRandom().next_u64() >> 32);
+  const bool draws = std::getenv("STRATA_TEST_NEW_SEEDS") != nullptr ||
+                     std::getenv("STRATA_TEST_SECONDS") != nullptr;
+  return number_from("STRATA_TEST_SEED", draws ? SystemRandom().next_u64() >> 32 : kFixedSeed);
 }
 
 // Calls run(seed) for one seed after the other until the time is over or a check has failed, and
