@@ -50,7 +50,7 @@ def tag() -> str:
 
 def program(folder: pathlib.Path) -> None:
     """The program, the comparison and their libraries, below `folder`."""
-    preset = os.environ.get("STRATA_PRESET", "package")
+    preset = os.environ.get("STRATA_PRESET", "release")
     subprocess.run([str(ROOT / "dev"), "build", preset], cwd=ROOT, check=True, stdout=sys.stderr)
     built = str(ROOT / f"build/{preset}")
     packages = f"source {ROOT}/tools/packages.sh && ensure_packages packaging"
