@@ -12,13 +12,18 @@ set(STRATA_SANITIZE "" CACHE STRING "Sanitizers to build with, as for -fsanitize
 
 find_program(STRATA_CCACHE ccache)
 if(STRATA_CCACHE)
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${STRATA_CCACHE})
+  # Without these two, ccache passes over whatever uses a precompiled header, and shares nothing between checkouts.
+  set(CMAKE_CXX_COMPILER_LAUNCHER
+    env CCACHE_SLOPPINESS=pch_defines,time_macros
+    CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${STRATA_CCACHE})
 endif()
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 include(strata_flags)
 include(strata_dependencies)
+include(strata_precompiled)
 include(strata_room)
+include(strata_units)
 
 add_subdirectory(common)
 add_subdirectory(objstore)

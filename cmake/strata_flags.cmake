@@ -16,7 +16,11 @@ target_compile_options(strata_flags INTERFACE
   -Wall -Wextra -Wshadow -Wconversion -Wno-sign-conversion -Woverloaded-virtual
   $<$<BOOL:${STRATA_WERROR}>:-Werror> -fno-omit-frame-pointer)
 # A failed check names its file from the top of the checkout, wherever the program was built.
-target_compile_options(strata_flags INTERFACE -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
+# ccache makes the paths relative.
+file(RELATIVE_PATH relative_source ${CMAKE_BINARY_DIR} ${CMAKE_SOURCE_DIR}/CMakeLists.txt)
+cmake_path(REMOVE_FILENAME relative_source)
+target_compile_options(strata_flags INTERFACE
+  -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/= -fmacro-prefix-map=${relative_source}=)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC 12 reports these inside the standard library and coroutine frames where nothing is wrong.
   target_compile_options(strata_flags INTERFACE
@@ -24,6 +28,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     -Wno-stringop-overread -Wno-free-nonheap-object)
   # By default GCC collects its garbage from 128 MiB on, which takes a tenth of its time here.
   target_compile_options(strata_flags INTERFACE --param=ggc-min-heapsize=524288)
+  if(STRATA_CCACHE)  # so that it sees which precompiled header is used
+    target_compile_options(strata_flags INTERFACE -fpch-preprocess)
+  endif()
   if(CMAKE_UNITY_BUILD)  # what a class keeps in an unnamed namespace is then included
     target_compile_options(strata_flags INTERFACE -Wno-subobject-linkage)
   endif()

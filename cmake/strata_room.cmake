@@ -1,41 +1,48 @@
-# Reading these headers takes a fifth of the time of a build. The tests' build reads them each time, so that a
-# missing #include shows.
-option(STRATA_PRECOMPILE "Compile the most used headers once" OFF)
-if(STRATA_PRECOMPILE)
-  file(CONFIGURE OUTPUT precompiled.cc CONTENT "")
-  add_library(strata_precompiled OBJECT ${CMAKE_BINARY_DIR}/precompiled.cc)
-  target_link_libraries(strata_precompiled PRIVATE strata_flags fmt::fmt nlohmann_json::nlohmann_json)
-  target_precompile_headers(strata_precompiled PRIVATE
-    <algorithm> <atomic> <charconv> <chrono> <condition_variable> <coroutine> <deque> <functional> <map>
-    <memory> <mutex> <optional> <ranges> <set> <span> <string> <thread> <unordered_map> <variant> <vector>
-    <fmt/format.h> <nlohmann/json.hpp>)
-endif()
-
-# A room is one static library: every .cc file of its folder.
-#   strata_room(NAME [COLD] [DEPS room-or-library ...])
-# COLD: it is not on the path of a read or a write, so it is optimised less and compiles faster.
-function(strata_room name)
-  cmake_parse_arguments(ARG "COLD" "" "DEPS" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
-  if(NOT sources)  # a room of headers only
-    add_library(${name} INTERFACE)
-    target_link_libraries(${name} INTERFACE strata_flags ${ARG_DEPS})
+# strata_unit(NAME [OPTIMISE option] library ...): one translation unit; see strata_units.cmake. There are none
+# without CMAKE_UNITY_BUILD, nor for the fuzz targets, each of which needs only a few libraries.
+function(strata_unit name)
+  cmake_parse_arguments(ARG "" "OPTIMISE" "" ${ARGN})
+  if(NOT CMAKE_UNITY_BUILD OR STRATA_FUZZ)
     return()
   endif()
-  add_library(${name} STATIC ${sources})
-  set_target_properties(${name} PROPERTIES LINKER_LANGUAGE CXX)
-  target_link_libraries(${name} PRIVATE strata_flags ${ARG_DEPS})
-  if(STRATA_PRECOMPILE)
-    target_link_libraries(${name} PRIVATE fmt::fmt)  # for its definitions, which the headers were read with
-    target_precompile_headers(${name} REUSE_FROM strata_precompiled)
+  add_library(unit_${name} OBJECT)
+  set_target_properties(unit_${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+  target_link_libraries(unit_${name} PRIVATE strata_flags)
+  strata_compile(unit_${name} OPTIMISE ${ARG_OPTIMISE})
+  if(NOT TARGET strata_units)
+    add_library(strata_units STATIC)
   endif()
-  if(ARG_COLD AND STRATA_SANITIZE)
-    # Unoptimised and with ThreadSanitizer, GCC does not see that CHECK(false) never returns.
-    target_compile_options(${name} PRIVATE -O0 -Wno-return-type)
-  elseif(ARG_COLD AND CMAKE_BUILD_TYPE STREQUAL "Release")
-    # Not -O0: the linker could pick this room's copy of a template for a hot path too.
-    target_compile_options(${name} PRIVATE -O1)
+  target_sources(strata_units PRIVATE $<TARGET_OBJECTS:unit_${name}>)
+  set_property(GLOBAL APPEND PROPERTY unit_objects $<TARGET_OBJECTS:unit_${name}>)
+  foreach(library ${ARG_UNPARSED_ARGUMENTS})
+    set_property(GLOBAL PROPERTY unit_of_${library} unit_${name})
+  endforeach()
+endfunction()
+
+# A library: every .cc file of its folder, and the SOURCES that the build makes. If it is part of a unit, its target
+# stands for the archive of all units.
+#   strata_room(NAME [WITHOUT file] [SOURCES file ...] [DEPS library ...])
+function(strata_room name)
+  cmake_parse_arguments(ARG "" "WITHOUT" "SOURCES;DEPS" ${ARGN})
+  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
+  list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/${ARG_WITHOUT})
+  get_property(unit GLOBAL PROPERTY unit_of_${name})
+  if(NOT unit)
+    add_library(${name} STATIC ${sources} ${ARG_SOURCES})
+    target_link_libraries(${name} PRIVATE strata_flags ${ARG_DEPS})
+    strata_compile(${name})
+    return()
   endif()
+  add_library(${name} INTERFACE)
+  target_link_libraries(${name} INTERFACE strata_units)
+  target_sources(${unit} PRIVATE ${sources} ${ARG_SOURCES})
+  foreach(library ${ARG_DEPS})
+    get_property(in_a_unit GLOBAL PROPERTY unit_of_${library} SET)
+    if(NOT in_a_unit)
+      target_link_libraries(${unit} PRIVATE ${library})
+      target_link_libraries(strata_units PRIVATE ${library})
+    endif()
+  endforeach()
 endfunction()
 
 # One test program from every *_test.cc of the current folder; each test is one ctest case.
@@ -49,10 +56,7 @@ function(strata_tests name)
   endif()
   add_executable(${name} ${sources})
   target_link_libraries(${name} PRIVATE strata_flags test_support test_disk ${ARG_DEPS} GTest::gtest GTest::gtest_main)
-  # Unit tests compile faster unoptimised. The rooms that they test stay optimised.
-  if(ARG_LABELS STREQUAL "unit" AND CMAKE_CXX_FLAGS_RELEASE MATCHES "-O1")
-    target_compile_options(${name} PRIVATE -O0)
-  endif()
+  strata_compile(${name} TESTS OPTIMISE -Og)
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST
     PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT 300)
   if(ARG_BOTH_ENGINES)

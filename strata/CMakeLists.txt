@@ -9,11 +9,13 @@ foreach(room options base attach places control move console cli init offline se
 endforeach()
 
 # main.cc is the program; tests link the command line and bring their own main.
-add_library(strata_program STATIC command_line.cc)
-target_link_libraries(strata_program PRIVATE strata_flags strata_cli strata_offline strata_serve strata_base strata_version CLI11::CLI11)
+strata_room(strata_program WITHOUT main.cc DEPS strata_cli strata_offline strata_serve strata_base strata_version
+  CLI11::CLI11)
 
+# The units are linked in their own order, which an archive would not keep.
+get_property(unit_objects GLOBAL PROPERTY unit_objects)
 add_executable(strata main.cc)
-target_link_libraries(strata PRIVATE strata_flags strata_program strata_serve)
+target_link_libraries(strata PRIVATE ${unit_objects} strata_flags strata_program strata_serve)
 if(NOT STRATA_SANITIZE)  # sanitizers bring an allocator of their own
   pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
   target_link_libraries(strata PRIVATE PkgConfig::TCMALLOC)

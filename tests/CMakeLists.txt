@@ -2,6 +2,12 @@
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 include(GoogleTest)
+# Fifty programs each link most of the product.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=mold STRATA_HAS_MOLD)
+if(STRATA_HAS_MOLD)
+  add_link_options(-fuse-ld=mold)
+endif()
 set(run_unittest ${CMAKE_SOURCE_DIR}/tools/run_unittest.py)  # starts every file of Python tests
 file(GLOB folders CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*/CMakeLists.txt
   ${CMAKE_CURRENT_SOURCE_DIR}/unit/*/CMakeLists.txt)

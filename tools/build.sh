@@ -10,9 +10,7 @@ show_progress() {
     [ "$spent" -ge 2 ] && [ "$finished" -gt 0 ] || continue
     text="Building $name: step $finished of $total"
     if [ "$spent" -ge 20 ] && [ "$finished" -lt "$total" ]; then
-      # The first quarter of the steps is quicker than the rest.
       left=$((spent * (total - finished) / finished))
-      [ $((finished * 4)) -ge "$total" ] || left=$((left * 3 / 2))
       text+=", about $((left / 60 + 1)) min left"
     fi
     if [ -t 1 ]; then
@@ -26,19 +24,33 @@ show_progress() {
   [ "$shown" -eq 0 ] || [ ! -t 1 ] || printf '\r\e[K'
 }
 
-# As many compilers as there are cores, and as fit into the free memory at 1.5 GiB each.
+# As many compilers as there are cores, and as fit into the free memory at 1.75 GiB each.
 build_jobs() {
   local cores fit
   cores=$(nproc)
-  fit=$(($(sed -n 's/^MemAvailable: *\([0-9]*\) kB/\1/p' /proc/meminfo) / 1572864 + 1))
+  fit=$(($(sed -n 's/^MemAvailable: *\([0-9]*\) kB/\1/p' /proc/meminfo) / 1835008))
+  [ "$fit" -gt 0 ] || fit=1
   echo "${CMAKE_BUILD_PARALLEL_LEVEL:-$((fit < cores ? fit : cores))}"
+}
+
+# build_folder PRESET: the tests are built beside the program that users run, of the same objects.
+build_folder() {
+  if [ "$1" = test ]; then echo build/release; else echo "build/$1"; fi
+}
+
+# is_configured PRESET
+is_configured() {
+  local folder
+  folder=$(build_folder "$1")
+  [ -f "$folder/build.ninja" ] && { [ "$1" != test ] || grep -qx 'STRATA_TESTS:BOOL=ON' "$folder/CMakeCache.txt"; }
 }
 
 # build_preset PRESET TARGET...: configures once, then builds what changed; prints only what matters.
 build_preset() {
   local preset=$1
   shift
-  local folder=build/$preset log tool
+  local folder log tool
+  folder=$(build_folder "$preset")
   for tool in cmake ninja pkg-config "${CXX:-c++}"; do
     command -v "${tool%% *}" >/dev/null && continue
     echo "$tool is missing; docs/internals/building.md lists what the build needs" >&2
@@ -46,10 +58,15 @@ build_preset() {
   done
   mkdir -p "$folder"
   log=$folder/build.log
-  if [ ! -f "$folder/build.ninja" ]; then
-    echo "Configuring build/$preset"
+  if [ "$preset" = test ] && [ ! -L build/test ]; then  # scripts may name the program as build/test/strata
+    rm -rf build/test
+    ln -s release build/test
+  fi
+  if ! is_configured "$preset"; then
+    echo "Configuring $folder"
     if ! cmake --preset "$preset" >"$log" 2>&1; then
       tail -n 30 "$log" >&2
+      rm -f "$folder/CMakeCache.txt" "$folder/build.ninja"  # a preset that failed must not stay in it
       return 1
     fi
   fi

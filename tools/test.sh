@@ -63,14 +63,15 @@ while [ $# -gt 0 ]; do
         shift
       fi
       ;;
-    --all) all=1; long=() ;;
+    --new-seeds) export STRATA_TEST_NEW_SEEDS=1 ;;
+    --all) all=1; long=(); export STRATA_TEST_NEW_SEEDS=1 ;;
     --ceph) long=(-L ceph); fuzz_seconds=0 ;;
     --guests) long=(-L guest) ;;
     --packages) packages=1 ;;
     --toolchains) exec tools/test_toolchains.sh "${@:2}" ;;
     *)
       cat >&2 <<'TEXT'
-usage: ./dev test [--asan | --tsan] [--all] [--label LABEL] [--only REGEX] [--fuzz-seconds N]
+usage: ./dev test [--asan | --tsan] [--all] [--new-seeds] [--label LABEL] [--only REGEX] [--fuzz-seconds N]
        ./dev test [--asan | --tsan] --soak [SECONDS] [ARGUMENTS]
        ./dev test [--asan | --tsan] --kill [N]
        ./dev test [--asan | --tsan] --scarce [SECONDS]
@@ -81,6 +82,7 @@ usage: ./dev test [--asan | --tsan] [--all] [--label LABEL] [--only REGEX] [--fu
        ./dev test --packages
        ./dev test --toolchains [debian13] [conda]
   labels: unit, model, crash, fault, house, client, fuzz, soak, released; --only takes ctest's regular expressions on names
+  --new-seeds draws new seeds for the random tests, as --all does; a plain run always has the same
   --all installs every client (SDKs, Terraform, gcloud and others), names those that cannot be had, and also
   runs the large tests and those of --ceph and --guests
   --soak runs the whole system with seeded work and faults (an hour without a number); further arguments go
@@ -140,7 +142,8 @@ if [ "$packages" -gt 0 ]; then
   exec tools/test_packages.sh
 fi
 
-export STRATA_BINARY=$PWD/build/$preset/strata
+folder=$(build_folder "$preset")
+export STRATA_BINARY=$PWD/$folder/strata
 # A suppression cannot match a stack that is forgotten.
 export TSAN_OPTIONS="suppressions=$PWD/tests/support/tsan.supp history_size=7"
 if [ "$kills" -gt 0 ]; then
@@ -177,5 +180,7 @@ fi
 if [ "$fuzz_seconds" -gt 0 ] && [ "$preset" = test ]; then
   step libfuzzer tools/fuzz.sh "$fuzz_seconds"
 fi
+# RapidCheck draws a seed unless it is given one. Of two, the later counts.
+[ -n "${STRATA_TEST_NEW_SEEDS:-}" ] || export RC_PARAMS="seed=${STRATA_TEST_SEED:-1} ${RC_PARAMS:-}"
 export PATH=$PWD/build/sdk/bin:$PATH:/usr/sbin:/sbin
-exec /usr/bin/python3 tools/report.py "${steps[@]}" "build/$preset" "${long[@]}" "${filter[@]}"
+exec /usr/bin/python3 tools/report.py "${steps[@]}" "$folder" "${long[@]}" "${filter[@]}"

@@ -106,8 +106,8 @@ def _take_job(parser, options):
 
 
 def default_program():
-    built = (ROOT / "build/release/strata", ROOT / "build/test/strata")
-    return str(next((path for path in built if path.exists()), shutil.which("strata") or built[0]))
+    built = ROOT / "build/release/strata"
+    return str(built if built.exists() else shutil.which("strata") or built)
 
 
 def _build(program):

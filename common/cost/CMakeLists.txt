@@ -7,6 +7,6 @@ file(CONFIGURE OUTPUT built_in_prices.cc @ONLY CONTENT [[
 
 std::string_view strata::cost::built_in_prices() { return R"toml(@price_text@)toml"; }
 ]])
-strata_room(common_cost DEPS common_front common_http common_io common_codec common_base tomlplusplus::tomlplusplus
+strata_room(common_cost SOURCES ${CMAKE_CURRENT_BINARY_DIR}/built_in_prices.cc
+  DEPS common_front common_http common_io common_codec common_base tomlplusplus::tomlplusplus
   nlohmann_json::nlohmann_json fmt::fmt)
-target_sources(common_cost PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/built_in_prices.cc)

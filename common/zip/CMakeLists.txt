@@ -1,1 +1,1 @@
-strata_room(common_zip COLD DEPS common_digest common_base)
+strata_room(common_zip DEPS common_digest common_base)

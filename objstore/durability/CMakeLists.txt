@@ -1,1 +1,1 @@
-strata_room(objstore_durability COLD DEPS common_base nlohmann_json::nlohmann_json fmt::fmt)
+strata_room(objstore_durability DEPS common_base nlohmann_json::nlohmann_json fmt::fmt)

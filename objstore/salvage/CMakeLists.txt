@@ -1,1 +1,1 @@
-strata_room(objstore_salvage COLD DEPS objstore_object_records objstore_drive common_io common_digest common_base)
+strata_room(objstore_salvage DEPS objstore_object_records objstore_drive common_io common_digest common_base)

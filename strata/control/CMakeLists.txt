@@ -1,4 +1,4 @@
-strata_room(strata_control COLD DEPS objstore_events strata_base strata_options objstore_s3_call objstore_replica_members
+strata_room(strata_control DEPS objstore_events strata_base strata_options objstore_s3_call objstore_replica_members
   objstore_replica_scrub objstore_object objstore_iam objstore_replica objstore_encryption common_access common_http
   common_async blockdev_snapshot common_worker blockdev_volume common_crypto common_codec blockdev_layers common_ring
   common_metrics common_io common_emulation common_base strata_places blockdev_exports objstore_wire common_front

@@ -1,3 +1,3 @@
-strata_room(strata_move COLD DEPS strata_control strata_base strata_options objstore_transfer objstore_cluster
+strata_room(strata_move DEPS strata_control strata_base strata_options objstore_transfer objstore_cluster
   objstore_replica_members objstore_object objstore_encryption blockdev_transfer blockdev_rbd blockdev_volume
   common_worker common_async common_io common_base common_codec nlohmann_json::nlohmann_json fmt::fmt)

@@ -21,5 +21,6 @@ add_test(NAME ceph.balanced COMMAND ${client_python} ${CMAKE_CURRENT_SOURCE_DIR}
 set_tests_properties(ceph.balanced PROPERTIES LABELS "ceph;ceph_long" TIMEOUT 3600 RUN_SERIAL ON
   WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 add_executable(ceph_division division.cc)
+strata_compile(ceph_division TESTS OPTIMISE -Og)
 target_link_libraries(ceph_division PRIVATE strata_flags objstore_cluster common_worker common_async common_io common_base
   GTest::gtest GTest::gtest_main)

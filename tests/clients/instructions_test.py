@@ -24,7 +24,7 @@ LISTED = 1000
 READ_BYTES = 4096
 START_SECONDS = 180  # valgrind runs a program some twenty times slower
 
-# Of the test build, with three copies; without the kernel's.
+# Of the release build, with three copies; without the kernel's.
 LIMITS = {"PUT 4 KiB": 345_000, "GET 4 KiB": 120_000, "LIST, a key": 12_000, "NBD read 4 KiB": 6_000}
 
 

@@ -13,7 +13,7 @@ import threading
 import time
 import urllib.request
 
-BINARY = os.environ.get("STRATA_BINARY", "build/test/strata")
+BINARY = os.environ.get("STRATA_BINARY", "build/release/strata")
 ACCESS_KEY = "testkey"
 SECRET_KEY = "testsecret-0123456789"
 READY_SECONDS = 20

@@ -30,6 +30,7 @@ if(NOT STRATA_FUZZ)
   list(REMOVE_DUPLICATES quick_deps)
   add_executable(quick_fuzz quick_main.cc ${quick_sources})
   set_source_files_properties(quick_main.cc PROPERTIES COMPILE_DEFINITIONS "STRATA_FUZZ_TARGETS=${quick_targets}")
+  strata_compile(quick_fuzz OPTIMISE -Og)
   target_compile_options(quick_fuzz PRIVATE -Wno-attributes)  # clang's
   target_link_libraries(quick_fuzz PRIVATE strata_flags test_support test_disk ${quick_deps})
 endif()

@@ -7,19 +7,19 @@ source tools/build.sh
 ensure_packages build unit_tests
 "${CXX:-c++}" --version | sed -n 1p
 build_preset test strata
-mapfile -t programs < <(ninja -C build/test -t targets all | sed -n 's|^\(tests/unit/[a-z_0-9]*/test_[a-z_0-9]*\): CXX_EXE.*|\1|p')
+mapfile -t programs < <(ninja -C build/release -t targets all | sed -n 's|^\(tests/unit/[a-z_0-9]*/test_[a-z_0-9]*\): CXX_EXE.*|\1|p')
 build_preset test "${programs[@]}"
 failed=0
 for program in "${programs[@]}"; do
-  (cd "build/test/${program%/*}" && timeout 900 "./${program##*/}" >output.log 2>&1) || {
-    echo "$program failed; see $PWD/build/test/${program%/*}/output.log"
+  (cd "build/release/${program%/*}" && timeout 900 "./${program##*/}" >output.log 2>&1) || {
+    echo "$program failed; see $PWD/build/release/${program%/*}/output.log"
     failed=1
   }
 done
 
 export STRATA_DATA=$PWD/build/first-steps
 rm -rf "$STRATA_DATA"
-strata=build/test/strata
+strata=build/release/strata
 $strata serve --s3 127.0.0.1:0 --admin off --nbd off --gcs off --azure off --gce off >build/first-steps.log 2>&1 &
 server=$!
 trap 'kill $server; wait $server; rm -rf "$STRATA_DATA"' EXIT

@@ -1,1 +1,1 @@
-strata_room(blockdev_cloud_wire COLD DEPS common_front common_async common_io)
+strata_room(blockdev_cloud_wire DEPS common_front common_async common_io)

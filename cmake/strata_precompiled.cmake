@@ -1,0 +1,38 @@
+# Headers that nearly every file reads are compiled once. The presets that compile file by file do without, so that a
+# missing #include shows there.
+option(STRATA_PRECOMPILE "Compile the most used headers once" OFF)
+
+# Gives a target its precompiled headers, and a lower level of optimisation than its preset has. Each level has headers
+# of its own, because GCC applies their level to much of the file. TESTS: with GoogleTest's.
+#   strata_compile(TARGET [TESTS] [OPTIMISE -O1 | -Og])
+function(strata_compile target)
+  cmake_parse_arguments(ARG "TESTS" "OPTIMISE" "" ${ARGN})
+  if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_CXX_FLAGS_RELEASE MATCHES "${ARG_OPTIMISE}( |$)")
+    set(ARG_OPTIMISE "")
+  endif()
+  target_compile_options(${target} PRIVATE ${ARG_OPTIMISE})
+  if(NOT STRATA_PRECOMPILE)
+    return()
+  endif()
+  set(headers precompiled${ARG_OPTIMISE})
+  set(libraries fmt::fmt nlohmann_json::nlohmann_json)
+  set(more "")
+  if(ARG_TESTS)
+    set(headers precompiled_tests${ARG_OPTIMISE})
+    set(more <filesystem> <future> <random> <gtest/gtest.h>)
+    list(APPEND libraries GTest::gtest)
+  endif()
+  if(NOT TARGET ${headers})
+    file(CONFIGURE OUTPUT precompiled.cc CONTENT "")
+    add_library(${headers} OBJECT ${CMAKE_CURRENT_BINARY_DIR}/precompiled.cc)
+    set_target_properties(${headers} PROPERTIES UNITY_BUILD OFF)
+    target_link_libraries(${headers} PRIVATE strata_flags ${libraries})
+    target_compile_options(${headers} PRIVATE ${ARG_OPTIMISE})
+    target_precompile_headers(${headers} PRIVATE
+      <algorithm> <atomic> <charconv> <chrono> <condition_variable> <coroutine> <deque> <functional> <map>
+      <memory> <mutex> <optional> <ranges> <set> <span> <string> <thread> <unordered_map> <variant> <vector>
+      <fmt/format.h> <nlohmann/json.hpp> ${more})
+  endif()
+  target_link_libraries(${target} PRIVATE ${libraries})  # for their definitions, which the headers were read with
+  target_precompile_headers(${target} REUSE_FROM ${headers})
+endfunction()
