@@ -12,10 +12,14 @@ set(STRATA_SANITIZE "" CACHE STRING "Sanitizers to build with, as for -fsanitize
 
 find_program(STRATA_CCACHE ccache)
 if(STRATA_CCACHE)
-  # Without these two, ccache passes over whatever uses a precompiled header, and shares nothing between checkouts.
-  set(CMAKE_CXX_COMPILER_LAUNCHER
-    env CCACHE_SLOPPINESS=pch_defines,time_macros
-    CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${STRATA_CCACHE})
+  # Else ccache passes over whatever uses a precompiled header.
+  set(ccache_settings CCACHE_SLOPPINESS=pch_defines,time_macros)
+  # Checkouts share objects. But ccache 4.7 leaves a path that needs escaping in the dependency file, and another
+  # checkout would then watch this one's sources for changes in place of its own.
+  if(CMAKE_SOURCE_DIR MATCHES "^[A-Za-z0-9_./+-]+$")
+    list(APPEND ccache_settings CCACHE_BASEDIR=${CMAKE_SOURCE_DIR})
+  endif()
+  set(CMAKE_CXX_COMPILER_LAUNCHER env ${ccache_settings} ${STRATA_CCACHE})
 endif()
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)

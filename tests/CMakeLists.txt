@@ -8,6 +8,7 @@ check_linker_flag(CXX -fuse-ld=mold STRATA_HAS_MOLD)
 if(STRATA_HAS_MOLD)
   add_link_options(-fuse-ld=mold)
 endif()
+unset(STRATA_HAS_MOLD CACHE)  # the next configuration looks again
 set(run_unittest ${CMAKE_SOURCE_DIR}/tools/run_unittest.py)  # starts every file of Python tests
 file(GLOB folders CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*/CMakeLists.txt
   ${CMAKE_CURRENT_SOURCE_DIR}/unit/*/CMakeLists.txt)

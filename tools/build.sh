@@ -38,11 +38,13 @@ build_folder() {
   if [ "$1" = test ]; then echo build/release; else echo "build/$1"; fi
 }
 
-# is_configured PRESET
+# is_configured PRESET: and up to date. A folder that was configured with the tests cannot be once their libraries are gone.
 is_configured() {
   local folder
   folder=$(build_folder "$1")
-  [ -f "$folder/build.ninja" ] && { [ "$1" != test ] || grep -qx 'STRATA_TESTS:BOOL=ON' "$folder/CMakeCache.txt"; }
+  [ -f "$folder/build.ninja" ] || return 1
+  [ "$1" != test ] || grep -qx 'STRATA_TESTS:BOOL=ON' "$folder/CMakeCache.txt" || return 1
+  ninja -C "$folder" build.ninja >"$folder/build.log" 2>&1
 }
 
 # build_preset PRESET TARGET...: configures once, then builds what changed; prints only what matters.
@@ -66,7 +68,6 @@ build_preset() {
     echo "Configuring $folder"
     if ! cmake --preset "$preset" >"$log" 2>&1; then
       tail -n 30 "$log" >&2
-      rm -f "$folder/CMakeCache.txt" "$folder/build.ninja"  # a preset that failed must not stay in it
       return 1
     fi
   fi

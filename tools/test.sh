@@ -181,6 +181,8 @@ if [ "$fuzz_seconds" -gt 0 ] && [ "$preset" = test ]; then
   step libfuzzer tools/fuzz.sh "$fuzz_seconds"
 fi
 # RapidCheck draws a seed unless it is given one. Of two, the later counts.
-[ -n "${STRATA_TEST_NEW_SEEDS:-}" ] || export RC_PARAMS="seed=${STRATA_TEST_SEED:-1} ${RC_PARAMS:-}"
+if [ -n "${STRATA_TEST_SEED:-}" ] || [ -z "${STRATA_TEST_NEW_SEEDS:-}" ]; then
+  export RC_PARAMS="seed=${STRATA_TEST_SEED:-1} ${RC_PARAMS:-}"
+fi
 export PATH=$PWD/build/sdk/bin:$PATH:/usr/sbin:/sbin
 exec /usr/bin/python3 tools/report.py "${steps[@]}" "$folder" "${long[@]}" "${filter[@]}"

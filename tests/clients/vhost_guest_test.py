@@ -5,7 +5,6 @@ file operations, and servers that are killed or replaced under load."""
 import json
 import os
 import pathlib
-import random
 import re
 import shutil
 import tempfile
@@ -14,6 +13,7 @@ import unittest
 
 import guest_machine
 from nbd_leaving_test import READ, Client
+from seeds import seed_from
 from strata_server import StrataServer
 
 # What the guest sees, a filesystem that is used and checked, discards, and a volume that grows.
@@ -146,7 +146,7 @@ class VhostGuest(unittest.TestCase):
                 self.assertEqual(disk.call(READ, 0, 4), b"\x7fELF")
 
     def test_files_are_what_they_must_be_and_flushes_arrive(self):
-        seed = random.randrange(1 << 32)
+        seed = seed_from()
         program = guest_machine.in_guest(pathlib.Path(__file__).with_name("guest_torture.py"))
         print(f"ext4, xfs: {OPERATIONS} operations each, seed {seed}")
         with StrataServer() as server:
