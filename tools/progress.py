@@ -3,22 +3,33 @@
 import dataclasses
 import pathlib
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
+from typing import Any
 
-# Before a first run: the usual seconds of one GoogleTest, and of a case that holds many tests.
-ONE_TEST_SECONDS, MANY_TESTS_SECONDS = 0.5, 10.0
+# Before a first run: the usual seconds of one GoogleTest, of a case that holds many tests, and of one that runs alone.
+# The last are the longest, and no other runs beside them.
+ONE_TEST_SECONDS, MANY_TESTS_SECONDS, ALONE_SECONDS = 0.5, 12.0, 200.0
 ENDED = re.compile(r"^ *\d+/\d+ +Test +#\d+: (.*?) \.*(?: +|\*\*\*)(Passed|Skipped|Failed|Timeout|Exception|Not Run)\b",
                    re.MULTILINE)
 
 
-def expected_seconds(build: pathlib.Path, commands: Mapping[str, Sequence[str]]) -> dict[str, float]:
-    """Of each case, by its name: what ctest remembers of earlier runs, else a guess from its command."""
+def runs_alone(case: Mapping[str, Any]) -> bool:
+    return {"name": "RUN_SERIAL", "value": True} in case.get("properties", [])
+
+
+def guessed_seconds(case: Mapping[str, Any]) -> float:
+    if runs_alone(case):
+        return ALONE_SECONDS
+    is_one_test = any(word.startswith("--gtest_filter") for word in case.get("command", []))
+    return ONE_TEST_SECONDS if is_one_test else MANY_TESTS_SECONDS
+
+
+def expected_seconds(build: pathlib.Path, cases: Mapping[str, Mapping[str, Any]]) -> dict[str, float]:
+    """Of each case that ctest lists, by its name: what it remembers of earlier runs, else a guess."""
     costs = build / "Testing/Temporary/CTestCostData.txt"
     lines = costs.read_text(errors="replace") if costs.exists() else ""
     known = {name: float(seconds) for name, seconds in re.findall(r"^(.+) [1-9]\d* ([\d.]+)$", lines, re.MULTILINE)}
-    return {name: known.get(name) or (ONE_TEST_SECONDS if any(word.startswith("--gtest_filter") for word in command)
-                                      else MANY_TESTS_SECONDS)
-            for name, command in commands.items()}
+    return {name: known.get(name) or guessed_seconds(case) for name, case in cases.items()}
 
 
 @dataclasses.dataclass(frozen=True)

@@ -16,7 +16,7 @@ import time
 import tomllib
 import xml.etree.ElementTree as tree
 from collections.abc import Iterator
-from typing import Literal
+from typing import Any, Literal
 
 from progress import Progress, expected_seconds
 
@@ -87,10 +87,10 @@ def judged(result: Result, allowed: list[str]) -> Result:
     return Result(result.name, "failed", f"skipped, and not listed in {ALLOWED.name}: {result.reason}")
 
 
-def listed(build: pathlib.Path, selection: list[str]) -> dict[str, list[str]]:
-    """The command of each case, by its name."""
+def listed(build: pathlib.Path, selection: list[str]) -> dict[str, Any]:
+    """What ctest says of each case, by its name."""
     text = subprocess.check_output(["ctest", "--show-only=json-v1", *selection], cwd=build)
-    return {test["name"]: test.get("command", []) for test in json.loads(text)["tests"]}
+    return {test["name"]: test for test in json.loads(text)["tests"]}
 
 
 def sanitizer_options(folder: pathlib.Path) -> dict[str, str]:
@@ -142,7 +142,7 @@ def show_failures(cases: list[tree.Element]) -> None:
         print(f"--- {case.get('name')}", *lines, sep="\n")
 
 
-def show_left_out(build: pathlib.Path, selected: dict[str, list[str]]) -> None:
+def show_left_out(build: pathlib.Path, selected: dict[str, Any]) -> None:
     left = set(listed(build, [])) - set(selected)
     for label, option in LONG.items():
         if names := left.intersection(listed(build, ["-L", label])):
