@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "common/base/bytes.h"
+
 namespace strata::access {
 
 namespace {
