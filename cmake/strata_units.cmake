@@ -1,8 +1,8 @@
-# The program's translation units. Each unit costs some seconds before its first own line, for the templates of the
-# standard library and of JSON, so several libraries are compiled as one text. A unit should have 5,000 to 15,000 lines:
-# smaller ones slow the first build, larger ones each change.
+# The program's translation units. Every unit spends some seconds on the same templates of the standard library and of
+# JSON, so several libraries share one. Keep a unit near 5,000 to 15,000 lines: smaller units slow the first build, and
+# larger ones slow the rebuild after an edit.
 #
-# The order is the linker's, which keeps the first copy of a template. So the most optimised units come first.
+# Units are linked in this order, and the linker keeps the first copy of a template. So the most optimised come first.
 
 # Reads and writes pass through these.
 strata_unit(runtime common_base common_io common_ring common_async common_worker common_metrics common_crypto

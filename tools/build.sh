@@ -38,7 +38,8 @@ build_folder() {
   if [ "$1" = test ]; then echo build/release; else echo "build/$1"; fi
 }
 
-# is_configured PRESET: and up to date. A folder that was configured with the tests cannot be once their libraries are gone.
+# is_configured PRESET: whether its folder is ready to build. Also false if CMake fails to refresh it, for example because
+# it was configured with the tests and GoogleTest has been removed since.
 is_configured() {
   local folder
   folder=$(build_folder "$1")

@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from typing import Any
 
 # Before a first run: the usual seconds of one GoogleTest, of a case that holds many tests, and of one that runs alone.
-# The last are the longest, and no other runs beside them.
 ONE_TEST_SECONDS, MANY_TESTS_SECONDS, ALONE_SECONDS = 0.5, 12.0, 200.0
 ENDED = re.compile(r"^ *\d+/\d+ +Test +#\d+: (.*?) \.*(?: +|\*\*\*)(Passed|Skipped|Failed|Timeout|Exception|Not Run)\b",
                    re.MULTILINE)
