@@ -35,6 +35,8 @@ class Emulated(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
+        # Or Google's client sends requests from a thread of its own, which take the faults meant for the test's.
+        cls.enterClassContext(mock.patch.dict(os.environ, DISABLE_GCS_PYTHON_CLIENT_OTEL_BUCKET_METADATA="true"))
         cls.server = cls.enterClassContext(StrataServer(
             arguments=["--testing", "--buckets", "box,other", *LISTENERS, *cls.arguments]))
         cls.listeners = cls.server.status()["listeners"]

@@ -3,7 +3,9 @@
 import asyncio
 import functools
 import os
+import threading
 import unittest
+from unittest import mock
 
 import gcsfs
 from azure.core import PipelineClient
@@ -19,6 +21,7 @@ import boto3_redirect
 from mock_cloud import WithMockCloud
 from python_package import ROOT, run_pytest, strata_storage, user_environment
 
+GOOGLE_NO_BACKGROUND_REQUESTS = "DISABLE_GCS_PYTHON_CLIENT_OTEL_BUCKET_METADATA"
 AZURE_ACCOUNT = "AccountName=developer;AccountKey=c2VjcmV0;"
 SHOP = """
     import boto3
@@ -29,6 +32,8 @@ SHOP = """
     gcs = storage.Client("shop", AnonymousCredentials())
 """
 TESTS_OF_SHOP = """
+    from unittest import mock
+
     import pytest
     from botocore.exceptions import ClientError
 
@@ -44,8 +49,12 @@ TESTS_OF_SHOP = """
     @pytest.mark.parametrize("fixture", ["strata", "strata_gcs"])
     def test_refused(fixture, request):
         request.getfixturevalue(fixture)
-        with pytest.raises(RuntimeError, match="instead of Strata"):
-            shop.gcs.create_bucket("shop")
+        with mock.patch("threading.Thread.start") as start:
+            with pytest.raises(RuntimeError, match="instead of Strata"):
+                shop.gcs.create_bucket("shop")
+            with pytest.raises(RuntimeError, match="instead of Strata"):
+                shop.gcs.bucket(fixture).blob("k").delete()
+        start.assert_not_called()
 
 
     def test_afterwards():
@@ -92,11 +101,18 @@ class GoogleAndAzure(WithMockCloud):
         self.reaches_cloud(call)
 
     def test_googles_client_is_stopped_before_it_fetches_a_token(self):
+        os.environ[GOOGLE_NO_BACKGROUND_REQUESTS] = "true"  # or the calls outside the block leave late requests
         keys = Credentials(None, refresh_token="r", token_uri=self.cloud, client_id="i", client_secret="s")
         blob = storage.Client("shop", keys).bucket("shop").blob("k")
         self.assert_refused_in_the_block_only(lambda: blob.upload_from_string("v", retry=None))
         self.assert_refused_in_the_block_only(lambda: blob.download_as_bytes(retry=None))
         self.assert_refused_in_the_block_only(lambda: blob.delete(retry=None))
+
+    def test_googles_client_starts_no_thread_that_could_send_after_the_block(self):
+        blob = storage.Client("shop", AnonymousCredentials()).bucket("shop").blob("k")
+        with self.strata.exported(), mock.patch.object(threading.Thread, "start") as start:
+            self.assertRaises(strata_storage.RealCloudError, blob.delete)
+        start.assert_not_called()
 
     def test_gcsfs(self):
         os.environ["STORAGE_EMULATOR_HOST"] = self.cloud

@@ -9,6 +9,7 @@ import threading
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from strata_storage.refusals import GOOGLE_NO_BACKGROUND_REQUESTS
 from strata_storage.server import Server
 
 PROJECT = "test"
@@ -81,6 +82,7 @@ def environment_for(server: Server, base: Mapping[str, str]) -> dict[str, str]:
         AWS_REGION=server.region, AWS_DEFAULT_REGION=server.region, AWS_CONFIG_FILE=os.devnull,
         AWS_SHARED_CREDENTIALS_FILE=os.devnull, AWS_EC2_METADATA_DISABLED="true", GOOGLE_CLOUD_PROJECT=PROJECT,
         CLOUDSDK_CORE_PROJECT=PROJECT, CLOUDSDK_AUTH_DISABLE_CREDENTIALS="true")
+    variables[GOOGLE_NO_BACKGROUND_REQUESTS] = "true"
     if gcs := server.listeners.get("gcs"):
         variables.update(STORAGE_EMULATOR_HOST=f"http://{gcs}",
                          CLOUDSDK_API_ENDPOINT_OVERRIDES_STORAGE=f"http://{gcs}/storage/v1/")

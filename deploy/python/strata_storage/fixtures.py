@@ -21,7 +21,7 @@ import pytest
 from strata_storage.clients import connection_string
 from strata_storage.crash import CrashResult, crash_test
 from strata_storage.emulator import Emulator
-from strata_storage.refusals import google_refused
+from strata_storage.refusals import GOOGLE_NO_BACKGROUND_REQUESTS, google_refused
 from strata_storage.server import Server
 
 EMULATORS_MAX = 4
@@ -109,6 +109,7 @@ def strata_gcs(_strata_clouds: Server, monkeypatch: pytest.MonkeyPatch) -> Itera
     address = "http://" + _strata_clouds.listeners["gcs"]
     with google_refused():
         monkeypatch.setenv("STORAGE_EMULATOR_HOST", address)
+        monkeypatch.setenv(GOOGLE_NO_BACKGROUND_REQUESTS, "true")
         yield address
 
 

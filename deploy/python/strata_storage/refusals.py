@@ -18,6 +18,9 @@ from strata_storage.patches import wrapped
 GOOGLE_STORAGE = (r"([^/]+\.)?(storage|compute)([.-][^/]+)?\.googleapis\.com/"
                   r"|[^/]+\.googleapis\.com(/\w+)?/(storage|compute)/")
 AZURE_STORAGE = r"[^/]+\.(core\.(windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)|storage\.azure\.net)/"
+# Without this, Google's client asks for each bucket's metadata in a thread of its own, to label its traces. That
+# request can leave after the refusals have ended.
+GOOGLE_NO_BACKGROUND_REQUESTS = "DISABLE_GCS_PYTHON_CLIENT_OTEL_BUCKET_METADATA"
 
 
 def _address(url: str) -> str:
