@@ -38,7 +38,8 @@ UniqueFd listen_on_loopback(int flags) {
   address.sin_family = AF_INET;
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   CHECK(::bind(listener.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) == 0);
-  CHECK(::listen(listener.get(), 8) == 0);
+  // A client that finds the backlog full tries again only a second later.
+  CHECK(::listen(listener.get(), SOMAXCONN) == 0);
   return listener;
 }
 
