@@ -17,6 +17,8 @@ import shlex
 import subprocess
 import sys
 
+import lint_mark
+
 TIDY = "clang-tidy-19"
 BATCH_SECONDS_MAX = 900
 BATCH_FILES_MAX = 48
@@ -123,26 +125,17 @@ def batches_of(entries):
     return sorted(batches, key=len, reverse=True)
 
 
-def changed_since_linted():
-    """What is not as it was in the commit of linted_commit.txt, whose files were all clean: the files without
-    their endings, since a header is read with its source. None: this checkout does not have that commit."""
-    commit = pathlib.Path(__file__).with_name("linted_commit.txt").read_text().split()[0]
-    run = subprocess.run(["git", "diff", "--name-only", commit, "--", "*.cc", "*.h", ".clang-tidy"],
-                         capture_output=True, text=True, check=False)
-    changed = {os.path.splitext(name)[0] for name in run.stdout.splitlines()}
-    return None if run.returncode != 0 or ".clang-tidy" in changed else changed
-
-
 def main():
     build = sys.argv[1]
-    only = sys.argv[2:]
+    only = [word for word in sys.argv[2:] if word != "--changed"]
+    since_mark = "--changed" in sys.argv or os.environ.get("CI")
+    commit = lint_mark.committed_sources()
     entries = json.loads(pathlib.Path(build, "compile_commands.json").read_text())
     entries = [e for e in entries if os.path.relpath(e["file"]) not in UNLINTED]
     # What the build makes is not there yet.
     entries = [e for e in entries if not os.path.relpath(e["file"]).startswith("build/")]
     entries = [e for e in entries if not only or any(o in e["file"] for o in only)]
-    # Continuous integration looks at what is new.
-    changed = changed_since_linted() if os.environ.get("CI") else None
+    changed = lint_mark.changed_since_mark() if since_mark else None
     if changed is not None:
         entries = [e for e in entries if os.path.splitext(os.path.relpath(e["file"]))[0] in changed]
     memory = pathlib.Path(build, "tidy-clean.txt")
@@ -158,10 +151,12 @@ def main():
     for file, output in failed.items():
         print(f"--- {os.path.relpath(file)}\n{output}")
     if keys:
-        known = set(memory.read_text().split()) if only and memory.exists() else set()
+        known = set(memory.read_text().split()) if (only or since_mark) and memory.exists() else set()
         known |= {key for file, key in keys.items() if key and file not in failed}
         memory.write_text("\n".join(sorted(known)))
     print(f"clang-tidy: {len(entries) - len(failed)} files clean, {len(failed)} not")
+    if not (failed or only or os.environ.get("CI")):
+        lint_mark.move(commit)
     return 1 if failed else 0
 
 
