@@ -16,7 +16,7 @@ import urllib.request
 BINARY = os.environ.get("STRATA_BINARY", "build/release/strata")
 ACCESS_KEY = "testkey"
 SECRET_KEY = "testsecret-0123456789"
-READY_SECONDS = 20
+READY_SECONDS = 120  # a first start makes about 300 flushes, one after the other
 
 
 @functools.cache
