@@ -279,6 +279,8 @@ class Index {
   // Stops RocksDB from trying again and again to merge a damaged table, which would stall writes in
   // the end. Returns the damage, once for each table.
   [[nodiscard]] Status suspend_failing_merges() const;
+  // Waits for the merges that RocksDB has begun or means to begin. For tests.
+  void wait_for_merges() const;
   // Writes out what is in memory: a start replays from the last record on. From any thread.
   [[nodiscard]] Status checkpoint() const;
   // The same after an empty record, so that no earlier one is replayed.

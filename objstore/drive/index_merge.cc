@@ -109,6 +109,22 @@ Status Index::suspend_failing_merges() const {
   return {};
 }
 
+// A pause returns when the jobs that were started have ended, and its end starts the next ones.
+void Index::wait_for_merges() const {
+  constexpr size_t kRoundsMax = 4 * kFamilies;  // a damaged table stays due
+  const Use use(*impl_);
+  if (!use.status().ok()) return;
+  const auto is_due = [this](rocksdb::ColumnFamilyHandle* family) {
+    return impl_->number(family, Property::kCompactionPending) > 0;
+  };
+  bool due = true;
+  for (size_t round = 0; due && round < kRoundsMax; ++round) {
+    if (!impl_->database->PauseBackgroundWork().ok()) return;
+    due = std::ranges::any_of(impl_->tables, is_due);
+    impl_->database->ContinueBackgroundWork().PermitUncheckedError();
+  }
+}
+
 Status Index::checkpoint(const AsWriter& as_writer) const {
   const auto write_nothing = [index = impl_]() -> Status {
     const Use use(*index);

@@ -202,6 +202,12 @@ void ReplicaSet::settle() {
   }
 }
 
+void ReplicaSet::wait_for_merges() {
+  for (size_t i = 0; i < core_->seats(); ++i) {
+    if (core_->seat(i).in_service()) core_->drive(i).index().wait_for_merges();
+  }
+}
+
 void ReplicaSet::probe_suspects() {
   core_->probe_suspects();
 }

@@ -87,6 +87,8 @@ class ReplicaSet final : public Store {
   // Waits until repairs and removals that were started have ended. For tests and shutdown; not on a
   // loop or the pool.
   void settle();
+  // The same for the merges of the drives' tables, of which every start begins some. For tests.
+  void wait_for_merges();
   // What is done every few seconds: drives that are suspect are asked whether they answer by now.
   void probe_suspects();
   [[nodiscard]] bool commits_under_way() const noexcept { return commits_.any(); }

@@ -50,7 +50,8 @@ TEST_P(FailingCall, takes_the_drive_out_and_the_commit_is_durable_on_the_others)
   ASSERT_TRUE(fixture.start().ok());
   ASSERT_TRUE(fixture.put("a", "1").ok());
   // Once only: a call that fails and then "succeeds" must not be believed.
-  disks.fail(1, {.operation = GetParam(), .times = 1});
+  // In a segment, or a merge in the background could meet the fault instead of the commit.
+  disks.fail(1, {.operation = GetParam(), .path_contains = ".seg", .times = 1});
   ASSERT_TRUE(fixture.put("a", "2").ok());
   const BlobRef ref = fixture.put_blob("b", random_text(1, 400'000)).value();
   EXPECT_EQ(fixture.store().status().drives_in_service(), 2u);

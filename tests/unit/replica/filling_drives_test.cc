@@ -34,6 +34,8 @@ class FillingDrives : public ::testing::Test {
   // Its folder goes while the store serves, and comes back: then it is filled by the resync.
   void go_and_return(const std::vector<size_t>& drives) {
     const auto name = [](size_t drive) { return "/d" + std::to_string(drive); };
+    // A folder is not taken back while a merge changes its files.
+    fixture_->store().wait_for_merges();
     for (const size_t drive : drives) ASSERT_TRUE(memory_[drive].rename(name(drive), "/away").ok());
     look();
     for (const size_t drive : drives) {

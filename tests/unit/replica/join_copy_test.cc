@@ -27,7 +27,9 @@ class JoinCopy : public ::testing::Test {
   void SetUp() override {
     ASSERT_TRUE(fixture_->start().ok());
     fault::FaultPlan plan;
-    plan.rules.push_back({.operation = fault::Operation::kSync, .times = 1});
+    // In a segment, or a merge in the background could meet the fault instead of the commit.
+    plan.rules.push_back(
+        {.operation = fault::Operation::kSync, .path_contains = ".seg", .times = 1});
     ASSERT_TRUE(faulty_[1].set_plan(std::move(plan)).ok());
     ASSERT_TRUE(fixture_->put("to-notice", "the failure").ok());
     faulty_[1].clear_plan();

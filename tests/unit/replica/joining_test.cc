@@ -35,7 +35,9 @@ class Joining : public ::testing::Test {
   DriveFolderOption folder(size_t disk) { return {&faulty_[disk], "/d" + std::to_string(disk)}; }
   void fail(size_t disk) {
     fault::FaultPlan plan;
-    plan.rules.push_back({.operation = fault::Operation::kSync, .times = 1});
+    // In a segment, or a merge in the background could meet the fault instead of the commit.
+    plan.rules.push_back(
+        {.operation = fault::Operation::kSync, .path_contains = ".seg", .times = 1});
     ASSERT_TRUE(faulty_[disk].set_plan(std::move(plan)).ok());
     ASSERT_TRUE(fixture_->put("to-notice", "the failure").ok());
     faulty_[disk].clear_plan();

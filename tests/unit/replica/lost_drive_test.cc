@@ -50,7 +50,9 @@ class LostDrive : public ::testing::Test {
   // A write that the drive does not survive.
   void break_drive(size_t disk) {
     fault::FaultPlan plan;
-    plan.rules.push_back({.operation = fault::Operation::kSync, .times = 1});
+    // In a segment, or a merge in the background could meet the fault instead of the commit.
+    plan.rules.push_back(
+        {.operation = fault::Operation::kSync, .path_contains = ".seg", .times = 1});
     ASSERT_TRUE(faulty_[disk].set_plan(std::move(plan)).ok());
     for (int i = 0; i < 200 && fixture_->store().status().drives[disk].in_service; ++i) {
       (void)fixture_->put("to-notice" + std::to_string(i), "x");

@@ -38,6 +38,11 @@ class MissingDrive : public ::testing::Test {
     ASSERT_TRUE(memory_[drive].rename(folder, "/away").ok());
     ASSERT_TRUE(memory_[drive].create_directory(folder).ok());
   }
+  void take_away_in_service(size_t drive) {
+    // A folder is not taken back while a merge changes its files.
+    fixture_->store().wait_for_merges();
+    take_away(drive);
+  }
   void bring_back(size_t drive) {
     const std::string folder = "/d" + std::to_string(drive);
     const std::vector<std::string> left = memory_[drive].list(folder).value();
@@ -64,7 +69,7 @@ TEST_F(MissingDrive, comes_back_by_itself_brought_up_to_date_and_nothing_deleted
   ASSERT_TRUE(fixture_->put("stays", "1").ok());
   ASSERT_TRUE(fixture_->put("goes", "1").ok());
   const BlobRef dropped = fixture_->put_blob("dropped", random_text(1, 300'000)).value();
-  take_away(1);
+  take_away_in_service(1);
   ASSERT_TRUE(look().ok());
   EXPECT_FALSE(status(1).in_service);
   EXPECT_NE(status(1).state.find("its folder is gone"), std::string::npos) << status(1).state;
@@ -95,7 +100,7 @@ TEST_F(MissingDrive, comes_back_by_itself_brought_up_to_date_and_nothing_deleted
 }
 
 TEST_F(MissingDrive, that_a_write_of_a_file_meets_is_missing_and_has_not_failed) {
-  take_away(1);
+  take_away_in_service(1);
   const std::string content = random_text(1, 300'000);
   const BlobRef ref = fixture_->put_blob("b", content).value();
   ASSERT_FALSE(status(1).in_service);
@@ -128,7 +133,8 @@ TEST_F(MissingDrive, that_failed_stays_out_until_somebody_says_otherwise) {
     SCOPED_TRACE(fault::operation_name(operation));
     open(3);
     fault::FaultPlan plan;
-    plan.rules.push_back({.operation = operation, .times = 1});
+    // In a segment, or a merge in the background could meet the fault instead of the commit.
+    plan.rules.push_back({.operation = operation, .path_contains = ".seg", .times = 1});
     ASSERT_TRUE(faulty_[1]->set_plan(std::move(plan)).ok());
     ASSERT_TRUE(fixture_->put("a", "1").ok());
     ASSERT_FALSE(status(1).in_service);
@@ -151,7 +157,7 @@ TEST_F(MissingDrive, of_another_cluster_or_another_place_is_not_taken) {
     ReplicaFixture other({&foreign}, 1, 99);
     ASSERT_TRUE(other.start().ok());
   }
-  take_away(1);
+  take_away_in_service(1);
   ASSERT_TRUE(look().ok());
   const ByteVector identity = io::read_file(foreign, "/d0/identity", kMiB).value();
   ASSERT_TRUE(io::write_file_atomic(memory_[1], "/d1/identity", identity).ok());
@@ -170,7 +176,7 @@ TEST_F(MissingDrive, with_one_copy_of_everything_serves_what_it_has_as_soon_as_i
   constexpr size_t kKeys = 30;
   const auto key_of = [](size_t number) { return "key" + std::to_string(number); };
   for (size_t i = 0; i < kKeys; ++i) ASSERT_TRUE(fixture_->put(key_of(i), "v").ok());
-  take_away(1);
+  take_away_in_service(1);
   ASSERT_TRUE(look().ok());
   size_t away = 0;
   for (size_t i = 0; i < kKeys; ++i) away += fixture_->get(key_of(i)).ok() ? 0 : 1;

@@ -68,7 +68,10 @@ class OverfullDisk : public ::testing::Test {
   // Another program takes all but so much.
   void fill(io::FileSystem& disk, uint64_t left_bytes) {
     auto file = disk.open("/others", {.write = true, .create = true}).value();
-    ASSERT_TRUE(file->allocate(file->size().value(), free_bytes_of(disk) - left_bytes).ok());
+    // A table that is written in the background may take some between the look and the call.
+    ASSERT_TRUE(comes_true([&] {
+      return file->allocate(file->size().value(), free_bytes_of(disk) - left_bytes).ok();
+    }));
     clock_.advance(io::kSpaceAge * 2);
   }
   void hinder_writes(const std::string& path, fault::Effect effect) {

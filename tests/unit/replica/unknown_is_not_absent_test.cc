@@ -23,6 +23,7 @@ class UnknownIsNotAbsent : public ::testing::Test {
     one_.stop();  // what it holds is in files then, and in no cache
     ASSERT_TRUE(one_.start().ok());
     ASSERT_TRUE(one_.store().replace_drive("/d0", {&disk_, "/new"}).ok());
+    one_.store().wait_for_merges();  // one that cannot read would take the drive out
     fail_reads(path, skip, fault::kForever);
     (void)one_.resync();
     EXPECT_GT(faulty_.injected(), 0u);

@@ -143,6 +143,7 @@ TEST_F(WaitingDrive, whose_folder_is_a_file_is_named_and_done_without) {
 TEST_F(WaitingDrive, whose_folder_becomes_a_file_while_it_serves_is_taken_back_too) {
   for (const bool by_write : {true, false}) {
     SCOPED_TRACE(by_write ? "a write finds it" : "the worker finds it");
+    fixture_->store().wait_for_merges();  // else one of them could find it first
     ASSERT_TRUE(memory_[1].rename("/d1", "/away").ok());
     ASSERT_TRUE(memory_[1].open("/d1", {.write = true, .create = true}).ok());
     if (by_write) {
