@@ -18,6 +18,7 @@ import xml.etree.ElementTree as tree
 from collections.abc import Iterator
 from typing import Any, Literal
 
+from long_tests import LongTests, long_tests
 from progress import Progress, expected_seconds
 
 ALLOWED = pathlib.Path(__file__).resolve().parents[1] / "tests/allowed_skips.toml"
@@ -142,8 +143,10 @@ def show_failures(cases: list[tree.Element]) -> None:
         print(f"--- {case.get('name')}", *lines, sep="\n")
 
 
-def show_left_out(build: pathlib.Path, selected: dict[str, Any]) -> None:
-    left = set(listed(build, [])) - set(selected)
+def show_left_out(build: pathlib.Path, selected: dict[str, Any], long: LongTests) -> None:
+    left = set(listed(build, [])) - set(selected) - long.cases
+    if long.cases or long.parts:
+        print(f"left out: {len(long.cases)} long cases and parts of {len(long.parts)} more, which run with --full")
     for label, option in LONG.items():
         if names := left.intersection(listed(build, ["-L", label])):
             print(f"left out: {len(names)} that run with {option} or --all: {', '.join(sorted(names))}")
@@ -155,6 +158,7 @@ def show_left_out(build: pathlib.Path, selected: dict[str, Any]) -> None:
 def options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--allowed", type=pathlib.Path, default=ALLOWED, help="the skips that pass when CI is set")
+    parser.add_argument("--leave-out", type=pathlib.Path, metavar="FILE", help="a list of long tests, for a quick run")
     parser.add_argument("--step", nargs=2, action="append", default=[], metavar=("NAME", "STATUS"),
                         help="count a step outside ctest, with its exit status")
     parser.add_argument("--progress", type=float, default=30, metavar="SECONDS", help="how often to say how far it is")
@@ -167,9 +171,11 @@ def main() -> int:
     given = options()
     build = given.build.resolve()
     allowed = allowed_skips(given.allowed, given.build.name)
-    selected = listed(build, given.selection)
+    long = long_tests(given.leave_out, listed(build, given.selection)) if given.leave_out else LongTests()
+    selection = given.selection + long.ctest_options()
+    selected = listed(build, selection)
     with tempfile.TemporaryDirectory(prefix="strata-reports-") as folder:
-        status, cases = run_ctest(build, given.selection, sanitizer_options(pathlib.Path(folder)),
+        status, cases = run_ctest(build, selection, sanitizer_options(pathlib.Path(folder)) | long.environment(),
                                   Progress(expected_seconds(build, selected)), given.progress)
         results = sanitizer_results(pathlib.Path(folder), build)
     results += [one for case in cases for one in results_of(case.attrib["name"], case)]
@@ -183,7 +189,7 @@ def main() -> int:
         results = [judged(one, allowed) for one in results]
 
     show_failures(cases)
-    show_left_out(build, selected)
+    show_left_out(build, selected, long)
     for one in sorted(results, key=lambda result: (result.state == "failed", result.name)):
         if one.state != "passed":
             print(": ".join(filter(None, (one.state, one.name, one.reason))))

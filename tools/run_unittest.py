@@ -1,20 +1,36 @@
 """run_unittest.py FILE [ARGUMENTS]: runs a test file as its own program, and then prints the result of each of its
-tests in GoogleTest's format, which tools/report.py reads."""
+tests in GoogleTest's format, which tools/report.py reads. It leaves out the tests that a quick run names for it."""
 
+import fnmatch
+import json
+import os
 import pathlib
 import runpy
 import sys
+import time
 import unittest
 from collections.abc import Iterator
 from typing import Any
 
+# In JSON: for the path of a file, patterns of the tests to leave out, such as "Class.test_*".
+LEAVE_OUT = "STRATA_TEST_LEAVE_OUT"
 
-def ids_of(suite: Any) -> Iterator[str]:
+
+def tests_of(suite: Any) -> Iterator[unittest.TestCase]:
     if isinstance(suite, unittest.TestSuite):
         for part in suite:
-            yield from ids_of(part)
+            yield from tests_of(part)
     else:
-        yield suite.id()
+        yield suite
+
+
+def without(tests: list[unittest.TestCase], patterns: list[str]) -> list[unittest.TestCase]:
+    for pattern in patterns:
+        kept = [test for test in tests if not fnmatch.fnmatchcase(test.id().removeprefix("__main__."), pattern)]
+        if len(kept) == len(tests):
+            sys.exit(f"{pattern} is listed as a long test, and there is no such test")
+        tests = kept
+    return tests
 
 
 def scope_of(test: Any) -> str:
@@ -23,7 +39,20 @@ def scope_of(test: Any) -> str:
     return str(name.partition(" (")[2].removesuffix(")") or name)  # "setUpClass (module.Class)"
 
 
-def lines_for(name: str, result: unittest.TestResult) -> str:
+class TimedResult(unittest.TextTestResult):
+    def __init__(self, *arguments: Any, **keywords: Any) -> None:
+        super().__init__(*arguments, **keywords)
+        self.milliseconds: dict[str, int] = {}
+        self.last_end = time.monotonic()
+
+    def stopTest(self, test: unittest.TestCase) -> None:  # noqa: N802
+        """A test's time includes the fixtures of its class that ran just before it."""
+        super().stopTest(test)
+        began, self.last_end = self.last_end, time.monotonic()
+        self.milliseconds[test.id()] = int(1000 * (self.last_end - began))
+
+
+def lines_for(name: str, result: TimedResult) -> str:
     def concerns(test: Any) -> bool:
         return f"{name}.".startswith(scope_of(test) + ".")
 
@@ -37,16 +66,18 @@ def lines_for(name: str, result: unittest.TestResult) -> str:
         end = f"{short}: Skipped\n{reasons[0]}\n[  SKIPPED ]"
     else:
         end = "[       OK ]"
-    return f"[ RUN      ] {short}\n{end} {short}\n"
+    return f"[ RUN      ] {short}\n{end} {short} ({result.milliseconds.get(name, 0)} ms)\n"
 
 
 class Runner(unittest.TextTestRunner):
+    resultclass: Any = TimedResult
+
     def run(self, test: Any) -> Any:
-        names = list(ids_of(test))  # a suite drops its tests as it runs them
-        if not names:
+        tests = without(list(tests_of(test)), json.loads(os.environ.get(LEAVE_OUT, "{}")).get(sys.argv[0], []))
+        if not tests:
             sys.exit("no test was found")
-        result = super().run(test)
-        sys.stderr.write("".join(lines_for(name, result) for name in names))
+        result: Any = super().run(unittest.TestSuite(tests))
+        sys.stderr.write("".join(lines_for(one.id(), result) for one in tests))
         return result
 
 

@@ -14,11 +14,15 @@ power_cuts=0
 soak=()
 released=()
 all=0
+quick=(--leave-out tests/long_tests.toml)
 packages=0
 # Long tests run when they are asked for: those with a Ceph cluster, and those in machines of their own.
 long=(-LE 'ceph_long|guest')
 while [ $# -gt 0 ]; do
+  # Whoever asks for a build or a part of the tests gets all of it.
+  [[ $1 =~ ^--(new-seeds|fuzz-seconds)$ ]] || quick=()
   case "$1" in
+    --full) ;;
     --asan) preset=asan ;;
     --tsan) preset=tsan ;;
     --label) filter+=(-L "$2"); shift ;;
@@ -71,7 +75,7 @@ while [ $# -gt 0 ]; do
     --toolchains) exec tools/test_toolchains.sh "${@:2}" ;;
     *)
       cat >&2 <<'TEXT'
-usage: ./dev test [--asan | --tsan] [--all] [--new-seeds] [--label LABEL] [--only REGEX] [--fuzz-seconds N]
+usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABEL] [--only REGEX] [--fuzz-seconds N]
        ./dev test [--asan | --tsan] --soak [SECONDS] [ARGUMENTS]
        ./dev test [--asan | --tsan] --kill [N]
        ./dev test [--asan | --tsan] --scarce [SECONDS]
@@ -81,10 +85,11 @@ usage: ./dev test [--asan | --tsan] [--all] [--new-seeds] [--label LABEL] [--onl
        ./dev test [--asan | --tsan] --released [COMMIT [FILE...]]
        ./dev test --packages
        ./dev test --toolchains [debian13] [conda]
+  a plain run leaves out the tests of tests/long_tests.toml; --full runs them too, as CI does
   labels: unit, model, crash, fault, house, client, fuzz, soak, released; --only takes ctest's regular expressions on names
   --new-seeds draws new seeds for the random tests, as --all does; a plain run always has the same
   --all installs every client (SDKs, Terraform, gcloud and others), names those that cannot be had, and also
-  runs the large tests and those of --ceph and --guests
+  runs the large tests and those of --full, --ceph and --guests
   --soak runs the whole system with seeded work and faults (an hour without a number); further arguments go
   to tests/soak
   --fuzz-seconds N also runs every fuzz target with libFuzzer and sanitizers, N seconds each
@@ -185,4 +190,4 @@ if [ -n "${STRATA_TEST_SEED:-}" ] || [ -z "${STRATA_TEST_NEW_SEEDS:-}" ]; then
   export RC_PARAMS="seed=${STRATA_TEST_SEED:-1} ${RC_PARAMS:-}"
 fi
 export PATH=$PWD/build/sdk/bin:$PATH:/usr/sbin:/sbin
-exec /usr/bin/python3 tools/report.py "${steps[@]}" "$folder" "${long[@]}" "${filter[@]}"
+exec /usr/bin/python3 tools/report.py "${steps[@]}" "${quick[@]}" "$folder" "${long[@]}" "${filter[@]}"

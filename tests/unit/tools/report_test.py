@@ -108,6 +108,36 @@ class Report(unittest.TestCase):
         self.case("long", "false", properties="LABELS guest")
         self.assertIn("left out: 1 that run with --guests or --all: long", self.expect(0, (1, 0, 0), "-LE", "guest"))
 
+    def quick(self, status, counts, *patterns, reason="slow"):
+        file = self.build / "long.toml"
+        file.write_text(f"[[long]]\nreason = '{reason}'\ntests = {list(patterns)}")
+        return self.expect(status, counts, options=("--leave-out", file))
+
+    def test_a_quick_run_leaves_out_what_is_listed_and_no_more(self):
+        self.python("file", MIXED + "    def test_long(self): self.fail()")
+        self.case("Copies/a.b/1", "false")
+        for similar in ("Copies/a.b/10", "Copies/aXb/1", "MoreCopies/a.b/1"):
+            self.case(similar, "true")
+        said = self.quick(0, (4, 0, 1), "Copies/a.b/1", "file/A.*long")
+        self.assertIn("left out: 1 long cases and parts of 1 more, which run with --full\n", said)
+        self.assertNotIn("do not select", said)
+        self.expect(8, (4, 2, 1))
+
+    def test_a_list_of_long_tests_must_name_tests_and_give_reasons(self):
+        self.python("file", MIXED)
+        self.case("program", "true")
+        for pattern in ("gone", "program/A.test_good"):
+            self.assertIn(f"{pattern} names no test", self.quick(1, None, pattern))
+        self.assertIn("there is no such test", self.quick(8, (1, 1, 0), "file/A.test_gone"))
+        self.assertIn("needs a list of tests and a reason", self.quick(1, None, "file", reason=""))
+
+    def test_the_time_of_each_python_test_is_in_the_report(self):
+        self.python("file", "import time\nnow = [100]\ntime.monotonic = lambda: now[0]" + MIXED
+                    + "    def test_a(self): now[0] += 2")
+        self.expect(0, (2, 0, 1))
+        for line in ("A.test_a (2000 ms)", "A.test_good (0 ms)"):
+            self.assertIn(line, (self.build / "report.xml").read_text())
+
     def test_progress_is_told_while_a_case_runs(self):
         os.mkfifo(self.build / "go")
         self.case("good", "true")
