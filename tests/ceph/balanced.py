@@ -74,7 +74,7 @@ def run_here(target):
     def name_of(test):
         return f"{file}/{type(test).__name__}.{test.id().rpartition('.')[2]}"
 
-    class Result(unittest.TextTestResult):
+    class Result(run_unittest.TimedResult):
         def startTest(self, test):
             run.replaces = not is_among(name_of(test), not_replaced)
             super().startTest(test)
