@@ -35,7 +35,7 @@ class Emulated(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        # Or Google's client sends requests from a thread of its own, which take the faults meant for the test's.
+        # Or Google's client asks for each bucket from a thread of its own, and takes a fault meant for the test.
         cls.enterClassContext(mock.patch.dict(os.environ, DISABLE_GCS_PYTHON_CLIENT_OTEL_BUCKET_METADATA="true"))
         cls.server = cls.enterClassContext(StrataServer(
             arguments=["--testing", "--buckets", "box,other", *LISTENERS, *cls.arguments]))
