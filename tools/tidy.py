@@ -135,9 +135,9 @@ def main():
     # What the build makes is not there yet.
     entries = [e for e in entries if not os.path.relpath(e["file"]).startswith("build/")]
     entries = [e for e in entries if not only or any(o in e["file"] for o in only)]
-    changed = lint_mark.changed_since_mark() if since_mark else None
-    if changed is not None:
-        entries = [e for e in entries if os.path.splitext(os.path.relpath(e["file"]))[0] in changed]
+    if since_mark:
+        chosen = lint_mark.to_read([os.path.relpath(e["file"]) for e in entries])
+        entries = [e for e in entries if os.path.relpath(e["file"]) in chosen]
     memory = pathlib.Path(build, "tidy-clean.txt")
     clean, keys = set(), {}
     if not os.environ.get("CI"):  # nothing is remembered on a fresh checkout that will not be used again

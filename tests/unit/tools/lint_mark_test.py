@@ -83,6 +83,32 @@ class LintMark(unittest.TestCase):
         self.assertEqual(self.lint("a/a.cc"), (0, ["a/a.cc"], self.first))
         self.assertEqual(self.lint("--changed", EDIT_MEANWHILE="1"), (0, ["b/b.cc"], self.first))
 
+    def test_a_header_without_a_source_is_read_through_one_that_includes_it(self):
+        self.write("b/b.cc", '#include "b/outer.h"')
+        self.write("b/outer.h", '#include "b/inner.h"')
+        self.write("b/inner.h", "")
+        self.write("tools/linted_commit.txt", self.commit())
+        self.write("b/inner.h", "// new")
+        commit = self.commit()
+        self.assertEqual(self.lint("--changed"), (0, ["b/b.cc"], commit))
+
+    def test_the_list_of_older_files_hides_nothing_from_the_mark(self):
+        self.write("b/b.cc", "bad")
+        self.commit()
+        self.write("tools/unlinted.txt", "b/b.cc\n")
+        self.assertEqual(self.lint("--changed"), (0, [], self.first))
+        listed = self.commit()
+        self.assertEqual(self.lint("--changed"), (0, [], listed))
+        self.write("tools/unlinted.txt", "")
+        self.assertEqual(self.lint("--changed"), (1, ["b/b.cc"], listed))
+
+    def test_a_source_that_git_does_not_know_yet_is_read(self):
+        self.git("rm", "b/b.cc")
+        without = self.commit()
+        self.write("tools/linted_commit.txt", without)
+        self.write("b/b.cc", "bad")
+        self.assertEqual(self.lint("--changed"), (1, ["b/b.cc"], without))
+
     def test_all_is_read_after_new_settings_or_without_the_marked_commit(self):
         for name, text in ((".clang-tidy", "new"), ("tests/.clang-tidy", "new"), ("tools/linted_commit.txt", "1" * 40)):
             self.write(name, text)
