@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "common/base/aligned_memory.h"
 #include "objstore/drive/index.h"
 #include "objstore/drive/log_fragment.h"
@@ -47,6 +49,19 @@ Result<bool> has_fragment_behind(BlockReader& blocks, uint64_t bad_at) {
   }
 }
 
+// Of the sectors from there to the end of that block, one was not written.
+Result<bool> has_unwritten_sector(BlockReader& blocks, uint64_t from) {
+  constexpr size_t kSmallestSectorBytes = 512;
+  TRY_ASSIGN(const Bytes block, blocks.read(round_down(from, kLogBlockBytes)));
+  for (size_t at = from % kLogBlockBytes; at < block.size();) {
+    const size_t end = std::min<size_t>(round_up(at + 1, kSmallestSectorBytes), block.size());
+    const auto is_zero = [](std::byte byte) { return byte == std::byte{0}; };
+    if (std::ranges::all_of(block.subspan(at, end - at), is_zero)) return true;
+    at = end;
+  }
+  return false;
+}
+
 Error damaged_manifest(std::string message) {
   return Error(Code::kCorrupt, kReasonIndexDamaged, std::move(message));
 }
@@ -80,6 +95,18 @@ Status check_manifest(io::FileSystem& files, const std::string& index_path) {
   if (!followed) return {};
   return damaged_manifest(
       fmt::format("the manifest {} is damaged at byte {}, in front of other records", path, end));
+}
+
+Result<std::optional<uint64_t>> torn_manifest_end(io::File& manifest) {
+  const std::optional<uint64_t> not_torn;
+  BlockReader blocks(manifest);
+  TRY_ASSIGN(const uint64_t end, end_of_good_records(blocks));
+  TRY_ASSIGN(const bool unwritten, has_unwritten_sector(blocks, end));
+  if (!unwritten) return not_torn;
+  TRY_ASSIGN(const bool followed, has_fragment_behind(blocks, end));
+  // One wrong read must not hide a record.
+  TRY_ASSIGN(const uint64_t again, end_of_good_records(blocks));
+  return followed || again != end ? not_torn : std::optional(end);
 }
 
 Status verify_manifest_file(io::FileSystem& files, const std::string& index_path,

@@ -23,6 +23,9 @@ inline constexpr std::string_view kManifestPrefix = "MANIFEST-";
                                                                   const std::string& index_path);
 // Before the index is opened: no good record follows a bad one.
 [[nodiscard]] Status check_manifest(io::FileSystem& files, const std::string& index_path);
+// Where the last record begins, if a power cut tore it: it is bad, no good one follows, and its
+// part of some sector is all zeros. RocksDB would refuse the whole manifest for it.
+[[nodiscard]] Result<std::optional<uint64_t>> torn_manifest_end(io::File& manifest);
 // While it is open: CURRENT names this manifest, and so many of its bytes are good on the medium.
 [[nodiscard]] Status verify_manifest_file(io::FileSystem& files, const std::string& index_path,
                                           const std::string& name, uint64_t bytes);

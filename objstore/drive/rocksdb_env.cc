@@ -2,11 +2,13 @@
 
 #include <rocksdb/file_system.h>
 
+#include <algorithm>
 #include <atomic>
 #include <thread>
 
 #include "common/base/thread.h"
 #include "objstore/drive/index.h"
+#include "objstore/drive/log_head.h"
 #include "objstore/drive/manifest_check.h"
 #include "objstore/drive/reserve_file.h"
 #include "objstore/drive/rocksdb_no_rest.h"
@@ -38,11 +40,20 @@ bool may_be_current(io::FileSystem& files, const std::string& manifest) {
   return !current.ok() || (*current && manifest.ends_with("/" + **current));
 }
 
+// Only then can an opening tell a torn record from a flushed one that was lost (Index::open).
+bool has_head(io::FileSystem& files, const std::string& index_path) {
+  const auto head = read_log_head(files, index_path);
+  return head.ok() && head->has_value();
+}
+
 class SequentialFile final : public rocksdb::FSSequentialFile {
  public:
-  explicit SequentialFile(std::unique_ptr<io::File> file) : file_(std::move(file)) {}
+  // end: where the file seems to end.
+  SequentialFile(std::unique_ptr<io::File> file, std::optional<uint64_t> end)
+      : file_(std::move(file)), end_(end) {}
   IOStatus Read(size_t n, const IOOptions&, Slice* result, char* scratch,
                 IODebugContext*) override {
+    if (end_) n = std::min<uint64_t>(n, *end_ - std::min(offset_, *end_));
     const auto got =
         file_->read_at(offset_, MutableBytes(reinterpret_cast<std::byte*>(scratch), n));
     if (!got.ok()) return to_io_status(got.error());
@@ -57,6 +68,7 @@ class SequentialFile final : public rocksdb::FSSequentialFile {
 
  private:
   std::unique_ptr<io::File> file_;
+  const std::optional<uint64_t> end_;
   uint64_t offset_ = 0;
 };
 
@@ -216,7 +228,15 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   IOStatus NewSequentialFile(const std::string& path, const FileOptions&,
                              std::unique_ptr<rocksdb::FSSequentialFile>* result,
                              IODebugContext*) override {
-    return open_as<SequentialFile>(path, io::OpenOptions{}, result);
+    auto file = open_patiently(path, {});
+    if (!file.ok()) return to_io_status(file.error());
+    Result<std::optional<uint64_t>> end = std::optional<uint64_t>();
+    if (names_manifest(path) && has_head(files_, io::parent_path(path))) {
+      end = torn_manifest_end(**file);
+    }
+    if (!end.ok()) return to_io_status(end.error());
+    *result = std::make_unique<SequentialFile>(std::move(file).value(), *end);
+    return IOStatus::OK();
   }
   IOStatus NewRandomAccessFile(const std::string& path, const FileOptions&,
                                std::unique_ptr<rocksdb::FSRandomAccessFile>* result,
