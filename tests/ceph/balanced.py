@@ -53,11 +53,6 @@ def is_among(name, patterns):
     return any(fnmatch.fnmatchcase(name, pattern + end) for pattern in patterns for end in ("", ".*", "/*"))
 
 
-def tests_of(suite):
-    for part in suite:
-        yield from tests_of(part) if isinstance(part, unittest.TestSuite) else [part]
-
-
 def run_here(target):
     """This process becomes the file's, with StrataServer exchanged."""
     sys.path[:0] = [str(CLIENTS), str(HERE.parents[1] / "tools")]
@@ -95,7 +90,7 @@ def run_here(target):
         resultclass = Result
 
         def run(self, test):
-            tests = list(tests_of(test))
+            tests = list(run_unittest.tests_of(test))
             if not chosen:
                 Harness.stale = [f"{EXCEPTIONS.name}: there is no {pattern}" for pattern in left_out + not_replaced
                                  if pattern.startswith(file + "/")
