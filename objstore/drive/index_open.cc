@@ -51,6 +51,10 @@ Result<std::optional<LogHead>> head_if_good(io::FileSystem& files, const std::st
   return std::optional<LogHead>();
 }
 
+TornRecord torn_record_with(const std::optional<LogHead>& head) {
+  return head ? TornRecord::kHidden : TornRecord::kShown;
+}
+
 bool all_tables_fit(io::FileSystem& files, const std::string& path) {
   const auto names = files.list(path);
   const auto is_table = [](const std::string& name) { return name.ends_with(".sst"); };
@@ -61,9 +65,10 @@ bool all_tables_fit(io::FileSystem& files, const std::string& path) {
 }  // namespace
 
 Status Index::Impl::open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& cache,
-                                        bool keep_open, bool lenient) {
+                                        const std::optional<LogHead>& head, bool keep_open,
+                                        bool lenient) {
   // Some versions of RocksDB remove files when a database that was opened to read is closed.
-  env = make_rocksdb_env(read_only_files, nullptr, [] { return Status(); });
+  env = make_rocksdb_env(read_only_files, nullptr, [] { return Status(); }, torn_record_with(head));
   rocksdb::DBOptions options =
       database_options(env.get(), path, Scale{kFullSizeBytes}, merges, [](const Error&) {});
   options.create_if_missing = false;
@@ -107,7 +112,7 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
   // RocksDB takes a cut manifest for an older state, and removes the newer tables as it opens.
   if (head || !segments.empty()) {
     Impl trial(files, path, 1);
-    TRY(trial.open_tables_to_read(cache.impl_->cache, false, false));
+    TRY(trial.open_tables_to_read(cache.impl_->cache, head, false, false));
     TRY(trial.check_replay_is_possible(head));
   }
   impl->reserve = reserve;
@@ -117,7 +122,8 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
   const Scale scale{space.ok() ? space->capacity_bytes : kFullSizeBytes, cache.impl_->write_bytes};
   SegmentWriter& writer = impl->writer.emplace(impl->segments, scale(kSegmentBytes), reserve);
   // No table may become part of the index before the records that it was made from are durable.
-  impl->env = make_rocksdb_env(files, reserve, [&writer] { return writer.flush(); });
+  impl->env = make_rocksdb_env(
+      files, reserve, [&writer] { return writer.flush(); }, torn_record_with(head));
   rocksdb::DBOptions options =
       database_options(impl->env.get(), path, scale, impl->merges, std::move(failed));
   if (reserve != nullptr) {
@@ -151,7 +157,7 @@ Result<std::unique_ptr<Index>> Index::open_to_read(io::FileSystem& files, const 
   auto impl = std::make_shared<Impl>(files, path, open_segments_max());
   TRY_ASSIGN(const std::optional<LogHead> head, head_if_good(files, path, impl->damage_at_open));
   // All tables at once if they fit: one that is open stays readable when a server merges it away.
-  TRY(impl->open_tables_to_read(cache.impl_->cache, all_tables_fit(files, path), false));
+  TRY(impl->open_tables_to_read(cache.impl_->cache, head, all_tables_fit(files, path), false));
   impl->last_old_key = last_key_of(*impl->iterator(Table::kData, rocksdb::ReadOptions()));
   if (impl->table(Table::kPlaces) != nullptr) TRY(impl->replay_into_overlay(head));
   return std::unique_ptr<Index>(new Index(std::move(impl)));
@@ -160,7 +166,9 @@ Result<std::unique_ptr<Index>> Index::open_to_read(io::FileSystem& files, const 
 Result<Index::Outline> Index::outline(io::FileSystem& files, const std::string& path) {
   const IndexCache cache(kMiB);
   const Index index(std::make_shared<Impl>(files, path, 1));
-  TRY(index.impl_->open_tables_to_read(cache.impl_->cache, false, true));
+  TRY_ASSIGN(const std::optional<LogHead> head,
+             head_if_good(files, path, index.impl_->damage_at_open));
+  TRY(index.impl_->open_tables_to_read(cache.impl_->cache, head, false, true));
   Outline outline;
   TRY_ASSIGN(outline.files, index.files());
   const auto point = index.impl_->stored_point(rocksdb::kReadAllTier);

@@ -38,12 +38,14 @@ Result<uint64_t> end_of_good_records(BlockReader& blocks) {
   }
 }
 
-Result<bool> has_fragment_behind(BlockReader& blocks, uint64_t bad_at) {
+// The rest of the bad record itself, in later blocks, does not count.
+Result<bool> has_record_behind(BlockReader& blocks, uint64_t bad_at) {
   size_t at = bad_at % kLogBlockBytes + 1;
   for (uint64_t offset = round_down(bad_at, kLogBlockBytes);; offset += kLogBlockBytes, at = 0) {
     TRY_ASSIGN(const Bytes block, blocks.read(offset));
     for (; at < block.size(); ++at) {
-      if (valid_fragment(block.subspan(at))) return true;
+      if (valid_fragment(block.subspan(at), static_cast<uint8_t>(FragmentType::kFirst)))
+        return true;
     }
     if (block.size() < kLogBlockBytes) return false;
   }
@@ -91,7 +93,7 @@ Status check_manifest(io::FileSystem& files, const std::string& index_path) {
   if (!file.ok()) return file.error().code == Code::kNotFound ? Status() : file.error();
   BlockReader blocks(**file);
   TRY_ASSIGN(const uint64_t end, end_of_good_records(blocks));
-  TRY_ASSIGN(const bool followed, has_fragment_behind(blocks, end));
+  TRY_ASSIGN(const bool followed, has_record_behind(blocks, end));
   if (!followed) return {};
   return damaged_manifest(
       fmt::format("the manifest {} is damaged at byte {}, in front of other records", path, end));
@@ -103,7 +105,7 @@ Result<std::optional<uint64_t>> torn_manifest_end(io::File& manifest) {
   TRY_ASSIGN(const uint64_t end, end_of_good_records(blocks));
   TRY_ASSIGN(const bool unwritten, has_unwritten_sector(blocks, end));
   if (!unwritten) return not_torn;
-  TRY_ASSIGN(const bool followed, has_fragment_behind(blocks, end));
+  TRY_ASSIGN(const bool followed, has_record_behind(blocks, end));
   // One wrong read must not hide a record.
   TRY_ASSIGN(const uint64_t again, end_of_good_records(blocks));
   return followed || again != end ? not_torn : std::optional(end);

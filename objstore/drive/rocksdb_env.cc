@@ -8,7 +8,6 @@
 
 #include "common/base/thread.h"
 #include "objstore/drive/index.h"
-#include "objstore/drive/log_head.h"
 #include "objstore/drive/manifest_check.h"
 #include "objstore/drive/reserve_file.h"
 #include "objstore/drive/rocksdb_no_rest.h"
@@ -38,12 +37,6 @@ bool names_manifest(const std::string& path) {
 bool may_be_current(io::FileSystem& files, const std::string& manifest) {
   const auto current = current_manifest(files, io::parent_path(manifest));
   return !current.ok() || (*current && manifest.ends_with("/" + **current));
-}
-
-// Only then can an opening tell a torn record from a flushed one that was lost (Index::open).
-bool has_head(io::FileSystem& files, const std::string& index_path) {
-  const auto head = read_log_head(files, index_path);
-  return head.ok() && head->has_value();
 }
 
 class SequentialFile final : public rocksdb::FSSequentialFile {
@@ -216,8 +209,11 @@ std::atomic<int> open_indexes{0};
 class SeamFileSystem final : public rocksdb::FileSystem {
  public:
   SeamFileSystem(io::FileSystem& files, ReserveFile* reserve,
-                 std::function<Status()> before_manifest)
-      : files_(files), reserve_(reserve), before_manifest_(std::move(before_manifest)) {
+                 std::function<Status()> before_manifest, TornRecord torn)
+      : files_(files),
+        reserve_(reserve),
+        before_manifest_(std::move(before_manifest)),
+        torn_(torn) {
     ++open_indexes;
   }
   ~SeamFileSystem() override { --open_indexes; }
@@ -231,9 +227,7 @@ class SeamFileSystem final : public rocksdb::FileSystem {
     auto file = open_patiently(path, {});
     if (!file.ok()) return to_io_status(file.error());
     Result<std::optional<uint64_t>> end = std::optional<uint64_t>();
-    if (names_manifest(path) && has_head(files_, io::parent_path(path))) {
-      end = torn_manifest_end(**file);
-    }
+    if (torn_ == TornRecord::kHidden && names_manifest(path)) end = torn_manifest_end(**file);
     if (!end.ok()) return to_io_status(end.error());
     *result = std::make_unique<SequentialFile>(std::move(file).value(), *end);
     return IOStatus::OK();
@@ -408,6 +402,7 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   io::FileSystem& files_;
   ReserveFile* const reserve_;  // or null
   const std::function<Status()> before_manifest_;
+  const TornRecord torn_;
 };
 
 }  // namespace
@@ -438,9 +433,10 @@ CachedReadsOnly::~CachedReadsOnly() {
 }
 
 std::unique_ptr<rocksdb::Env> make_rocksdb_env(io::FileSystem& files, ReserveFile* reserve,
-                                               std::function<Status()> before_manifest) {
+                                               std::function<Status()> before_manifest,
+                                               TornRecord torn) {
   auto env = rocksdb::NewCompositeEnv(std::make_shared<WithoutOptionsFile>(
-      std::make_shared<SeamFileSystem>(files, reserve, std::move(before_manifest)), reserve));
+      std::make_shared<SeamFileSystem>(files, reserve, std::move(before_manifest), torn), reserve));
   return std::make_unique<WithoutRestAfterFailure>(std::move(env));
 }
 

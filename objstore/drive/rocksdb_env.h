@@ -21,11 +21,16 @@ namespace strata::drive {
 
 class ReserveFile;
 
+// What RocksDB sees of a manifest whose last record a power cut tore. Only with the head can an
+// opening tell such a record from a flushed one that was lost (Index::open).
+enum class TornRecord { kShown, kHidden };
+
 // An Env for an index whose files live on `files`, which outlives it; threads and time are
 // RocksDB's own. reserve: space for when the disk is full, or null; outlives the Env.
 // before_manifest: called before each write to the manifest, which fails if this does.
 [[nodiscard]] std::unique_ptr<rocksdb::Env> make_rocksdb_env(
-    io::FileSystem& files, ReserveFile* reserve, std::function<Status()> before_manifest);
+    io::FileSystem& files, ReserveFile* reserve, std::function<Status()> before_manifest,
+    TornRecord torn = TornRecord::kShown);
 
 // Calls open() again while it ends with kBusy, for some seconds: there may be a descriptor by then.
 template <typename Open>

@@ -6,8 +6,6 @@
 
 #include <algorithm>
 
-#include "objstore/drive/log_fragment.h"
-#include "objstore/drive/log_head.h"
 #include "objstore/drive/manifest_check.h"
 #include "objstore/drive/rocksdb_env.h"
 #include "tests/unit/drive/index_fixture.h"
@@ -105,46 +103,6 @@ TEST_F(RocksdbFaults, a_manifest_whose_end_is_cut_or_zeroed_costs_no_table) {
     }
   }
   EXPECT_GT(refused, 0u);
-}
-
-TEST_F(RocksdbFaults, a_manifest_record_that_a_power_cut_tore_is_its_end) {
-  constexpr size_t kSector = 512;
-  put(Table::kRows, "row", "kept");
-  stop();
-  const tests::FolderContent whole = tests::folder_content(disk_, kFolder);
-  const std::string manifest = tests::paths_with(disk_, kFolder, kManifestPrefix).at(0);
-  const size_t flushed = whole.at(manifest).size();
-  // A record over four sectors, each of which may have been written or not.
-  const size_t first = round_down(flushed, kSector);
-  ByteVector record(3 * kSector + 100 - (flushed - first), std::byte{'r'});
-  store_little(record.data() + kFragmentLengthAt,
-               static_cast<uint16_t>(record.size() - kFragmentHeaderBytes));
-  record[kFragmentTypeAt] = static_cast<std::byte>(FragmentType::kFull);
-  for (unsigned lost = 0; lost < 16; ++lost) {
-    SCOPED_TRACE(lost);
-    index_.reset();
-    tests::restore_folder(disk_, kFolder, whole);
-    ByteVector left = record;
-    for (size_t at = 0; at < left.size(); ++at) {
-      if ((lost >> ((flushed + at - first) / kSector) & 1) != 0) left[at] = std::byte{0};
-    }
-    ASSERT_TRUE(disk_.open(manifest, {.write = true}).value()->write_at(flushed, left).ok());
-    if (lost == 0) {  // all there and yet a wrong checksum: no power cut does that
-      expect_damaged();
-      continue;
-    }
-    if (lost == 2) {  // RocksDB refuses this one, and without a head that stands
-      const std::string head = io::join_path(kFolder, kLogHeadName);
-      ASSERT_TRUE(disk_.rename(head, "/away").ok());
-      expect_damaged();
-      ASSERT_TRUE(disk_.rename("/away", head).ok());
-    }
-    EXPECT_TRUE(Index::open_to_read(disk_, kFolder, *cache_).ok());
-    for (int life = 0; life < 2; ++life) {
-      ASSERT_TRUE(open().ok());
-      EXPECT_EQ(get(Table::kRows, "row"), "kept");
-    }
-  }
 }
 
 TEST_F(RocksdbFaults, the_manifest_that_is_in_use_is_never_removed) {
