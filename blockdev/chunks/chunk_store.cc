@@ -77,7 +77,7 @@ Result<std::vector<ChunkId>> ChunkStore::list_chunks(std::string& after) {
 }
 
 void ChunkStore::remember(const std::string& name, bool exists) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!exists) {
     names_.erase(name);
   } else if (names_.size() < kSnapshotsMax) {
@@ -94,7 +94,7 @@ Result<std::set<std::string>> ChunkStore::names_heard_of() {
     after = page.back().key;
   }
   std::erase_if(names, [](const std::string& name) { return !check_snapshot_name(name).ok(); });
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   names.insert(names_.begin(), names_.end());
   return names;
 }

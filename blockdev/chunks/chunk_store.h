@@ -8,7 +8,6 @@
 
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,6 +16,7 @@
 #include "blockdev/chunks/chunk.h"
 #include "blockdev/chunks/manifest.h"
 #include "blockdev/chunks/object_place.h"
+#include "common/base/mutex.h"
 
 namespace strata::chunks {
 
@@ -80,7 +80,7 @@ class ChunkStore {
   void remember(const std::string& name, bool exists);
 
   const std::unique_ptr<ObjectPlace> place_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::set<ChunkId> damaged_;    // also those whose note could not be written; under mutex_
   std::set<std::string> names_;  // of manifests, kSnapshotsMax at most; under mutex_
 };

@@ -40,7 +40,7 @@ class ChunkFinder {
 
 void ChunkStore::note_damage(const ChunkId& id) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     damaged_.insert(id);
   }
   const Status noted = place_->put(damage_key(id), {}, false);
@@ -49,7 +49,7 @@ void ChunkStore::note_damage(const ChunkId& id) {
 
 void ChunkStore::forget_damage(const ChunkId& id) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (damaged_.erase(id) == 0) return;
   }
   // A note that stays costs the next snapshot one comparison.
@@ -60,7 +60,7 @@ Result<std::set<ChunkId>> ChunkStore::damaged_chunks() {
   std::string after;
   for (;;) {
     TRY_ASSIGN(const auto page, place_->list(std::string(kDamagedPrefix), after));
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (page.empty()) return damaged_;
     for (const PlacedObject& note : page) {
       const auto id = parse_chunk_id(std::string_view(note.key).substr(kDamagedPrefix.size()));

@@ -22,17 +22,17 @@ Error creates_first() {
 }  // namespace
 
 void ClaimSet::insert(const std::string& key) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   keys_.insert(key);
 }
 
 void ClaimSet::erase(const std::string& key) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   keys_.erase(key);
 }
 
 std::set<std::string> ClaimSet::keys() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return keys_;
 }
 

@@ -23,13 +23,13 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "blockdev/chunks/object_place.h"
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "common/worker/peers.h"
 
@@ -56,7 +56,7 @@ class ClaimSet {
   [[nodiscard]] std::set<std::string> keys() const;
 
  private:
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::set<std::string> keys_;  // under mutex_
 };
 

@@ -34,7 +34,7 @@ Result<std::unique_ptr<device::BlockQueue>> LogDevice::open_queue(ring::Ring& /*
 int32_t LogDevice::serve(const device::IoRequest& request) {
   using device::Op;
   if (request.op == Op::kCache || request.op == Op::kBlockStatus) return -EOPNOTSUPP;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (health_.ok()) {
     health_ =
         request.op == Op::kRead ? content_.read(request.offset, request.buffer) : record(request);
@@ -69,7 +69,7 @@ Status LogDevice::record_marks() {
 }
 
 Status LogDevice::begin(MarkPipe marks) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   TRY(health_);
   TRY(writer_.append({.kind = EntryKind::kBegin}));
   marks_ = std::move(marks);
@@ -77,14 +77,14 @@ Status LogDevice::begin(MarkPipe marks) {
 }
 
 Status LogDevice::catch_up() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (health_.ok()) health_ = record_marks();
   return health_;
 }
 
 Status LogDevice::finish() {
   TRY(catch_up());
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (marks_) TRY(marks_->check_complete());
   TRY(writer_.append({.kind = EntryKind::kEnd}));
   return {};

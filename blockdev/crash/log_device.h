@@ -6,13 +6,13 @@
 // Thread rule: any thread.
 #pragma once
 
-#include <mutex>
 #include <optional>
 
 #include "blockdev/crash/disk_map.h"
 #include "blockdev/crash/mark_pipe.h"
 #include "blockdev/crash/recording.h"
 #include "blockdev/device/block_device.h"
+#include "common/base/mutex.h"
 
 namespace strata::crash {
 
@@ -43,7 +43,7 @@ class LogDevice final : public device::BlockDevice {
   [[nodiscard]] Status record(const device::IoRequest& request);
 
   const uint64_t size_bytes_;
-  std::mutex mutex_;
+  Mutex mutex_;
   RecordingWriter writer_;
   DiskMap content_;
   std::optional<MarkPipe> marks_;

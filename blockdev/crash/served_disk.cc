@@ -127,7 +127,7 @@ std::string WorkFolder::nbd_uri() const {
 std::string why_no_mounts() {
   if (geteuid() != 0) return "mounting needs root";
   for (const char* const node : {"/dev/fuse", "/dev/loop-control"}) {
-    if (access(node, R_OK | W_OK) != 0) return fmt::format("mounting needs {}", node);
+    if (::access(node, R_OK | W_OK) != 0) return fmt::format("mounting needs {}", node);
   }
   return "";
 }

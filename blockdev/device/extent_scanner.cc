@@ -95,7 +95,7 @@ int32_t ExtentScanner::scan(int fd, IoRequest& request) noexcept {
 ExtentScanner::~ExtentScanner() {
   if (!thread_.joinable()) return;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     CHECK(first_ == nullptr, "a device was destroyed before its requests completed");
     stopping_ = true;
   }
@@ -105,7 +105,7 @@ ExtentScanner::~ExtentScanner() {
 
 void ExtentScanner::ask(IoRequest& request) noexcept {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!thread_.joinable()) {
       auto thread = start_thread("the extents of a volume", [this] { run(); });
       if (thread.ok()) thread_ = std::move(thread).value();
@@ -126,7 +126,7 @@ void ExtentScanner::run() noexcept {
   while (true) {
     IoRequest* request = nullptr;
     {
-      std::unique_lock lock(mutex_);
+      UniqueLock lock(mutex_);
       changed_.wait(lock, [this] { return first_ != nullptr || stopping_; });
       if (first_ == nullptr) return;
       request = std::exchange(first_, std::exchange(first_->state.next_queued, nullptr));

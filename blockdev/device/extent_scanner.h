@@ -9,10 +9,10 @@
 #pragma once
 
 #include <condition_variable>
-#include <mutex>
 #include <thread>
 
 #include "blockdev/device/block_device.h"
+#include "common/base/mutex.h"
 
 namespace strata::device {
 
@@ -38,7 +38,7 @@ class ExtentScanner {
 
   const int fd_;
   const Answer answer_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   IoRequest* first_ = nullptr;  // by state.next_queued
   IoRequest* last_ = nullptr;

@@ -460,7 +460,7 @@ void FileQueue::run_granted() noexcept {
 void FileQueue::hand_back(IoRequest& request) noexcept {
   FileQueue& queue = *static_cast<FileQueue*>(request.state.queue);
   // Signalled under the mutex: after it the queue may be gone.
-  const std::lock_guard lock(queue.returned_mutex_);
+  const MutexLock lock(queue.returned_mutex_);
   request.state.next_queued = std::exchange(queue.returned_, &request);
   RangeGuard::signal(queue.lane_);
 }
@@ -469,7 +469,7 @@ void FileQueue::take_returned() noexcept {
   if (away_ == 0) return;
   IoRequest* request = nullptr;
   {
-    const std::lock_guard lock(returned_mutex_);
+    const MutexLock lock(returned_mutex_);
     request = std::exchange(returned_, nullptr);
   }
   while (request != nullptr) {

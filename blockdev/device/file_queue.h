@@ -22,9 +22,9 @@
 #include <array>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 
 #include "blockdev/device/file_device.h"
+#include "common/base/mutex.h"
 
 namespace strata::device {
 
@@ -96,7 +96,7 @@ class FileQueue final : public BlockQueue {
   RangeGuard::Lane lane_;
   uint32_t parked_ = 0;  // requests that wait for their range
   uint32_t away_ = 0;    // requests at the scanner, or leaders that wait for a sync
-  std::mutex returned_mutex_;
+  Mutex returned_mutex_;
   IoRequest* returned_ = nullptr;  // by state.next_queued; under returned_mutex_
   bool wakeup_armed_ = false;
   Wakeup wakeup_;

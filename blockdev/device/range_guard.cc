@@ -40,13 +40,13 @@ void RequestList::remove(IoRequest& request) noexcept {
 Status RangeGuard::add(Lane& lane) {
   lane.signal = UniqueFd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   if (!lane.signal.valid()) return errno_error(errno, "eventfd for a block queue");
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   lanes_.push_back(&lane);
   return {};
 }
 
 void RangeGuard::remove(Lane& lane) noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   CHECK(lane.fast.load() == 0 && lane.granted == nullptr,
         "a block queue was destroyed before its requests completed");
   std::erase(lanes_, &lane);
@@ -63,7 +63,7 @@ bool RangeGuard::enter(Lane& lane, IoRequest& request, bool exclusive) noexcept 
     }
     lane.fast.fetch_sub(1, std::memory_order_seq_cst);
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const bool entered = enter_table(request, exclusive);
   // The count that was raised for a moment may have held an exclusive writer back.
   if (!exclusive) grant_waiting();
@@ -86,10 +86,10 @@ void RangeGuard::leave(Lane& lane, IoRequest& request) noexcept {
   if (guard == kFast) {
     lane.fast.fetch_sub(1, std::memory_order_seq_cst);
     if (exclusive_.load(std::memory_order_seq_cst) == 0) return;
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     grant_waiting();
   } else if (guard == kTable) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     held_.remove(request);
     if (request.state.exclusive) exclusive_.fetch_sub(1, std::memory_order_seq_cst);
     grant_waiting();
@@ -106,7 +106,7 @@ IoRequest* RangeGuard::take_granted(Lane& lane) noexcept {
   uint64_t count = 0;
   // Nothing to read means a signal for requests that were taken before: fine.
   (void)!::read(lane.signal.get(), &count, sizeof count);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::exchange(lane.granted, nullptr);
 }
 

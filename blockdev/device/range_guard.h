@@ -21,10 +21,10 @@
 
 #include <atomic>
 #include <cstdint>
-#include <mutex>
 #include <vector>
 
 #include "blockdev/device/block_device.h"
+#include "common/base/mutex.h"
 #include "common/base/unique_fd.h"
 
 namespace strata::device {
@@ -69,7 +69,7 @@ class RangeGuard {
   void grant_waiting() noexcept;
 
   std::atomic<uint32_t> exclusive_{0};  // exclusive writers that hold or wait
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<Lane*> lanes_;
   RequestList held_;
   RequestList waiting_;

@@ -15,7 +15,7 @@ SharedSyncs::Role SharedSyncs::join(IoRequest& request, ring::Ring& ring) noexce
   request.state.lane = &ring;
   request.state.next = nullptr;
   request.state.previous = &request;  // of a leader: its last follower
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const bool changed = changed_.load();
   if (running_.runner == nullptr && next_.runner == nullptr) {
     if (!changed) return Role::kCovered;
@@ -36,7 +36,7 @@ SharedSyncs::Role SharedSyncs::join(IoRequest& request, ring::Ring& ring) noexce
 }
 
 void SharedSyncs::begin() noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   changed_.store(false);
   running_ = std::exchange(next_, {});
 }
@@ -45,7 +45,7 @@ void SharedSyncs::end(int32_t error) noexcept {
   IoRequest* leader = nullptr;
   IoRequest* next_runner = nullptr;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     leader = std::exchange(running_, {}).others;
     next_runner = next_.runner;
   }

@@ -19,9 +19,9 @@
 #pragma once
 
 #include <atomic>
-#include <mutex>
 
 #include "blockdev/device/block_device.h"
+#include "common/base/mutex.h"
 
 namespace strata::device {
 
@@ -59,7 +59,7 @@ class SharedSyncs {
   const Release release_;
   // At first too: an earlier server may have answered writes and died.
   std::atomic<bool> changed_{true};
-  std::mutex mutex_;
+  Mutex mutex_;
   Group running_;  // under mutex_
   Group next_;     // under mutex_
 };

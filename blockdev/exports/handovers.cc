@@ -24,12 +24,12 @@ bool is_written_here(const Result<volume::VolumeInfo>& info) {
 
 Handovers::Refusal::Refusal(Handovers& handovers, std::string volume)
     : handovers_(handovers), volume_(std::move(volume)) {
-  const std::lock_guard lock(handovers_.mutex_);
+  const MutexLock lock(handovers_.mutex_);
   handovers_.refused_.insert(volume_);
 }
 
 Handovers::Refusal::~Refusal() {
-  const std::lock_guard lock(handovers_.mutex_);
+  const MutexLock lock(handovers_.mutex_);
   handovers_.refused_.erase(handovers_.refused_.find(volume_));
 }
 
@@ -40,22 +40,22 @@ void Handovers::serve(volume::Catalog& volumes,
 }
 
 void Handovers::note_forced(const std::string& volume, std::string client) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   forced_[volume] = std::move(client);
 }
 
 bool Handovers::was_forced(std::string_view volume) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return forced_.contains(volume);
 }
 
 void Handovers::forget(const std::string& volume) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   forced_.erase(volume);
 }
 
 bool Handovers::refuses(std::string_view volume, std::string_view client, bool reserved) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (refused_.contains(volume)) return true;
   if (reserved || client.empty() || client == device::kThisMachine) return false;
   const auto found = forced_.find(volume);

@@ -8,12 +8,12 @@
 
 #include <functional>
 #include <map>
-#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
 
 #include "blockdev/volume/catalog.h"
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 
 namespace strata::exports {
@@ -59,7 +59,7 @@ class Handovers {
 
   volume::Catalog* volumes_ = nullptr;
   std::function<void(const std::string&)> disconnect_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::multiset<std::string, std::less<>> refused_;         // under mutex_
   std::map<std::string, std::string, std::less<>> forced_;  // the client of each; under mutex_
 };

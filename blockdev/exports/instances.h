@@ -14,7 +14,6 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,6 +23,7 @@
 #include "blockdev/exports/handovers.h"
 #include "blockdev/exports/instance_list.h"
 #include "blockdev/volume/catalog.h"
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
 #include "common/io/clock.h"
@@ -128,8 +128,8 @@ class Instances {
   const InstanceStore store_;
   Handovers handovers_;
   std::atomic<bool> refuses_changes_{false};
-  std::mutex changing_;  // before mutex_
-  mutable std::mutex mutex_;
+  Mutex changing_;  // before mutex_
+  mutable Mutex mutex_;
   std::shared_ptr<const InstanceList> list_ = std::make_shared<InstanceList>();  // under mutex_
   std::shared_ptr<const InstanceList> of_file_;  // still to be shared, or null; under mutex_
 };

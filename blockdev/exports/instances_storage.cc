@@ -83,7 +83,7 @@ void Instances::take_from_store() {
 
 Status Instances::copy_to_store() {
   if (is_shared() || store_.place == nullptr) return {};
-  const std::lock_guard no_change(changing_);
+  const MutexLock no_change(changing_);
   const auto list = now();
   if (list->instances.empty()) return store_.place->remove(kInstancesName);
   TRY_ASSIGN(const std::string text, encode_instance_list(*list));
@@ -91,13 +91,13 @@ Status Instances::copy_to_store() {
 }
 
 std::shared_ptr<const InstanceList> Instances::now() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return list_;
 }
 
 // Of two reads, the older one may end last.
 void Instances::remember(InstanceList list) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (list.revision >= list_->revision) list_ = std::make_shared<InstanceList>(std::move(list));
 }
 
@@ -108,7 +108,7 @@ Result<InstanceList> Instances::shared_list(const ByteVector* stored) const {
                  fmt::format("the list of instances {}/{}: {}", store_.place->name(),
                              kInstancesName, list.error().message));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (of_file_ == nullptr) {
     std::erase(list->merged, store_.server);
   } else if (std::ranges::count(list->merged, store_.server) == 0) {
@@ -128,13 +128,13 @@ Status Instances::refresh() {
     return {};
   }
   // Older than what was known before the read: somebody has removed or replaced the object.
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   list_ = std::make_shared<InstanceList>(std::move(list));
   return {};
 }
 
 Status Instances::update(const Edit& edit) {
-  const std::lock_guard one_at_a_time(changing_);
+  const MutexLock one_at_a_time(changing_);
   if (refuses_changes_) {
     return Error(Code::kBusy, "the instances are being moved to another place: try again there");
   }
@@ -180,7 +180,7 @@ void Instances::retire_file() {
     return log::warning("instances.file_left", {{"error", renamed.error().to_string()}});
   }
   log::info("instances.shared", {{"file", path_}});
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   of_file_.reset();
 }
 

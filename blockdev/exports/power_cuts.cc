@@ -6,6 +6,7 @@
 #include <set>
 
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 #include "common/base/thread.h"
 #include "common/base/wait_until.h"
 
@@ -28,20 +29,20 @@ struct PowerCuts::Cut {
 
   void end() {
     if (power != nullptr) power->cancel();
-    const std::lock_guard lock(joining);
+    const MutexLock lock(joining);
     if (thread.joinable()) thread.join();
   }
   [[nodiscard]] CutRecord read() const {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     return record;
   }
 
   std::shared_ptr<layers::PowerSwitch> power;
   std::vector<volume::PowerHold> holds;  // the thread's
   std::vector<VolumeCut> volumes;        // the thread's
-  mutable std::mutex mutex;
+  mutable Mutex mutex;
   CutRecord record;  // under mutex
-  std::mutex joining;
+  Mutex joining;
   std::thread thread;  // under joining
 };
 
@@ -91,7 +92,7 @@ void PowerCuts::carry_out(Cut& cut) const {
     (void)wait_until([&] { return hold.cache->dead_queues() == 0; }, kHangUpTime);
   }
   cut.holds.clear();
-  const std::lock_guard lock(cut.mutex);
+  const MutexLock lock(cut.mutex);
   cut.record.volumes = std::move(cut.volumes);
   cut.record.state = tripped ? CutRecord::State::kDone : CutRecord::State::kCancelled;
 }
@@ -106,7 +107,7 @@ Result<CutRecord> PowerCuts::cut(const CutWish& wish) {
   TRY(arm(*cut, wish));
   std::map<std::string, std::shared_ptr<Cut>> next;  // also forgets deleted volumes
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const volume::VolumeKey& key : ground_.catalog.keys()) {
       if (names.contains(key.name)) next.emplace(key.id, cut);
       if (latest_.contains(key.id)) next.emplace(key.id, latest_.at(key.id));
@@ -127,7 +128,7 @@ Result<std::shared_ptr<PowerCuts::Cut>> PowerCuts::find(const std::string& volum
   const auto key = std::ranges::find(all, volume, &volume::VolumeKey::name);
   if (key == all.end())
     return Error(Code::kNotFound, fmt::format("there is no volume '{}'", volume));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = latest_.find(key->id);
   if (found != latest_.end()) return found->second;
   return Error(
@@ -145,7 +146,7 @@ void PowerCuts::cancel(const std::string& volume) {
 }
 
 void PowerCuts::cancel_all() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   const auto all = latest_;
   lock.unlock();
   for (const auto& [id, cut] : all) cut->end();

@@ -7,11 +7,11 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "blockdev/volume/catalog.h"
+#include "common/base/mutex.h"
 
 namespace strata::exports {
 
@@ -67,7 +67,7 @@ class PowerCuts {
   void carry_out(Cut& cut) const;
 
   const Ground ground_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::map<std::string, std::shared_ptr<Cut>> latest_;  // by the volume's id; under mutex_
 };
 

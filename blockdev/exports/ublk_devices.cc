@@ -92,7 +92,7 @@ Result<bool> UblkDevices::take_up(Entry& entry, Deadline deadline) {
 }
 
 void UblkDevices::start() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const Deadline deadline = Deadline::after(kTakeUpTime);
   const auto is_gone = [&](const std::unique_ptr<Entry>& entry) {
     const std::string& volume = entry->record.volume;
@@ -117,7 +117,7 @@ void UblkDevices::start() {
 }
 
 void UblkDevices::stop() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   stopped_ = true;
   const auto ends = [](const std::unique_ptr<Entry>& entry) {
     const std::unique_ptr<ublk::Device> device = std::move(entry->device);
@@ -146,7 +146,7 @@ UblkStatus UblkDevices::status_of(const Entry& entry) {
 
 Result<UblkStatus> UblkDevices::add(const UblkWish& wanted) {
   TRY(volume::check_volume_name(wanted.volume));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (stopped_) return Error(Code::kClosed, "the server is stopping");
   for (const auto& entry : entries_) {
     if (entry->record.volume != wanted.volume) continue;
@@ -194,7 +194,7 @@ Status UblkDevices::make(Entry& entry, const UblkWish& wanted) {
 }
 
 Status UblkDevices::remove(const std::string& volume, bool force) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = std::ranges::find_if(
       entries_, [&](const auto& entry) { return entry->record.volume == volume; });
   if (found == entries_.end()) {
@@ -214,7 +214,7 @@ Status UblkDevices::remove(const std::string& volume, bool force) {
 }
 
 std::vector<UblkStatus> UblkDevices::list() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<UblkStatus> out;
   out.reserve(entries_.size());
   for (const auto& entry : entries_) out.push_back(status_of(*entry));
@@ -222,7 +222,7 @@ std::vector<UblkStatus> UblkDevices::list() const {
 }
 
 std::string UblkDevices::path_of(const std::string& volume) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& entry : entries_) {
     if (entry->record.volume == volume) return ublk::block_path(entry->record.number);
   }
@@ -230,7 +230,7 @@ std::string UblkDevices::path_of(const std::string& volume) const {
 }
 
 void UblkDevices::refresh(const std::string& volume) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& entry : entries_) {
     if (entry->record.volume != volume || entry->device == nullptr) continue;
     if (const Status told = entry->device->refresh(); !told.ok()) {

@@ -8,13 +8,13 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "blockdev/device/export_table.h"
 #include "blockdev/exports/ublk_list.h"
 #include "blockdev/ublk/device.h"
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/io/file_system.h"
 #include "common/metrics/metrics.h"
@@ -92,7 +92,7 @@ class UblkDevices {
   const Ground ground_;
   const std::string path_;
   ublk::Instruments instruments_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::unique_ptr<ublk::Driver> driver_;         // under mutex_; opened when first needed
   std::vector<std::unique_ptr<Entry>> entries_;  // under mutex_
   bool stopped_ = false;                         // under mutex_

@@ -124,7 +124,7 @@ Status VhostExports::serve(Entry& entry) const {
 }
 
 void VhostExports::start() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (Entry& entry : entries_) {
     const Status served = serve(entry);
     if (served.ok()) continue;
@@ -136,7 +136,7 @@ void VhostExports::start() {
 }
 
 void VhostExports::stop(Deadline deadline) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   stopped_ = true;
   for (Entry& entry : entries_) {
     if (entry.server) entry.server->stop(deadline);
@@ -146,7 +146,7 @@ void VhostExports::stop(Deadline deadline) {
 
 Result<VhostExport> VhostExports::add(VhostExport wanted) {
   TRY(check(wanted));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (stopped_) return Error(Code::kClosed, "the server is stopping");
   for (Entry& entry : entries_) {
     VhostExport& there = entry.settings;
@@ -186,7 +186,7 @@ Result<VhostExport> VhostExports::add(VhostExport wanted) {
 }
 
 Status VhostExports::remove(const std::string& volume, const std::string& socket, bool in_use) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto meant = [&](const Entry& entry) {
     return entry.settings.volume == volume && (socket.empty() || entry.settings.socket == socket);
   };
@@ -217,7 +217,7 @@ Status VhostExports::remove(const std::string& volume, const std::string& socket
 }
 
 std::vector<VhostExport> VhostExports::list() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<VhostExport> out;
   for (const Entry& entry : entries_) {
     out.push_back(entry.settings);
@@ -227,13 +227,13 @@ std::vector<VhostExport> VhostExports::list() const {
 }
 
 bool VhostExports::has(const std::string& volume) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::ranges::any_of(entries_,
                              [&](const Entry& entry) { return entry.settings.volume == volume; });
 }
 
 void VhostExports::refresh(const std::string& volume) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const Entry& entry : entries_) {
     if (entry.settings.volume == volume && entry.server) entry.server->refresh();
   }

@@ -13,12 +13,12 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "blockdev/vhost_user/server.h"
 #include "blockdev/volume/catalog.h"
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/io/file_system.h"
 #include "common/metrics/metrics.h"
@@ -83,7 +83,7 @@ class VhostExports {
 
   const Ground ground_;
   const std::string path_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::vector<Entry> entries_;  // under mutex_
   bool stopped_ = false;        // under mutex_
 };

@@ -24,7 +24,7 @@ Result<std::unique_ptr<VolumeWatch>> VolumeWatch::start(volume::Catalog& catalog
 
 VolumeWatch::~VolumeWatch() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   changed_.notify_all();
@@ -33,7 +33,7 @@ VolumeWatch::~VolumeWatch() {
 
 void VolumeWatch::work() {
   pthread_setname_np(pthread_self(), "volumes");
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   while (!changed_.wait_for(lock, kExamineEvery, [this] { return stopping_; })) {
     lock.unlock();
     catalog_.examine();
@@ -48,11 +48,11 @@ void VolumeWatch::publish() {
     failed.insert(one.name);
     registry_.gauge("strata_volume_failed", "1 while the volume is impaired, failed or missing.",
                     {{"volume", one.name}}, [this, name = one.name] {
-                      const std::lock_guard lock(mutex_);
+                      const MutexLock lock(mutex_);
                       return failed_.contains(name) ? 1.0 : 0.0;
                     });
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   failed_ = std::move(failed);
 }
 

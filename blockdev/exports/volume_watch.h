@@ -6,12 +6,12 @@
 
 #include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 #include <thread>
 
 #include "blockdev/volume/catalog.h"
+#include "common/base/mutex.h"
 #include "common/metrics/metrics.h"
 
 namespace strata::exports {
@@ -33,7 +33,7 @@ class VolumeWatch {
 
   volume::Catalog& catalog_;
   metrics::Registry& registry_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   bool stopping_ = false;         // under mutex_
   std::set<std::string> failed_;  // under mutex_

@@ -16,10 +16,10 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <mutex>
 #include <optional>
 #include <unordered_map>
 
+#include "common/base/mutex.h"
 #include "common/base/thread.h"
 
 namespace strata::host {
@@ -67,7 +67,7 @@ class FuseFile {
     while (take_reply(buffer)) {
     }
     disk_.shut_down();
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ended_ = true;
     for (const auto& [unique, request] : under_way_) answer(unique, EIO);
     under_way_.clear();
@@ -176,7 +176,7 @@ class FuseFile {
   void pass_on(nbd::Command command, nbd::RequestHeader request, Bytes payload = {}) {
     request.command = static_cast<uint16_t>(command);
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (ended_) return answer(request.cookie, EIO);
       under_way_.emplace(request.cookie, request);
     }
@@ -185,7 +185,7 @@ class FuseFile {
   }
 
   std::optional<nbd::RequestHeader> take_under_way(uint64_t cookie) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     auto found = under_way_.extract(cookie);
     return found ? std::optional(found.mapped()) : std::nullopt;
   }
@@ -213,7 +213,7 @@ class FuseFile {
 
   const NbdConnection& disk_;
   const UniqueFd fuse_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::unordered_map<uint64_t, nbd::RequestHeader> under_way_;  // by FUSE's number of the request
   bool ended_ = false;
 };

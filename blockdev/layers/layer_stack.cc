@@ -161,7 +161,7 @@ class StackQueue final : public device::BlockQueue {
     top_ = now_.queues.empty() ? static_cast<device::BlockQueue*>(throttle_.get())
                                : now_.queues.back().get();
     {
-      const std::lock_guard lock(stack_.mutex_);
+      const MutexLock lock(stack_.mutex_);
       now_.pause = stack_.pause_;
     }
     if (now_.pause) top_ = now_.queues.emplace_back(now_.pause->open(*top_, ring_)).get();
@@ -218,7 +218,7 @@ void LayerStack::set(const StackSettings& settings, std::optional<SteadyTime> si
   if (chain()->is(settings.layers, since)) return;
   auto made = std::make_shared<LayerChain>(settings.layers, time_, registry_, volume_, seed_,
                                            since.value_or(time_.now()));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   // A client whose requests are all paused sends no next one that would notice the change.
   chain_->end_pauses();
   chain_ = std::move(made);
@@ -227,7 +227,7 @@ void LayerStack::set(const StackSettings& settings, std::optional<SteadyTime> si
 
 void LayerStack::pause(Duration time) {
   const int64_t us = std::chrono::duration_cast<std::chrono::microseconds>(time).count();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (pause_ == nullptr && us <= 0) return;
   if (pause_ != nullptr) std::exchange(pause_, nullptr)->release();
   if (us > 0) {
@@ -245,7 +245,7 @@ void LayerStack::release() {
 }
 
 std::shared_ptr<LayerChain> LayerStack::chain() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return chain_;
 }
 

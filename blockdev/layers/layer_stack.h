@@ -12,7 +12,6 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 
@@ -21,6 +20,7 @@
 #include "blockdev/layers/layer_spec.h"
 #include "blockdev/layers/meter_layer.h"
 #include "blockdev/layers/throttle_layer.h"
+#include "common/base/mutex.h"
 
 namespace strata::layers {
 
@@ -71,7 +71,7 @@ class LayerStack final : public device::BlockDevice {
   const std::shared_ptr<VolatileCache> cache_;
   ThrottleLayer throttle_;
   DelayLayer delay_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::shared_ptr<LayerChain> chain_;  // under mutex_
   std::shared_ptr<PauseLayer> pause_;  // null: none; under mutex_
   std::atomic<uint64_t> generation_{0};

@@ -8,8 +8,9 @@
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
-#include <mutex>
 #include <utility>
+
+#include "common/base/mutex.h"
 
 namespace strata::layers {
 
@@ -45,7 +46,7 @@ class PowerSwitch {
   [[nodiscard]] State state() const noexcept { return state_; }
   // Until it is cancelled, or tripped and on_trip has returned.
   [[nodiscard]] State wait() {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     news_.wait(lock, [this] { return settled_; });
     return state_;
   }
@@ -55,7 +56,7 @@ class PowerSwitch {
     State armed = State::kArmed;
     if (!state_.compare_exchange_strong(armed, to)) return;
     if (to == State::kTripped && on_trip_) on_trip_();
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     settled_ = true;
     news_.notify_all();
   }
@@ -66,7 +67,7 @@ class PowerSwitch {
   std::atomic<State> state_{State::kArmed};
   std::atomic<uint64_t> writes_{0};
   std::atomic<uint64_t> flushes_{0};
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable news_;
   bool settled_ = false;  // under mutex_
 };

@@ -22,7 +22,7 @@ bool overlap(const UnflushedWrite& one, const UnflushedWrite& other) noexcept {
 }  // namespace
 
 void VolatileCache::resize(uint64_t bytes) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (bytes == 0 && power_ != nullptr) power_->cancel();
   watch_power();
   capacity_ = bytes;
@@ -33,12 +33,12 @@ void VolatileCache::resize(uint64_t bytes) {
 }
 
 void VolatileCache::write_back() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   forget();
 }
 
 VolatileCache::Content VolatileCache::content() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Content out{.capacity = capacity_};
   for (const CachedWrite& write : writes_) {
     if (write.range.durable) continue;
@@ -49,7 +49,7 @@ VolatileCache::Content VolatileCache::content() const {
 }
 
 Status VolatileCache::arm(std::shared_ptr<PowerSwitch> power) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   watch_power();
   if (capacity_ == 0) return Error(Code::kInvalidArgument, "there is no volatile cache");
   if (power_ != nullptr) return Error(Code::kConflict, "a power cut is armed or under way");
@@ -59,7 +59,7 @@ Status VolatileCache::arm(std::shared_ptr<PowerSwitch> power) {
 
 Result<CutReport> VolatileCache::cut(const SurvivalRule& rule, device::BlockDevice& disk,
                                      Deadline deadline) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   watch_power();
   Result<CutReport> report =
       Error(Code::kTimeout, "the disk does not finish its writes, so none was taken back");
@@ -81,19 +81,19 @@ Result<CutReport> VolatileCache::cut(const SurvivalRule& rule, device::BlockDevi
 }
 
 uint64_t VolatileCache::dead_queues() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return dead_queues_;
 }
 
 uint64_t VolatileCache::add_queue() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   watch_power();
   ++queues_;
   return epoch_;
 }
 
 void VolatileCache::remove_queue(uint64_t epoch) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   --(is_dead(epoch) ? dead_queues_ : queues_);
 }
 
@@ -108,7 +108,7 @@ void VolatileCache::watch_power() {
 }
 
 VolatileCache::Turn VolatileCache::begin(Ticket& ticket) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const device::Op op = ticket.write.op;
   watch_power();
   if (op == device::Op::kFlush && power_ != nullptr && !off_ && !is_dead(ticket.epoch)) {
@@ -146,7 +146,7 @@ VolatileCache::Turn VolatileCache::begin_write(Ticket& ticket) {
 }
 
 bool VolatileCache::end(Ticket& ticket, Outcome outcome) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const device::Op op = ticket.write.op;
   if (changes(op) && outcome != Outcome::kRefused && power_ != nullptr) power_->count_write();
   watch_power();

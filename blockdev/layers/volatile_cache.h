@@ -17,10 +17,10 @@
 #include <condition_variable>
 #include <list>
 #include <memory>
-#include <mutex>
 
 #include "blockdev/layers/cache_undo.h"
 #include "blockdev/layers/power_switch.h"
+#include "common/base/mutex.h"
 
 namespace strata::layers {
 
@@ -98,7 +98,7 @@ class VolatileCache {
   MemoryAccount* const memory_;
   std::atomic<bool> involved_{false};  // there is a cache, or a cut is not over
   std::atomic<uint64_t> epoch_{0};     // cuts so far
-  mutable std::mutex mutex_;           // for all below, and changes of the two above
+  mutable Mutex mutex_;                // for all below, and changes of the two above
   std::condition_variable quiet_;
   std::shared_ptr<PowerSwitch> power_;
   bool off_ = false;

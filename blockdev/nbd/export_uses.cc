@@ -3,7 +3,7 @@
 namespace strata::nbd {
 
 std::unique_ptr<ExportUses::Use> ExportUses::join(std::string_view name) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Export& used = exports_[std::string(name)];
   if (used.connections >= connections_max_) return nullptr;
   ++used.connections;
@@ -11,13 +11,13 @@ std::unique_ptr<ExportUses::Use> ExportUses::join(std::string_view name) {
 }
 
 bool ExportUses::has_exclusive(std::string_view name) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = exports_.find(name);
   return found != exports_.end() && found->second.order.has_exclusive();
 }
 
 void ExportUses::leave(const std::string& name) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = exports_.find(name);
   if (--found->second.connections == 0) exports_.erase(found);
 }

@@ -6,11 +6,11 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 
 #include "blockdev/nbd/write_order.h"
+#include "common/base/mutex.h"
 
 namespace strata::nbd {
 
@@ -50,7 +50,7 @@ class ExportUses {
   void leave(const std::string& name);
 
   const uint32_t connections_max_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::map<std::string, Export, std::less<>> exports_;  // under mutex_; those in use
 };
 

@@ -60,7 +60,7 @@ void QueueThread::join() {
 
 void QueueThread::adopt(Listener arrival) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     arrivals_.push_back(std::move(arrival));
   }
   has_mail_.store(true, std::memory_order_release);
@@ -69,7 +69,7 @@ void QueueThread::adopt(Listener arrival) {
 
 void QueueThread::disconnect(const std::string& export_name) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ended_.push_back(export_name);
   }
   has_mail_.store(true, std::memory_order_release);
@@ -78,7 +78,7 @@ void QueueThread::disconnect(const std::string& export_name) {
 
 void QueueThread::request_stop(Deadline deadline) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stop_ = deadline;
   }
   has_mail_.store(true, std::memory_order_release);
@@ -141,7 +141,7 @@ void QueueThread::take_inbox() {
   std::vector<std::string> ended;
   std::optional<Deadline> stop;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     arrivals.swap(arrivals_);
     ended.swap(ended_);
     stop = stop_;

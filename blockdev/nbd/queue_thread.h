@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -16,6 +15,7 @@
 
 #include "blockdev/nbd/buffer_pool.h"
 #include "blockdev/nbd/connection.h"
+#include "common/base/mutex.h"
 
 namespace strata::nbd {
 
@@ -96,7 +96,7 @@ class QueueThread {
   bool wants_ = false;    // the account of all memory was told so
   bool stopping_ = false;
 
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<Listener> arrivals_;     // under mutex_
   std::vector<std::string> ended_;     // under mutex_; exports whose connections are closed
   std::optional<Deadline> stop_;       // under mutex_

@@ -9,7 +9,7 @@ namespace strata::nbd {
 void SlowLeases::stop() {
   std::vector<std::thread> threads;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
     threads.swap(threads_);
   }
@@ -21,7 +21,7 @@ std::shared_ptr<SlowLeases::Wanted> SlowLeases::ask(std::string name, std::strin
   auto wanted = std::make_shared<Wanted>();
   run([this, wanted, name = std::move(name), client = std::move(client)] {
     Result<Lease> lease = exports_.lease_for(name, client);
-    const std::lock_guard lock(wanted->mutex_);
+    const MutexLock lock(wanted->mutex_);
     wanted->lease_ = std::move(lease);
   });
   return wanted;
@@ -39,7 +39,7 @@ void SlowLeases::give_back(Lease lease) {
 
 void SlowLeases::run(std::function<void()> work) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!stopping_ && idle_ <= waiting_.size() && threads_.size() < kThreadsMax) {
       auto thread = start_thread("opening a volume", [this] { work_on(); });
       if (thread.ok()) threads_.push_back(std::move(thread).value());
@@ -55,7 +55,7 @@ void SlowLeases::run(std::function<void()> work) {
 }
 
 void SlowLeases::work_on() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   for (;;) {
     ++idle_;
     changed_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });

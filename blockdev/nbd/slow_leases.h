@@ -8,13 +8,13 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
 #include <vector>
 
 #include "blockdev/device/export_table.h"
+#include "common/base/mutex.h"
 
 namespace strata::nbd {
 
@@ -26,17 +26,17 @@ class SlowLeases {
    public:
     // Nothing while it is waited for; then what lease_for gave, once.
     [[nodiscard]] std::optional<Result<Lease>> take() {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       return std::exchange(lease_, std::nullopt);
     }
     [[nodiscard]] bool is_there() const {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       return lease_.has_value();
     }
 
    private:
     friend class SlowLeases;
-    mutable std::mutex mutex_;
+    mutable Mutex mutex_;
     std::optional<Result<Lease>> lease_;  // under mutex_
   };
 
@@ -60,7 +60,7 @@ class SlowLeases {
   void work_on();
 
   device::ExportTable& exports_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   std::deque<std::function<void()>> waiting_;  // under mutex_
   size_t idle_ = 0;                            // threads; under mutex_

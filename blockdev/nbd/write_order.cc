@@ -70,7 +70,7 @@ Result<std::unique_ptr<WriteOrder::Writer>> WriteOrder::join(int socket, size_t 
   member->socket = socket;
   member->claim = std::move(claim);
   if (!is_unix_socket(socket)) member->places = std::vector<Member::Place>(places);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto keeps_out = [&member](const auto& one) { return one->keeps_out(member->claim); };
   if (std::ranges::any_of(members_, keeps_out)) return std::unique_ptr<Writer>();
   if (!hangups_.valid()) hangups_ = UniqueFd(epoll_create1(EPOLL_CLOEXEC));
@@ -94,7 +94,7 @@ Result<std::unique_ptr<WriteOrder::Writer>> WriteOrder::join(int socket, size_t 
 }
 
 bool WriteOrder::has_exclusive() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::ranges::any_of(members_, [](const auto& one) { return one->keeps_out({}); });
 }
 
@@ -102,7 +102,7 @@ WriteOrder::Writer::Writer(WriteOrder& order, std::shared_ptr<Member> self, int 
     : order_(order), self_(std::move(self)), socket_(socket) {}
 
 WriteOrder::Writer::~Writer() {
-  const std::lock_guard lock(order_.mutex_);
+  const MutexLock lock(order_.mutex_);
   std::erase(order_.members_, self_);
   ++order_.generation_;
   (void)epoll_ctl(order_.hangups_.get(), EPOLL_CTL_DEL, socket_, nullptr);
@@ -110,7 +110,7 @@ WriteOrder::Writer::~Writer() {
 
 WriteOrder::Turn WriteOrder::Writer::turn() noexcept {
   if (generation_ != order_.generation_.load()) {
-    const std::lock_guard lock(order_.mutex_);
+    const MutexLock lock(order_.mutex_);
     generation_ = order_.generation_.load();
     events_.resize(order_.members_.size());
     others_ = order_.members_;

@@ -29,11 +29,11 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "common/base/unique_fd.h"
 
@@ -92,7 +92,7 @@ class WriteOrder {
   [[nodiscard]] bool has_exclusive();
 
  private:
-  std::mutex mutex_;
+  Mutex mutex_;
   UniqueFd hangups_;  // an epoll over the members' sockets, made for the first member
   std::vector<std::shared_ptr<Member>> members_;  // under mutex_
   std::atomic<uint64_t> generation_{0};           // counts the changes of members_

@@ -60,7 +60,7 @@ std::string HttpClient::host() const {
 }
 
 Result<HttpClient::Handle> HttpClient::take_handle() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (aborted_) return Error(Code::kClosed, "the server stops");
   if (!idle_.empty()) {
     Handle handle = std::move(idle_.back().handle);
@@ -73,14 +73,14 @@ Result<HttpClient::Handle> HttpClient::take_handle() {
 void HttpClient::keep_handle(Handle handle) {
   // Drops the options, which point into the request; the connection stays.
   curl_easy_reset(handle.get());
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (idle_.size() == kIdleHandlesMax) return;
   idle_.push_back({std::move(handle), std::chrono::steady_clock::now()});
 }
 
 void HttpClient::close_idle() {
   const SteadyTime limit = std::chrono::steady_clock::now() - kIdleConnectionMax;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::erase_if(idle_, [limit](const Idle& one) { return one.since < limit; });
 }
 
@@ -131,7 +131,7 @@ Result<HttpClient::Response> HttpClient::send(const Request& request) {
 }
 
 bool HttpClient::must_abort(SteadyTime began) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (stopped_ && std::chrono::steady_clock::now() > std::max(began, *stopped_) + kStopGrace) {
     aborted_ = true;
   }
@@ -139,12 +139,12 @@ bool HttpClient::must_abort(SteadyTime began) {
 }
 
 bool HttpClient::pause(Duration time) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   return !stopping_.wait_for(lock, time, [this] { return stopped_.has_value(); });
 }
 
 void HttpClient::stop() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!stopped_) stopped_ = std::chrono::steady_clock::now();
   stopping_.notify_all();
 }

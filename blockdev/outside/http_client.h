@@ -6,7 +6,6 @@
 
 #include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -14,6 +13,7 @@
 
 #include "common/base/bytes.h"
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/base/parse.h"
 #include "common/base/result.h"
 
@@ -64,7 +64,7 @@ class HttpClient {
   const HostPort address_;
   const bool tls_;
   const std::string authorities_;  // file of trusted certificates; empty: libcurl's default
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable stopping_;
   std::optional<SteadyTime> stopped_;  // under mutex_
   bool aborted_ = false;               // under mutex_

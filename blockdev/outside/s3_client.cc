@@ -62,7 +62,7 @@ std::string S3Client::name() const {
 }
 
 sigv4::Keys S3Client::keys() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return keys_;
 }
 
@@ -70,7 +70,7 @@ bool S3Client::reload_keys(const sigv4::Keys& refused) {
   if (!endpoint_.find_keys) return false;
   const Result<sigv4::Keys> found = endpoint_.find_keys();
   if (!found.ok()) return false;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   keys_ = *found;
   return keys_.access_key != refused.access_key || keys_.secret != refused.secret ||
          keys_.session_token != refused.session_token;

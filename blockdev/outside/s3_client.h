@@ -3,11 +3,11 @@
 // Thread rule: from any thread; calls block.
 #pragma once
 
-#include <mutex>
 #include <string>
 
 #include "blockdev/outside/http_client.h"
 #include "blockdev/outside/s3_place.h"
+#include "common/base/mutex.h"
 
 namespace strata::outside {
 
@@ -51,7 +51,7 @@ class S3Client {
   const io::Clock& clock_;
   const uint64_t attempts_max_;
   HttpClient http_;
-  std::mutex mutex_;
+  Mutex mutex_;
   sigv4::Keys keys_;  // under mutex_
 };
 

@@ -43,7 +43,7 @@ size_t describe_extents(uint64_t offset, uint64_t length,
 
 ExtentTeller::~ExtentTeller() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   changed_.notify_one();
@@ -51,7 +51,7 @@ ExtentTeller::~ExtentTeller() {
 }
 
 void ExtentTeller::ask(device::IoRequest& request) noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!thread_.joinable()) {
     auto thread = start_thread("looking for the extents of an image", [this] { run(); });
     if (!thread.ok()) return DiskQueue::served(request, -EAGAIN);
@@ -62,7 +62,7 @@ void ExtentTeller::ask(device::IoRequest& request) noexcept {
 }
 
 void ExtentTeller::run() noexcept {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   for (;;) {
     changed_.wait(lock, [this] { return stopping_ || first_ != nullptr; });
     if (first_ == nullptr) return;

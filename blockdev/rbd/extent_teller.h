@@ -5,13 +5,13 @@
 #pragma once
 
 #include <condition_variable>
-#include <mutex>
 #include <span>
 #include <thread>
 #include <vector>
 
 #include "blockdev/device/block_device.h"
 #include "blockdev/rbd/image.h"
+#include "common/base/mutex.h"
 
 namespace strata::rbd {
 
@@ -32,7 +32,7 @@ class ExtentTeller {
   [[nodiscard]] int32_t answer(device::IoRequest& request) noexcept;
 
   RbdDisk& disk_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   device::IoRequest* first_ = nullptr;  // by state.next_queued; the last one asked first
   bool stopping_ = false;

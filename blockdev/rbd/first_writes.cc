@@ -15,7 +15,7 @@ FirstWrites::~FirstWrites() {
 }
 
 void FirstWrites::hold(device::IoRequest& request) noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (waiting_.empty()) {
     // The one before has nothing left to wait for.
     if (thread_.joinable()) thread_.join();
@@ -33,7 +33,7 @@ void FirstWrites::run() noexcept {
     log::warning("volume.write_refused", {{"reason", entered.error().message}});
     error = entered.error().code == Code::kConflict ? -EPERM : -EIO;
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (device::IoRequest* request : std::exchange(waiting_, {})) DiskQueue::served(*request, error);
 }
 

@@ -4,11 +4,11 @@
 // Thread rule: from any thread. The disk outlives this.
 #pragma once
 
-#include <mutex>
 #include <thread>
 #include <vector>
 
 #include "blockdev/device/block_device.h"
+#include "common/base/mutex.h"
 
 namespace strata::rbd {
 
@@ -30,7 +30,7 @@ class FirstWrites {
   void run() noexcept;
 
   RbdDisk& disk_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<device::IoRequest*> waiting_;  // not empty: the thread runs; under mutex_
   std::thread thread_;                       // under mutex_
 };

@@ -81,7 +81,7 @@ Error Link::error(int64_t result, std::string_view what) noexcept {
 
 Result<std::shared_ptr<Link>> DiskLinks::take() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const std::shared_ptr<Link>* best = nullptr;
     size_t sound = 0;
     for (const std::shared_ptr<Link>& link : links_) {
@@ -92,19 +92,19 @@ Result<std::shared_ptr<Link>> DiskLinks::take() {
     if (best != nullptr && (best->use_count() == 1 || sound >= kLinksMax)) return *best;
   }
   TRY_ASSIGN(std::shared_ptr<Link> link, Link::open(pool_, nullptr));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   links_.push_back(link);
   return link;
 }
 
 void DiskLinks::note_drives_full(bool full) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const std::shared_ptr<Link>& link : links_) link->note_drives_full(full);
 }
 
 void DiskLinks::end_spare() {
   std::vector<std::shared_ptr<Link>> ending;  // after the lock
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   bool has_spare = false;
   for (std::shared_ptr<Link>& link : links_) {
     if (link.use_count() > 1) continue;

@@ -8,12 +8,12 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "blockdev/rbd/rbd_functions.h"
+#include "common/base/mutex.h"
 #include "common/ceph/cluster.h"
 
 namespace strata::rbd {
@@ -71,7 +71,7 @@ class DiskLinks {
 
  private:
   const std::string pool_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<std::shared_ptr<Link>> links_;  // under mutex_
 };
 

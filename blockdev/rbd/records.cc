@@ -4,11 +4,11 @@
 
 #include <cerrno>
 #include <condition_variable>
-#include <mutex>
 #include <sstream>
 
 #include "blockdev/volume/record_text.h"
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 
 namespace strata::rbd {
 namespace {
@@ -39,7 +39,7 @@ class ObjectWait {
     if (result < 0) return result;
     result = begin(completion);
     if (result >= 0) {
-      std::unique_lock lock(mutex_);
+      UniqueLock lock(mutex_);
       changed_.wait(lock, [this] { return ended_; });
       result = result_;
     }
@@ -50,13 +50,13 @@ class ObjectWait {
  private:
   static void ended(rados_completion_t completion, void* wait) {
     auto& self = *static_cast<ObjectWait*>(wait);
-    const std::lock_guard lock(self.mutex_);
+    const MutexLock lock(self.mutex_);
     self.result_ = self.api_.aio_get_return_value(completion);
     self.ended_ = true;
     self.changed_.notify_one();
   }
   const ceph::RadosFunctions& api_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   bool ended_ = false;
   int result_ = 0;

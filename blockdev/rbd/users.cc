@@ -40,7 +40,7 @@ Status RbdVolumes::enter_as_user(const Session& at, const std::string& volume_id
   const uint64_t own = at.link->pool().cluster().number();
   Status entered = at.records->change_users(volume_id, [&](Users& users) {
     if (users.gateways.size() >= kCrowdedRow) {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       std::erase_if(users.gateways, [&](const auto& one) { return dead_.contains(one.client); });
     }
     users.gateways.push_back({own, host_name()});

@@ -61,7 +61,7 @@ Result<RbdVolumes::Session> RbdVolumes::connect(std::shared_ptr<ceph::Cluster> c
 }
 
 void RbdVolumes::on_news() noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   news_ = true;
   wanted_.notify_one();
 }
@@ -78,7 +78,7 @@ Result<std::unique_ptr<RbdVolumes>> RbdVolumes::open(const std::string& pool,
 
 RbdVolumes::~RbdVolumes() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ends_ = true;
   }
   wanted_.notify_one();
@@ -86,12 +86,12 @@ RbdVolumes::~RbdVolumes() {
 }
 
 RbdVolumes::Session RbdVolumes::session() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return session_;
 }
 
 void RbdVolumes::tell() noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   tell_ = true;
   wanted_.notify_one();
 }
@@ -101,7 +101,7 @@ std::string RbdVolumes::address(const ClusterVolume& volume) const {
 }
 
 void RbdVolumes::on_change(std::function<void()> changed) {
-  const std::lock_guard lock(calling_);
+  const MutexLock lock(calling_);
   changed_ = std::move(changed);
 }
 
@@ -109,7 +109,7 @@ Result<std::vector<ClusterVolume>> RbdVolumes::list() {
   const Session at = session();
   TRY_ASSIGN(Records::List found, at.records->list());
   const uint64_t own = at.link->pool().cluster().number();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (ClusterVolume& volume : found.volumes) {
     const auto size = allocated_.find(volume.metadata.id);
     if (size != allocated_.end()) volume.allocated_bytes = size->second;
@@ -250,7 +250,7 @@ Status RbdVolumes::remove(const ClusterVolume& volume) {
     // Frees the name at once. A full pool refuses that; the image is removed all the same.
     const std::string removed = std::string(kRemovedImage) + volume.metadata.id;
     at.link->note(at.link->api().rename(at.link->handle(), name.c_str(), removed.c_str()));
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     removed_ = true;
   }
   tell();

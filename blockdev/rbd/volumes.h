@@ -15,7 +15,6 @@
 #include <condition_variable>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 #include <thread>
@@ -25,6 +24,7 @@
 #include "blockdev/rbd/records.h"
 #include "blockdev/rbd/writer_lock.h"
 #include "blockdev/volume/cluster_volumes.h"
+#include "common/base/mutex.h"
 
 namespace strata::rbd {
 
@@ -110,7 +110,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   DiskLinks disk_links_;
   ceph::Silences silences_;
   std::atomic<bool> stopping_{false};  // whoever fills a volume gives up
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::condition_variable wanted_;
   Session session_;                            // under mutex_
   bool ends_ = false;                          // under mutex_
@@ -122,7 +122,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   std::set<uint64_t> dead_;                    // clients that had volumes open; under mutex_
   std::string last_measured_;                  // the thread's
   std::chrono::steady_clock::time_point removals_since_;  // the thread's: images wait since
-  std::mutex calling_;                                    // held while changed_ is called
+  Mutex calling_;                                         // held while changed_ is called
   std::function<void()> changed_;                         // under calling_
   std::thread thread_;
 };

@@ -45,7 +45,7 @@ bool remove_image(const std::shared_ptr<Link>& link, const std::string& id, std:
 void RbdVolumes::run() {
   auto measured = std::chrono::steady_clock::now() - kMeasure;
   auto looked = std::chrono::steady_clock::now();
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   while (!ends_) {
     const bool tell = std::exchange(tell_, false);
     const bool news = std::exchange(news_, false);
@@ -54,7 +54,7 @@ void RbdVolumes::run() {
     const Session at = session();
     // Whoever waits for news gets them first.
     {
-      const std::lock_guard calling(calling_);
+      const MutexLock calling(calling_);
       if (changed_) changed_();
     }
     if (tell) at.bulletin->tell();
@@ -102,7 +102,7 @@ void RbdVolumes::renew_session() {
   }
   silences_.returned(std::chrono::steady_clock::now());
   // The old one ends after the lock does: its end waits for calls that take the lock.
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::swap(session_, now);
 }
 
@@ -125,7 +125,7 @@ void RbdVolumes::look_for_writers(const Session& at, const Records::List& known)
     if (!heard.ok()) return;
     std::erase_if(others, [&](uint64_t client) { return heard->at(client) == Heard::kAnswers; });
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   dead_ = std::move(others);
 }
 
@@ -173,7 +173,7 @@ void RbdVolumes::measure_some(const Session& at, std::vector<volume::ClusterVolu
     last_measured_ = volume.metadata.id;
     const auto image = Image::open_to_read(at.link, volume.image);
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (image.ok()) {
         missing_.erase(volume.metadata.id);
       } else if (image.error().code == Code::kNotFound) {
@@ -185,7 +185,7 @@ void RbdVolumes::measure_some(const Session& at, std::vector<volume::ClusterVolu
     if (!data.ok()) continue;
     uint64_t bytes = 0;
     for (const volume::ByteRange& range : *data) bytes += range.length;
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     allocated_[volume.metadata.id] = bytes;
   }
 }
@@ -195,7 +195,7 @@ void RbdVolumes::remove_images(const Session& at, const Records::List& known) {
   const auto now = std::chrono::steady_clock::now();
   if (known.removed.empty()) removals_since_ = now;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!std::exchange(removed_, false) && now - removals_since_ < kMeasure) return;
   }
   removals_since_ = now;
@@ -224,7 +224,7 @@ void RbdVolumes::remove_images(const Session& at, const Records::List& known) {
   }
   for (const auto& [image, volume_id] : gone) (void)at.records->forget(volume_id);
   api.image_spec_list_cleanup(images.data(), count);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   removed_ = removed_ || again;
 }
 

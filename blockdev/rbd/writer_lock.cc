@@ -108,14 +108,15 @@ Status WriterLock::begin_as_owner() {
 }
 
 Status WriterLock::enter() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return held_ ? Status() : take();
 }
 
 Status WriterLock::enter_or_put_off() {
   // A first write is waiting for the owner: this client's writes share its fate.
-  const std::unique_lock lock(mutex_, std::try_to_lock);
-  if (!lock.owns_lock() || held_) return {};
+  if (!mutex_.try_lock()) return {};
+  const MutexLock lock(mutex_, std::adopt_lock);
+  if (held_) return {};
   TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
   if (!owner || has_ended(*owner)) return take();
   TRY_ASSIGN(const Heard heard, peers_.ask(owner->client));
@@ -127,7 +128,7 @@ Status WriterLock::enter_or_put_off() {
 }
 
 Status WriterLock::enter_late() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (held_) return {};
   TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
   if (!owner || owner->address != silent_owner_.address) return in_use(silent_owner_);
@@ -152,7 +153,7 @@ Status WriterLock::reach_owner(bool may_fence) {
 }
 
 void WriterLock::leave() noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   put_off_ = false;
   if (held_.exchange(false)) give_back();
 }

@@ -16,12 +16,12 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 
 #include "blockdev/rbd/image.h"
 #include "blockdev/rbd/records.h"
+#include "common/base/mutex.h"
 #include "common/ceph/silences.h"
 
 namespace strata::rbd {
@@ -84,7 +84,7 @@ class WriterLock {
   const Peers peers_;
   std::atomic<bool> held_{false};
   std::atomic<bool> put_off_{false};
-  std::mutex mutex_;           // held while the lock is taken or given back
+  Mutex mutex_;                // held while the lock is taken or given back
   WriterRecord silent_owner_;  // for whom the lock was put off; under mutex_
   SteadyTime put_off_at_{};    // under mutex_
 };

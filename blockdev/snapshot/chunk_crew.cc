@@ -1,13 +1,13 @@
 #include "blockdev/snapshot/chunk_crew.h"
 
 #include <condition_variable>
-#include <mutex>
 #include <optional>
 #include <thread>
 #include <vector>
 
 #include "blockdev/chunks/claims.h"
 #include "blockdev/snapshot/blocking_io.h"
+#include "common/base/mutex.h"
 #include "common/base/thread.h"
 
 namespace strata::snapshot {
@@ -20,7 +20,7 @@ class ChunkCrew {
 
   [[nodiscard]] Status run(const std::function<Status()>& renew, size_t threads_max) {
     std::vector<std::thread> threads;
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     for (size_t i = 0; i < std::min(threads_max, count_); ++i) {
       auto thread = start_thread("copying chunks", [this] { work(); });
       if (thread.ok()) {
@@ -44,7 +44,7 @@ class ChunkCrew {
  private:
   void work() {
     const Status done = work_on();
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!done.ok() && !error_) error_ = done.error();
     --running_;
     ended_.notify_one();
@@ -56,14 +56,14 @@ class ChunkCrew {
     return {};
   }
   [[nodiscard]] std::optional<size_t> next() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (error_ || next_ == count_) return std::nullopt;
     return next_++;
   }
 
   const size_t count_;
   const std::function<Result<ChunkWork>()>& make_work_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable ended_;
   size_t next_ = 0;             // under mutex_
   size_t running_ = 0;          // under mutex_

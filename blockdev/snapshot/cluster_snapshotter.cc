@@ -161,7 +161,7 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
   };
   TRY(run_chunk_crew(changed.size(), make_work,
                      [&] { return repository_.claims().renew(claim, as_bytes(request.name)); }));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   out.new_bytes = new_bytes_;
   if (base) {
     out.parent_id = base->manifest.id;
@@ -195,7 +195,7 @@ Status ClusterSnapshotter::copy_chunk(uint32_t chunk, Bytes bytes,
   if (before == nullptr || *before != id || std::ranges::binary_search(base->suspects, chunk)) {
     TRY_ASSIGN(stored, repository_.store().put_chunk(id, bytes));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   entries_.push_back({chunk, id});
   if (stored) new_bytes_ += chunks::kChunkBytes;
   return {};
@@ -205,7 +205,7 @@ Status ClusterSnapshotter::copy_chunk(uint32_t chunk, Bytes bytes,
 Status ClusterSnapshotter::pause_for_rate() {
   SteadyTime ready;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ready = bucket_.ready();
     bucket_.take(chunks::kChunkBytes, std::chrono::steady_clock::now());
   }

@@ -15,7 +15,6 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,6 +22,7 @@
 #include "blockdev/snapshot/repository.h"
 #include "blockdev/snapshot/snapshotter.h"
 #include "blockdev/volume/cluster_volumes.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 
@@ -73,7 +73,7 @@ class ClusterSnapshotter {
   JobProgress& progress_;
   const Pause pause_;
   const IsLeft is_left_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<chunks::ManifestEntry> entries_;  // under mutex_
   uint64_t new_bytes_ = 0;                      // under mutex_
   worker::TokenBucket bucket_{0};               // under mutex_

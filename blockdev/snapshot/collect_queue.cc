@@ -70,19 +70,19 @@ void CollectQueue::save() {
 }
 
 void CollectQueue::begin_use(const std::string& place, const std::string& id) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   entries_[place].users.insert(id);
   save();
 }
 
 void CollectQueue::end_use(const std::string& place, const std::string& id) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   entries_[place].users.erase(id);
   save();
 }
 
 void CollectQueue::release(const std::string& volume_id) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (auto& [place, entry] : entries_) {
     if (entry.users.erase(volume_id) == 0) continue;
     entry.pass.released.insert(volume_id);
@@ -93,7 +93,7 @@ void CollectQueue::release(const std::string& volume_id) {
 }
 
 void CollectQueue::request(const std::string& place) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Entry& entry = entries_[place];
   ++entry.pass.requests;
   entry.due = {};
@@ -101,14 +101,14 @@ void CollectQueue::request(const std::string& place) {
 }
 
 void CollectQueue::forget_own() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   // Only the name of another server's place has a query.
   std::erase_if(entries_, [](const auto& one) { return one.first.find('?') == std::string::npos; });
   save();
 }
 
 CollectQueue::Pass CollectQueue::pending(const std::string& place) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = entries_.find(place);
   Pass out = found == entries_.end() ? Pass{} : found->second.pass;
   out.place = place;
@@ -116,7 +116,7 @@ CollectQueue::Pass CollectQueue::pending(const std::string& place) {
 }
 
 std::optional<CollectQueue::Pass> CollectQueue::next(SteadyTime now) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::optional<Pass> out;
   SteadyTime earliest = now;
   for (const auto& [place, entry] : entries_) {
@@ -129,7 +129,7 @@ std::optional<CollectQueue::Pass> CollectQueue::next(SteadyTime now) {
 }
 
 void CollectQueue::finish(const Pass& pass) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Entry& entry = entries_[pass.place];
   entry.pass.requests -= std::min(pass.requests, entry.pass.requests);
   entry.pass.after_restart = false;
@@ -139,7 +139,7 @@ void CollectQueue::finish(const Pass& pass) {
 }
 
 void CollectQueue::postpone(const Pass& pass, SteadyTime until) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Entry& entry = entries_[pass.place];
   entry.pass.failures = pass.failures;
   entry.due = until;

@@ -6,12 +6,12 @@
 #pragma once
 
 #include <map>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/io/file_system.h"
 
 namespace strata::snapshot {
@@ -57,7 +57,7 @@ class CollectQueue {
 
   io::FileSystem& files_;
   const std::string path_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::map<std::string, Entry> entries_;  // by place; under mutex_
   std::string saved_;                     // the lines in the file; under mutex_
 };

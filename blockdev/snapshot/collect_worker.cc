@@ -36,7 +36,7 @@ Result<bool> CollectWorker::step_pass() {
     collector_.emplace(repository->store(), repository->claims());
   }
   Result<bool> more = collector_->step();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   totals_ = collector_->totals();
   if (more.ok() && !*more) errors_.erase(pass_->place);
   return more;
@@ -50,7 +50,7 @@ void CollectWorker::postpone(const Error& error) {
   } else {
     queue_.postpone(*pass_, clock_.steady_now() + std::chrono::seconds(pass_->failures));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   errors_[pass_->place] = error.message;
 }
 
@@ -71,7 +71,7 @@ Result<worker::Step> CollectWorker::step() {
 }
 
 worker::Progress CollectWorker::progress() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   worker::Progress out;
   out.unit = "chunks";
   out.done = totals_.kept + totals_.removed;

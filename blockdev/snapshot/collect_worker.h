@@ -6,12 +6,12 @@
 
 #include <atomic>
 #include <functional>
-#include <mutex>
 #include <optional>
 
 #include "blockdev/chunks/collector.h"
 #include "blockdev/snapshot/collect_queue.h"
 #include "blockdev/snapshot/repository.h"
+#include "common/base/mutex.h"
 #include "common/worker/worker.h"
 
 namespace strata::snapshot {
@@ -48,7 +48,7 @@ class CollectWorker final : public worker::Worker {
   SteadyTime own_due_{};                        // the worker's own
   std::optional<CollectQueue::Pass> pass_;      // the worker's own
   std::optional<chunks::Collector> collector_;  // the worker's own
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   chunks::Collector::Totals totals_;           // under mutex_
   std::map<std::string, std::string> errors_;  // of the last pass, by place; under mutex_
 };

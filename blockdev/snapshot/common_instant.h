@@ -8,9 +8,9 @@
 #pragma once
 
 #include <condition_variable>
-#include <mutex>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 
@@ -21,7 +21,7 @@ class Meeting {
 
   // True once all have come; false at the deadline, or if somebody will not come. All get the same.
   [[nodiscard]] bool meet(Deadline deadline) {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     if (missing_ > 0) --missing_;
     if (missing_ == 0) news_.notify_all();
     const auto decided = [this] { return missing_ == 0 || called_off_; };
@@ -33,14 +33,14 @@ class Meeting {
   }
   // Nothing happens if all have come.
   void call_off() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (missing_ == 0) return;
     called_off_ = true;
     news_.notify_all();
   }
 
  private:
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable news_;
   size_t missing_;           // under mutex_
   bool called_off_ = false;  // under mutex_

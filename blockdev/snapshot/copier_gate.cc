@@ -5,18 +5,18 @@
 namespace strata::snapshot {
 
 CopierGate::Copier::Copier(CopierGate& gate) : gate_(gate) {
-  const std::lock_guard lock(gate_.mutex_);
+  const MutexLock lock(gate_.mutex_);
   ++gate_.copiers_;
 }
 
 CopierGate::Copier::~Copier() {
-  const std::lock_guard lock(gate_.mutex_);
+  const MutexLock lock(gate_.mutex_);
   --gate_.copiers_;
   gate_.changed_.notify_all();
 }
 
 void CopierGate::Copier::pass() {
-  std::unique_lock lock(gate_.mutex_);
+  UniqueLock lock(gate_.mutex_);
   if (gate_.waiting_ == 0 && !gate_.pace_.pause_is_due(gate_.use_())) return;
   ++gate_.waiting_;
   const uint64_t pauses = gate_.pauses_;

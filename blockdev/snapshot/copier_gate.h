@@ -9,10 +9,10 @@
 
 #include <condition_variable>
 #include <functional>
-#include <mutex>
 #include <utility>
 
 #include "blockdev/snapshot/pace.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 
@@ -36,7 +36,7 @@ class CopierGate {
 
  private:
   const std::function<ClientUse()> use_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   Pace pace_;  // under mutex_, as all below
   size_t copiers_ = 0;

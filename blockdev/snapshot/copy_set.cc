@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/check.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 namespace {
@@ -18,7 +19,7 @@ constexpr uint64_t kLeftOutAtOnce = kMiB;
 }  // namespace
 
 Status CopySet::begin(const Bitmap* frozen, uint64_t size_bytes) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   CHECK(pending_ == nullptr, "one snapshot of a volume at a time");
   TRY_ASSIGN(has_kept_, Bitmap::create());
   TRY_ASSIGN(pending_, Bitmap::create());
@@ -44,7 +45,7 @@ std::optional<uint64_t> CopySet::leave_out_zeroes(uint64_t from, BlockingIo& ima
   uint64_t size = 0;
   std::optional<uint64_t> first;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     size = size_bytes_;
     first = pending_->find({from, chunks::chunks_of(size)}, true);
   }
@@ -72,7 +73,7 @@ std::optional<uint64_t> CopySet::leave_out_zeroes(uint64_t from, BlockingIo& ima
 void CopySet::leave_out(ChunkRange zeroes) {
   while (zeroes.first < zeroes.end) {
     const uint64_t end = std::min(zeroes.end, zeroes.first + kLeftOutAtOnce);
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     total_ -= pending_->clear_range({zeroes.first, end}, *has_kept_);
     zeroes.first = end;
   }
@@ -150,7 +151,7 @@ std::optional<uint64_t> CopySet::choose() {
 }
 
 Result<std::optional<uint64_t>> CopySet::next(BlockingIo& image, MutableBytes into) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   CHECK(pending_ != nullptr);
   std::optional<uint64_t> chunk;
   // One that is being preserved right now is neither pending nor kept yet; it comes.
@@ -180,8 +181,7 @@ Result<std::optional<uint64_t>> CopySet::next(BlockingIo& image, MutableBytes in
   return chunk;
 }
 
-Result<std::optional<uint64_t>> CopySet::next_preserved(std::unique_lock<std::mutex>& lock,
-                                                        MutableBytes into) {
+Result<std::optional<uint64_t>> CopySet::next_preserved(UniqueLock& lock, MutableBytes into) {
   ++taken_;
   if (!in_memory_.empty()) {
     const Preserved preserved = std::move(in_memory_.front());
@@ -199,12 +199,12 @@ Result<std::optional<uint64_t>> CopySet::next_preserved(std::unique_lock<std::mu
 }
 
 void CopySet::empty_scratch() {
-  const std::lock_guard lock(scratch_mutex_);
+  const MutexLock lock(scratch_mutex_);
   if (scratch_ != nullptr) (void)scratch_->truncate(0);
 }
 
 void CopySet::end() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   pending_.reset();
   in_memory_.clear();
   in_scratch_.clear();
@@ -217,17 +217,17 @@ void CopySet::end() {
 }
 
 uint64_t CopySet::total() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return total_;
 }
 
 uint64_t CopySet::taken() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return taken_;
 }
 
 uint64_t CopySet::size_bytes() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return size_bytes_;
 }
 

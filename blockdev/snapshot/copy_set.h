@@ -39,7 +39,6 @@
 #include <condition_variable>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -49,6 +48,7 @@
 #include "blockdev/snapshot/bitmap.h"
 #include "blockdev/snapshot/blocking_io.h"
 #include "blockdev/snapshot/kept_room.h"
+#include "common/base/mutex.h"
 #include "common/io/file_system.h"
 
 namespace strata::snapshot {
@@ -159,10 +159,9 @@ class CopySet {
   [[nodiscard]] bool needed(uint64_t chunk) const;
   [[nodiscard]] bool none_being_read(ChunkRange range) const;
   [[nodiscard]] std::optional<uint64_t> choose();
-  [[nodiscard]] Result<std::optional<uint64_t>> next_preserved(std::unique_lock<std::mutex>& lock,
-                                                               MutableBytes into);
+  [[nodiscard]] Result<std::optional<uint64_t>> next_preserved(UniqueLock& lock, MutableBytes into);
   [[nodiscard]] bool has_space_ahead() const;
-  void preserve_pending(uint64_t chunk, std::unique_lock<std::mutex>& lock, BlockingIo& image,
+  void preserve_pending(uint64_t chunk, UniqueLock& lock, BlockingIo& image,
                         std::optional<ChunkBuffer>& buffer);
   [[nodiscard]] Status preserve_one(uint64_t chunk, BlockingIo& image,
                                     std::optional<ChunkBuffer>& buffer);
@@ -179,7 +178,7 @@ class CopySet {
   const std::string scratch_path_;
   const size_t slabs_max_;
   MemoryAccount* const memory_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::condition_variable changed_;  // a copier has read its chunk, or one has been preserved
   std::unique_ptr<Bitmap> pending_;  // bits set and cleared under mutex_
   uint64_t size_bytes_ = 0;
@@ -198,7 +197,7 @@ class CopySet {
   std::deque<uint64_t> written_often_;      // for keep_ahead; some are copied already
   std::condition_variable ahead_;           // there is one, or it ends
   bool ahead_ends_ = false;
-  std::mutex scratch_mutex_;           // its making and its end; after mutex_, never before
+  Mutex scratch_mutex_;                // its making and its end; after mutex_, never before
   std::unique_ptr<io::File> scratch_;  // stays from its making to the end of the snapshot
   uint64_t scratch_end_ = 0;
   std::optional<Error> error_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "blockdev/snapshot/copy_set.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 namespace {
@@ -16,7 +17,7 @@ constexpr size_t kScratchWriteBytes = 64 * kKiB;
 }  // namespace
 
 CopySet::Plan CopySet::plan(uint64_t offset, uint64_t length) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (pending_ == nullptr || error_) return {};
   const uint64_t chunk = offset / chunks::kChunkBytes;
   const uint64_t last_chunk = std::min((offset + length - 1) / chunks::kChunkBytes,
@@ -52,21 +53,21 @@ uint64_t CopySet::inside(const BlockRun& run) const noexcept {
 }
 
 uint64_t CopySet::bytes_inside(const BlockRun& run) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return inside(run);
 }
 
 KeptRoom::Piece CopySet::room_for(const BlockRun& run) {
   std::shared_ptr<KeptRoom> room;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     room = room_;
   }
   return room == nullptr ? KeptRoom::Piece() : room->take(run.count);
 }
 
 void CopySet::kept(const BlockRun& run, KeptRoom::Piece piece, const Status& read) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (read.ok()) return note_kept(run, std::move(piece), 0);
   if (pending_ == nullptr) return;
   fail(read.error());
@@ -106,7 +107,7 @@ void CopySet::keep_blocks(const std::vector<BlockRun>& runs, BlockingIo& image) 
     left = left.subspan(some.size());
     const Status kept = read_and_keep(some, image);
     if (kept.ok()) continue;
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     fail(kept.error());
     changed_.notify_all();
     return;
@@ -136,7 +137,7 @@ Status CopySet::read_and_keep(std::span<const BlockRun> runs, BlockingIo& image)
   if (buffered > 0) {
     TRY_ASSIGN(offset, append_to_scratch(buffer->bytes().first(buffered)));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (size_t i = 0; i < runs.size(); ++i) {
     const uint64_t at = offset;
     if (memory[i] == nullptr) offset += runs[i].count * kBlockBytes;
@@ -148,7 +149,7 @@ Status CopySet::read_and_keep(std::span<const BlockRun> runs, BlockingIo& image)
 Result<uint64_t> CopySet::append_to_scratch(Bytes bytes) {
   uint64_t offset = 0;
   {
-    const std::lock_guard lock(scratch_mutex_);
+    const MutexLock lock(scratch_mutex_);
     if (scratch_ == nullptr) {
       TRY_ASSIGN(scratch_,
                  files_.open(scratch_path_, {.write = true, .create = true, .truncate = true}));
@@ -165,7 +166,7 @@ Result<uint64_t> CopySet::append_to_scratch(Bytes bytes) {
 }
 
 void CopySet::preserve(ChunkRange range, BlockingIo& image) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   if (pending_ == nullptr) return;
   const ChunkRange inside{range.first, std::min(range.end, chunks::chunks_of(size_bytes_))};
   std::optional<ChunkBuffer> buffer;
@@ -182,7 +183,7 @@ void CopySet::preserve(ChunkRange range, BlockingIo& image) {
 
 void CopySet::keep_ahead(BlockingIo& image) {
   std::optional<ChunkBuffer> buffer;
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   for (;;) {
     ahead_.wait(lock, [this] { return ahead_ends_ || !written_often_.empty(); });
     if (ahead_ends_) return;
@@ -201,7 +202,7 @@ void CopySet::keep_ahead(BlockingIo& image) {
 }
 
 void CopySet::end_keeping_ahead() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ahead_ends_ = true;
   ahead_.notify_all();
 }
@@ -212,8 +213,8 @@ bool CopySet::has_space_ahead() const {
 }
 
 // Under the lock, which is let go meanwhile.
-void CopySet::preserve_pending(uint64_t chunk, std::unique_lock<std::mutex>& lock,
-                               BlockingIo& image, std::optional<ChunkBuffer>& buffer) {
+void CopySet::preserve_pending(uint64_t chunk, UniqueLock& lock, BlockingIo& image,
+                               std::optional<ChunkBuffer>& buffer) {
   pending_->clear(chunk);
   // Small writes to it go on, and keep their blocks.
   being_read_.push_back(chunk);
@@ -236,7 +237,7 @@ Status CopySet::preserve_one(uint64_t chunk, BlockingIo& image,
   TRY(image.read_chunk(chunk, size_bytes_, buffer->bytes()));
   KeptChunk kept;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     std::erase(being_read_, chunk);
     kept = take_kept(chunk);
     // Who waits to write to it need not wait until it is in the scratch file.
@@ -244,14 +245,14 @@ Status CopySet::preserve_one(uint64_t chunk, BlockingIo& image,
   }
   TRY(put_over(kept, chunk, buffer->bytes()));
   if (MemoryLease memory; memory.grow_to(memory_, chunks::kChunkBytes)) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (in_memory_.size() < kInMemoryMax) {
       in_memory_.push_back({chunk, *std::exchange(buffer, std::nullopt), std::move(memory)});
       return {};
     }
   }
   TRY_ASSIGN(const uint64_t offset, append_to_scratch(buffer->bytes()));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   in_scratch_.push_back({chunk, offset});
   return {};
 }

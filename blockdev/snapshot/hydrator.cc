@@ -20,15 +20,15 @@ constexpr std::chrono::hours kNothingToDo{1};
 }  // namespace
 
 void Hydrator::add(HydrationInfo volume) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::string id = volume.volume_id;
   entries_[id] = Entry{.info = std::move(volume)};
 }
 
 void Hydrator::let_go(const std::string& volume_id) {
-  const std::lock_guard step(step_mutex_);
+  const MutexLock step(step_mutex_);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = entries_.find(volume_id);
     if (found != entries_.end()) {
       found->second.not_before = clock_.steady_now() + kLetGo;
@@ -38,18 +38,18 @@ void Hydrator::let_go(const std::string& volume_id) {
 }
 
 void Hydrator::stop() {
-  const std::lock_guard step(step_mutex_);
+  const MutexLock step(step_mutex_);
   stopped_ = true;
   held_.reset();
 }
 
 void Hydrator::forget(const std::string& volume_id) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   entries_.erase(volume_id);
 }
 
 std::vector<HydrationInfo> Hydrator::list() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<HydrationInfo> out;
   out.reserve(entries_.size());
   for (const auto& [id, entry] : entries_) out.push_back(entry.info);
@@ -69,7 +69,7 @@ worker::Progress Hydrator::progress() const {
 
 // The volumes take turns.
 std::optional<HydrationInfo> Hydrator::choose(Duration& wait) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (entries_.empty()) return std::nullopt;
   const SteadyTime now = clock_.steady_now();
   auto at = entries_.upper_bound(last_);
@@ -86,7 +86,7 @@ std::optional<HydrationInfo> Hydrator::choose(Duration& wait) {
 }
 
 Result<worker::Step> Hydrator::step() {
-  const std::lock_guard step(step_mutex_);
+  const MutexLock step(step_mutex_);
   worker::Step out;
   out.wait = kNothingToDo;
   if (stopped_) return out;
@@ -109,7 +109,7 @@ Result<worker::Step> Hydrator::step() {
 }
 
 bool Hydrator::note_outcome(const std::string& volume_id, const Result<uint64_t>& fetched) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = entries_.find(volume_id);
   if (found == entries_.end()) return true;
   found->second.info.error = fetched.ok() ? std::string() : fetched.error().message;
@@ -150,7 +150,7 @@ Result<uint64_t> Hydrator::fetch_some(const HydrationInfo& volume) {
   SlowPath& slow = device->slow_path();
   uint64_t cursor = 0;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     cursor = entries_[volume.volume_id].cursor;
   }
   auto chunk = slow.next_absent(cursor);
@@ -167,7 +167,7 @@ Result<uint64_t> Hydrator::fetch_some(const HydrationInfo& volume) {
   const Status fetched = slow.ensure_present({*chunk, end});
   const SlowPath::Hydration now = slow.hydration();
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     Entry& entry = entries_[volume.volume_id];
     entry.cursor = end;
     entry.info.absent_bytes = now.absent * chunks::kChunkBytes;

@@ -7,13 +7,13 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "blockdev/snapshot/open_volumes.h"
 #include "blockdev/volume/catalog.h"
+#include "common/base/mutex.h"
 #include "common/worker/worker.h"
 
 namespace strata::snapshot {
@@ -71,11 +71,11 @@ class Hydrator final : public worker::Worker {
   const io::Clock& clock_;
   const std::function<void(const HydrationInfo&)> hydrated_;
 
-  std::mutex step_mutex_;  // one piece at a time; taken before mutex_
-  bool stopped_ = false;   // under step_mutex_
-  std::string held_id_;    // under step_mutex_
+  Mutex step_mutex_;      // one piece at a time; taken before mutex_
+  bool stopped_ = false;  // under step_mutex_
+  std::string held_id_;   // under step_mutex_
   std::unique_ptr<device::ExportLease> held_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::map<std::string, Entry> entries_;  // by volume id; under mutex_
   std::string last_;                      // the volume that had its turn; under mutex_
 };

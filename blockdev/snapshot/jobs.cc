@@ -14,7 +14,7 @@ Jobs::~Jobs() {
 }
 
 Result<uint64_t> Jobs::begin(std::string what, Work work) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (stopping_) return Error(Code::kClosed, "the server stops");
   const auto running = std::count_if(jobs_.begin(), jobs_.end(),
                                      [](const auto& one) { return !one.second->end.has_value(); });
@@ -34,7 +34,7 @@ Result<uint64_t> Jobs::begin(std::string what, Work work) {
       log::warning("snapshot.job_failed",
                    {{"job", self->what}, {"error", end.error().to_string()}});
     }
-    const std::lock_guard ended(mutex_);
+    const MutexLock ended(mutex_);
     self->end = std::move(end);
   });
   if (!thread.ok()) {
@@ -57,7 +57,7 @@ void Jobs::forget_old() {
 }
 
 Result<JobStatus> Jobs::show(uint64_t id) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = jobs_.find(id);
   if (found == jobs_.end()) return Error(Code::kNotFound, fmt::format("there is no job {}", id));
   const Job& job = *found->second;
@@ -76,7 +76,7 @@ Result<JobStatus> Jobs::show(uint64_t id) const {
 }
 
 Status Jobs::cancel(uint64_t id) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = jobs_.find(id);
   if (found == jobs_.end()) return Error(Code::kNotFound, fmt::format("there is no job {}", id));
   found->second->progress.cancelled.store(true);
@@ -86,7 +86,7 @@ Status Jobs::cancel(uint64_t id) {
 void Jobs::clear() {
   std::map<uint64_t, std::unique_ptr<Job>> all;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (stopping_) return;  // stop() is waiting for them
     all.swap(jobs_);
   }
@@ -97,7 +97,7 @@ void Jobs::clear() {
 void Jobs::stop() {
   std::vector<Job*> all;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
     for (const auto& [id, job] : jobs_) {
       job->progress.cancelled.store(true);

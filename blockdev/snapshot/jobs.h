@@ -8,11 +8,11 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <thread>
 
 #include "blockdev/snapshot/snapshotter.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 
@@ -60,7 +60,7 @@ class Jobs {
   };
   void forget_old();  // mutex_ held
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   bool stopping_ = false;
   uint64_t last_id_ = 0;
   std::map<uint64_t, std::unique_ptr<Job>> jobs_;

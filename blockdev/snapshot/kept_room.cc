@@ -19,7 +19,7 @@ KeptRoom::~KeptRoom() {
 KeptRoom::Piece KeptRoom::take(size_t blocks) {
   CHECK(blocks >= 1 && blocks <= kPieceBlocksMax);
   const auto size_class = static_cast<size_t>(std::bit_width(blocks - 1));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<std::byte*>& unused = unused_[size_class];
   if (unused.empty() && !add_slab(size_class)) return {};
   std::byte* const piece = unused.back();
@@ -48,7 +48,7 @@ bool KeptRoom::add_slab(size_t size_class) {
 }
 
 void KeptRoom::give_back(std::byte* piece, size_t size_class) noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   unused_[size_class].push_back(piece);
 }
 

@@ -10,10 +10,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <vector>
 
 #include "common/base/memory_account.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 
@@ -51,7 +51,7 @@ class KeptRoom : public std::enable_shared_from_this<KeptRoom> {
 
   const size_t slabs_max_;
   MemoryAccount* const memory_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<std::byte*> slabs_;                             // under mutex_
   std::array<std::vector<std::byte*>, kSizeClasses> unused_;  // under mutex_
 };

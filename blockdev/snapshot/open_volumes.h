@@ -5,32 +5,32 @@
 #pragma once
 
 #include <map>
-#include <mutex>
 #include <string>
 
 #include "blockdev/snapshot/tracked_device.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 
 class OpenVolumes {
  public:
   void add(const std::string& volume_id, TrackedDevice& device) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     devices_[volume_id] = &device;
   }
   void remove(const std::string& volume_id) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     devices_.erase(volume_id);
   }
   // Nullptr if it is not open.
   [[nodiscard]] TrackedDevice* find(const std::string& volume_id) const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = devices_.find(volume_id);
     return found == devices_.end() ? nullptr : found->second;
   }
 
  private:
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::map<std::string, TrackedDevice*> devices_;
 };
 

@@ -10,7 +10,7 @@ namespace strata::snapshot {
 FetchPool::~FetchPool() {
   std::deque<Job> left;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
     left.swap(jobs_);
   }
@@ -21,7 +21,7 @@ FetchPool::~FetchPool() {
 
 void FetchPool::fetch(const chunks::ChunkId& id, Done done) {
   {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     if (threads_.size() < kFetchThreads && threads_.size() <= jobs_.size()) {
       auto thread = start_thread("fetching chunks", [this] { work(); });
       if (thread.ok()) {
@@ -46,7 +46,7 @@ void FetchPool::work() {
   for (;;) {
     Job job;
     {
-      std::unique_lock lock(mutex_);
+      UniqueLock lock(mutex_);
       news_.wait(lock, [this] { return stopping_ || !jobs_.empty(); });
       if (jobs_.empty()) return;
       job = std::move(jobs_.front());

@@ -8,7 +8,6 @@
 #include <condition_variable>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <thread>
 #include <vector>
@@ -16,6 +15,7 @@
 #include "blockdev/chunks/chunk_store.h"
 #include "blockdev/chunks/claims.h"
 #include "blockdev/snapshot/chunk_fetcher.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 
@@ -41,7 +41,7 @@ class FetchPool final : public ChunkFetcher {
   [[nodiscard]] Result<ChunkBuffer> fetch_now(const chunks::ChunkId& id);
 
   chunks::ChunkStore& store_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable news_;
   std::deque<Job> jobs_;              // under mutex_
   bool stopping_ = false;             // under mutex_

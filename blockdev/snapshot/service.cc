@@ -32,11 +32,11 @@ class SnapshotService::Lease final : public device::ExportLease {
         reading_(std::move(reading)),
         device_(std::make_unique<SnapshotDevice>(std::move(manifest), fetcher)) {
     if (key) device_ = std::make_unique<cipher::CipherDevice>(std::move(device_), *key);
-    const std::lock_guard lock(service_.mutex_);
+    const MutexLock lock(service_.mutex_);
     ++service_.exported_[name_];
   }
   ~Lease() override {
-    const std::lock_guard lock(service_.mutex_);
+    const MutexLock lock(service_.mutex_);
     const auto found = service_.exported_.find(name_);
     if (--found->second != 0) return;
     service_.exported_.erase(found);
@@ -92,7 +92,7 @@ Status SnapshotService::start() {
 }
 
 void SnapshotService::stop_retries() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   stopping_ = true;
   for (const auto& [name, one] : repositories_) one->store().place().stop();
 }
@@ -110,14 +110,14 @@ std::vector<worker::Job> SnapshotService::workers() {
 
 std::string SnapshotService::random_id() {
   std::array<std::byte, chunks::kIdDigits / 2> raw;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   random_.fill(raw);
   return codec::to_hex(Bytes(raw));
 }
 
 Result<Repository*> SnapshotService::repository(const std::string& place) {
   TRY(check_place(place));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = repositories_.find(place);
   if (found != repositories_.end()) return found->second.get();
   if (repositories_.size() >= kPlacesMax) {

@@ -10,7 +10,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -25,6 +24,7 @@
 #include "blockdev/snapshot/snapshot_device.h"
 #include "blockdev/snapshot/tracked_device.h"
 #include "blockdev/volume/catalog.h"
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/worker/peers.h"
 
@@ -219,7 +219,7 @@ class SnapshotService final : public volume::VolumeHooks {
   OpenVolumes open_;
   const std::shared_ptr<chunks::ClaimSet> held_claims_ = std::make_shared<chunks::ClaimSet>();
   CollectQueue queue_;
-  std::mutex mutex_;
+  Mutex mutex_;
   bool stopping_ = false;                                            // under mutex_
   SystemRandom random_;                                              // under mutex_
   std::map<std::string, std::unique_ptr<Repository>> repositories_;  // under mutex_

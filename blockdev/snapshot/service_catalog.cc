@@ -40,7 +40,7 @@ Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& place
     const std::string key =
         fmt::format("{} {} {} {} {}", place, one.name, one.modified_ms, one.size_bytes, one.etag);
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       const auto found = known_.find(key);
       if (found != known_.end()) {
         out.push_back(found->second);
@@ -62,7 +62,7 @@ Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& place
       out.push_back(std::move(unreadable));
       continue;
     }
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (known_.size() >= chunks::kSnapshotsMax) known_.clear();
     known_[key] = *info;
     out.push_back(std::move(info).value());
@@ -72,7 +72,7 @@ Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& place
 
 SnapshotService::SharedLock SnapshotService::lock_to_read(const std::string& name) {
   if (!peers().shared()) return nullptr;
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   if (SharedLock known = read_locks_[name].lock(); known && known->held()) return known;
   lock.unlock();
   for (int number = 0; number < kReadingServersMax; ++number) {
@@ -92,7 +92,7 @@ Result<bool> SnapshotService::is_read(const std::string& name) {
     TRY_ASSIGN(const bool locked, peers().is_locked(reading_lock(name, number)));
     if (locked) return true;
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return exported_.contains(name);
 }
 
@@ -122,7 +122,7 @@ Status SnapshotService::remove(const std::string& name, const std::string& place
 
 Status SnapshotService::forget_own() {
   queue_.forget_own();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   known_.clear();
   if (exported_.empty()) return {};
   return Error(Code::kConflict,

@@ -25,7 +25,7 @@ void SnapshotService::answer_peers(bool on) {
 }
 
 bool SnapshotService::is_left(const worker::PeerLock& job) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return stopping_ || !job.held();
 }
 

@@ -31,7 +31,7 @@ Result<std::string> collect_now(Repository& repository, const JobProgress& progr
 }  // namespace
 
 std::vector<Repository*> SnapshotService::open_places() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<Repository*> out;
   out.reserve(repositories_.size());
   for (const auto& [name, one] : repositories_) out.push_back(one.get());

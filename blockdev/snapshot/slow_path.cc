@@ -24,7 +24,7 @@ SlowPath::SlowPath(TrackedDevice& device, TrackedDevice::Parts& parts)
 
 SlowPath::~SlowPath() {
   {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     news_.wait(lock, [this] { return fetches_under_way_ == 0; });
     stopping_ = true;
   }
@@ -53,7 +53,7 @@ Status SlowPath::start() {
 }
 
 Status SlowPath::start_office() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (started_) return {};
   std::promise<Status> promise;
   std::future<Status> opened = promise.get_future();
@@ -76,20 +76,20 @@ void SlowPath::demand(device::IoRequest& request, uint64_t length, bool write) n
 
 void SlowPath::post_demand(Demand demand) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     demands_.push_back(demand);
   }
   news_.notify_all();
 }
 
 device::IoRequest* SlowPath::take_granted(Lane& lane) noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::exchange(lane.granted, nullptr);
 }
 
 void SlowPath::writes_ended() noexcept {
   // Under the mutex, so that it is not lost between the office's look at the counts and its sleep.
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   news_.notify_all();
 }
 
@@ -98,7 +98,7 @@ void SlowPath::grant(const Demand& demand, const Status& status) noexcept {
     demand.waiter->set_value(status);
     return;
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   device::IoRequest& request = *demand.request;
   Lane& lane = *static_cast<Lane*>(request.state.lane);
   request.state.attempts = 0;
@@ -118,7 +118,7 @@ Status SlowPath::run(std::function<Status()> command) {
   std::promise<Status> promise;
   std::future<Status> answer = promise.get_future();
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     commands_.emplace_back([&promise, &command] { promise.set_value(command()); });
   }
   news_.notify_all();
@@ -135,7 +135,7 @@ void SlowPath::work(std::promise<Status> opened) {
     std::deque<std::function<void()>> commands;
     std::vector<Fetched> fetched;
     {
-      std::unique_lock lock(mutex_);
+      UniqueLock lock(mutex_);
       news_.wait(lock, [this] {
         return stopping_ || !demands_.empty() || !commands_.empty() || !fetched_.empty();
       });
@@ -250,7 +250,7 @@ Status SlowPath::begin_snapshot(bool whole, CommonInstant* common) {
 }
 
 bool SlowPath::drained() {
-  const std::lock_guard lock(device_.lanes_mutex_);
+  const MutexLock lock(device_.lanes_mutex_);
   return std::all_of(device_.lanes_.begin(), device_.lanes_.end(), [](const Lane* lane) {
     return lane->writing.load(std::memory_order_seq_cst) == 0;
   });
@@ -260,7 +260,7 @@ Status SlowPath::freeze(bool whole, CommonInstant* common) {
   device_.gate_closed_.store(true, std::memory_order_seq_cst);
   bool quiet = false;
   {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     quiet = news_.wait_for(lock, kGateMax, [this] { return drained(); });
   }
   Status begun;

@@ -10,7 +10,6 @@
 #include <functional>
 #include <future>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,6 +19,7 @@
 #include "blockdev/snapshot/common_instant.h"
 #include "blockdev/snapshot/copy_set.h"
 #include "blockdev/snapshot/tracked_device.h"
+#include "common/base/mutex.h"
 
 namespace strata::snapshot {
 
@@ -119,7 +119,7 @@ class SlowPath {
   const std::string name_;
   CopySet copies_;
 
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable news_;
   std::vector<Demand> demands_;                 // under mutex_
   std::deque<std::function<void()>> commands_;  // under mutex_

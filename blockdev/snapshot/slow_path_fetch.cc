@@ -15,11 +15,11 @@ void SlowPath::start_fetches(ChunkRange range) {
     const chunks::ChunkId* id = origin.find(*chunk);
     CHECK(id != nullptr, "only chunks of the origin are ever absent");
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       ++fetches_under_way_;
     }
     fetcher_->fetch(*id, [this, at = *chunk](Result<ChunkBuffer> bytes) {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       fetched_.push_back({at, std::move(bytes)});
       --fetches_under_way_;
       // Under the mutex: whoever waits for the last one may end this right after.

@@ -80,7 +80,7 @@ class SnapshotQueue final : public device::BlockQueue {
     (void)!::read(lane_.signal.get(), &count, sizeof count);
     IoRequest* request = nullptr;
     {
-      const std::lock_guard lock(device_.mutex_);
+      const MutexLock lock(device_.mutex_);
       request = std::exchange(lane_.granted, nullptr);
     }
     while (request != nullptr) {
@@ -101,7 +101,7 @@ class SnapshotQueue final : public device::BlockQueue {
 };
 
 SnapshotDevice::~SnapshotDevice() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   idle_.wait(lock, [this] { return waiting_.empty(); });
 }
 
@@ -158,7 +158,7 @@ bool SnapshotDevice::read(IoRequest& request, Lane& lane) {
   request.state.lane = &lane;
   std::vector<std::pair<uint64_t, const chunks::ChunkId*>> to_fetch;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (request.length == 0) return true;
     const uint64_t last = (request.offset + request.length - 1) / chunks::kChunkBytes;
     for (uint64_t chunk = request.offset / chunks::kChunkBytes; chunk <= last; ++chunk) {
@@ -188,7 +188,7 @@ void SnapshotDevice::fetched(uint64_t chunk, Result<ChunkBuffer> bytes) {
         "snapshot.read_failed",
         {{"snapshot", manifest_.name}, {"chunk", chunk}, {"error", bytes.error().to_string()}});
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (IoRequest* request : waiting_[chunk]) {
     if (bytes.ok()) {
       fill(*request, chunk, bytes->bytes());

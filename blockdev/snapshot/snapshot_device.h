@@ -10,12 +10,12 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <vector>
 
 #include "blockdev/chunks/manifest.h"
 #include "blockdev/device/block_device.h"
 #include "blockdev/snapshot/chunk_fetcher.h"
+#include "common/base/mutex.h"
 #include "common/base/unique_fd.h"
 
 namespace strata::snapshot {
@@ -55,7 +55,7 @@ class SnapshotDevice final : public device::BlockDevice {
 
   const chunks::Manifest manifest_;
   ChunkFetcher& fetcher_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable idle_;
   std::list<std::pair<uint64_t, ChunkBuffer>> kept_;             // last used first; under mutex_
   std::map<uint64_t, std::vector<device::IoRequest*>> waiting_;  // by chunk; under mutex_

@@ -201,7 +201,7 @@ Status Snapshotter::copy_chunk(const Manifest* base, BlockingIo& image, CopierGa
     TRY_ASSIGN(stored, repository_.store().put_chunk(*id, buffer));
   }
   progress_.done_bytes.fetch_add(chunks::kChunkBytes);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (id) entries_.push_back({static_cast<uint32_t>(*chunk), *id});
   if (stored) new_bytes_ += chunks::kChunkBytes;
   return {};
@@ -211,7 +211,7 @@ Status Snapshotter::copy_chunk(const Manifest* base, BlockingIo& image, CopierGa
 Status Snapshotter::pause_for_rate() {
   SteadyTime ready;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ready = bucket_.ready();
     bucket_.take(chunks::kChunkBytes, std::chrono::steady_clock::now());
   }
@@ -225,7 +225,7 @@ Status Snapshotter::pause_for_rate() {
 
 Manifest Snapshotter::make_manifest(const Request& request, const Manifest* base,
                                     int64_t created_ms) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Manifest out;
   out.name = request.name;
   out.id = request.id;

@@ -17,13 +17,13 @@
 #pragma once
 
 #include <atomic>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "blockdev/snapshot/copier_gate.h"
 #include "blockdev/snapshot/repository.h"
 #include "blockdev/snapshot/slow_path.h"
+#include "common/base/mutex.h"
 #include "common/worker/peers.h"
 #include "common/worker/token_bucket.h"
 
@@ -82,7 +82,7 @@ class Snapshotter {
   const io::Clock& clock_;
   JobProgress& progress_;
   std::vector<uint32_t> suspects_;  // of the base, ascending; set before the copiers start
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<chunks::ManifestEntry> entries_;  // under mutex_
   uint64_t new_bytes_ = 0;                      // under mutex_
   worker::TokenBucket bucket_{0};               // under mutex_

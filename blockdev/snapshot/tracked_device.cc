@@ -35,7 +35,7 @@ Result<std::unique_ptr<device::BlockQueue>> TrackedDevice::open_queue(ring::Ring
 
 ClientUse TrackedDevice::use() {
   ClientUse out{.at = std::chrono::steady_clock::now()};
-  const std::lock_guard lock(lanes_mutex_);
+  const MutexLock lock(lanes_mutex_);
   for (const Lane* lane : lanes_) {
     out.writing |= lane->writing.load(std::memory_order_relaxed) != 0;
     out.held += lane->held.load(std::memory_order_relaxed);

@@ -37,7 +37,6 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
@@ -48,6 +47,7 @@
 #include "blockdev/snapshot/recoding.h"
 #include "blockdev/snapshot/volume_state.h"
 #include "common/base/memory_account.h"
+#include "common/base/mutex.h"
 #include "common/base/unique_fd.h"
 
 namespace strata::snapshot {
@@ -121,7 +121,7 @@ class TrackedDevice final : public device::BlockDevice {
   std::unique_ptr<Bitmap> open_;
   std::unique_ptr<Bitmap> marked_;   // since the last instant
   std::unique_ptr<Bitmap> present_;  // in the image, for reading; used while hydrating
-  std::mutex lanes_mutex_;
+  Mutex lanes_mutex_;
   std::vector<Lane*> lanes_;
   std::unique_ptr<SlowPath> slow_path_;
   std::function<void()> on_close_;

@@ -49,14 +49,14 @@ TrackedQueue::TrackedQueue(TrackedDevice& device, ring::Ring& ring,
 TrackedQueue::~TrackedQueue() {
   CHECK(kept_ == 0 && !wakeup_armed_ && lane_.writing.load() == 0,
         "a block queue was destroyed before its requests completed");
-  const std::lock_guard lock(device_.lanes_mutex_);
+  const MutexLock lock(device_.lanes_mutex_);
   std::erase(device_.lanes_, &lane_);
 }
 
 Status TrackedQueue::start() {
   lane_.signal = UniqueFd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
   if (!lane_.signal.valid()) return errno_error(errno, "eventfd for a block queue");
-  const std::lock_guard lock(device_.lanes_mutex_);
+  const MutexLock lock(device_.lanes_mutex_);
   device_.lanes_.push_back(&lane_);
   return {};
 }

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
-#include <mutex>
 
 #include "blockdev/chunks/claims.h"
 #include "blockdev/snapshot/chunk_crew.h"
 #include "blockdev/volume/metadata.h"
 #include "blockdev/volume/record_text.h"
+#include "common/base/mutex.h"
 #include "common/base/parse.h"
 #include "common/digest/checksum.h"
 
@@ -217,10 +217,10 @@ Status UploadJournal::add(const UploadWish& wish, const UploadedBlocks& blocks) 
 Result<UploadedBlocks> UploadJournal::blocks(const UploadWish& wish) {
   TRY_ASSIGN(const std::vector<std::string> pages, keys(upload_key(wish, "blocks-"), kPagesMax));
   UploadedBlocks out;
-  std::mutex mutex;
+  Mutex mutex;
   const ChunkWork read = [&](size_t item, MutableBytes buffer) -> Status {
     TRY_ASSIGN(const size_t length, place_.get_into(pages[item], buffer.first(kPageBytesMax)));
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     return decode_page(wish, buffer.first(length), out);
   };
   TRY(run_chunk_crew(

@@ -8,7 +8,6 @@
 #include <cerrno>
 #include <cstring>
 #include <map>
-#include <mutex>
 #include <set>
 #include <span>
 #include <string>
@@ -17,6 +16,7 @@
 #include "blockdev/ublk/kernel_queue.h"
 #include "common/base/check.h"
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/base/unique_fd.h"
 #include "common/ring/engine.h"
 #include "common/ring/wide_command.h"
@@ -38,7 +38,7 @@ std::string character_path(uint32_t device) {
 
 void wait_for_node(const std::string& path) {
   const Deadline deadline = Deadline::after(kNodeTime);
-  while (access(path.c_str(), R_OK | W_OK) != 0 &&
+  while (::access(path.c_str(), R_OK | W_OK) != 0 &&
          !deadline.passed(std::chrono::steady_clock::now())) {
     poll(nullptr, 0, kNodePauseMs);
   }
@@ -133,7 +133,7 @@ class KernelDriver final : public Driver {
 
   // What a device that belongs to a user wants to be told in every command.
   void note(const DeviceInfo& info) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if ((info.flags & kUnprivileged) != 0) {
       users_.insert(info.device);
     } else {
@@ -143,7 +143,7 @@ class KernelDriver final : public Driver {
   Status command(ControlCommand command, uint32_t device, MutableBytes payload, uint64_t data) {
     bool with_path = false;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       with_path = users_.contains(device);
     }
     if (!with_path) return call(command, device, payload, data);
@@ -181,7 +181,7 @@ class KernelDriver final : public Driver {
   const UniqueFd control_;
   bool encoded_ = false;
   uint64_t features_ = 0;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::set<uint32_t> users_;                          // under mutex_
   std::map<uint32_t, std::weak_ptr<UniqueFd>> open_;  // under mutex_
 };
@@ -203,7 +203,7 @@ Status KernelDriver::stop(uint32_t device, bool force) {
 }
 
 Result<std::shared_ptr<UniqueFd>> KernelDriver::character_device(uint32_t device) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (auto there = open_[device].lock()) return there;
   const std::string path = character_path(device);
   wait_for_node(path);

@@ -4,13 +4,13 @@
 #include <poll.h>
 
 #include <atomic>
-#include <mutex>
 #include <optional>
 #include <thread>
 #include <utility>
 
 #include "blockdev/vhost_user/session.h"
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 #include "common/base/thread.h"
 
 namespace strata::vhost_user {
@@ -55,7 +55,7 @@ class Server::Loop {
   }
   void stop(Deadline deadline) {
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (stop_) return;
       stop_ = deadline;
     }
@@ -101,7 +101,7 @@ class Server::Loop {
   bool stopping_ = false;
   std::optional<Deadline> drain_until_;
 
-  std::mutex mutex_;
+  Mutex mutex_;
   std::optional<Deadline> stop_;  // under mutex_
   std::atomic<bool> refresh_{false};
   std::atomic<bool> has_mail_{false};  // set after either of them
@@ -145,7 +145,7 @@ void Server::Loop::take_inbox() {
   if (refresh_.exchange(false, std::memory_order_acquire) && session_) session_->refresh();
   std::optional<Deadline> stop;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stop = stop_;
   }
   if (!stop || stopping_) return;

@@ -11,10 +11,10 @@
 #include <bit>
 #include <cerrno>
 #include <csignal>
-#include <mutex>
 #include <utility>
 
 #include "common/base/check.h"
+#include "common/base/mutex.h"
 
 namespace strata::vhost_user {
 namespace {
@@ -32,7 +32,7 @@ static_assert(std::atomic<uintptr_t>::is_always_lock_free &&
               std::atomic<std::byte*>::is_always_lock_free);
 
 std::array<GuardedRange, SharedMapping::kMappingsMax> guarded;
-std::mutex guarded_mutex;
+Mutex guarded_mutex;
 struct sigaction previous_action{};
 
 // Only what a signal handler may do: atomics and one system call.
@@ -90,7 +90,7 @@ Result<uint64_t> page_bytes(int fd) {
 }
 
 Result<size_t> take_slot() {
-  const std::lock_guard lock(guarded_mutex);
+  const MutexLock lock(guarded_mutex);
   for (size_t i = 0; i < guarded.size(); ++i) {
     if (guarded[i].taken) continue;
     guarded[i].taken = true;
@@ -102,7 +102,7 @@ Result<size_t> take_slot() {
 }
 
 void give_slot(size_t slot) {
-  const std::lock_guard lock(guarded_mutex);
+  const MutexLock lock(guarded_mutex);
   guarded[slot].taken = false;
 }
 

@@ -20,7 +20,7 @@ Result<std::shared_ptr<Entry>> Catalog::Impl::get(std::string_view name) const {
 }
 
 std::vector<std::shared_ptr<Entry>> Catalog::Impl::entries() const {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   std::vector<std::shared_ptr<Entry>> all;
   all.reserve(volumes.size());
   for (const auto& [name, entry] : volumes) all.push_back(entry);
@@ -28,7 +28,7 @@ std::vector<std::shared_ptr<Entry>> Catalog::Impl::entries() const {
 }
 
 Metadata Catalog::Impl::metadata_of(const Entry& entry) const {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   return entry.metadata;
 }
 
@@ -43,7 +43,7 @@ VolumeInfo Catalog::Impl::describe(Entry& entry) {
   examine(entry, Depth::kFiles);
   VolumeInfo info;
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     const Metadata& metadata = entry.metadata;
     info.name = metadata.name;
     info.id = metadata.id;
@@ -85,7 +85,7 @@ VolumeInfo Catalog::Impl::describe(Entry& entry) {
     // A volume that was removed meanwhile uses nothing.
     info.allocated_bytes = image->allocated_bytes;
   }
-  const std::lock_guard opened(entry.device_mutex);
+  const MutexLock opened(entry.device_mutex);
   follow_layers(entry);
   info.io = layers::io_state(entry.layers, time.now() - *entry.layers_since);
   info.cache = entry.cache->content();
@@ -126,7 +126,7 @@ void Catalog::set_hooks(VolumeHooks* hooks) {
 Result<VolumeInfo> Catalog::show(std::string_view name) const {
   std::shared_ptr<Entry> entry;
   {
-    const std::lock_guard lock(impl_->mutex);
+    const MutexLock lock(impl_->mutex);
     TRY_ASSIGN(entry, impl_->get(name));
   }
   return impl_->describe(*entry);
@@ -141,7 +141,7 @@ std::vector<VolumeInfo> Catalog::list() const {
 }
 
 std::vector<VolumeKey> Catalog::keys() const {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   std::vector<VolumeKey> all;
   all.reserve(impl_->volumes.size());
   for (const auto& [name, entry] : impl_->volumes) {
@@ -151,7 +151,7 @@ std::vector<VolumeKey> Catalog::keys() const {
 }
 
 std::vector<device::ExportInfo> Catalog::exports() const {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   std::vector<device::ExportInfo> all;
   all.reserve(impl_->volumes.size());
   for (const auto& [name, entry] : impl_->volumes) {

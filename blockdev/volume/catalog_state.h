@@ -3,7 +3,6 @@
 
 #include <functional>
 #include <map>
-#include <mutex>
 #include <set>
 
 #include "blockdev/device/file_device.h"
@@ -15,6 +14,7 @@
 #include "blockdev/volume/rounds.h"
 #include "blockdev/volume/volume_folder.h"
 #include "blockdev/volume/write_gate.h"
+#include "common/base/mutex.h"
 
 namespace strata::volume {
 
@@ -49,12 +49,12 @@ struct Entry {
   bool flush_failed = false;  // since the start or the last repair
   [[nodiscard]] Health health() const;
   // Held while its files are examined, and while they are changed without `changing`.
-  std::mutex files_mutex;
+  Mutex files_mutex;
   std::unique_ptr<ImageLock> image_lock;  // of an image file of the user; under files_mutex
   WriteGate gate;
-  std::timed_mutex copying;  // held by hold_stored(); before files_mutex
+  TimedMutex copying;  // held by hold_stored(); before files_mutex
   // Opened by the first client and closed after the last one. Taken before the catalogue's mutex.
-  std::mutex device_mutex;
+  Mutex device_mutex;
   uint32_t device_users = 0;
   uint32_t device_writers = 0;  // counted in a cluster only
   std::unique_ptr<OpenDevice> device;
@@ -209,14 +209,14 @@ struct Catalog::Impl {
   std::unique_ptr<io::SpaceShare> space;  // of the images' filesystem; or null
   VolumeHooks* hooks = nullptr;
   ClusterVolumes* cluster = nullptr;
-  std::mutex cluster_change;           // one change of a volume there, before `refreshing`
-  std::mutex refreshing;               // before a volume's device_mutex
+  Mutex cluster_change;                // one change of a volume there, before `refreshing`
+  Mutex refreshing;                    // before a volume's device_mutex
   std::set<std::string> names_hidden;  // volumes there whose names this host uses; by refreshing
-  std::mutex evicting;
+  Mutex evicting;
   std::function<void(const std::string&)> disconnect;  // under evicting
   std::unique_ptr<Rounds> catching_up;                 // null without a cluster
-  std::mutex change;
-  mutable std::mutex mutex;
+  Mutex change;
+  mutable Mutex mutex;
   std::map<std::string, std::shared_ptr<Entry>, std::less<>> volumes;  // under mutex
 };
 

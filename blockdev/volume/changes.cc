@@ -53,7 +53,7 @@ Result<VolumeInfo> Catalog::create(std::string_view name, uint64_t size_bytes,
     TRY(impl_->prepare_encrypted(metadata, options));
   }
   if (options.in_cluster) return impl_->add_to_cluster(std::move(metadata), options);
-  const std::lock_guard change(impl_->change);
+  const MutexLock change(impl_->change);
   if (!options.device) return impl_->add(std::move(metadata), options);
   if (size_bytes != 0) {
     return Error(Code::kInvalidArgument, "volume_size",
@@ -65,7 +65,7 @@ Result<VolumeInfo> Catalog::create(std::string_view name, uint64_t size_bytes,
 }
 
 Status Catalog::Impl::check_name_free(std::string_view name) const {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   return find(name) == nullptr ? Status() : name_taken(name);
 }
 
@@ -74,7 +74,7 @@ Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wa
   if (image_lock == nullptr) TRY(check_volume_size(metadata.size_bytes));
   TRY(check_name_free(metadata.name));
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     if (volumes.size() >= kVolumesMax) {
       return Error(Code::kTooLarge, fmt::format("there are {} volumes, as many as there can be; "
                                                 "delete one first",
@@ -95,7 +95,7 @@ Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wa
   const auto made = std::make_shared<Entry>(metadata);
   made->image_lock = std::move(image_lock);
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     volumes.emplace(metadata.name, made);
   }
   log::info("volume.created", {{"volume", metadata.name},
@@ -137,7 +137,7 @@ Result<VolumeInfo> Catalog::Impl::add_on_image(Metadata metadata, const CreateOp
 }
 
 Status Catalog::Impl::check_device_free(const std::string& identity) const {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   for (const auto& [name, entry] : volumes) {
     const auto& device = entry->metadata.device;
     if (!device || device->is_image() || !devices_overlap(device->identity, identity)) continue;
@@ -161,8 +161,8 @@ Status Catalog::Impl::check_device_room(const Metadata& metadata, uint64_t size_
 
 Status Catalog::Impl::begin_exclusive(Entry& entry, std::string_view name) {
   {
-    const std::lock_guard alone(entry.files_mutex);
-    const std::lock_guard lock(mutex);
+    const MutexLock alone(entry.files_mutex);
+    const MutexLock lock(mutex);
     if (entry.clients > 0) {
       return Error(Code::kConflict, kInUseReason,
                    fmt::format("the volume '{}' has {} connected clients{}{}; disconnect or detach "
@@ -173,30 +173,32 @@ Status Catalog::Impl::begin_exclusive(Entry& entry, std::string_view name) {
     entry.changing = true;
   }
   if (hooks != nullptr) hooks->let_go(entry.metadata.id);
-  // By the system's clock: GCC 12's ThreadSanitizer does not see a lock that waits by another.
-  const std::unique_lock not_copied(entry.copying,
-                                    std::chrono::system_clock::now() + kCopyPatience);
-  const std::lock_guard lock(mutex);
-  if (entry.holds == 0) return {};
-  entry.changing = false;
-  return Error(Code::kConflict, kInUseReason,
-               fmt::format("the volume '{}' is in use by the server itself, as for a snapshot of "
-                           "it; wait until that is done",
-                           name));
+  const auto unless_held = [&]() -> Status {
+    const MutexLock lock(mutex);
+    if (entry.holds == 0) return {};
+    entry.changing = false;
+    return Error(Code::kConflict, kInUseReason,
+                 fmt::format("the volume '{}' is in use by the server itself, as for a snapshot of "
+                             "it; wait until that is done",
+                             name));
+  };
+  if (!entry.copying.try_lock_for(kCopyPatience)) return unless_held();
+  const MutexLock not_copied(entry.copying, std::adopt_lock);
+  return unless_held();
 }
 
 void Catalog::Impl::end_exclusive(Entry& entry) {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   entry.changing = false;
 }
 
 Status Catalog::remove(std::string_view name, const std::function<Status()>& may_go) {
   TRY_ASSIGN(const auto turn, impl_->begin_change());
   if (impl_->is_in_cluster(name)) return impl_->remove_from_cluster(name, may_go);
-  const std::lock_guard change(impl_->change);
+  const MutexLock change(impl_->change);
   std::shared_ptr<Entry> entry;
   {
-    const std::lock_guard lock(impl_->mutex);
+    const MutexLock lock(impl_->mutex);
     TRY_ASSIGN(entry, impl_->get(name));
   }
   TRY(impl_->begin_exclusive(*entry, name));
@@ -210,10 +212,10 @@ Status Catalog::remove(std::string_view name, const std::function<Status()>& may
   if (impl_->hooks != nullptr) impl_->hooks->removed(entry->metadata.id);
   {
     // At once: whoever is listing the volumes may hold the entry for a while.
-    const std::lock_guard alone(entry->files_mutex);
+    const MutexLock alone(entry->files_mutex);
     entry->image_lock.reset();
   }
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   impl_->volumes.erase(entry->metadata.name);
   log::info("volume.removed", {{"volume", name}});
   return {};
@@ -222,7 +224,7 @@ Status Catalog::remove(std::string_view name, const std::function<Status()>& may
 Status Catalog::Impl::store(Entry& entry, Metadata metadata) {
   TRY(folder.store(metadata));
   known_volumes.keep(metadata);
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   entry.metadata = std::move(metadata);
   return {};
 }
@@ -235,9 +237,9 @@ Result<VolumeInfo> Catalog::set(std::string_view name, const ProvisionChange& wa
       return now == volume.metadata.provision ? Status() : impl_->cluster->set(volume, now);
     });
   }
-  const std::lock_guard change(impl_->change);
+  const MutexLock change(impl_->change);
   TRY_ASSIGN(const auto entry, impl_->get_usable(name));
-  std::unique_lock alone(entry->files_mutex);
+  UniqueLock alone(entry->files_mutex);
   Metadata metadata = entry->metadata;
   TRY_ASSIGN(metadata.provision, apply_change(metadata.provision, wanted));
   if (metadata.provision != entry->metadata.provision) {
@@ -259,19 +261,19 @@ Result<VolumeInfo> Catalog::resize(std::string_view name, uint64_t size_bytes) {
       return size_bytes == now ? Status() : impl_->cluster->resize(volume, size_bytes);
     });
   }
-  const std::lock_guard change(impl_->change);
+  const MutexLock change(impl_->change);
   TRY_ASSIGN(const auto entry, impl_->get_usable(name));
   if (size_bytes == impl_->metadata_of(*entry).size_bytes) return impl_->describe(*entry);
-  std::unique_lock alone(entry->files_mutex);
+  UniqueLock alone(entry->files_mutex);
   const uint64_t now = entry->metadata.size_bytes;
   if (size_bytes <= now) return only_grows(name, now);
   if (entry->metadata.device) TRY(impl_->check_device_room(entry->metadata, size_bytes));
   TRY_ASSIGN(Metadata grown, impl_->folder.grow(entry->metadata, size_bytes));
   impl_->known_volumes.keep(grown);
   {
-    const std::lock_guard opened(entry->device_mutex);
+    const MutexLock opened(entry->device_mutex);
     {
-      const std::lock_guard lock(impl_->mutex);
+      const MutexLock lock(impl_->mutex);
       entry->metadata = std::move(grown);
     }
     if (entry->device != nullptr) TRY(entry->device->image->refresh_size(size_bytes));
@@ -286,7 +288,7 @@ Result<VolumeInfo> Catalog::rename(std::string_view name, std::string_view new_n
   TRY_ASSIGN(const auto turn, impl_->begin_change());
   TRY(check_volume_name(new_name));
   if (impl_->is_in_cluster(name)) return impl_->rename_in_cluster(name, new_name);
-  const std::lock_guard change(impl_->change);
+  const MutexLock change(impl_->change);
   TRY_ASSIGN(const auto entry, impl_->get_usable(name));
   if (name == new_name) return impl_->describe(*entry);
   TRY(impl_->check_name_free(new_name));
@@ -296,7 +298,7 @@ Result<VolumeInfo> Catalog::rename(std::string_view name, std::string_view new_n
                                       : Result<Metadata>(forgotten.error());
   impl_->known_volumes.keep(renamed.ok() ? *renamed : entry->metadata);
   if (renamed.ok()) {
-    const std::lock_guard lock(impl_->mutex);
+    const MutexLock lock(impl_->mutex);
     impl_->volumes.erase(entry->metadata.name);
     entry->metadata = *renamed;
     impl_->volumes.emplace(entry->metadata.name, entry);

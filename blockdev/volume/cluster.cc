@@ -72,12 +72,12 @@ Status Catalog::evict(std::string_view name) {
 }
 
 void Catalog::on_eviction(std::function<void(const std::string& name)> disconnect) {
-  const std::lock_guard lock(impl_->evicting);
+  const MutexLock lock(impl_->evicting);
   impl_->disconnect = std::move(disconnect);
 }
 
 Result<ClusterVolume> Catalog::in_cluster(std::string_view name) const {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   TRY_ASSIGN(const auto entry, impl_->get(name));
   if (entry->in_cluster) return entry->cluster;
   return Error(Code::kUnsupported, fmt::format("the volume '{}' is on this host, not on Ceph; "
@@ -86,7 +86,7 @@ Result<ClusterVolume> Catalog::in_cluster(std::string_view name) const {
 }
 
 bool Catalog::Impl::is_in_cluster(std::string_view name) const {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   const auto entry = find(name);
   return entry != nullptr && entry->in_cluster;
 }
@@ -103,7 +103,7 @@ Result<VolumeInfo> Catalog::Impl::add_to_cluster(Metadata metadata, const Create
   }
   TRY(check_volume_size(metadata.size_bytes));
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     if (find(metadata.name) != nullptr) {
       return Error(Code::kAlreadyExists,
                    fmt::format("the volume '{}' exists already", metadata.name));
@@ -125,7 +125,7 @@ Result<VolumeInfo> Catalog::Impl::add_to_cluster(Metadata metadata, const Create
             {{"volume", metadata.name}, {"size", metadata.size_bytes}, {"on", "ceph"}});
   std::shared_ptr<Entry> made;
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     TRY_ASSIGN(made, get(metadata.name));
   }
   return describe(*made);
@@ -133,11 +133,11 @@ Result<VolumeInfo> Catalog::Impl::add_to_cluster(Metadata metadata, const Create
 
 Status Catalog::Impl::with_unused(std::string_view name,
                                   const std::function<Status(const ClusterVolume& volume)>& work) {
-  const std::lock_guard one_change(cluster_change);
+  const MutexLock one_change(cluster_change);
   std::shared_ptr<Entry> entry;
   ClusterVolume volume;
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     TRY_ASSIGN(entry, get(name));
     volume = entry->cluster;
   }
@@ -173,7 +173,7 @@ Result<VolumeInfo> Catalog::Impl::rename_in_cluster(std::string_view name,
   const std::string wanted(new_name);
   if (name != new_name) {
     {
-      const std::lock_guard lock(mutex);
+      const MutexLock lock(mutex);
       if (find(new_name) != nullptr) {
         return Error(Code::kAlreadyExists, fmt::format("the volume '{}' exists already", new_name));
       }
@@ -184,7 +184,7 @@ Result<VolumeInfo> Catalog::Impl::rename_in_cluster(std::string_view name,
   }
   std::shared_ptr<Entry> renamed;
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     TRY_ASSIGN(renamed, get(wanted));
   }
   return describe(*renamed);
@@ -192,10 +192,10 @@ Result<VolumeInfo> Catalog::Impl::rename_in_cluster(std::string_view name,
 
 Result<VolumeInfo> Catalog::Impl::change_in_cluster(
     std::string_view name, const std::function<Status(const ClusterVolume& volume)>& change_it) {
-  const std::lock_guard one_change(cluster_change);
+  const MutexLock one_change(cluster_change);
   std::shared_ptr<Entry> entry;
   const auto attempt = [&]() -> Status {
-    std::unique_lock lock(mutex);
+    UniqueLock lock(mutex);
     TRY_ASSIGN(entry, get(name));
     const ClusterVolume volume = entry->cluster;
     lock.unlock();
@@ -223,7 +223,7 @@ std::vector<std::shared_ptr<Entry>> Catalog::Impl::merge(const std::vector<Clust
                                                          std::vector<std::string>& evicted) {
   std::vector<std::shared_ptr<Entry>> changed;
   std::set<std::string> hidden;
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   std::map<std::string, std::shared_ptr<Entry>> known;
   for (auto at = volumes.begin(); at != volumes.end();) {
     if (at->second->in_cluster) {
@@ -262,20 +262,20 @@ std::vector<std::shared_ptr<Entry>> Catalog::Impl::merge(const std::vector<Clust
 }
 
 Status Catalog::Impl::refresh_cluster() {
-  const std::lock_guard refresh(refreshing);
+  const MutexLock refresh(refreshing);
   TRY_ASSIGN(const auto all, cluster->list());
   std::vector<std::string> evicted;
   const auto changed = merge(all, evicted);
   for (const std::string& name : evicted) {
-    const std::lock_guard lock(evicting);
+    const MutexLock lock(evicting);
     if (disconnect) disconnect(name);
   }
   for (const auto& entry : changed) {
     {
-      const std::lock_guard opened(entry->device_mutex);
+      const MutexLock opened(entry->device_mutex);
       uint64_t size = 0;
       {
-        const std::lock_guard lock(mutex);
+        const MutexLock lock(mutex);
         size = entry->metadata.size_bytes;
       }
       if (entry->device != nullptr) entry->device->cluster->set_size(size);

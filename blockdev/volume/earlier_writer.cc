@@ -17,7 +17,7 @@ bool Catalog::Impl::has_earlier_writer(Entry& entry) const {
   const auto& disk = metadata.device;
   if (disk && (!disk->is_image() || disk->read_only())) return false;
   // The mutex keeps the volume closed: an open one has the lock itself.
-  const std::lock_guard closed(entry.device_mutex);
+  const MutexLock closed(entry.device_mutex);
   if (entry.device == nullptr &&
       device::has_writer_lock(disk ? disk->path : folder.image_path(metadata.name))) {
     return true;
@@ -29,7 +29,7 @@ bool Catalog::Impl::has_earlier_writer(Entry& entry) const {
 Status Catalog::Impl::wait_for_earlier_writer(Entry& entry) const {
   // A volume with a fault is refused for that, at once.
   while (check_usable(entry).ok() && has_earlier_writer(entry)) {
-    std::unique_lock lock(entry.device_mutex);
+    UniqueLock lock(entry.device_mutex);
     auto& deadline = entry.earlier_writer_deadline;
     if (!deadline) deadline = Deadline::after(device::kEarlierWriterWait);
     if (deadline->passed(std::chrono::steady_clock::now())) {

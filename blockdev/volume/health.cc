@@ -100,19 +100,19 @@ Status Catalog::Impl::check_disk(Entry& entry, const Metadata& metadata, bool op
 Status Catalog::Impl::check_open_image(Entry& entry) {
   device::FileDevice* const image = entry.device->image;
   if (image == nullptr) {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     entry.flush_failed = entry.device->cluster->flush_failed();
     return {};
   }
   Status sound = image->check_file();
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   if (image->failed()) entry.flush_failed = true;
   return sound;
 }
 
 Status Catalog::Impl::find_fault(Entry& entry, Depth depth) {
   Metadata metadata = metadata_of(entry);
-  std::unique_lock closed(entry.device_mutex);
+  UniqueLock closed(entry.device_mutex);
   const bool open = entry.device != nullptr;
   if (open) {
     TRY(check_open_image(entry));
@@ -123,7 +123,7 @@ Status Catalog::Impl::find_fault(Entry& entry, Depth depth) {
   if (depth == Depth::kReload) {
     TRY_ASSIGN(metadata, folder.recover(metadata.name));
     known_volumes.keep(metadata);
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     entry.metadata = metadata;
   } else {
     TRY_ASSIGN(const Metadata on_disk, folder.read(metadata.name));
@@ -141,12 +141,13 @@ Status Catalog::Impl::find_fault(Entry& entry, Depth depth) {
 void Catalog::Impl::examine(Entry& entry, Depth depth) {
   if (entry.in_cluster) {
     // Whoever holds the mutex may be waiting for the cluster.
-    const std::unique_lock open(entry.device_mutex, std::try_to_lock);
-    if (open && entry.device != nullptr) (void)check_open_image(entry);
+    if (!entry.device_mutex.try_lock()) return;
+    const MutexLock open(entry.device_mutex, std::adopt_lock);
+    if (entry.device != nullptr) (void)check_open_image(entry);
     return;
   }
-  const std::lock_guard alone(entry.files_mutex);
-  std::unique_lock tables(mutex);
+  const MutexLock alone(entry.files_mutex);
+  UniqueLock tables(mutex);
   if (entry.changing) return;
   const std::optional<Error> before = entry.fault;
   const std::string name = entry.metadata.name;
@@ -160,7 +161,7 @@ void Catalog::Impl::examine(Entry& entry, Depth depth) {
   if (!found.ok()) {
     // The image that comes back may be another.
     entry.gate.stop_noting();
-    const std::lock_guard opened(entry.device_mutex);
+    const MutexLock opened(entry.device_mutex);
     if (entry.cache != nullptr) entry.cache->write_back();
   }
   if (found.ok()) {
@@ -172,7 +173,7 @@ void Catalog::Impl::examine(Entry& entry, Depth depth) {
 }
 
 Status Catalog::Impl::check_usable(const Entry& entry) const {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   if (!entry.fault) return {};
   return as_refusal(entry.fault->with_context(
       fmt::format("the volume '{}' cannot be used", entry.metadata.name)));
@@ -181,7 +182,7 @@ Status Catalog::Impl::check_usable(const Entry& entry) const {
 Result<std::shared_ptr<Entry>> Catalog::Impl::get_usable(std::string_view name) {
   std::shared_ptr<Entry> entry;
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     TRY_ASSIGN(entry, get(name));
   }
   examine(*entry, Depth::kFiles);
@@ -193,7 +194,7 @@ Error Catalog::Impl::not_opened(Entry& entry, const Error& error) {
   if (error.code == Code::kBusy || error.code == Code::kConflict) return error;
   if (check_usable(entry).ok()) examine(entry, Depth::kAll);
   TRY(check_usable(entry));
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   entry.open_problem = "the last attempt to open it failed: " + error.message;
   return as_refusal(error);
 }
@@ -203,7 +204,7 @@ void Catalog::examine() {
 }
 
 std::vector<VolumeHealth> Catalog::unhealthy() const {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   std::vector<VolumeHealth> out;
   for (const auto& [name, entry] : impl_->volumes) {
     Health health = entry->health();
@@ -221,7 +222,7 @@ Result<FsckReport> Catalog::Impl::fsck(Entry& entry, FsckOptions wanted) {
   const bool identified = metadata.size_bytes != 0;
   TRY_ASSIGN(FsckReport report, fsck_volume(files, devices, folder.root(), metadata.name, wanted,
                                             identified ? &metadata : nullptr));
-  const std::lock_guard closed(entry.device_mutex);
+  const MutexLock closed(entry.device_mutex);
   if (hooks != nullptr && identified && entry.device == nullptr) {
     report.checked.emplace_back("the files that track its snapshots");
     if (const Status sound = hooks->check_files(for_hooks(metadata)); !sound.ok()) {
@@ -231,7 +232,7 @@ Result<FsckReport> Catalog::Impl::fsck(Entry& entry, FsckOptions wanted) {
       report.findings.push_back({sound.error().message, repaired});
     }
   }
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   if (wanted.repair && report.clean() && std::exchange(entry.flush_failed, false)) {
     report.findings.push_back(
         {fmt::format("the state 'impaired' ({}; no repair brings them back)", kFlushFailed), true});
@@ -246,10 +247,10 @@ Result<FsckReport> Catalog::fsck(std::string_view name, FsckOptions options) {
                              "its copies itself, `ceph health detail` tells what it found",
                              name));
   }
-  const std::lock_guard change(impl_->change);
+  const MutexLock change(impl_->change);
   std::shared_ptr<Entry> entry;
   {
-    const std::lock_guard lock(impl_->mutex);
+    const MutexLock lock(impl_->mutex);
     TRY_ASSIGN(entry, impl_->get(name));
   }
   impl_->examine(*entry, Impl::Depth::kFiles);
@@ -257,7 +258,7 @@ Result<FsckReport> Catalog::fsck(std::string_view name, FsckOptions options) {
   auto report = impl_->fsck(*entry, options);
   if (options.repair) impl_->end_exclusive(*entry);
   impl_->examine(*entry, options.repair ? Impl::Depth::kReload : Impl::Depth::kAll);
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   const Health health = entry->health();
   if (report.ok() && report->clean() && !health.ok()) report->findings.push_back({health.problem});
   return report;

@@ -29,7 +29,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
   ~Lease() override {
     std::unique_ptr<OpenDevice> last;
     {
-      const std::lock_guard lock(entry_->device_mutex);
+      const MutexLock lock(entry_->device_mutex);
       // Where others may write next, a later power cut must not put old bytes over theirs.
       if (writes_ && --entry_->device_writers == 0) {
         entry_->cache->write_back();
@@ -56,7 +56,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
     TRY(catalog_.wait_for_earlier_writer(*entry_));
     const Status opened = use_device();
     if (!opened.ok()) return catalog_.not_opened(*entry_, opened.error());
-    const std::lock_guard tables(catalog_.mutex);
+    const MutexLock tables(catalog_.mutex);
     entry_->open_problem.clear();
     return {};
   }
@@ -70,7 +70,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
 
  private:
   [[nodiscard]] Status use_device() {
-    const std::lock_guard lock(entry_->device_mutex);
+    const MutexLock lock(entry_->device_mutex);
     // A volume that failed while it is open can still be read, so that its data can be saved.
     if (entry_->device == nullptr || use_ == Use::kWrite) TRY(catalog_.check_usable(*entry_));
     if (entry_->device == nullptr) {
@@ -97,7 +97,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
     if (!alone.ok()) {
       log::warning("volume.read_only_lease",
                    {{"volume", known_as_}, {"reason", alone.error().message}});
-      const std::lock_guard tables(catalog_.mutex);
+      const MutexLock tables(catalog_.mutex);
       --entry_->writers;
       use_ = Use::kRead;
       return {};
@@ -156,7 +156,7 @@ Result<std::unique_ptr<OpenDevice>> Catalog::Impl::open_device(Entry& entry) {
   const Metadata metadata = follow_layers(entry);
   ClusterVolume there;
   {
-    const std::lock_guard tables(mutex);
+    const MutexLock tables(mutex);
     there = entry.cluster;
   }
   auto open = std::make_unique<OpenDevice>();
@@ -182,7 +182,7 @@ Result<std::unique_ptr<OpenDevice>> Catalog::Impl::open_device(Entry& entry) {
 }
 
 void Catalog::Impl::release(Entry& entry, Use use, const std::string& attachment) {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   if (!attachment.empty()) entry.attachments.extract(attachment);
   if (use == Use::kWrite) --entry.writers;
   --(use == Use::kHold ? entry.holds : entry.clients);
@@ -217,7 +217,7 @@ Result<std::unique_ptr<device::ExportLease>> Catalog::Impl::take(std::string_vie
   }
   std::unique_ptr<Lease> lease;
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     std::string_view volume = asked->volume;
     if (volume.empty() && volumes.size() == 1) volume = volumes.begin()->first;
     TRY_ASSIGN(const auto entry, get(volume));
@@ -251,7 +251,7 @@ Result<std::unique_ptr<device::ExportLease>> Catalog::lease_for(std::string_view
 bool Catalog::may_wait(std::string_view name) const {
   const auto asked = parse_export_name(name);
   if (!asked) return false;
-  std::unique_lock lock(impl_->mutex);
+  UniqueLock lock(impl_->mutex);
   const bool only = asked->volume.empty() && impl_->volumes.size() == 1;
   const auto entry = only ? impl_->volumes.begin()->second : impl_->find(asked->volume);
   lock.unlock();
@@ -263,7 +263,7 @@ Result<std::unique_ptr<device::ExportLease>> Catalog::hold(std::string_view name
 }
 
 std::vector<std::string> Catalog::attachments(std::string_view name) const {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   const auto entry = impl_->find(name);
   if (entry == nullptr) return {};
   return {entry->attachments.begin(), entry->attachments.end()};
@@ -274,7 +274,7 @@ Result<PowerHold> Catalog::hold_for_cut(std::string_view name) {
   PowerHold out;
   TRY_ASSIGN(out.lease, impl_->take(name, {.client = "the server", .hold = true, .writes = true}));
   TRY_ASSIGN(const auto entry, impl_->get_usable(name));
-  const std::lock_guard opened(entry->device_mutex);
+  const MutexLock opened(entry->device_mutex);
   out.cache = entry->cache;
   if (layers::cache_bytes(entry->layers) != 0) return out;
   return Error(Code::kInvalidArgument,
@@ -294,7 +294,7 @@ Metadata Catalog::Impl::follow_layers(Entry& entry) {
 }
 
 void Catalog::Impl::apply_limits(Entry& entry, bool restart) {
-  const std::lock_guard opened(entry.device_mutex);
+  const MutexLock opened(entry.device_mutex);
   if (restart) entry.layers_since.reset();
   const Metadata now = follow_layers(entry);
   if (entry.device == nullptr) return;
@@ -304,10 +304,10 @@ void Catalog::Impl::apply_limits(Entry& entry, bool restart) {
 void Catalog::pause(std::string_view name, Duration time) {
   for (const auto& entry : impl_->entries()) {
     {
-      const std::lock_guard tables(impl_->mutex);
+      const MutexLock tables(impl_->mutex);
       if (entry->metadata.name != name) continue;
     }
-    const std::lock_guard opened(entry->device_mutex);
+    const MutexLock opened(entry->device_mutex);
     entry->paused_until = impl_->time.now() + time;
     if (entry->device != nullptr) entry->device->stack->pause(time);
   }
@@ -315,7 +315,7 @@ void Catalog::pause(std::string_view name, Duration time) {
 
 void Catalog::release_layers() {
   for (const auto& entry : impl_->entries()) {
-    const std::lock_guard opened(entry->device_mutex);
+    const MutexLock opened(entry->device_mutex);
     if (entry->device != nullptr) entry->device->stack->release();
   }
 }

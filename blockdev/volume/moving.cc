@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "blockdev/volume/catalog_state.h"
+#include "common/base/mutex.h"
 #include "common/base/thread.h"
 
 namespace strata::volume {
@@ -23,7 +24,7 @@ class CopyingLease final : public device::ExportLease {
 
  private:
   const std::shared_ptr<Entry> entry_;
-  const std::lock_guard<std::timed_mutex> copying_;
+  const MutexLock<TimedMutex> copying_;
   std::unique_ptr<device::ExportLease> hold_;
 };
 
@@ -37,7 +38,7 @@ Result<Catalog::Impl::Turn> Catalog::Impl::begin_change() {
 }
 
 Result<std::shared_ptr<Entry>> Catalog::Impl::get_same(const VolumeKey& volume) const {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   TRY_ASSIGN(auto entry, get(volume.name));
   if (entry->metadata.id == volume.id) return entry;
   return Error(Code::kNotFound, fmt::format("the volume '{}' is another one now", volume.name));
@@ -112,7 +113,7 @@ Status Catalog::end_move() {
 }
 
 Status Catalog::tie_to_store(bool tied) {
-  const std::lock_guard change(impl_->change);
+  const MutexLock change(impl_->change);
   for (const auto& entry : impl_->entries()) {
     if (entry->in_cluster) continue;
     const std::string folder = impl_->folder.path(impl_->metadata_of(*entry).name);

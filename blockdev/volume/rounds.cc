@@ -13,7 +13,7 @@ Result<std::unique_ptr<Rounds>> Rounds::start(std::function<Status()> work) {
 
 Rounds::~Rounds() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   changed_.notify_all();
@@ -21,7 +21,7 @@ Rounds::~Rounds() {
 }
 
 std::optional<Status> Rounds::await(Deadline deadline) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   const uint64_t round = wanted_ = begun_ + 1;
   changed_.notify_all();
   if (!changed_.wait_until(lock, deadline.when(), [&] { return ended_ >= round; })) {
@@ -31,7 +31,7 @@ std::optional<Status> Rounds::await(Deadline deadline) {
 }
 
 void Rounds::run() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   for (;;) {
     changed_.wait(lock, [this] { return stopping_ || wanted_ > begun_; });
     if (stopping_) return;

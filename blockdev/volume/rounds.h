@@ -8,11 +8,11 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <thread>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 
 namespace strata::volume {
@@ -32,7 +32,7 @@ class Rounds {
   void run();
 
   const std::function<Status()> work_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   uint64_t wanted_ = 0;  // numbers of rounds; under mutex_, as the following
   uint64_t begun_ = 0;

@@ -12,11 +12,11 @@ class WriteGate::Queue final : public layers::LayerQueue {
  public:
   Queue(WriteGate& gate, const std::atomic<bool>& closed, std::unique_ptr<device::BlockQueue> disk)
       : LayerQueue(*disk), gate_(gate), closed_(closed), disk_(std::move(disk)) {
-    const std::lock_guard lock(gate_.mutex_);
+    const MutexLock lock(gate_.mutex_);
     gate_.counts_.push_back(&writing_);
   }
   ~Queue() override {
-    const std::lock_guard lock(gate_.mutex_);
+    const MutexLock lock(gate_.mutex_);
     std::erase(gate_.counts_, &writing_);
   }
 
@@ -75,24 +75,24 @@ std::unique_ptr<device::BlockDevice> WriteGate::over(std::unique_ptr<device::Blo
 }
 
 bool WriteGate::writes_under_way() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::ranges::any_of(counts_, [](const auto* count) { return count->load() != 0; });
 }
 
 void WriteGate::note(ByteRange range) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   written_.add(range);
 }
 
 std::optional<RangeSet> WriteGate::take_written() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   RangeSet written = std::exchange(written_, {});
   if (!noting_.exchange(true)) return std::nullopt;
   return written;
 }
 
 void WriteGate::stop_noting() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   noting_ = false;
   written_ = {};
 }

@@ -12,12 +12,12 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <vector>
 
 #include "blockdev/device/block_device.h"
 #include "blockdev/volume/range_set.h"
+#include "common/base/mutex.h"
 
 namespace strata::volume {
 
@@ -37,7 +37,7 @@ class WriteGate {
   void note(ByteRange range);
 
   std::atomic<bool> noting_{false};
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   RangeSet written_;                                  // under mutex_
   std::vector<const std::atomic<uint32_t>*> counts_;  // of the queues; under mutex_
 };

@@ -10,7 +10,7 @@ namespace strata::async {
 BlockingPool::BlockingPool(std::string name, size_t threads)
     : name_(name.substr(0, 15)), threads_max_(threads * kGrowth) {
   CHECK(threads > 0);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   threads_.reserve(threads_max_);
   for (size_t i = 0; i < threads; ++i) {
     auto thread = start_thread("files that block", [this] { work(); });
@@ -30,7 +30,7 @@ BlockingPool::BlockingPool(std::string name, size_t threads)
 
 BlockingPool::~BlockingPool() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   available_.notify_all();
@@ -42,7 +42,7 @@ BlockingPool::~BlockingPool() {
 void BlockingPool::enqueue(Job& job) {
   bool keep = false;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     CHECK(!stopping_, "the pool is stopping");
     jobs_.push_back(&job);
     keep = idle_ < jobs_.size() && !keeping_ && threads_.size() < threads_max_;
@@ -53,7 +53,7 @@ void BlockingPool::enqueue(Job& job) {
 }
 
 size_t BlockingPool::queued() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return jobs_.size();
 }
 
@@ -62,7 +62,7 @@ void BlockingPool::work() {
   for (;;) {
     Job* job = nullptr;
     {
-      std::unique_lock lock(mutex_);
+      UniqueLock lock(mutex_);
       ++idle_;
       available_.wait(lock, [this] { return stopping_ || !jobs_.empty(); });
       --idle_;
@@ -77,7 +77,7 @@ void BlockingPool::work() {
 
 void BlockingPool::keep_going() {
   pthread_setname_np(pthread_self(), name_.c_str());
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   for (;;) {
     wanted_.wait(lock, [this] { return stopping_ || keeping_; });
     const uint64_t begun = begun_;

@@ -11,7 +11,6 @@
 #include <condition_variable>
 #include <coroutine>
 #include <deque>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -19,6 +18,7 @@
 #include <vector>
 
 #include "common/async/event_loop.h"
+#include "common/base/mutex.h"
 
 namespace strata::async {
 
@@ -85,7 +85,7 @@ class BlockingPool {
 
   const std::string name_;
   const size_t threads_max_;
-  mutable std::mutex mutex_;  // guards all below
+  mutable Mutex mutex_;  // guards all below
   std::condition_variable available_;
   std::condition_variable wanted_;  // the keeper is
   std::deque<Job*> jobs_;

@@ -72,7 +72,7 @@ void EventLoop::post(std::function<void()> function) {
 void EventLoop::enqueue(Posted item) {
   posting_.fetch_add(1, std::memory_order_acq_rel);
   {
-    const std::lock_guard lock(posted_mutex_);
+    const MutexLock lock(posted_mutex_);
     posted_.push_back(std::move(item));
   }
   wake_for_posted();
@@ -90,7 +90,7 @@ void EventLoop::wake_for_posted() noexcept {
 void EventLoop::run_posted() {
   posted_to_itself_ = false;
   {
-    const std::lock_guard lock(posted_mutex_);
+    const MutexLock lock(posted_mutex_);
     running_.swap(posted_);
   }
   for (Posted& item : running_) {

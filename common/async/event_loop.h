@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <vector>
 
@@ -18,6 +17,7 @@
 #include "common/async/timer_heap.h"
 #include "common/base/bytes.h"
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "common/ring/ring.h"
 
@@ -68,7 +68,7 @@ class EventLoop {
   // Threads inside post. What one of them posted may let the owner go on and end the loop before
   // that thread has rung the bell.
   std::atomic<uint32_t> posting_{0};
-  std::mutex posted_mutex_;
+  Mutex posted_mutex_;
   std::vector<Posted> posted_;  // guarded by posted_mutex_
   std::vector<Posted> running_;
 };

@@ -7,11 +7,11 @@
 #include <array>
 #include <coroutine>
 #include <functional>
-#include <mutex>
 #include <string_view>
 #include <utility>
 
 #include "common/async/event_loop.h"
+#include "common/base/mutex.h"
 
 namespace strata::async {
 
@@ -23,7 +23,7 @@ class KeyMutex {
     Waiter* next = nullptr;
   };
   struct Stripe {
-    std::mutex mutex;
+    Mutex mutex;
     bool held = false;        // guarded by mutex, and below
     Waiter* first = nullptr;  // the queue of those who wait
     Waiter* last = nullptr;
@@ -65,7 +65,7 @@ class KeyMutex {
     LockAwaiter& operator=(const LockAwaiter&) = delete;
     [[nodiscard]] bool await_ready() const noexcept { return false; }
     [[nodiscard]] bool await_suspend(std::coroutine_handle<> waiter) {
-      const std::lock_guard lock(stripe_.mutex);
+      const MutexLock lock(stripe_.mutex);
       if (!stripe_.held) {
         stripe_.held = true;
         return false;
@@ -92,7 +92,7 @@ class KeyMutex {
   static void unlock(Stripe& stripe) noexcept {
     Waiter next{};
     {
-      const std::lock_guard lock(stripe.mutex);
+      const MutexLock lock(stripe.mutex);
       if (stripe.first == nullptr) {
         stripe.held = false;
         return;

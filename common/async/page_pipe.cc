@@ -98,7 +98,7 @@ Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes, Deadline 
 
 std::unique_ptr<PagePipe> PagePipes::take() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (taken_ == kPipesMax) return nullptr;
     ++taken_;
     if (!kept_.empty()) {
@@ -113,7 +113,7 @@ std::unique_ptr<PagePipe> PagePipes::take() {
 }
 
 void PagePipes::give(std::unique_ptr<PagePipe> pipe) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   --taken_;
   // What somebody left in it would be sent to the next one's client.
   if (pipe && pipe->size() == 0) kept_.push_back(std::move(pipe));

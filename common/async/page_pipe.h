@@ -10,10 +10,10 @@
 
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <vector>
 
 #include "common/async/socket.h"
+#include "common/base/mutex.h"
 
 namespace strata::io {
 class CachedPages;
@@ -66,7 +66,7 @@ class PagePipes {
   void give(std::unique_ptr<PagePipe> pipe);
 
  private:
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<std::unique_ptr<PagePipe>> kept_;
   size_t taken_ = 0;
 };

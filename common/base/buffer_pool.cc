@@ -18,7 +18,7 @@ BufferPool::~BufferPool() {
 
 BufferPool::Buffer BufferPool::take() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!kept_.empty()) {
       std::byte* const data = kept_.back();
       kept_.pop_back();
@@ -31,7 +31,7 @@ BufferPool::Buffer BufferPool::take() {
 
 void BufferPool::give_back(std::byte* data) noexcept {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (kept_.size() < kept_max_) {
       kept_.push_back(data);
       return;

@@ -7,11 +7,11 @@
 #pragma once
 
 #include <cstddef>
-#include <mutex>
 #include <utility>
 #include <vector>
 
 #include "common/base/bytes.h"
+#include "common/base/mutex.h"
 
 namespace strata {
 
@@ -59,7 +59,7 @@ class BufferPool {
 
   const size_t buffer_bytes_;
   const size_t kept_max_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<std::byte*> kept_;  // guarded by mutex_
 };
 

@@ -51,12 +51,12 @@ void MemoryAccount::give_back(uint64_t bytes) noexcept {
   const uint64_t before = taken_.fetch_sub(bytes);
   CHECK(before >= bytes, "more was given back than was taken");
   if (waiting_.load() == 0) return;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   serve();
 }
 
 void MemoryAccount::wait(Waiter& waiter, uint64_t bytes) noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   waiter.bytes_ = bytes;
   waiter.before_ = last_;
   waiter.after_ = nullptr;
@@ -69,7 +69,7 @@ void MemoryAccount::wait(Waiter& waiter, uint64_t bytes) noexcept {
 }
 
 bool MemoryAccount::cancel(Waiter& waiter) noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!waiter.waits_) return false;
   unlink(waiter);
   refusals_.fetch_add(1, std::memory_order_relaxed);
@@ -82,7 +82,7 @@ void MemoryAccount::set_other(uint64_t bytes) noexcept {
   const uint64_t least = limit_ / kRequestsDivisor;
   room_.store(std::max(limit_ - std::min(bytes, limit_), least));
   if (waiting_.load() == 0) return;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   serve();
 }
 

@@ -11,10 +11,10 @@
 
 #include <atomic>
 #include <cstdint>
-#include <mutex>
 #include <utility>
 
 #include "common/base/bytes.h"
+#include "common/base/mutex.h"
 
 namespace strata {
 
@@ -99,7 +99,7 @@ class MemoryAccount {
   std::atomic<uint32_t> wanting_{0};
   std::atomic<uint64_t> waits_{0};
   std::atomic<uint64_t> refusals_{0};
-  std::mutex mutex_;
+  Mutex mutex_;
   Waiter* first_ = nullptr;  // under mutex_
   Waiter* last_ = nullptr;   // under mutex_
   alignas(64) std::atomic<uint64_t> taken_{0};

@@ -105,7 +105,7 @@ std::optional<bool> parse_switch(std::string_view text) {
 std::string expand_home(const std::string& path) {
   if (path != "~" && !path.starts_with("~/")) return path;
   const char* const home = std::getenv("HOME");  // NOLINT(concurrency-mt-unsafe): nobody sets any
-  if (home == nullptr || *home == '\0' || access(path.c_str(), F_OK) == 0) return path;
+  if (home == nullptr || *home == '\0' || ::access(path.c_str(), F_OK) == 0) return path;
   return home + path.substr(1);
 }
 

@@ -82,19 +82,19 @@ Pool::Pool(std::string name, std::shared_ptr<PoolConnection> connection)
 Pool::~Pool() = default;
 
 std::shared_ptr<PoolConnection> Pool::now() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return now_;
 }
 
 void Pool::renew(const Pool& other) {
   std::shared_ptr<PoolConnection> next = other.now();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   before_.push_back(std::exchange(now_, std::move(next)));
 }
 
 void Pool::end_unused() {
   std::vector<std::shared_ptr<PoolConnection>> unused;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto used = [](const auto& connection) { return connection.use_count() > 1; };
   const auto first = std::stable_partition(before_.begin(), before_.end(), used);
   unused.assign(std::make_move_iterator(first), std::make_move_iterator(before_.end()));

@@ -11,12 +11,12 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "common/ceph/life_sign.h"
 #include "common/ceph/rados_functions.h"
@@ -70,7 +70,7 @@ class Pool {
   Pool(std::string name, std::shared_ptr<PoolConnection> connection);
   const RadosFunctions& api_;
   const std::string name_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::shared_ptr<PoolConnection> now_;                  // guarded by mutex_
   std::vector<std::shared_ptr<PoolConnection>> before_;  // guarded by mutex_
 };

@@ -21,12 +21,12 @@ Silences::Client& Silences::find(uint64_t client, SteadyTime now) {
 }
 
 void Silences::answered(uint64_t client, SteadyTime now) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   find(client, now) = {.answered = now};
 }
 
 bool Silences::missed(uint64_t client, SteadyTime asked, SteadyTime now) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Client& one = find(client, now);
   if (now - asked > kGapMax) {
     one.first_missed = now;
@@ -38,23 +38,23 @@ bool Silences::missed(uint64_t client, SteadyTime asked, SteadyTime now) {
 }
 
 void Silences::unheard() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (auto& [number, one] : clients_) one.last_missed = {};
 }
 
 void Silences::returned(SteadyTime now) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   spared_until_ = now + kReturnMax;
 }
 
 bool Silences::answered_since(uint64_t client, SteadyTime then) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = clients_.find(client);
   return found != clients_.end() && found->second.answered > then;
 }
 
 bool Silences::in_doubt(SteadyTime now) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return std::ranges::any_of(clients_, [now](const auto& one) {
     const Client& client = one.second;
     return now - client.last_missed <= kGapMax &&

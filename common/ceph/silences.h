@@ -9,9 +9,9 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
-#include <mutex>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 
 namespace strata::ceph {
 
@@ -48,7 +48,7 @@ class Silences {
   };
   Client& find(uint64_t client, SteadyTime now);
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::map<uint64_t, Client> clients_;  // guarded by mutex_
   SteadyTime spared_until_{};           // guarded by mutex_
 };

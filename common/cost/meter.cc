@@ -58,7 +58,7 @@ void Meter::count(const http::ExchangeRecord& record) noexcept {
     bucket = summary.resource;
     bucket = bucket.substr(0, std::min(bucket.find('/'), kBucketNameBytesMax));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Tally& tally = tally_for(bucket, kind, outcome == Outcome::kDone);
   ++tally.requests[static_cast<size_t>(outcome)];
   tally.bytes_in += record.request_bytes;
@@ -70,7 +70,7 @@ void Meter::count(const http::ExchangeRecord& record) noexcept {
 
 Reading Meter::read() const {
   journal_.settle();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Reading out = counted_;
   out.now = clock_.wall_now();
   return out;
@@ -78,7 +78,7 @@ Reading Meter::read() const {
 
 void Meter::mark() {
   journal_.settle();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   counted_ = {.since = clock_.wall_now(), .now = {}, .buckets = {}};
   tallies_ = 0;
   last_bucket_ = nullptr;

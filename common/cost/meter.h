@@ -6,10 +6,10 @@
 #include <array>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/cost/price_class.h"
 #include "common/front/journal.h"
 #include "common/io/clock.h"
@@ -59,7 +59,7 @@ class Meter final : public front::Journal::Listener {
 
   const front::Journal& journal_;
   const io::Clock& clock_;
-  mutable std::mutex mutex_;  // guards all below
+  mutable Mutex mutex_;  // guards all below
   Reading counted_;
   size_t tallies_ = 0;
   // Of the request before, which mostly names the same; null: none.

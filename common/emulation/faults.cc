@@ -30,7 +30,7 @@ Result<std::string_view> Faults::keep_code(const std::string& code) {
     return bad_setting(
         fmt::format("an error's code has at most {} letters, digits and ._-", kCodeBytesMax));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (codes_.size() == kOwnCodesMax && !codes_.contains(code)) {
     return bad_setting(fmt::format("a server takes at most {} codes of your own", kOwnCodesMax));
   }
@@ -46,7 +46,7 @@ void Faults::publish(FaultList next) {
 }
 
 Result<FaultList> Faults::add(std::vector<Draft> drafts, const Choice& replaced) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   FaultList next = *list_;
   if (replaced) std::erase_if(next, [&replaced](const auto& fault) { return replaced(*fault); });
   if (next.size() + drafts.size() > kFaultsMax) {
@@ -68,7 +68,7 @@ Result<FaultList> Faults::add(std::vector<Draft> drafts, const Choice& replaced)
 }
 
 size_t Faults::remove(const Choice& chosen) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   FaultList next = *list_;
   const size_t count = std::erase_if(next, [&chosen](const auto& fault) { return chosen(*fault); });
   publish(std::move(next));
@@ -76,7 +76,7 @@ size_t Faults::remove(const Choice& chosen) {
 }
 
 std::shared_ptr<const FaultList> Faults::list() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return list_;
 }
 

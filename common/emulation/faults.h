@@ -6,11 +6,11 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/emulation/fault_rule.h"
 
 namespace strata::emulation {
@@ -65,7 +65,7 @@ class Faults {
 
   const std::vector<ApiNames> apis_;
   std::atomic<bool> any_{false};
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   // Guarded by mutex_, as are the rest.
   std::shared_ptr<const FaultList> list_ = std::make_shared<const FaultList>();
   uint64_t last_id_ = 0;

@@ -36,7 +36,7 @@ Profiles::Profiles(const std::vector<ApiNames>& apis) {
 
 Status Profiles::define(const nlohmann::json& given) {
   if (!given.is_object()) return bad_setting("profiles are a JSON object, by their names");
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   auto known = now_.known;
   for (const auto& member : given.items()) {
     const std::string& name = member.key();
@@ -60,7 +60,7 @@ Status Profiles::use(const std::string& bucket, const std::string& name) {
   if (bucket != kEveryBucket && !is_plain_word(bucket)) {
     return bad_setting(fmt::format("'{}' is no name of a bucket", shown(bucket)));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!name.empty() && name != kNoProfile && !now_.known.contains(name)) {
     std::string names;
     for (const auto& [known, profile] : now_.known) names += known + ", ";
@@ -80,12 +80,12 @@ Status Profiles::use(const std::string& bucket, const std::string& name) {
 }
 
 void Profiles::keep_as_start() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   start_ = now_;
 }
 
 void Profiles::reset() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   now_ = start_;
   any_.store(!now_.in_use.empty(), std::memory_order_release);
   draws_.store(0, std::memory_order_relaxed);
@@ -94,7 +94,7 @@ void Profiles::reset() {
 
 std::shared_ptr<const Profile> Profiles::of(std::string_view bucket) const {
   if (!any()) return nullptr;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   auto name = now_.in_use.find(bucket);
   if (name == now_.in_use.end()) name = now_.in_use.find(kEveryBucket);
   if (name == now_.in_use.end() || name->second == kNoProfile) return nullptr;
@@ -107,7 +107,7 @@ Duration Profiles::draw(const LatencySettings& latency) noexcept {
 
 nlohmann::json Profiles::known_json() const {
   nlohmann::json out = nlohmann::json::object();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& [name, profile] : now_.known) {
     out[name] = codec::parse_json(profile->definition, codec::kJsonBytesMax).value();
   }
@@ -116,7 +116,7 @@ nlohmann::json Profiles::known_json() const {
 
 nlohmann::json Profiles::in_use_json() const {
   nlohmann::json out = nlohmann::json::object();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& [bucket, name] : now_.in_use) out[bucket] = name;
   return out;
 }

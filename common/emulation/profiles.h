@@ -6,10 +6,10 @@
 #include <atomic>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/emulation/fault_rule.h"
 #include "common/emulation/profile.h"
 #include "common/emulation/rate_limits.h"
@@ -52,7 +52,7 @@ class Profiles {
   RateLimits limits_;
   std::atomic<uint64_t> draws_{0};
   std::atomic<bool> any_{false};
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   State now_;  // guarded by mutex_, as is:
   State start_;
 };

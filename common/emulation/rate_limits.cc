@@ -31,7 +31,7 @@ bool RateLimits::admit(const Profile& profile, const CallFacts& call, SteadyTime
   const std::hash<std::string_view> hash;
   std::vector<std::pair<uint64_t, SteadyTime>> counted;
   uint64_t of_limit = hash(profile.name);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const RateLimit& limit : profile.limits) {
     of_limit = mix_bits(of_limit);
     const std::string_view scope = scope_of(limit.per, call);
@@ -55,7 +55,7 @@ void RateLimits::forget_idle(SteadyTime now) {
 }
 
 void RateLimits::clear() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   idle_at_.clear();
 }
 

@@ -3,10 +3,10 @@
 // Thread rule: any thread.
 #pragma once
 
-#include <mutex>
 #include <string>
 #include <unordered_map>
 
+#include "common/base/mutex.h"
 #include "common/emulation/profile.h"
 
 namespace strata::emulation {
@@ -20,7 +20,7 @@ class RateLimits {
  private:
   void forget_idle(SteadyTime now);
 
-  std::mutex mutex_;
+  Mutex mutex_;
   // By a hash of the limit and what it is about: when that has its whole burst again. Guarded by
   // mutex_, as is sweep_at_.
   std::unordered_map<uint64_t, SteadyTime> idle_at_;

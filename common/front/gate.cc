@@ -21,19 +21,19 @@ async::Task<void> Gate::Entrance::handle(http::Exchange& exchange) {
 }
 
 uint64_t Gate::enter(http::Exchange& exchange) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (closed_) return 0;
   inside_.emplace(++entered_, Inside{exchange, async::EventLoop::current()});
   return entered_;
 }
 
 void Gate::leave(uint64_t number) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   inside_.erase(number);
 }
 
 void Gate::look_at(uint64_t number, bool interrupt) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = inside_.find(number);
   if (found == inside_.end()) return;
   http::Exchange& exchange = found->second.exchange;
@@ -49,7 +49,7 @@ Status Gate::close() {
   const Deadline end = Deadline::after(kGateGiveUp);
   for (;; std::this_thread::sleep_for(kGateLook)) {
     const SteadyTime now = std::chrono::steady_clock::now();
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     closed_ = !end.passed(now);
     if (!closed_) return Error(Code::kBusy, "requests that are under way do not end; try again");
     if (inside_.empty()) return {};
@@ -60,7 +60,7 @@ Status Gate::close() {
 }
 
 void Gate::open() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   closed_ = false;
 }
 

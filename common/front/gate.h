@@ -7,8 +7,8 @@
 
 #include <cstdint>
 #include <map>
-#include <mutex>
 
+#include "common/base/mutex.h"
 #include "common/http/server.h"
 
 namespace strata::front {
@@ -50,7 +50,7 @@ class Gate {
   // On the request's loop.
   void look_at(uint64_t number, bool interrupt);
 
-  std::mutex mutex_;
+  Mutex mutex_;
   bool closed_ = false;  // guarded by mutex_, as are all below
   uint64_t entered_ = 0;
   std::map<uint64_t, Inside> inside_;

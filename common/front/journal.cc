@@ -87,7 +87,7 @@ void Journal::add(const http::ExchangeRecord& record) noexcept {
   for (const std::string_view text : texts) bytes += text.size();
   const auto now = std::chrono::system_clock::now().time_since_epoch();
 
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const uint64_t id = last_id() + 1;
   // A record's texts lie in one piece.
   if (const size_t left = kTextBytes - text_end_ % kTextBytes; left < bytes) text_end_ += left;
@@ -136,7 +136,7 @@ JournalRecord Journal::unpack(const Slot& slot) const {
 
 JournalPage Journal::after(uint64_t id, size_t most) const {
   JournalPage page;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const uint64_t wanted = std::clamp(id, cleared_, last_id());
   page.last_id = std::max(wanted, gone_);
   page.lost = page.last_id - wanted;
@@ -164,7 +164,7 @@ void Journal::settle() const {
 
 void Journal::clear() {
   settle();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   gone_ = cleared_ = last_id();
 }
 

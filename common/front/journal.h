@@ -10,13 +10,13 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "common/async/event_loop.h"
 #include "common/base/bytes.h"
+#include "common/base/mutex.h"
 #include "common/http/server.h"
 
 namespace strata::front {
@@ -102,8 +102,8 @@ class Journal {
 
   Listener* listener_ = nullptr;
   std::vector<async::EventLoop*> loops_;
-  mutable std::mutex mutex_;  // guards all below
-  std::vector<Slot> slots_;   // number N is at (N - 1) % kRecordsMax
+  mutable Mutex mutex_;      // guards all below
+  std::vector<Slot> slots_;  // number N is at (N - 1) % kRecordsMax
   std::unique_ptr<char[]> text_;
   uint64_t text_end_ = 0;
   std::atomic<uint64_t> last_{0};  // may be read without the mutex

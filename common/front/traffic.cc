@@ -31,7 +31,7 @@ void Traffic::count(std::string_view operation, int status, std::chrono::nanosec
   metrics::Counter* requests = nullptr;
   metrics::LatencyHistogram* latency = nullptr;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     auto found = operations_.find(operation);
     if (found == operations_.end()) found = operations_.emplace(operation, Operation()).first;
     Operation& known = found->second;

@@ -4,10 +4,10 @@
 #include <atomic>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <string>
 
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 #include "common/front/journal.h"
 #include "common/http/server.h"
 #include "common/metrics/metrics.h"
@@ -47,7 +47,7 @@ class Traffic final : public http::Observer {
   metrics::Counter& received_;
   metrics::Counter& sent_;
   std::atomic<int64_t> open_{0};
-  std::mutex mutex_;
+  Mutex mutex_;
   // Guarded by mutex_. Handlers name static operations, so their number is bounded.
   std::map<std::string, Operation, std::less<>> operations_;
 };

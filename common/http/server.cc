@@ -3,13 +3,13 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <condition_variable>
-#include <mutex>
 #include <optional>
 #include <utility>
 
 #include "common/base/check.h"
 #include "common/base/descriptors.h"
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/http/connection.h"
 #include "common/http/shard.h"
@@ -37,13 +37,13 @@ class Countdown {
   explicit Countdown(size_t count) : left_(count) {}
   void done() {
     // Notified under the lock, so that the waiter cannot be gone before notify_all returns.
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     --left_;
     changed_.notify_all();
   }
   // False if the deadline passed first.
   [[nodiscard]] bool wait(Deadline deadline) {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     const auto finished = [this] { return left_ == 0; };
     if (!deadline.is_never()) return changed_.wait_until(lock, deadline.when(), finished);
     changed_.wait(lock, finished);
@@ -51,7 +51,7 @@ class Countdown {
   }
 
  private:
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   size_t left_;  // guarded by mutex_
 };

@@ -56,7 +56,7 @@ Status MovableClock::open(FileSystem& files, std::string path, std::string store
         {{"path", path_}, {"note", "it was moved for other drives; the real time counts"}});
     return {};
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   good = good && text.starts_with("offset ") && text.ends_with('\n');
   while (good && !text.empty()) good = take_line(cut_before('\n', text));
   if (good) return {};
@@ -112,7 +112,7 @@ WallTime MovableClock::signer_now(std::optional<WallTime> signed_at,
   const int64_t now = offset().count();
   if (now == 0 && (signed_at || !will_move_)) return real_now();
   int64_t then = now;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (signed_at) {
     const int64_t second = second_of(*signed_at);
     for (auto at = advances_.rbegin(); at != advances_.rend() && at->second >= second; ++at) {
@@ -126,7 +126,7 @@ WallTime MovableClock::signer_now(std::optional<WallTime> signed_at,
 
 Status MovableClock::advance(std::chrono::seconds by, const CatchUp& catch_up) {
   CHECK(will_move_ && by.count() >= 0, "a clock that may be moved goes forward");
-  const std::lock_guard one_at_a_time(advancing_);
+  const MutexLock one_at_a_time(advancing_);
   if (by > kClockOffsetMax - offset()) {
     return Error(Code::kOutOfRange,
                  fmt::format("the clock can be 100 years ahead at most: {} seconds are left",
@@ -138,7 +138,7 @@ Status MovableClock::advance(std::chrono::seconds by, const CatchUp& catch_up) {
   };
   if (by.count() == 0) return catch_up(move);
   const Advance record{second_of(real_now()), offset().count()};
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   const std::string text = render(goal, record);
   lock.unlock();
   TRY(write_file_atomic(*files_, path_, as_bytes(text)));
@@ -155,12 +155,12 @@ Status MovableClock::advance(std::chrono::seconds by, const CatchUp& catch_up) {
 }
 
 Status MovableClock::start_over() {
-  const std::lock_guard one_at_a_time(advancing_);
+  const MutexLock one_at_a_time(advancing_);
   if (offset().count() > 0) {
     const std::string text = fmt::format("{}\nstore {}\noffset 0\n", kClockFileHead, store_);
     TRY(write_file_atomic(*files_, path_, as_bytes(text)));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   offset_.store(0, std::memory_order_release);
   advances_.clear();
   first_uses_.clear();

@@ -9,12 +9,12 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "common/io/clock.h"
 
@@ -73,8 +73,8 @@ class MovableClock final : public Clock {
   std::string store_;
   bool will_move_ = false;
   std::atomic<int64_t> offset_{0};  // seconds
-  std::mutex advancing_;            // taken before mutex_
-  mutable std::mutex mutex_;        // guards the rest
+  Mutex advancing_;                 // taken before mutex_
+  mutable Mutex mutex_;             // guards the rest
   std::deque<Advance> advances_;
   mutable std::unordered_map<uint64_t, int64_t> first_uses_;  // hash of a signature: the offset
   mutable std::deque<uint64_t> use_order_;

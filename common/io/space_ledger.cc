@@ -7,6 +7,8 @@
 #include <map>
 #include <utility>
 
+#include "common/base/mutex.h"
+
 namespace strata::io {
 
 namespace {
@@ -43,7 +45,7 @@ struct SpaceShare::Account {
 
   SystemClock own_clock;
   const Clock& clock;
-  std::mutex mutex;  // guards all below but the atomics
+  Mutex mutex;  // guards all below but the atomics
   uint64_t filesystem = 0;
   Space space;
   SteadyTime looked_at{};
@@ -114,7 +116,7 @@ struct SpaceShare::Account {
 };
 
 SpaceShare::~SpaceShare() {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   const auto user = account_->users.find(number_);
   account_->lacking -= user->second.lacking;
   if (user->second.needs_reserve) --account_->drives;
@@ -122,53 +124,53 @@ SpaceShare::~SpaceShare() {
 }
 
 Space SpaceShare::space() {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   account_->look();
   return account_->space;
 }
 
 uint64_t SpaceShare::reserve_bytes() {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   return account_->reserve();
 }
 
 Status SpaceShare::take(uint64_t bytes) {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   TRY(account_->admit(bytes));
   account_->promised += bytes;
   return {};
 }
 
 Result<SpaceHold> SpaceShare::hold(uint64_t bytes) {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   TRY(account_->admit(bytes));
   return SpaceHold(account_, bytes);
 }
 
 SpaceHold SpaceShare::hold_always(uint64_t bytes) {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   return {account_, bytes};
 }
 
 uint64_t SpaceShare::pending_bytes() {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   return account_->pending();
 }
 
 Status SpaceShare::fits(uint64_t bytes) {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   return account_->admit(bytes);
 }
 
 bool SpaceShare::is_full() {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   account_->look();
   return account_->space.available_bytes <= account_->kept() ||
          account_->space.available_files < kReserveFiles;
 }
 
 void SpaceShare::set_lacking(uint64_t bytes) {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   uint64_t& mine = account_->users.at(number_).lacking;
   account_->lacking = account_->lacking - mine + bytes;
   mine = bytes;
@@ -176,7 +178,7 @@ void SpaceShare::set_lacking(uint64_t bytes) {
 }
 
 uint64_t SpaceShare::refill_bytes_max(uint64_t free_bytes) {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   const uint64_t stays_lacking = less(account_->lacking, free_bytes);
   return less(account_->users.at(number_).lacking,
               stays_lacking / std::max<uint64_t>(account_->drives, 1));
@@ -191,8 +193,9 @@ bool SpaceShare::may_grow() noexcept {
   if (ticks(now) < account_->growth_until.load(std::memory_order_relaxed)) {
     return account_->growth.load(std::memory_order_relaxed);
   }
-  const std::unique_lock lock(account_->mutex, std::try_to_lock);
-  if (!lock) return account_->growth.load(std::memory_order_relaxed);  // somebody asks just now
+  // Somebody else may be asking just now.
+  if (!account_->mutex.try_lock()) return account_->growth.load(std::memory_order_relaxed);
+  const MutexLock lock(account_->mutex, std::adopt_lock);
   account_->ask(now);
   const uint64_t room = less(account_->space.available_bytes, account_->kept() + account_->held);
   const auto lasts = std::chrono::nanoseconds(room / (kFillingRateMax / 1'000'000'000));
@@ -218,13 +221,13 @@ SpaceHold& SpaceHold::operator=(SpaceHold&& other) noexcept {
 void SpaceHold::release() noexcept {
   const std::shared_ptr<SpaceShare::Account> account = std::exchange(account_, nullptr);
   if (!account) return;
-  const std::lock_guard lock(account->mutex);
+  const MutexLock lock(account->mutex);
   account->held -= bytes_;
   account->released += bytes_;
 }
 
 SpaceClaim::SpaceClaim(const SpaceShare& share) : account_(share.account_) {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   number_ = account_->next_number++;
   account_->claims.emplace(number_, SpaceShare::Account::Claim{});
 }
@@ -232,19 +235,19 @@ SpaceClaim::SpaceClaim(const SpaceShare& share) : account_(share.account_) {
 SpaceClaim::~SpaceClaim() {
   if (!account_) return;  // moved from
   release();
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   account_->claims.erase(number_);
 }
 
 void SpaceClaim::release() {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   SpaceShare::Account::Claim& mine = account_->claims.at(number_);
   if (mine.counts) account_->claimed -= mine.bytes;
   mine = {};
 }
 
 Result<SpaceHold> SpaceClaim::expect(uint64_t now_bytes, uint64_t later_bytes) {
-  const std::lock_guard lock(account_->mutex);
+  const MutexLock lock(account_->mutex);
   account_->look();
   SpaceShare::Account::Claim& mine = account_->claims.at(number_);
   const uint64_t before = mine.counts ? mine.bytes : 0;
@@ -268,12 +271,12 @@ Result<std::unique_ptr<SpaceShare>> SpaceLedger::join(FileSystem& files, const s
   TRY_ASSIGN(const Space space, files.space(folder));
   std::shared_ptr<SpaceShare::Account> account;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     auto& known = accounts_[space.filesystem];
     account = known.lock();
     if (!account) known = account = std::make_shared<SpaceShare::Account>(clock_);
   }
-  const std::lock_guard lock(account->mutex);
+  const MutexLock lock(account->mutex);
   account->filesystem = space.filesystem;
   account->space = space;
   account->looked_at = account->clock.steady_now();

@@ -17,11 +17,11 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <unordered_map>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "common/io/clock.h"
 #include "common/io/file_system.h"
@@ -142,7 +142,7 @@ class SpaceLedger {
 
  private:
   const Clock* const clock_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::unordered_map<uint64_t, std::weak_ptr<SpaceShare::Account>> accounts_;  // guarded by mutex_
 };
 

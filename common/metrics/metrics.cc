@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <bit>
 #include <map>
-#include <mutex>
 
 #include "common/base/check.h"
+#include "common/base/mutex.h"
 
 namespace strata::metrics {
 namespace {
@@ -125,7 +125,7 @@ LatencyHistogram::Snapshot LatencyHistogram::snapshot() const noexcept {
 }
 
 struct Registry::Impl {
-  mutable std::mutex mutex;
+  mutable Mutex mutex;
   std::map<std::string, Family> families;  // guarded by mutex; series are never removed
 
   // The series, made if need be; mutex held.
@@ -155,27 +155,27 @@ Registry::Registry() : impl_(std::make_unique<Impl>()) {}
 Registry::~Registry() = default;
 
 Counter& Registry::counter(const std::string& name, const std::string& help, const Labels& labels) {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   return impl_->find(name, help, Kind::kCounter, labels).counter;
 }
 
 LatencyHistogram& Registry::latency(const std::string& name, const std::string& help,
                                     const Labels& labels) {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   return *impl_->find(name, help, Kind::kLatency, labels).latency;
 }
 
 void Registry::gauge(const std::string& name, const std::string& help, const Labels& labels,
                      std::function<double()> value) {
   CHECK(value != nullptr, "a gauge needs something to ask");
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   impl_->find(name, help, Kind::kGauge, labels).gauge = std::move(value);
 }
 
 std::string Registry::render() const {
   std::vector<prometheus::MetricFamily> families;
   {
-    const std::lock_guard lock(impl_->mutex);
+    const MutexLock lock(impl_->mutex);
     families.reserve(impl_->families.size());
     for (const auto& [name, family] : impl_->families) {
       prometheus::MetricFamily out;

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <array>
-#include <mutex>
 #include <thread>
 
 #include "common/async/completion.h"
+#include "common/base/mutex.h"
 #include "common/base/parse.h"
 #include "common/base/thread.h"
 #include "common/post/curl_parts.h"
@@ -123,7 +123,7 @@ class Poster::Engine {
 
   // After a success, the job's completion will be set.
   [[nodiscard]] Status submit(Job& job) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (stopped_) return poster_stopped();
     if (jobs_ == kPostsMax) return Error(Code::kBusy, "too many requests are under way");
     if (multi_ == nullptr) {
@@ -141,7 +141,7 @@ class Poster::Engine {
   }
 
   void stop() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopped_ = true;
     if (multi_ != nullptr) curl_multi_wakeup(multi_);
   }
@@ -166,7 +166,7 @@ class Poster::Engine {
 
   // False once it is stopped.
   bool take_new() {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     const std::vector<Job*> taken = std::exchange(new_, {});
     const bool goes_on = !stopped_;
     lock.unlock();
@@ -184,14 +184,14 @@ class Poster::Engine {
     job.handle.reset();
     std::erase(running_, &job);
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       --jobs_;
     }
     job.done.set(std::move(reply));
   }
 
   const std::string authorities_ = find_authorities();
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<Job*> new_;      // under mutex_
   size_t jobs_ = 0;            // under mutex_
   bool stopped_ = false;       // under mutex_

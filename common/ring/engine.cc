@@ -3,10 +3,10 @@
 #include <array>
 #include <cstdlib>
 #include <memory>
-#include <mutex>
 
 #include "common/base/check.h"
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 #include "common/ring/epoll_ring.h"
 #include "common/ring/uring_ring.h"
 
@@ -19,7 +19,7 @@ constexpr size_t kProbeRings = 8;
 constexpr uint32_t kProbeEntries = 512;
 
 struct ChosenEngine {
-  std::mutex mutex;
+  Mutex mutex;
   std::optional<EngineInUse> value;  // under the mutex
 };
 
@@ -70,14 +70,14 @@ std::optional<EngineChoice> parse_engine_choice(std::string_view text) noexcept 
 Status choose_engine(EngineChoice choice) {
   TRY_ASSIGN(EngineInUse decided, decide(choice));
   ChosenEngine& chosen = chosen_engine();
-  const std::lock_guard lock(chosen.mutex);
+  const MutexLock lock(chosen.mutex);
   chosen.value = std::move(decided);
   return {};
 }
 
 EngineInUse engine_in_use() {
   ChosenEngine& chosen = chosen_engine();
-  const std::lock_guard lock(chosen.mutex);
+  const MutexLock lock(chosen.mutex);
   if (!chosen.value) {
     Result<EngineInUse> decided = decide(choice_of_environment());
     // Whoever makes a ring hears what is wrong with it.

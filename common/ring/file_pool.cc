@@ -6,9 +6,10 @@
 #include <chrono>
 #include <condition_variable>
 #include <map>
-#include <mutex>
 #include <system_error>
 #include <thread>
+
+#include "common/base/mutex.h"
 
 namespace strata::ring {
 namespace {
@@ -30,7 +31,7 @@ void hand_back(Job& job) noexcept {
 }  // namespace
 
 struct FilePool::State {
-  std::mutex mutex;
+  Mutex mutex;
   std::condition_variable available;
   // The rest is under the mutex.
   JobList jobs;
@@ -41,9 +42,9 @@ struct FilePool::State {
 };
 
 std::shared_ptr<FilePool> FilePool::of_device(uint64_t device) {
-  static std::mutex mutex;
+  static Mutex mutex;
   static std::map<uint64_t, std::weak_ptr<FilePool>> pools;
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   std::erase_if(pools, [](const auto& one) { return one.second.expired(); });
   std::weak_ptr<FilePool>& known = pools[device];
   std::shared_ptr<FilePool> pool = known.lock();
@@ -58,7 +59,7 @@ FilePool::FilePool() : state_(std::make_shared<State>()) {}
 
 FilePool::~FilePool() {
   {
-    const std::lock_guard lock(state_->mutex);
+    const MutexLock lock(state_->mutex);
     CHECK(state_->jobs.empty(), "a file pool was destroyed before its jobs were done");
     state_->stopping = true;
   }
@@ -69,7 +70,7 @@ void FilePool::add(JobList& jobs, uint32_t count) noexcept {
   uint32_t to_call = 0;
   uint32_t to_start = 0;
   {
-    const std::lock_guard lock(state_->mutex);
+    const MutexLock lock(state_->mutex);
     while (Job* const job = jobs.take()) {
       job->begun = false;
       state_->jobs.add(*job);
@@ -89,7 +90,7 @@ void FilePool::add(JobList& jobs, uint32_t count) noexcept {
     }
   }
   if (to_start == 0) return;
-  std::unique_lock lock(state_->mutex);
+  UniqueLock lock(state_->mutex);
   state_->threads -= to_start;
   if (state_->threads > 0) return;
   // Not one thread can be had: this one waits for the disk rather than nobody.
@@ -103,7 +104,7 @@ void FilePool::add(JobList& jobs, uint32_t count) noexcept {
 }
 
 bool FilePool::take_back(Job& job) noexcept {
-  const std::lock_guard lock(state_->mutex);
+  const MutexLock lock(state_->mutex);
   if (job.begun) return false;
   state_->jobs.remove(job);
   return true;
@@ -111,7 +112,7 @@ bool FilePool::take_back(Job& job) noexcept {
 
 void FilePool::work(const std::shared_ptr<State>& state) noexcept {
   pthread_setname_np(pthread_self(), "file-io");
-  std::unique_lock lock(state->mutex);
+  UniqueLock lock(state->mutex);
   for (;;) {
     while (Job* const job = state->jobs.take()) {
       job->begun = true;

@@ -7,7 +7,8 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <mutex>
+
+#include "common/base/mutex.h"
 
 namespace strata::ring {
 namespace {
@@ -28,8 +29,8 @@ int32_t result_of(Call call) noexcept {
 // A listener that came from another process, as from a service manager, keeps its flags, so that
 // accept could wait: for a client that another thread has taken since the poll.
 int32_t accept_now(int listener) noexcept {
-  static std::mutex one_at_a_time;
-  const std::lock_guard lock(one_at_a_time);
+  static Mutex one_at_a_time;
+  const MutexLock lock(one_at_a_time);
   const int32_t events = events_now(listener, POLLIN);
   if (events < 0) return events;
   if (events == 0) return -EAGAIN;

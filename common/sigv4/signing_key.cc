@@ -68,7 +68,7 @@ ReadyKey SigningKeyCache::get(std::string_view access_key, std::string_view secr
     return entry.access_key == access_key && entry.scope == scope &&
            digest::equal_constant_time(entry.secret, secret);
   };
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   // Most requests have the key of the one before.
   if (!entries_.empty() && fits(entries_.front())) return entries_.front().ready;
   // None of the parts can hold a line feed where a request was parsed; elsewhere it separates.
@@ -92,7 +92,7 @@ ReadyKey SigningKeyCache::get(std::string_view access_key, std::string_view secr
 }
 
 void SigningKeyCache::forget(std::string_view access_key) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (auto entry = entries_.begin(); entry != entries_.end();) {
     const auto next = std::next(entry);
     if (entry->access_key == access_key) drop(entry);
@@ -101,7 +101,7 @@ void SigningKeyCache::forget(std::string_view access_key) {
 }
 
 size_t SigningKeyCache::size() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return entries_.size();
 }
 

@@ -4,12 +4,12 @@
 #include <array>
 #include <cstddef>
 #include <list>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 
 #include "common/base/bytes.h"
+#include "common/base/mutex.h"
 #include "common/digest/hmac_key.h"
 #include "common/sigv4/scope.h"
 
@@ -72,7 +72,7 @@ class SigningKeyCache {
   void drop(Entries::iterator entry);  // mutex_ held
 
   const size_t capacity_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   Entries entries_;                                                  // used most recently first
   std::unordered_map<std::string_view, Entries::iterator> by_name_;  // views of Entry::name
 };

@@ -4,9 +4,9 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <utility>
 
+#include "common/base/mutex.h"
 #include "common/tls/context.h"
 
 namespace strata::tls {
@@ -16,17 +16,17 @@ class CurrentContext {
   explicit CurrentContext(std::shared_ptr<const Context> context) : context_(std::move(context)) {}
 
   [[nodiscard]] std::shared_ptr<const Context> get() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return context_;
   }
   // Sessions that began before keep what they have.
   void set(std::shared_ptr<const Context> context) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     context_.swap(context);
   }
 
  private:
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::shared_ptr<const Context> context_;  // guarded by mutex_; never null
 };
 

@@ -78,7 +78,7 @@ Status Crew::start() {
 }
 
 void Crew::work(Post& post) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   while (!stopping_) {
     const std::optional<SteadyTime> due = post.shift.due();
     const SteadyTime now = clock_.steady_now();
@@ -107,7 +107,7 @@ void Crew::work(Post& post) {
 Status Crew::stop(Deadline deadline) {
   const Post* late = nullptr;
   {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     stopping_ = true;
     changed_.notify_all();
     for (const std::unique_ptr<Post>& post : posts_) {
@@ -158,7 +158,7 @@ WorkerStatus Crew::status_of(const Post& post) const {
 }
 
 std::vector<WorkerStatus> Crew::list() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<WorkerStatus> all;
   all.reserve(posts_.size());
   for (const std::unique_ptr<Post>& post : posts_) all.push_back(status_of(*post));
@@ -167,13 +167,13 @@ std::vector<WorkerStatus> Crew::list() const {
 
 Result<WorkerStatus> Crew::show(std::string_view name) const {
   TRY_ASSIGN(const Post* const post, find(name));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return status_of(*post);
 }
 
 Status Crew::begin(std::string_view name) {
   TRY_ASSIGN(Post* const post, find(name));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (post->shift.paused()) {
     return Error(Code::kConflict,
                  fmt::format("the worker {} is paused; resume it first: strata worker resume {}",
@@ -197,11 +197,11 @@ Status Crew::keep(const Post& post, const Settings& settings) {
 
 Status Crew::pause(std::string_view name) {
   TRY_ASSIGN(Post* const post, find(name));
-  const std::lock_guard settings_lock(settings_mutex_);
+  const MutexLock settings_lock(settings_mutex_);
   Settings settings = settings_[std::string(name)];
   settings.paused = true;
   TRY(keep(*post, settings));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   post->shift.set_paused(true);
   changed_.notify_all();
   return {};
@@ -209,11 +209,11 @@ Status Crew::pause(std::string_view name) {
 
 Status Crew::resume(std::string_view name) {
   TRY_ASSIGN(Post* const post, find(name));
-  const std::lock_guard settings_lock(settings_mutex_);
+  const MutexLock settings_lock(settings_mutex_);
   Settings settings = settings_[std::string(name)];
   settings.paused = false;
   TRY(keep(*post, settings));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   post->shift.set_paused(false);
   changed_.notify_all();
   return {};
@@ -221,11 +221,11 @@ Status Crew::resume(std::string_view name) {
 
 Status Crew::set_rate(std::string_view name, std::optional<uint64_t> rate) {
   TRY_ASSIGN(Post* const post, find(name));
-  const std::lock_guard settings_lock(settings_mutex_);
+  const MutexLock settings_lock(settings_mutex_);
   Settings settings = settings_[std::string(name)];
   settings.rate = rate;
   TRY(keep(*post, settings));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   post->rate_is_default = !rate;
   post->shift.set_rate(rate.value_or(post->default_rate), clock_.steady_now());
   changed_.notify_all();
@@ -233,7 +233,7 @@ Status Crew::set_rate(std::string_view name, std::optional<uint64_t> rate) {
 }
 
 void Crew::clock_moved() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   changed_.notify_all();
 }
 

@@ -7,7 +7,6 @@
 
 #include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,6 +14,7 @@
 #include <vector>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "common/io/file_system.h"
 #include "common/worker/settings.h"
@@ -86,9 +86,9 @@ class Crew {
   io::FileSystem& files_;
   const std::string path_;
   const io::Clock& clock_;
-  std::mutex settings_mutex_;  // one change of settings at a time; taken before mutex_
-  SettingsByName settings_;    // guarded by settings_mutex_
-  mutable std::mutex mutex_;   // guards every post's shift
+  Mutex settings_mutex_;     // one change of settings at a time; taken before mutex_
+  SettingsByName settings_;  // guarded by settings_mutex_
+  mutable Mutex mutex_;      // guards every post's shift
   std::condition_variable changed_;
   bool stopping_ = false;                     // guarded by mutex_
   bool started_ = false;                      // by the thread that starts

@@ -22,7 +22,7 @@ class Peers::Held final : public PeerLock {
   Held(Peers& peers, std::string name) : peers_(peers), name_(std::move(name)) {}
   ~Held() override {
     everywhere.reset();
-    const std::lock_guard lock(peers_.mutex_);
+    const MutexLock lock(peers_.mutex_);
     peers_.names_.erase(name_);
     peers_.freed_.notify_all();
   }
@@ -38,7 +38,7 @@ class Peers::Held final : public PeerLock {
 Result<std::unique_ptr<PeerLock>> Peers::lock(const std::string& name, Duration patience) {
   const Deadline end = Deadline::after(shared() ? std::max(patience, kLockGrace) : patience);
   {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     if (!freed_.wait_until(lock, end.when(), [&] { return !names_.contains(name); })) {
       return lock_taken();
     }
@@ -56,7 +56,7 @@ Result<std::unique_ptr<PeerLock>> Peers::lock(const std::string& name, Duration 
 
 Result<bool> Peers::is_locked(const std::string& name) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (names_.contains(name)) return true;
   }
   if (!shared()) return false;

@@ -11,11 +11,11 @@
 #include <condition_variable>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 
 namespace strata::worker {
@@ -76,7 +76,7 @@ class Peers {
  private:
   class Held;
 
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable freed_;
   std::set<std::string> names_;  // locked by this server, or about to be; under mutex_
 };

@@ -25,7 +25,7 @@ replica::BlobId make_blob_id(uint64_t gateway, uint64_t count) noexcept {
 async::Task<Status> BlobNames::open() {
   CO_TRY_ASSIGN(std::string address, pool_.cluster().address());
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     gateway_ = line_.number();
     said_ = {.address = std::move(address), .life_sign = pool_.cluster().life_sign().text()};
     stated_ = next_;
@@ -38,7 +38,7 @@ async::Task<Status> BlobNames::open() {
 async::Task<void> BlobNames::close() {
   WriteOp op(pool_);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (open_.empty()) {
       op.erase(registration_name(gateway_));
     } else {
@@ -57,7 +57,7 @@ async::Task<Status> BlobNames::state_more() {
   Registration registration;
   uint64_t gateway = 0;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (next_ < stated_) co_return Status();
     gateway = gateway_;
     registration = said_;
@@ -68,7 +68,7 @@ async::Task<Status> BlobNames::state_more() {
   op.set(registration_name(gateway), render_registration(registration));
   const int answer = co_await op.run(Line::kObject);
   if (answer < 0) co_return cluster_error(answer, "registering with the other gateways");
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (gateway == gateway_) stated_ = registration.last_blob;
   co_return Status();
 }
@@ -80,7 +80,7 @@ replica::BlobId BlobNames::next_small() noexcept {
 async::Task<Result<replica::BlobId>> BlobNames::next() {
   while (true) {
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (next_ < stated_) co_return make_blob_id(gateway_, next_++);
     }
     CO_TRY(co_await state_more());
@@ -88,12 +88,12 @@ async::Task<Result<replica::BlobId>> BlobNames::next() {
 }
 
 void BlobNames::begin(const replica::BlobId& blob) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   open_.insert(count_of(blob));
 }
 
 void BlobNames::end(const replica::BlobId& blob) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   open_.erase(count_of(blob));
 }
 

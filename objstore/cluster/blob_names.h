@@ -8,11 +8,11 @@
 #pragma once
 
 #include <atomic>
-#include <mutex>
 #include <set>
 
 #include "common/async/key_mutex.h"
 #include "common/async/task.h"
+#include "common/base/mutex.h"
 #include "objstore/cluster/gateways.h"
 
 namespace strata::cluster {
@@ -45,7 +45,7 @@ class BlobNames {
   const Line& line_;
   std::atomic<uint64_t> next_small_{kSmallNames};
   async::KeyMutex stating_;
-  std::mutex mutex_;
+  Mutex mutex_;
   uint64_t gateway_ = 0;  // guarded by mutex_, and below
   Registration said_;     // but for the numbers
   uint64_t next_ = 1;

@@ -45,7 +45,7 @@ Status StatusWatch::start() {
 
 void StatusWatch::run() {
   int ticks = 0;
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   while (!stopped_.wait_for(lock, kStatusTick, [this] { return stopping_; })) {
     const bool has_room = !core_.full && seen_.status.cluster->available_bytes > 0;
     if (++ticks < kTicksToLook && has_room) continue;
@@ -58,7 +58,7 @@ void StatusWatch::run() {
 
 void StatusWatch::stop() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
     stopped_.notify_all();
   }
@@ -95,7 +95,7 @@ void StatusWatch::look() {
   }
   // Drives go on for a while without a monitor.
   cluster.serves = connection->answers;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   seen_ = std::move(next);
 }
 
@@ -141,7 +141,7 @@ Status StatusWatch::ask_pools(ceph::PoolConnection& connection, Seen& next) {
 }
 
 replica::StoreStatus StatusWatch::now() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   replica::StoreStatus status = seen_.status;
   status.cluster->serves = status.cluster->serves && core_.line.serves();
   // A body was refused since the last look.

@@ -8,10 +8,10 @@
 #pragma once
 
 #include <condition_variable>
-#include <mutex>
 #include <string>
 #include <thread>
 
+#include "common/base/mutex.h"
 #include "objstore/cluster/core.h"
 
 namespace strata::cluster {
@@ -43,7 +43,7 @@ class StatusWatch {
   Core& core_;
   const std::string volume_pool_;
   std::thread thread_;
-  mutable std::mutex mutex_;  // guards all below
+  mutable Mutex mutex_;  // guards all below
   std::condition_variable stopped_;
   bool stopping_ = false;
   Seen seen_;

@@ -7,7 +7,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 
@@ -15,6 +14,7 @@
 #include "common/async/loop_thread.h"
 #include "common/base/buffer_pool.h"
 #include "common/base/memory_account.h"
+#include "common/base/mutex.h"
 #include "common/ceph/cluster.h"
 #include "common/io/clock.h"
 #include "objstore/cluster/blob_names.h"
@@ -37,7 +37,7 @@ inline constexpr uint64_t kPieceBytes = kMiB;       // is read at once
 class NearBodies {
  public:
   void put(const replica::BlobId& blob, std::string bytes) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!bodies_.emplace(blob, std::move(bytes)).second) return;
     order_.push_back(blob);
     if (order_.size() <= kBodiesMax) return;
@@ -45,7 +45,7 @@ class NearBodies {
     order_.pop_front();
   }
   [[nodiscard]] std::optional<std::string> take(const replica::BlobId& blob) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = bodies_.find(blob);
     if (found == bodies_.end()) return std::nullopt;
     std::string bytes = std::move(found->second);
@@ -56,7 +56,7 @@ class NearBodies {
 
  private:
   static constexpr size_t kBodiesMax = 256;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::map<replica::BlobId, std::string> bodies_;  // guarded by mutex_
   std::deque<replica::BlobId> order_;              // guarded by mutex_
 };

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 #include "common/base/thread.h"
 #include "objstore/cluster/operations.h"
 
@@ -47,12 +48,12 @@ struct Line::Held {
   std::string cookie;
   std::atomic<int64_t> renewed{0};  // steady time
   std::atomic<bool> lost{false};
-  std::mutex changing;
+  Mutex changing;
   bool given_back = false;  // under changing
 
   void now_renewed() { renewed = std::chrono::steady_clock::now().time_since_epoch().count(); }
   int lock(uint8_t flags) {
-    const std::lock_guard one_at_a_time(changing);
+    const MutexLock one_at_a_time(changing);
     // A renewal that comes late would take it again.
     if (given_back) return -EBUSY;
     timeval time = kLeaseTime;
@@ -62,7 +63,7 @@ struct Line::Held {
   // Removes the lease's object if the lock is still this one's: an unlock would leave an object
   // behind for every name.
   void give_back() {
-    const std::lock_guard one_at_a_time(changing);
+    const MutexLock one_at_a_time(changing);
     given_back = true;
     const auto counted = [](std::string_view text) {
       std::array<std::byte, sizeof(uint32_t)> length;
@@ -154,7 +155,7 @@ Status Line::join() {
 
 void Line::leave() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (std::exchange(leaving_, true)) return;
     changed_.notify_all();
   }
@@ -171,7 +172,7 @@ Status Line::watch(std::shared_ptr<ceph::PoolConnection> connection) {
   const int answer = over.api.watch3(over.handle, kObject.c_str(), &next->cookie, &Line::notified,
                                      &Line::lost, ceph::kWatchSeconds, next.get());
   if (answer < 0) return cluster_error(answer, "listening to the other gateways");
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   watch_ = std::move(next);
   watch_lost_ = false;
   return {};
@@ -193,21 +194,21 @@ void Line::unwatch(std::unique_ptr<Watch> watch) {
 void Line::lost(void* watch, uint64_t, int error) {
   const Watch& lost = *static_cast<Watch*>(watch);
   if (error == kAnswerCutOff) lost.connection->fenced = true;
-  const std::lock_guard lock(lost.line.mutex_);
+  const MutexLock lock(lost.line.mutex_);
   lost.line.watch_lost_ = true;
   lost.line.listening_ = false;
   lost.line.hears_until_ = SteadyTime();
 }
 
 void Line::note_listening() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   listening_ = !watch_lost_;
 }
 
 bool Line::hears() {
   const SteadyTime now = std::chrono::steady_clock::now();
   if (now < hears_until_.load()) return true;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!listening_ || !watch_) return false;
   const ceph::PoolConnection& over = *watch_->connection;
   const int age_ms = over.api.watch_check(over.handle, watch_->cookie);
@@ -232,7 +233,7 @@ void Line::keep() {
     std::vector<std::shared_ptr<Held>> leases;
     bool lost = false;
     {
-      std::unique_lock lock(mutex_);
+      UniqueLock lock(mutex_);
       changed_.wait_for(lock, kKeepEvery, [this] { return leaving_; });
       if (leaving_) return;
       leases = leases_;
@@ -261,7 +262,7 @@ void Line::watch_again() {
   {
     std::unique_ptr<Watch> before;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       before = std::move(watch_);
     }
     unwatch(std::move(before));
@@ -287,7 +288,7 @@ Status Line::come_back() {
                   {"now", "it forgets what it knew, and connects again"}});
   }
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const std::shared_ptr<Held>& held : leases_) held->lost = true;
     listening_ = false;
     hears_until_ = SteadyTime();
@@ -297,7 +298,7 @@ Status Line::come_back() {
   TRY_ASSIGN(const std::unique_ptr<ceph::Pool> fresh, ground_.connect());
   std::unique_ptr<Watch> before;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (leaving_) return {};
     before = std::move(watch_);
   }
@@ -328,7 +329,7 @@ void Line::begin_to_hear_everything() {
 }
 
 void Line::hear_everything() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   begin_to_hear_everything();
   changed_.wait(lock, [this] {
     return leaving_ || std::ranges::all_of(
@@ -350,7 +351,7 @@ async::Task<Result<std::unique_ptr<replica::Lease>>> Line::lease(std::string nam
   held->connection = pool_.now();
   held->object = "lease." + name;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     held->cookie = fmt::format("{:x}.{}", number_.load(), ++last_cookie_);
   }
   const auto lock_it = [held] { return held->lock(0); };
@@ -369,7 +370,7 @@ async::Task<Result<std::unique_ptr<replica::Lease>>> Line::lease(std::string nam
   }
   if (answer < 0) co_return cluster_error(answer, "taking a lease");
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     leases_.push_back(held);
   }
   co_return std::unique_ptr<replica::Lease>(std::make_unique<HeldLease>(*this, held));
@@ -377,14 +378,14 @@ async::Task<Result<std::unique_ptr<replica::Lease>>> Line::lease(std::string nam
 
 void Line::release(const std::shared_ptr<Held>& held) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     std::erase(leases_, held);
   }
   ground_.background.insist([held] { held->give_back(); });
 }
 
 void Line::answer(std::string topic, Answer answer) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   if (answer) {
     topics_[std::move(topic)].answer = std::move(answer);
     return;
@@ -396,7 +397,7 @@ void Line::answer(std::string topic, Answer answer) {
 }
 
 void Line::reply(std::string topic, Reply reply) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   replies_[std::move(topic)] = std::move(reply);
 }
 
@@ -414,7 +415,7 @@ void Line::take(const Watch& watch, uint64_t notify, uint64_t from, std::string 
   Reply reply;
   Answer answer;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (topic == kEverything) begin_to_hear_everything();
     const auto prompt = replies_.find(topic);
     if (prompt != replies_.end()) reply = prompt->second;
@@ -447,7 +448,7 @@ async::detail::Detached Line::answer_it(Answer answer, std::string topic, std::s
   if (notified) notified->acknowledge({});
   notified.reset();
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     --topics_[topic].running;
     changed_.notify_all();
   }

@@ -16,7 +16,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <string>
 #include <thread>
@@ -24,6 +23,7 @@
 
 #include "common/async/blocking_pool.h"
 #include "common/async/event_loop.h"
+#include "common/base/mutex.h"
 #include "common/ceph/cluster.h"
 #include "common/ceph/silences.h"
 #include "objstore/replica/background.h"
@@ -151,7 +151,7 @@ class Line final : public replica::Gateways {
   std::atomic<bool> tells_news_{false};
   std::thread keeper_;
 
-  mutable std::mutex mutex_;  // guards all below
+  mutable Mutex mutex_;  // guards all below
   std::condition_variable changed_;
   std::map<std::string, Topic, std::less<>> topics_;
   std::map<std::string, Reply, std::less<>> replies_;

@@ -101,7 +101,7 @@ async::Task<Result<Line::Answers>> Line::ask(std::string topic, std::string text
 
 async::Task<Status> Line::cut_off(uint64_t gateway, const char* why) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (cut_off_.contains(gateway)) co_return Status();
   }
   // Read again: one that has just left in good order is not cut off.
@@ -129,7 +129,7 @@ async::Task<Status> Line::cut_off(uint64_t gateway, const char* why) {
     answer = co_await note.run(kObject);
     if (answer < 0 && answer != kAnswerOther) co_return cluster_error(answer, "noting a death");
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   cut_off_.insert(gateway);
   co_return Status();
 }

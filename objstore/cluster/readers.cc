@@ -39,11 +39,11 @@ std::optional<BlobSet> parse_blobs(std::string_view text) {
 class Readers::Pin final : public replica::NarrowingPin {
  public:
   explicit Pin(Readers& readers) : readers_(readers) {
-    const std::lock_guard lock(readers_.mutex_);
+    const MutexLock lock(readers_.mutex_);
     read_ = readers_.reads_.insert(readers_.reads_.end(), Read{readers_.moment_, nullptr});
   }
   ~Pin() override {
-    const std::lock_guard lock(readers_.mutex_);
+    const MutexLock lock(readers_.mutex_);
     readers_.reads_.erase(read_);
   }
   Pin(const Pin&) = delete;
@@ -51,7 +51,7 @@ class Readers::Pin final : public replica::NarrowingPin {
 
   void hold_only(std::vector<replica::BlobId> blobs) override {
     Blobs held = std::make_shared<const std::vector<replica::BlobId>>(std::move(blobs));
-    const std::lock_guard lock(readers_.mutex_);
+    const MutexLock lock(readers_.mutex_);
     read_->blobs = std::move(held);
   }
 
@@ -65,13 +65,13 @@ std::unique_ptr<replica::NarrowingPin> Readers::pin() {
 }
 
 uint64_t Readers::mark() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return ++moment_;
 }
 
 std::vector<Readers::Blobs> Readers::reads_before(uint64_t moment) const {
   std::vector<Blobs> found;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const Read& read : reads_) {
     if (read.began >= moment) break;
     found.push_back(read.blobs);

@@ -18,13 +18,13 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "objstore/replica/narrowing_pin.h"
 
 namespace strata::cluster {
@@ -55,7 +55,7 @@ class Readers {
   };
   [[nodiscard]] std::vector<Blobs> reads_before(uint64_t moment) const;
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   uint64_t moment_ = 0;    // guarded by mutex_
   std::list<Read> reads_;  // guarded by mutex_; the oldest first
 };

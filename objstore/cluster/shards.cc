@@ -145,7 +145,7 @@ Result<ShardList> parse_shards(std::string_view text) {
 }
 
 void Shards::show(ShardList list) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (now_) {
     if (list.edition < now_->edition) return;
     for (Shard& shard : list.shards) {
@@ -245,7 +245,7 @@ async::Task<Status> Shards::wait_for_division(ShardList list, uint64_t id, std::
     co_return published;
   }
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const SteadyTime now = std::chrono::steady_clock::now();
     if (closed_ != state) {
       closed_ = state;

@@ -11,12 +11,12 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "common/async/task.h"
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "common/ceph/cluster.h"
 
@@ -69,7 +69,7 @@ class Shards {
   // Reads the list, or makes the first one.
   [[nodiscard]] async::Task<Status> open();
   [[nodiscard]] std::shared_ptr<const ShardList> list() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return now_;
   }
   // After a shard of the list of then was gone, or had another state: looks, waits a little where
@@ -85,7 +85,7 @@ class Shards {
                                                       std::string state);
   void show(ShardList list);
   const ceph::Pool& pool_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::shared_ptr<const ShardList> now_;  // guarded by mutex_, as are all below
   // The last shard that was found closed, and since when.
   std::string closed_;

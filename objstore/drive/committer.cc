@@ -34,7 +34,7 @@ Committer::~Committer() {
 void Committer::stop() {
   if (!thread_.joinable()) return;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   available_.notify_all();
@@ -44,7 +44,7 @@ void Committer::stop() {
 Status Committer::stop_by(Deadline deadline) {
   if (!thread_.joinable()) return {};
   {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     stopping_ = true;
     available_.notify_all();
     if (!thread_ended_.wait_until(lock, deadline.when(), [this] { return ended_; })) {
@@ -88,18 +88,18 @@ Status Committer::flush_ended(Deadline deadline) {
 }
 
 bool Committer::lags() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return changes_.size() >= kQueuedChangesMax / 4 || queued_bytes_ >= kQueuedBytesMax / 4;
 }
 
 bool Committer::has_room(size_t weight) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return changes_.size() < kQueuedChangesMax &&
          (changes_.empty() || uncounted_bytes_ + weight <= kQueuedBytesMax);
 }
 
 void Committer::submit(std::shared_ptr<PendingChange> change) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   CHECK(!stopping_, "no change after the end");
   queued_bytes_ += change->change().weight();
   uncounted_bytes_ += change->change().uncounted_weight();
@@ -117,7 +117,7 @@ void Committer::find_writer() {
 }
 
 void Committer::free_dropped(const std::vector<BlobName>& blobs) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   to_free_.insert(to_free_.end(), blobs.begin(), blobs.end());
   if (free_at_ != SteadyTime() && to_free_.size() < kFreedPromptly) return;
   free_at_ = std::chrono::steady_clock::now() + kFreeWait;
@@ -126,7 +126,7 @@ void Committer::free_dropped(const std::vector<BlobName>& blobs) {
 
 bool Committer::run(std::function<void(Index&)> task) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (stopping_ || tasks_.size() >= kQueuedTasksMax) return false;
     tasks_.push_back(std::move(task));
   }
@@ -138,7 +138,7 @@ bool Committer::run(std::function<void(Index&)> task) {
 void Committer::end_group(const Status& status, bool synced) {
   Group group;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     group = std::exchange(in_write_, Group());
   }
   batch_.clear();
@@ -146,7 +146,7 @@ void Committer::end_group(const Status& status, bool synced) {
   for (const auto& pending : group) pending->ended(wiring_.drive_tag, status);
   if (wiring_.durability == Durability::kStrict) return;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (unflushed_.empty()) unflushed_since_ = std::chrono::steady_clock::now();
     for (const auto& pending : group) unflushed_bytes_ += pending->change().weight();
     unflushed_.insert(unflushed_.end(), group.begin(), group.end());
@@ -156,7 +156,7 @@ void Committer::end_group(const Status& status, bool synced) {
 
 void Committer::flush_unflushed() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (unflushed_.empty()) return;
   }
   if (wiring_.health().ok()) {
@@ -171,7 +171,7 @@ void Committer::flush_unflushed() {
 void Committer::end_unflushed() {
   Group group;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     group = std::exchange(unflushed_, Group());
     unflushed_bytes_ = 0;
   }
@@ -179,7 +179,7 @@ void Committer::end_unflushed() {
 }
 
 bool Committer::stuck(Duration answer_max) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto is_overdue = [&](SteadyTime since) {
     return since != SteadyTime() && std::chrono::steady_clock::now() - since > answer_max;
   };
@@ -189,7 +189,7 @@ bool Committer::stuck(Duration answer_max) const {
 void Committer::tell_overdue() {
   Group waiting;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     waiting = in_write_;
     waiting.insert(waiting.end(), changes_.begin(), changes_.end());
   }
@@ -197,7 +197,7 @@ void Committer::tell_overdue() {
 }
 
 size_t Committer::waiting_weight() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   size_t bytes = queued_bytes_;
   for (const auto& pending : in_write_) bytes += pending->change().weight();
   return bytes;
@@ -206,7 +206,7 @@ size_t Committer::waiting_weight() const {
 void Committer::abandon(const Error& error) {
   Group group;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     group = std::exchange(in_write_, Group());
     group.insert(group.end(), changes_.begin(), changes_.end());
     changes_.clear();

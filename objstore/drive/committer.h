@@ -20,12 +20,12 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <thread>
 
 #include "common/async/blocking_pool.h"
 #include "common/async/event_loop.h"
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "objstore/drive/change.h"
 #include "objstore/drive/durability.h"
 #include "objstore/drive/index.h"
@@ -129,11 +129,11 @@ class Committer {
   [[nodiscard]] bool suits_loop() const;
   void take_group();
   // The thread writes a group and runs a task. False: it has stopped, and nothing is left.
-  [[nodiscard]] bool take_turn(std::unique_lock<std::mutex>& lock);
+  [[nodiscard]] bool take_turn(UniqueLock& lock);
   void finish_handed_group();
   // Has the index note how far it is flushed, if that is due. False: it was not.
-  [[nodiscard]] bool note_flushed(std::unique_lock<std::mutex>& lock);
-  void wait_for_work(std::unique_lock<std::mutex>& lock);
+  [[nodiscard]] bool note_flushed(UniqueLock& lock);
+  void wait_for_work(UniqueLock& lock);
   // With mutex_ held, after a write.
   void note_flushed_soon();
   // Makes batch_ of group_ and freeing_.
@@ -150,7 +150,7 @@ class Committer {
   Wiring wiring_;
   std::atomic<uint64_t> log_start_;
   std::atomic<uint64_t> groups_{0};
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::condition_variable available_;
   std::deque<std::shared_ptr<PendingChange>> changes_;  // guarded by mutex_
   Group in_write_;  // guarded by mutex_: the group under way, unless it was abandoned

@@ -15,7 +15,7 @@ constexpr size_t kFreeingBytes = 64;
 }  // namespace
 
 void Committer::use_loop(async::EventLoop& loop, async::BlockingPool& pool) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   loop_ = &loop;
   pool_ = &pool;
 }
@@ -34,7 +34,7 @@ async::detail::Detached Committer::work_on_loop() {
   wiring_.index.take_writer();
   for (bool wrote = false;; wrote = true) {
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (wrote) note_flushed_soon();
       if (!suits_loop()) {
         wiring_.index.release_writer();
@@ -56,7 +56,7 @@ async::detail::Detached Committer::work_on_loop() {
       }
     }
     if (health.ok() && done.ok() && !*done) {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       wiring_.index.release_writer();
       writer_ = Writer::kHandedToThread;
       available_.notify_one();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "common/base/mutex.h"
 #include "objstore/drive/committer.h"
 
 namespace strata::drive {
@@ -49,7 +50,7 @@ void Committer::take_group() {
 void Committer::work() {
   pthread_setname_np(pthread_self(), "committer");
   thread_id_ = std::this_thread::get_id();
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   for (;;) {
     if (note_flushed(lock)) continue;
     if (free_at_ != SteadyTime() && std::chrono::steady_clock::now() >= free_at_) {
@@ -77,7 +78,7 @@ void Committer::work() {
   }
 }
 
-void Committer::wait_for_work(std::unique_lock<std::mutex>& lock) {
+void Committer::wait_for_work(UniqueLock& lock) {
   SteadyTime until = SteadyTime::max();
   for (const SteadyTime due : {free_at_, note_at_}) {
     if (due != SteadyTime()) until = std::min(until, due);
@@ -96,7 +97,7 @@ void Committer::note_flushed_soon() {
   available_.notify_one();
 }
 
-bool Committer::note_flushed(std::unique_lock<std::mutex>& lock) {
+bool Committer::note_flushed(UniqueLock& lock) {
   if (note_at_ == SteadyTime() || std::chrono::steady_clock::now() < note_at_) return false;
   note_at_ = SteadyTime();
   noting_since_ = std::chrono::steady_clock::now();
@@ -114,7 +115,7 @@ void Committer::finish_handed_group() {
   wiring_.index.release_writer();
 }
 
-bool Committer::take_turn(std::unique_lock<std::mutex>& lock) {
+bool Committer::take_turn(UniqueLock& lock) {
   const bool flush = flush_is_due();
   if (stopping_ && changes_.empty() && tasks_.empty() && to_free_.empty() && !flush) return false;
   writer_ = Writer::kThread;

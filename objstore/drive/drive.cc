@@ -81,13 +81,13 @@ void Drive::begin_background_work() {
 
 Status Drive::health() const {
   if (in_service()) return {};
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return Error(Code::kIo, fmt::format("drive {} is out of service: {}", path(), reason_));
 }
 
 void Drive::leave(const std::string& reason, bool waits) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (out_.load(std::memory_order_relaxed)) return;
     reason_ = reason;
     waits_ = waits;
@@ -269,7 +269,7 @@ Status Drive::set_mark(std::string_view name, bool on) {
 
 Result<uint32_t> Drive::check_identity() {
   TRY(health());
-  const std::lock_guard lock(identity_mutex_);
+  const MutexLock lock(identity_mutex_);
   uint32_t repaired = 0;
   const Status done = write_identity_file([&]() -> Status {
     TRY_ASSIGN(repaired, repair_identity(setup_.files, path(), setup_.identity));
@@ -281,7 +281,7 @@ Result<uint32_t> Drive::check_identity() {
 
 Status Drive::change_identity(const Identity& identity) {
   TRY(health());
-  const std::lock_guard lock(identity_mutex_);
+  const MutexLock lock(identity_mutex_);
   Status written =
       write_identity_file([&] { return write_identity(setup_.files, path(), identity); });
   if (!written.ok()) {
@@ -309,7 +309,7 @@ std::string Drive::blob_path(const Id128& id) const {
 
 Status Drive::make_blob_folder(const Id128& id) {
   const std::string folder = io::parent_path(blob_path(id));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (folders_.contains(folder)) return {};
   // This one only: where those above it are gone, the drive is gone (a disk that was unmounted),
   // and nothing is written to what its path means now.

@@ -16,12 +16,12 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/io/space_ledger.h"
 #include "objstore/drive/blob_check.h"
 #include "objstore/drive/blob_copy.h"
@@ -255,7 +255,7 @@ class Drive {
   [[nodiscard]] uint64_t room_beyond_reserve();
 
   Setup setup_;
-  std::mutex identity_mutex_;  // held while the files of the identity are written
+  Mutex identity_mutex_;  // held while the files of the identity are written
   uint32_t repaired_at_open_ = 0;
   RecordSeed seed_;
   std::unique_ptr<io::SpaceShare> share_;
@@ -266,7 +266,7 @@ class Drive {
   std::atomic<bool> out_{false};
   std::atomic<bool> waits_{false};
   std::atomic<bool> damage_noted_{false};
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::string reason_;             // guarded by mutex_
   std::set<std::string> folders_;  // guarded by mutex_: blob folders known to be flushed
 };

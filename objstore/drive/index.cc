@@ -193,7 +193,7 @@ Status Index::close(Deadline deadline) {
   stop_reclaiming();
   impl_->closing.store(true);
   {
-    std::unique_lock lock(impl_->mutex);
+    UniqueLock lock(impl_->mutex);
     const bool idle =
         impl_->unused.wait_until(lock, deadline.when(), [this] { return impl_->uses.load() == 0; });
     if (!idle) return Error(Code::kBusy, "the index is still being read");

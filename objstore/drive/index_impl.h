@@ -12,11 +12,11 @@
 #include <condition_variable>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <utility>
 
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 #include "common/io/read_only_file_system.h"
 #include "objstore/drive/index.h"
 #include "objstore/drive/index_options.h"
@@ -104,7 +104,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   // Reads, writes and cursors under way; whoever comes when it is closing goes again.
   std::atomic<size_t> uses{0};
   std::atomic<bool> closing{false};
-  std::mutex mutex;
+  Mutex mutex;
   std::condition_variable unused;
 
   ~Impl() { close_files(); }
@@ -205,7 +205,7 @@ class Index::Use {
     if (impl_ == nullptr) return;
     Impl& impl = *std::exchange(impl_, nullptr);
     if (impl.uses.fetch_sub(1) == 1 && impl.closing.load()) {
-      const std::lock_guard lock(impl.mutex);
+      const MutexLock lock(impl.mutex);
       impl.unused.notify_all();
     }
   }

@@ -28,7 +28,7 @@ constexpr uint64_t kIdleRecordsMax = 32;
 
 Reclaimer::~Reclaimer() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   wiring_.collector.index.stop_reclaiming();
@@ -38,7 +38,7 @@ Reclaimer::~Reclaimer() {
 
 void Reclaimer::begin() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     begun_ = true;
   }
   asked_changed_.notify_all();
@@ -46,7 +46,7 @@ void Reclaimer::begin() {
 
 void Reclaimer::ask() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (stopping_ || asked_) return;
     asked_ = true;
   }
@@ -58,7 +58,7 @@ void Reclaimer::walked_over(uint64_t deleted, std::string_view from, std::string
   deleted_passed_.fetch_add(deleted);
   if (deleted < kDeletedAtOnceMin) return;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     passed_since_merge_ += deleted;
     if (stopping_ || to_merge_ || passed_since_merge_ < kDeletedPassedMax) return;
     passed_since_merge_ = 0;
@@ -111,7 +111,7 @@ Duration Reclaimer::look() {
 void Reclaimer::work() {
   pthread_setname_np(pthread_self(), "reclaimer");
   {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     asked_changed_.wait(lock, [this] { return begun_ || stopping_; });
   }
   const auto now = [] { return std::chrono::steady_clock::now(); };
@@ -122,7 +122,7 @@ void Reclaimer::work() {
     bool squeeze = false;
     std::optional<Range> merge;
     {
-      std::unique_lock lock(mutex_);
+      UniqueLock lock(mutex_);
       asked_changed_.wait_until(lock, next_look,
                                 [&] { return stopping_ || asked_ || merge_is_due(); });
       if (stopping_) return;

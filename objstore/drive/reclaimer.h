@@ -15,12 +15,12 @@
 #include <atomic>
 #include <condition_variable>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
 
+#include "common/base/mutex.h"
 #include "objstore/drive/garbage.h"
 
 namespace strata::drive {
@@ -71,7 +71,7 @@ class Reclaimer {
   uint64_t records_seen_ = 0;
   std::optional<std::pair<uint64_t, Urgency>> settled_;
   int failures_ = 0;  // in a row
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable asked_changed_;
   bool begun_ = false;     // guarded by mutex_
   bool asked_ = false;     // guarded by mutex_

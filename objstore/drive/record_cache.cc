@@ -48,7 +48,7 @@ bool RecordCache::is_live(const Shard& shard, const Slot& slot) const noexcept {
 
 std::optional<RecordCache::Miss> RecordCache::find(const Key& key, std::string& value) {
   Shard& shard = shard_of(key);
-  const std::lock_guard lock(shard.mutex);
+  const MutexLock lock(shard.mutex);
   for (const Slot& slot : shard.buckets[key.hash_ & (shard.buckets.size() - 1)]) {
     if (slot.hash != key.hash_ || !is_live(shard, slot)) continue;
     const char* const record = shard.ring.get() + slot.at % ring_bytes_;
@@ -64,13 +64,13 @@ std::optional<RecordCache::Miss> RecordCache::find(const Key& key, std::string& 
 
 void RecordCache::fill(const Key& key, std::string_view value, Miss miss) {
   Shard& shard = shard_of(key);
-  const std::lock_guard lock(shard.mutex);
+  const MutexLock lock(shard.mutex);
   if (shard.changes == miss.changes) keep(shard, key, value);
 }
 
 void RecordCache::changed(const Key& key, std::optional<std::string_view> value) {
   Shard& shard = shard_of(key);
-  const std::lock_guard lock(shard.mutex);
+  const MutexLock lock(shard.mutex);
   ++shard.changes;
   for (Slot& slot : shard.buckets[key.hash_ & (shard.buckets.size() - 1)]) {
     if (slot.hash != key.hash_ || slot.at == 0) continue;

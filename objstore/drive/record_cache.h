@@ -12,11 +12,12 @@
 #include <array>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "common/base/mutex.h"
 
 namespace strata::drive {
 
@@ -58,7 +59,7 @@ class RecordCache {
   };
   using Bucket = std::array<Slot, kWays>;
   struct Shard {
-    std::mutex mutex;  // guards all below
+    Mutex mutex;  // guards all below
     std::unique_ptr<char[]> ring;
     uint64_t end = 0;
     std::vector<Bucket> buckets;  // a power of two of them

@@ -44,21 +44,21 @@ ReserveFile::~ReserveFile() {
 }
 
 void ReserveFile::begin() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   waits_ = true;
   // An opening that had to save space has left all in the logs that it found there.
   if (scarce_.exchange(false)) logged_ = wiring_.bytes;
 }
 
 void ReserveFile::hold() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   holds_ = true;
   if (!is_whole()) start_thread();
 }
 
 void ReserveFile::end() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     waits_ = false;
     stopping_ = true;
     wiring_.share.set_lacking(0);
@@ -69,7 +69,7 @@ void ReserveFile::end() {
 
 void ReserveFile::refill() {
   if (is_whole()) return;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (waits_ && holds_ && !is_whole()) (void)allocate_some();
 }
 
@@ -84,7 +84,7 @@ bool ReserveFile::may_allocate_ahead(uint64_t bytes) const {
 }
 
 bool ReserveFile::make_room(Use use, uint64_t bytes) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   // While the drive is opened nobody else needs what is kept.
   const uint64_t kept = waits_ || use == Use::kMerge ? kept_from(use) : 0;
   const uint64_t piece =
@@ -182,7 +182,7 @@ void ReserveFile::start_thread() {
 
 void ReserveFile::work() {
   pthread_setname_np(pthread_self(), "reserve");
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   while (!stopping_ && !is_whole()) {
     const bool got_some = allocate_some();
     if (should_ask()) {

@@ -18,11 +18,11 @@
 #include <condition_variable>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <thread>
 
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "common/io/file_system.h"
 #include "common/io/space_ledger.h"
@@ -133,7 +133,7 @@ class ReserveFile {
   std::atomic<int64_t> waited_at_{0};  // when a write last found no room: ticks of the clock
   std::atomic<uint64_t> reclaims_{0};
   std::atomic<bool> scarce_{false};
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   bool waits_ = false;     // guarded by mutex_
   bool told_ = false;      // guarded by mutex_: that a write waits

@@ -35,7 +35,7 @@ Result<std::vector<uint32_t>> SegmentFiles::numbers() const {
 }
 
 std::shared_ptr<io::File> SegmentFiles::opened(uint32_t number) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = by_number_.find(number);
   if (found == by_number_.end()) return nullptr;
   open_.splice(open_.begin(), open_, found->second);
@@ -44,7 +44,7 @@ std::shared_ptr<io::File> SegmentFiles::opened(uint32_t number) {
 
 Result<std::shared_ptr<io::File>> SegmentFiles::open(uint32_t number) {
   if (std::shared_ptr<io::File> file = opened(number)) return file;
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   const uint64_t removals = removals_;
   const bool growing = number >= newest_;
   lock.unlock();
@@ -76,7 +76,7 @@ void SegmentFiles::prefetch(uint32_t number, uint64_t from, uint64_t to) {
 
 void SegmentFiles::set_newest(uint32_t number) {
   if (const auto complete = opened(number - 1)) advise(*complete, 0, 0, POSIX_FADV_NORMAL);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   newest_ = number;
 }
 
@@ -89,7 +89,7 @@ Status SegmentFiles::remove(uint32_t number) {
 
 void SegmentFiles::close(uint32_t number) {
   Open closed;  // after the lock is released: that frees the file's blocks
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ++removals_;
   const auto found = by_number_.find(number);
   if (found == by_number_.end()) return;
@@ -99,7 +99,7 @@ void SegmentFiles::close(uint32_t number) {
 
 void SegmentFiles::close_all() {
   Open closed;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   by_number_.clear();
   closed.swap(open_);
 }

@@ -3,12 +3,12 @@
 
 #include <list>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
 #include "common/base/aligned_memory.h"
+#include "common/base/mutex.h"
 #include "common/io/file_system.h"
 #include "objstore/drive/segment_format.h"
 
@@ -46,8 +46,8 @@ class SegmentFiles {
   io::FileSystem& files_;
   const std::string folder_;
   const size_t open_max_;
-  std::mutex mutex_;  // guards all below
-  Open open_;         // the one that was used last is first
+  Mutex mutex_;  // guards all below
+  Open open_;    // the one that was used last is first
   std::unordered_map<uint32_t, Open::iterator> by_number_;
   uint32_t newest_ = 0;
   uint64_t removals_ = 0;

@@ -113,7 +113,7 @@ Status SegmentWriter::start(SegmentPoint end) {
 void SegmentWriter::begin(uint32_t number, std::shared_ptr<io::File> file, uint64_t end) {
   segments_.set_newest(number);
   started_at_ = handed_ = allocated_ = prepared_ = end;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   file_.swap(file);
   number_ = number;
   base_ = blocks_down(end);
@@ -121,13 +121,13 @@ void SegmentWriter::begin(uint32_t number, std::shared_ptr<io::File> file, uint6
 }
 
 void SegmentWriter::close() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   file_.reset();
   failure_ = Error(Code::kClosed, "the index has been closed");
 }
 
 Status SegmentWriter::checked(Status outcome) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (failure_.ok()) failure_ = std::move(outcome);
   return failure_;
 }
@@ -161,7 +161,7 @@ Status SegmentWriter::add(const Record& record, bool last) {
     header.value_sum = digest::crc32c(as_bytes(value), header.value_sum);
   }
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     header.flushed = static_cast<uint32_t>(flushed_);
   }
   TRY(copy(encode_header(header, newest())));
@@ -182,7 +182,7 @@ Status SegmentWriter::copy(Bytes bytes) {
     const uint64_t fits = std::min<uint64_t>(bytes.size(), base_ + buffer_bytes_ - end_);
     std::memcpy(buffer_.get() + (end_ - base_), bytes.data(), fits);
     bytes = bytes.subspan(fits);
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     end_ += fits;
   }
   return {};
@@ -192,7 +192,7 @@ Status SegmentWriter::copy(Bytes bytes) {
 void SegmentWriter::make_room_in_buffer() {
   const uint64_t kept_from = blocks_down(end_);
   if (std::exchange(prefetch_, false)) segments_.prefetch(number_, base_, kept_from);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::memmove(buffer_.get(), buffer_.get() + (kept_from - base_), end_ - kept_from);
   base_ = kept_from;
 }
@@ -219,7 +219,7 @@ Status SegmentWriter::prepare(uint64_t bytes) {
   if (done.ok() && small && prepared_ > from && prepared_ - from <= segment_zeros.size()) {
     done = file_->write_at(from, Bytes(segment_zeros).first(prepared_ - from));
     if (done.ok()) {
-      const std::lock_guard flushing(flush_mutex_);
+      const MutexLock flushing(flush_mutex_);
       return checked(file_->sync_data());
     }
   }
@@ -227,7 +227,7 @@ Status SegmentWriter::prepare(uint64_t bytes) {
 }
 
 bool SegmentWriter::takes_at_once(uint64_t bytes) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return flag_flushes_ && failure_.ok() && flushed_ == end_ && end_ < segment_bytes_ &&
          end_ + bytes <= std::min(prepared_, base_ + buffer_bytes_);
 }
@@ -243,7 +243,7 @@ SegmentWriter::Blocks SegmentWriter::unwritten() {
 
 void SegmentWriter::note_written(bool stable) {
   handed_ = end_;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   written_ = end_;
   if (stable) flushed_ = end_;
 }
@@ -263,7 +263,7 @@ Status SegmentWriter::write_out(bool stable) {
   // may still hold.
   bool alone = false;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     TRY(failure_);
     alone = stable && flushed_ == handed_;
   }
@@ -290,8 +290,8 @@ Status SegmentWriter::write_blocks(bool stable) {
 }
 
 Status SegmentWriter::flush() {
-  const std::lock_guard flushing(flush_mutex_);
-  std::unique_lock lock(mutex_);
+  const MutexLock flushing(flush_mutex_);
+  UniqueLock lock(mutex_);
   if (!failure_.ok() || flushed_ == written_) return failure_;
   const std::shared_ptr<io::File> file = file_;
   const uint64_t covered = written_;
@@ -318,17 +318,17 @@ Status SegmentWriter::end_segment() {
 }
 
 SegmentPoint SegmentWriter::flushed() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return {number_, static_cast<uint32_t>(flushed_)};
 }
 
 SegmentPoint SegmentWriter::newest() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return {number_, static_cast<uint32_t>(end_)};
 }
 
 size_t SegmentWriter::read_end(SegmentPoint at, MutableBytes out) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const uint64_t to = at.offset + out.size();
   if (at.segment != number_ || to <= base_ || to > end_) return out.size();
   const uint64_t from = std::max<uint64_t>(at.offset, base_);

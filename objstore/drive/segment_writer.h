@@ -15,11 +15,11 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <span>
 #include <thread>
 
 #include "common/base/aligned_memory.h"
+#include "common/base/mutex.h"
 #include "objstore/drive/reserve_file.h"
 #include "objstore/drive/segment_files.h"
 
@@ -95,8 +95,8 @@ class SegmentWriter {
   // Read and written relaxed: it only checks, and must not hide a missing lock from a sanitizer.
   std::atomic<std::thread::id> holder_{std::this_thread::get_id()};
 
-  std::mutex flush_mutex_;    // held during a flush, so that only one of them is told of a failure
-  mutable std::mutex mutex_;  // guards the next group; the writer reads its own changes without it
+  Mutex flush_mutex_;    // held during a flush, so that only one of them is told of a failure
+  mutable Mutex mutex_;  // guards the next group; the writer reads its own changes without it
   std::shared_ptr<io::File> file_;
   uint32_t number_ = 0;
   uint64_t base_ = 0;  // a multiple of kSegmentBlockBytes

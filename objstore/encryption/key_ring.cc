@@ -74,7 +74,7 @@ Result<std::unique_ptr<KeyRing>> KeyRing::load(std::unique_ptr<KeyPlace> place,
 }
 
 Status KeyRing::reload() {
-  const std::lock_guard changing(changing_);
+  const MutexLock changing(changing_);
   return read();
 }
 
@@ -98,7 +98,7 @@ Status KeyRing::read() {
 void KeyRing::merge(std::vector<MasterKey> stored) {
   std::set<std::pair<std::string_view, std::string_view>> names;
   for (const MasterKey& key : stored) names.emplace(key.name, key.generation);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::erase_if(keys_,
                 [&](const MasterKey& key) { return names.contains({key.name, key.generation}); });
   if (!keys_.empty()) {
@@ -121,13 +121,13 @@ Status KeyRing::add_if_absent(std::string_view name) {
 }
 
 Status KeyRing::make_usual_keys() {
-  const std::lock_guard changing(changing_);
+  const MutexLock changing(changing_);
   TRY(add_if_absent(kS3KeyName));
   return add_if_absent(kDefaultKmsKeyName);
 }
 
 Status KeyRing::check_not_lost() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!keys_.empty()) return {};
   return Error(
       Code::kIo, kNoSuchKeyReason,
@@ -138,7 +138,7 @@ Status KeyRing::check_not_lost() const {
 }
 
 Result<MasterKey> KeyRing::key_to_wrap(std::string_view name, bool make) {
-  const std::lock_guard changing(changing_);
+  const MutexLock changing(changing_);
   TRY(read());
   TRY(check_not_lost());
   if (make) {
@@ -160,7 +160,7 @@ Result<MasterKey> KeyRing::key_to_open(std::string_view name, std::string_view g
 }
 
 Result<MasterKey> KeyRing::newest(std::string_view name) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto at = std::find_if(keys_.rbegin(), keys_.rend(),
                                [name](const MasterKey& key) { return key.name == name; });
   if (at == keys_.rend()) return no_such_key(name);
@@ -168,7 +168,7 @@ Result<MasterKey> KeyRing::newest(std::string_view name) const {
 }
 
 Result<MasterKey> KeyRing::find(std::string_view name, std::string_view generation) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const MasterKey& key : keys_) {
     if (key.name == name && key.generation == generation) return key;
   }
@@ -182,23 +182,23 @@ bool KeyRing::has(std::string_view name) const {
 Status KeyRing::create(std::string_view name) {
   TRY(check_key_name(name));
   {
-    const std::lock_guard changing(changing_);
+    const MutexLock changing(changing_);
     TRY(add(name, true));
   }
   return make_usual_keys();
 }
 
 Status KeyRing::rotate(std::string_view name) {
-  const std::lock_guard changing(changing_);
+  const MutexLock changing(changing_);
   return add(name, false);
 }
 
 Status KeyRing::remove_later_keys() {
-  const std::lock_guard changing(changing_);
+  const MutexLock changing(changing_);
   TRY(read());
   std::vector<MasterKey> kept;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const std::string_view name : {kS3KeyName, kDefaultKmsKeyName}) {
       const auto first = std::ranges::find(keys_, name, &MasterKey::name);
       if (first != keys_.end()) kept.push_back(*first);
@@ -209,7 +209,7 @@ Status KeyRing::remove_later_keys() {
   const Status written = place_->write(as_bytes(text));
   crypto::wipe(std::as_writable_bytes(std::span(text)));
   if (!written.ok()) return place_error(written.error(), "cannot write the key file");
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   keys_ = std::move(kept);
   return {};
 }
@@ -227,7 +227,7 @@ Status KeyRing::try_add(std::string_view name, bool only_new) {
   TRY(read());
   std::vector<MasterKey> keys;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     keys = keys_;
   }
   const bool there = std::any_of(keys.begin(), keys.end(),
@@ -256,12 +256,12 @@ Status KeyRing::try_add(std::string_view name, bool only_new) {
 }
 
 std::string KeyRing::text() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return render_keys(keys_);
 }
 
 std::vector<KeyInfo> KeyRing::list() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::map<std::string, KeyInfo> by_name;
   for (const MasterKey& key : keys_) {
     KeyInfo& info = by_name[key.name];

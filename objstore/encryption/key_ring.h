@@ -18,11 +18,11 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
 #include "common/crypto/secret.h"
@@ -120,10 +120,10 @@ class KeyRing {
   const std::unique_ptr<KeyPlace> place_;  // guarded by changing_
   const io::Clock& clock_;
   RandomSource& random_;
-  std::mutex changing_;  // held while the place is used, which may take long; before mutex_
+  Mutex changing_;  // held while the place is used, which may take long; before mutex_
   std::atomic<uint64_t> changes_told_{0};
   std::atomic<uint64_t> changes_read_{0};
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::vector<MasterKey> keys_;  // guarded by mutex_; in the order in which they were made
 };
 

@@ -13,7 +13,7 @@ bool has_news(const Parcel& parcel) {
 
 void Collector::keep(const object::Event& event) {
   std::string packed;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   forget_silent();
   size_t held = held_bytes();
   for (auto& [gatherer, shelf] : shelves_) {
@@ -31,7 +31,7 @@ void Collector::keep(const object::Event& event) {
 }
 
 std::string Collector::hand_over(const Wish& wish) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!set_wanted_) return {};
   fetched_.notify_all();
   if (wish.buckets.empty()) shelves_.erase(wish.gatherer);
@@ -60,7 +60,7 @@ void Collector::close(Deadline deadline) {
   const auto is_fetched = [](const auto& one) {
     return !has_news(one.second.filling) && !has_news(one.second.sent);
   };
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   fetched_.wait_until(lock, deadline.when(),
                       [&] { return std::ranges::all_of(shelves_, is_fetched); });
   shelves_.clear();

@@ -6,9 +6,9 @@
 
 #include <condition_variable>
 #include <functional>
-#include <mutex>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "objstore/events/relay_messages.h"
 
@@ -46,7 +46,7 @@ class Collector {
 
   const uint64_t id_;
   const io::Clock& clock_;
-  std::mutex mutex_;  // guards all below
+  Mutex mutex_;  // guards all below
   std::condition_variable fetched_;
   std::function<void(bool)> set_wanted_;  // empty: closed
   std::map<uint64_t, Shelf> shelves_;     // by gatherer

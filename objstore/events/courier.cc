@@ -133,7 +133,7 @@ Result<uint64_t> Courier::drop(const std::string& target) {
   run_and_wait([&] { return drop_rows(target, dropped); });
   if (!dropped.ok() || *dropped == 0) return dropped;
   log::warning("events.dropped", {{"target", target}, {"events", *dropped}});
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   sums_.dropped += *dropped;
   return dropped;
 }
@@ -153,12 +153,12 @@ void Courier::forget() {
 }
 
 void Courier::delivered(size_t events) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   sums_.delivered += events;
 }
 
 void Courier::tried(const std::string& target, const Status& outcome) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (outcome.ok()) {
     if (failing_.erase(target) != 0) log::info("events.target_back", {{"target", target}});
     return;
@@ -172,7 +172,7 @@ void Courier::tried(const std::string& target, const Status& outcome) {
 
 CourierState Courier::state() const {
   const std::map<std::string, object::Outbox::Backlog> backlogs = hub_.outbox.backlogs();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   CourierState out = sums_;
   out.limit = hub_.outbox.limit();
   out.refused = hub_.outbox.refused();

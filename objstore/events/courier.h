@@ -3,12 +3,12 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "common/async/gate.h"
 #include "common/async/loop_thread.h"
+#include "common/base/mutex.h"
 #include "objstore/events/lane.h"
 
 namespace strata::events {
@@ -82,7 +82,7 @@ class Courier final : LaneWatch {
   bool count_failed_ = false;
   bool stopped_ = false;
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   CourierState sums_;                           // guarded by mutex_, as is the next
   std::map<std::string, TargetState> failing_;  // by target
 

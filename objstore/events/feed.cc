@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <mutex>
-
+#include "common/base/mutex.h"
 #include "objstore/events/bell.h"
 #include "objstore/events/relay.h"
 #include "objstore/object/outbox.h"
@@ -39,7 +38,7 @@ class Feed::Ears final : public Audience {
   void hear(const Event& event, uint64_t round) override;
   void miss(const std::string& bucket, uint64_t events, uint64_t round) override;
 
-  std::mutex mutex;
+  Mutex mutex;
   std::vector<Ear*> all;  // guarded by mutex, as is all that they hold
   bool closed = false;
 };
@@ -55,7 +54,7 @@ class Feed::Ear final : public Listener {
   Ear(const Ear&) = delete;
   Ear& operator=(const Ear&) = delete;
   ~Ear() override {
-    const std::lock_guard lock(ears_.mutex);
+    const MutexLock lock(ears_.mutex);
     std::erase(ears_.all, this);
     if (!feed_.relay_) feed_.outbox_.set_listened(!ears_.all.empty());
   }
@@ -103,7 +102,7 @@ class Feed::Ear final : public Listener {
 
  private:
   bool begin_to_wait(const std::shared_ptr<Bell>& bell, bool until_ready) {
-    const std::lock_guard lock(ears_.mutex);
+    const MutexLock lock(ears_.mutex);
     const bool is_there = until_ready ? ready_ : !heard_.events.empty() || heard_.missed > 0;
     if (ears_.closed || is_there) return false;
     bell_ = bell;
@@ -111,14 +110,14 @@ class Feed::Ear final : public Listener {
     return true;
   }
   Status check_ready() {
-    const std::lock_guard lock(ears_.mutex);
+    const MutexLock lock(ears_.mutex);
     bell_.reset();
     if (ready_) return {};
     if (ears_.closed) return feed_closed();
     return Error(Code::kBusy, "the other servers cannot be asked for their events; try again");
   }
   Result<Heard> take() {
-    const std::lock_guard lock(ears_.mutex);
+    const MutexLock lock(ears_.mutex);
     bell_.reset();
     if (ears_.closed && heard_.events.empty()) return feed_closed();
     bytes_ = 0;
@@ -139,23 +138,23 @@ class Feed::Ear final : public Listener {
 
 BucketNames Feed::Ears::begin_round(uint64_t round) {
   BucketNames buckets;
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   for (Ear* const ear : all) buckets.insert(ear->begin_round(round));
   return buckets;
 }
 
 void Feed::Ears::end_round(uint64_t round) {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   for (Ear* const ear : all) ear->end_round(round);
 }
 
 void Feed::Ears::hear(const Event& event, uint64_t round) {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   for (Ear* const ear : all) ear->hear(event, round);
 }
 
 void Feed::Ears::miss(const std::string& bucket, uint64_t events, uint64_t round) {
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   for (Ear* const ear : all) ear->miss(bucket, events, round);
 }
 
@@ -175,7 +174,7 @@ Status Feed::join(replica::Neighbours& neighbours) {
 }
 
 Result<std::unique_ptr<Listener>> Feed::listen(std::string bucket, Subscription filter) {
-  const std::lock_guard lock(ears_->mutex);
+  const MutexLock lock(ears_->mutex);
   if (ears_->closed) return feed_closed();
   if (ears_->all.size() >= kListenersMax) {
     return Error(Code::kBusy, fmt::format("{} clients listen for events already", kListenersMax));
@@ -191,7 +190,7 @@ Result<std::unique_ptr<Listener>> Feed::listen(std::string bucket, Subscription 
 }
 
 void Feed::close() {
-  const std::lock_guard lock(ears_->mutex);
+  const MutexLock lock(ears_->mutex);
   ears_->closed = true;
   for (Ear* const ear : ears_->all) ear->wake();
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 
 namespace strata::events {
@@ -26,11 +27,11 @@ struct Relay::Desk {
       : collector(SystemRandom().next_u64(), clock, std::move(set_wanted)) {}
 
   [[nodiscard]] std::string wish() {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     return packed_wish;
   }
   void set_wish(const Wish& wish) {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     packed_wish = wish.buckets.empty() ? std::string() : pack_wish(wish);
   }
   [[nodiscard]] std::string hand_over(const std::string& packed) {
@@ -40,7 +41,7 @@ struct Relay::Desk {
 
   io::SystemClock clock;
   Collector collector;
-  std::mutex mutex;
+  Mutex mutex;
   std::string packed_wish;  // guarded by mutex
 };
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/base/thread.h"
 #include "common/codec/http_date.h"
@@ -86,7 +87,7 @@ class Watches {
   Watches& operator=(const Watches&) = delete;
   ~Watches() {
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       ending_ = true;
     }
     ended_.notify_all();
@@ -146,7 +147,7 @@ class Watches {
 
   // While a call waits with a listener, nobody else finds it.
   Result<Listener> take(const std::string& id) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     auto node = resting_.extract(id);
     if (node) return std::move(node.mapped().listener);
     return Error(Code::kNotFound,
@@ -156,7 +157,7 @@ class Watches {
   }
 
   Status keep(const std::string& id, Listener listener) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!sweeper_.joinable()) {
       TRY_ASSIGN(sweeper_, start_thread("watching events", [this] { sweep(); }));
     }
@@ -166,7 +167,7 @@ class Watches {
 
   // Changes cost more while anybody listens, so a watch must not outlive its client for long.
   void sweep() {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     while (!ended_.wait_for(lock, kWatchIdleMax, [this] { return ending_; })) {
       const SteadyTime limit = std::chrono::steady_clock::now() - kWatchIdleMax;
       std::erase_if(resting_, [limit](const auto& one) { return one.second.since < limit; });
@@ -175,7 +176,7 @@ class Watches {
 
   events::Feed& feed_;
   object::ObjectStore& store_;
-  std::mutex mutex_;  // guards all below
+  Mutex mutex_;  // guards all below
   std::map<std::string, Resting> resting_;
   bool ending_ = false;
   std::condition_variable ended_;

@@ -31,7 +31,7 @@ Directory::~Directory() {
 }
 
 std::shared_ptr<const Directory::View> Directory::view() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return view_;
 }
 
@@ -53,7 +53,7 @@ void Directory::show(std::shared_ptr<const State> state) {
   for (const auto& [access_key, secret] : owner_.others) add(access_key, secret);
   add(owner_.access_key, owner_.secret);
   next->state = std::move(state);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   view_ = std::move(next);
 }
 

@@ -12,7 +12,6 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +21,7 @@
 #include "common/access/credentials.h"
 #include "common/async/key_mutex.h"
 #include "common/async/task.h"
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "objstore/iam/principals.h"
 #include "objstore/iam/state.h"
@@ -99,7 +99,7 @@ class Directory final : public access::CredentialSource {
   std::atomic<bool> ending_{false};
   bool uncertain_ = false;  // held by changing_: a commit failed, so the rows have to be read again
   std::string edition_;     // held by changing_: of what is shown
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::shared_ptr<const View> view_;  // guarded by mutex_
 };
 

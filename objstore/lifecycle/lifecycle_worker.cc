@@ -103,7 +103,7 @@ void LifecycleWorker::begin_pass() {
   in_pass_ = true;
   place_ = Place::kBetweenBuckets;
   bucket_.clear();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_.done = 0;
   shown_.unit = "versions";
   shown_.findings = 0;
@@ -112,7 +112,7 @@ void LifecycleWorker::begin_pass() {
 
 worker::Step LifecycleWorker::end_pass() {
   in_pass_ = false;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_.total = shown_.done;
   shown_.pass_finished_ms = clock_.wall_now().time_since_epoch().count();
   const Duration wait = std::clamp<Duration>(day_ / kLooksInDay, kWaitMin, kWaitMax);
@@ -192,7 +192,7 @@ void LifecycleWorker::count(const Status& done, const object::ObjectInfo& info,
 }
 
 void LifecycleWorker::found_one() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ++shown_.findings;
 }
 
@@ -371,13 +371,13 @@ async::Task<Result<worker::Step>> LifecycleWorker::walk() {
     place_ = Place::kBetweenBuckets;  // the bucket went meanwhile
     co_return worker::Step{.bytes = 0, .more = true, .wait = {}};
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_.done += *seen;
   co_return worker::Step{.bytes = *seen * kLookBytes, .more = true, .wait = {}};
 }
 
 worker::Progress LifecycleWorker::progress() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return shown_;
 }
 

@@ -6,10 +6,10 @@
 
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 
+#include "common/base/mutex.h"
 #include "common/worker/worker.h"
 #include "objstore/object/object_store.h"
 #include "objstore/settings/lifecycle_conditions.h"
@@ -83,7 +83,7 @@ class LifecycleWorker final : public worker::Worker {
   settings::Time last_modified_{};  // of the version listed last
   std::string last_key_;
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   worker::Progress shown_;  // guarded by mutex_
 };
 

@@ -20,7 +20,7 @@ void SharedGate::Pass::release() noexcept {
 }
 
 bool SharedGate::Awaiter::await_suspend(std::coroutine_handle<> waiter) {
-  const std::lock_guard lock(gate_.mutex_);
+  const MutexLock lock(gate_.mutex_);
   const bool nobody_waits = gate_.first_ == nullptr;
   if (nobody_waits && !gate_.taken_alone_ && (!alone_ || gate_.sharing_ == 0)) {
     if (alone_) {
@@ -38,7 +38,7 @@ bool SharedGate::Awaiter::await_suspend(std::coroutine_handle<> waiter) {
 }
 
 void SharedGate::leave(bool alone) noexcept {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (alone) {
     CHECK(taken_alone_);
     taken_alone_ = false;

@@ -10,10 +10,10 @@
 #include <array>
 #include <coroutine>
 #include <cstdint>
-#include <mutex>
 #include <string_view>
 
 #include "common/async/event_loop.h"
+#include "common/base/mutex.h"
 
 namespace strata::object {
 
@@ -68,7 +68,7 @@ class SharedGate {
   // Lets in whoever may come in now. Called with mutex_ held.
   void admit() noexcept;
 
-  std::mutex mutex_;
+  Mutex mutex_;
   uint64_t sharing_ = 0;      // guarded by mutex_, as are all below
   bool taken_alone_ = false;  // then sharing_ is 0
   Awaiter* first_ = nullptr;

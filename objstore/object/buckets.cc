@@ -74,19 +74,19 @@ async::Task<void> Buckets::leave(std::string name) {
 }
 
 std::optional<BucketInfo> Buckets::known(const std::string& name) const {
-  const std::shared_lock lock(known_mutex_);
+  const ReaderLock lock(known_mutex_);
   const auto found = known_.find(name);
   if (found == known_.end()) return std::nullopt;
   return found->second;
 }
 
 void Buckets::remember(const BucketInfo& info) {
-  const std::lock_guard lock(known_mutex_);
+  const MutexLock lock(known_mutex_);
   known_.insert_or_assign(info.name, info);
 }
 
 std::vector<std::string> Buckets::known_names() const {
-  const std::shared_lock lock(known_mutex_);
+  const ReaderLock lock(known_mutex_);
   std::vector<std::string> names;
   names.reserve(known_.size());
   for (const auto& [name, info] : known_) names.push_back(name);
@@ -94,7 +94,7 @@ std::vector<std::string> Buckets::known_names() const {
 }
 
 void Buckets::forget(const std::string& name) {
-  const std::lock_guard lock(known_mutex_);
+  const MutexLock lock(known_mutex_);
   known_.erase(name);
 }
 

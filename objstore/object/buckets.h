@@ -2,12 +2,12 @@
 #pragma once
 
 #include <optional>
-#include <shared_mutex>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
 #include "common/async/task.h"
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "objstore/object/bucket_change.h"
 #include "objstore/object/bucket_gate.h"
@@ -100,7 +100,7 @@ class Buckets {
 
   // Buckets that exist. Entries come and go only inside the bucket's gate, so that none outlives
   // its bucket; at most kBucketsMax.
-  mutable std::shared_mutex known_mutex_;
+  mutable SharedMutex known_mutex_;
   std::unordered_map<std::string, BucketInfo> known_;  // guarded by known_mutex_
 };
 

@@ -40,7 +40,7 @@ Md5Bench::Md5Bench() : threads_max_(std::max(std::thread::hardware_concurrency()
 
 Md5Bench::~Md5Bench() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   wanted_.notify_all();
@@ -49,7 +49,7 @@ Md5Bench::~Md5Bench() {
 
 void Md5Bench::Text::show(Bytes bytes, std::function<void()> seen) {
   if (!bytes.empty()) {
-    const std::lock_guard lock(bench_.mutex_);
+    const MutexLock lock(bench_.mutex_);
     const bool at_work = !pieces_.empty();
     if (at_work || (bytes.size() >= kShownBytesMin && bench_.take(*this))) {
       pieces_.push_back({bytes, std::move(seen)});
@@ -93,7 +93,7 @@ void Md5Bench::run() {
   Lanes lanes;
   std::vector<std::function<void()>> seen;
   std::vector<std::shared_ptr<Text>> ended;
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   while (true) {
     if (lanes.texts.empty()) {
       ++idle_;

@@ -9,12 +9,12 @@
 #include <functional>
 #include <list>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <thread>
 #include <vector>
 
 #include "common/async/task.h"
+#include "common/base/mutex.h"
 #include "common/digest/md5.h"
 #include "objstore/replica/store.h"
 
@@ -65,7 +65,7 @@ class Md5Bench {
   void fill(Lanes& lanes);
 
   const size_t threads_max_;
-  std::mutex mutex_;  // guards all below
+  Mutex mutex_;  // guards all below
   std::condition_variable wanted_;
   std::deque<std::shared_ptr<Text>> waiting_;
   size_t idle_ = 0;  // threads that wait for a text

@@ -107,7 +107,7 @@ Status Outbox::check_room(const std::string& target) {
 
 Status Outbox::begin(std::vector<Event>& events, std::vector<Entry>& entries, uint64_t floor) {
   const std::chrono::microseconds now = events.back().time.time_since_epoch();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!kRemovals.has(events.back().kind)) {
     for (const Entry& entry : entries) TRY(check_room(entry.subscription->target));
   }
@@ -124,7 +124,7 @@ Status Outbox::begin(std::vector<Event>& events, std::vector<Entry>& entries, ui
 
 void Outbox::end(const std::vector<Entry>& entries, const std::string& placement,
                  const Status& outcome) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   uint64_t from = entries.front().number;
   if (outcome.ok()) {
     if (const auto doubt = doubtful_.extract(placement)) from = std::min(from, doubt.mapped());
@@ -152,7 +152,7 @@ void Outbox::lower_due(const std::string& target, Line& line, uint64_t from) {
 }
 
 void Outbox::set_wake(std::function<void(const std::string& target)> wake) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   wake_ = std::move(wake);
   for (auto& [target, line] : lines_) {
     line.woken = false;
@@ -161,7 +161,7 @@ void Outbox::set_wake(std::function<void(const std::string& target)> wake) {
 }
 
 std::optional<Outbox::Numbers> Outbox::take_due(const std::string& target) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Line& line = lines_[target];
   const uint64_t to = line.under_way.empty() ? last_number_ + 1 : *line.under_way.begin();
   if (!line.due || *line.due >= to) {
@@ -177,18 +177,18 @@ std::optional<Outbox::Numbers> Outbox::take_due(const std::string& target) {
 }
 
 void Outbox::make_due(const std::string& target, uint64_t from) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   lower_due(target, lines_[target], from);
 }
 
 void Outbox::removed(const std::string& target, uint64_t rows) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   uint64_t& waiting = lines_[target].backlog.waiting;
   waiting -= std::min(waiting, rows);
 }
 
 void Outbox::counted(const std::map<std::string, Found>& found) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (auto& [target, line] : lines_) line.backlog.waiting = line.under_way.size();
   for (const auto& [target, rows] : found) {
     last_number_ = std::max(last_number_, rows.last);
@@ -199,14 +199,14 @@ void Outbox::counted(const std::map<std::string, Found>& found) {
 }
 
 std::map<std::string, Outbox::Backlog> Outbox::backlogs() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::map<std::string, Backlog> all;
   for (const auto& [target, line] : lines_) all.emplace(target, line.backlog);
   return all;
 }
 
 void Outbox::forget() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::erase_if(lines_, [](const auto& line) { return line.second.under_way.empty(); });
   doubtful_.clear();
 }

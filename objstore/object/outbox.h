@@ -10,12 +10,12 @@
 #include <atomic>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "objstore/object/change.h"
 
 namespace strata::object {
@@ -119,7 +119,7 @@ class Outbox {
   std::atomic<bool> doubts_{false};
   std::function<void(const Event&)> tap_;
 
-  mutable std::mutex mutex_;  // guards all below
+  mutable Mutex mutex_;  // guards all below
   std::function<void(const std::string&)> wake_;
   std::map<std::string, Line> lines_;
   uint64_t last_number_ = 0;

@@ -3,11 +3,11 @@
 
 #include <atomic>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 
 #include "common/async/key_mutex.h"
+#include "common/base/mutex.h"
 #include "objstore/encryption/vault.h"
 #include "objstore/object/buckets.h"
 #include "objstore/object/conditions.h"
@@ -41,7 +41,7 @@ struct ObjectStore::Impl {
   async::KeyMutex keys;
 
   [[nodiscard]] uint64_t random_u64() {
-    const std::lock_guard lock(random_mutex_);
+    const MutexLock lock(random_mutex_);
     return random_.next_u64();
   }
 
@@ -181,7 +181,7 @@ struct ObjectStore::Impl {
 
  private:
   RandomSource& random_;  // guarded by random_mutex_
-  std::mutex random_mutex_;
+  Mutex random_mutex_;
 };
 
 // The conditions of a write that replaces `current`. If-Match where there is nothing to match is

@@ -26,7 +26,7 @@ void UploadExpiry::begin_pass() {
   bucket_done_ = false;
   key_marker_.clear();
   upload_marker_.clear();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_.done = 0;
   shown_.unit = "uploads";
   shown_.findings = 0;
@@ -35,7 +35,7 @@ void UploadExpiry::begin_pass() {
 
 worker::Step UploadExpiry::end_pass() {
   in_pass_ = false;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_.total = shown_.done;
   shown_.pass_finished_ms = clock_.wall_now().time_since_epoch().count();
   return worker::Step{
@@ -90,14 +90,14 @@ async::Task<Result<worker::Step>> UploadExpiry::sweep() {
   bucket_done_ = !page->truncated;
   key_marker_ = page->next_key_marker;
   upload_marker_ = page->next_upload_id_marker;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_.done += page->uploads.size();
   shown_.findings += ended;
   co_return worker::Step{.bytes = page->uploads.size() * kLookBytes, .more = true, .wait = {}};
 }
 
 worker::Progress UploadExpiry::progress() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return shown_;
 }
 

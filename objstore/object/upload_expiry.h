@@ -5,10 +5,10 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
 #include <string>
 
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "common/worker/worker.h"
 #include "objstore/object/object_store.h"
 
@@ -49,7 +49,7 @@ class UploadExpiry final : public worker::Worker {
   std::string key_marker_;
   std::string upload_marker_;
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   worker::Progress shown_;  // guarded by mutex_
 };
 

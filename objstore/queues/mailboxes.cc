@@ -96,7 +96,7 @@ uint64_t Mailboxes::now_ms() const {
 
 Result<Totals> Mailboxes::take_totals(const std::string& mailbox,
                                       const std::optional<replica::Row>& row) {
-  const std::lock_guard lock(raised_mutex_);
+  const MutexLock lock(raised_mutex_);
   const auto known = raised_.extract(mailbox);
   if (!row) return Totals();
   if (known && known.mapped().row.sequence == row->sequence &&
@@ -108,7 +108,7 @@ Result<Totals> Mailboxes::take_totals(const std::string& mailbox,
 
 void Mailboxes::keep_floors(const std::string& mailbox, const replica::Row& row,
                             const Totals& totals) {
-  const std::lock_guard lock(raised_mutex_);
+  const MutexLock lock(raised_mutex_);
   if (raised_.size() == kRaisedMax) raised_.clear();
   raised_.insert_or_assign(mailbox, Raised{row, totals});
 }
@@ -152,7 +152,7 @@ async::Task<Status> Mailboxes::check_at_first_use(const std::string& mailbox) {
   if (store_.gateways() != nullptr) co_return Status();
   const size_t hash = std::hash<std::string>{}(mailbox);
   {
-    const std::lock_guard lock(checked_mutex_);
+    const MutexLock lock(checked_mutex_);
     if (checked_.contains(hash)) co_return Status();
   }
   const Step step = check_counts;
@@ -163,7 +163,7 @@ async::Task<Status> Mailboxes::check_at_first_use(const std::string& mailbox) {
     // Damage somewhere in the mailbox does not keep the rest from being used.
     log::error("corrupt", {{"queue", mailbox}, {"error", checked.error().to_string()}});
   }
-  const std::lock_guard lock(checked_mutex_);
+  const MutexLock lock(checked_mutex_);
   if (checked_.size() == kCheckedMax) checked_.clear();
   checked_.insert(hash);
   co_return Status();

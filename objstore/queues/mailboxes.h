@@ -9,13 +9,13 @@
 #include <atomic>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <span>
 #include <string>
 #include <unordered_set>
 #include <vector>
 
 #include "common/async/key_mutex.h"
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "objstore/queues/mailbox_change.h"
 
@@ -112,9 +112,9 @@ class Mailboxes {
   const MailboxLimits limits_;
   async::KeyMutex locks_;
   std::array<std::atomic<uint64_t>, 1024> arrivals_{};
-  std::mutex raised_mutex_;
+  Mutex raised_mutex_;
   std::map<std::string, Raised> raised_;  // guarded by raised_mutex_
-  std::mutex checked_mutex_;
+  Mutex checked_mutex_;
   std::unordered_set<size_t> checked_;  // guarded by checked_mutex_: hashes of names
 };
 

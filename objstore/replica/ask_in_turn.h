@@ -9,7 +9,6 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -17,6 +16,7 @@
 #include "common/async/completion.h"
 #include "common/async/task.h"
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 #include "objstore/replica/core.h"
 #include "objstore/replica/healer.h"
 
@@ -42,21 +42,21 @@ class Answers {
     Result<T> result;
   };
   void began(size_t member) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     running_.push_back(member);
   }
   void answer(size_t member, Result<T> result) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     std::erase(running_, member);
     arrived_.push_back(Answer{member, std::move(result)});
     wake();
   }
   void time_passed() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     wake();
   }
   [[nodiscard]] std::optional<Answer> take() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (arrived_.empty()) return std::nullopt;
     std::optional<Answer> first(std::move(arrived_.front()));
     arrived_.pop_front();
@@ -64,14 +64,14 @@ class Answers {
   }
   // False when there is an answer already; else the completion is set with the next one.
   [[nodiscard]] bool wait_on(async::Completion<bool>& woken) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!arrived_.empty()) return false;
     waiter_ = &woken;
     return true;
   }
   // Those whose drive is being read now: not those that wait for a thread.
   [[nodiscard]] std::vector<size_t> running() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return running_;
   }
 
@@ -79,7 +79,7 @@ class Answers {
   void wake() {
     if (waiter_ != nullptr) std::exchange(waiter_, nullptr)->set(true);
   }
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::deque<Answer> arrived_;                 // guarded by mutex_
   std::vector<size_t> running_;                // guarded by mutex_
   async::Completion<bool>* waiter_ = nullptr;  // guarded by mutex_

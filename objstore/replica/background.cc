@@ -21,7 +21,7 @@ class Background::Job final : public async::BlockingPool::Job {
 
 bool Background::run(std::function<void()> work) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (running_ >= kJobsMax) return false;
     ++running_;
   }
@@ -35,18 +35,18 @@ void Background::insist(std::function<void()> work) {
 }
 
 void Background::enter() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ++running_;
 }
 
 void Background::leave() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   --running_;
   idle_.notify_all();
 }
 
 void Background::drain() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   idle_.wait(lock, [this] { return running_ == 0; });
 }
 

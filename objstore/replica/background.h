@@ -6,9 +6,9 @@
 
 #include <condition_variable>
 #include <functional>
-#include <mutex>
 
 #include "common/async/blocking_pool.h"
+#include "common/base/mutex.h"
 
 namespace strata::replica {
 
@@ -33,7 +33,7 @@ class Background {
  private:
   class Job;
   async::BlockingPool& pool_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable idle_;
   size_t running_ = 0;  // guarded by mutex_
 };

@@ -4,10 +4,10 @@
 #pragma once
 
 #include <atomic>
-#include <mutex>
 #include <optional>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "objstore/replica/replica_blob_writer.h"
 
 namespace strata::replica {
@@ -58,7 +58,7 @@ struct ReplicaBlobWriter::Step {
   uint64_t size_bytes = 0;
   std::vector<uint64_t> checksums;  // for kFinish: all of them
 
-  std::mutex mutex;
+  Mutex mutex;
   size_t left;                  // guarded by mutex
   bool announced = false;       // guarded by mutex: done has been set
   bool given_up = false;        // guarded by mutex: a drive may still write from the run
@@ -68,7 +68,7 @@ struct ReplicaBlobWriter::Step {
   async::Completion<bool> done;
 
   void lane_ended(size_t lane, Status result) {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     if (ended[lane]) return;
     ended[lane] = true;
     results[lane] = std::move(result);
@@ -80,7 +80,7 @@ struct ReplicaBlobWriter::Step {
 
   // The lanes that have not ended are not waited for any more; their drives go out of service.
   void give_up(const Files& files) {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     if (announced) return;
     given_up = true;
     for (size_t lane = 0; lane < files.all.size(); ++lane) {

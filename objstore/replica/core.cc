@@ -220,7 +220,7 @@ bool Core::all_in_service(const View& view) const {
 
 drive::Id128 Core::new_id() {
   drive::Id128 id;
-  const std::lock_guard lock(random_mutex);
+  const MutexLock lock(random_mutex);
   random.fill(id.bytes);
   return id;
 }
@@ -229,7 +229,7 @@ drive::Id128 Core::new_blob_id() {
   drive::Id128 id;
   const MutableBytes all(id.bytes);
   store_big(all.data(), order.stamp());
-  const std::lock_guard lock(random_mutex);
+  const MutexLock lock(random_mutex);
   random.fill(all.subspan(sizeof(uint64_t)));
   return id;
 }

@@ -6,7 +6,6 @@
 #include <array>
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <vector>
@@ -15,6 +14,7 @@
 #include "common/async/loop_thread.h"
 #include "common/async/page_pipe.h"
 #include "common/base/memory_account.h"
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "objstore/replica/background.h"
 #include "objstore/replica/drive_watch.h"
@@ -136,10 +136,10 @@ struct Core {
   std::atomic<uint64_t> corrupt_found{0};
   std::atomic<uint64_t> corrupt_healed{0};
 
-  std::mutex random_mutex;
+  Mutex random_mutex;
   RandomSource& random;  // guarded by random_mutex
 
-  std::mutex heal_mutex;
+  Mutex heal_mutex;
   std::set<std::string> healing;  // guarded by heal_mutex: drive and name of what is being repaired
 
   // An upload was refused for lack of space, and its files are not removed yet.

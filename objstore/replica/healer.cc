@@ -21,7 +21,7 @@ class Claim {
  public:
   Claim(Core& core, std::string name) : core_(core), name_(std::move(name)) {}
   ~Claim() {
-    const std::lock_guard lock(core_.heal_mutex);
+    const MutexLock lock(core_.heal_mutex);
     core_.healing.erase(name_);
   }
   Claim(const Claim&) = delete;
@@ -35,7 +35,7 @@ class Claim {
     room_ = std::move(room).value();
     if (bytes < MemoryAccount::kCountedBytesMin) return true;
     if (memory_.grow_to(core_.memory, 2 * bytes)) return true;
-    const std::lock_guard lock(core_.heal_mutex);
+    const MutexLock lock(core_.heal_mutex);
     return core_.healing.size() == 1;
   }
 
@@ -48,7 +48,7 @@ class Claim {
 
 std::shared_ptr<Claim> claim(Core& core, size_t member, std::string_view name) {
   std::string full = fmt::format("{}/{}", member, name);
-  const std::lock_guard lock(core.heal_mutex);
+  const MutexLock lock(core.heal_mutex);
   if (core.healing.size() >= kHealsMax || !core.healing.insert(full).second) return nullptr;
   return std::make_shared<Claim>(core, std::move(full));
 }

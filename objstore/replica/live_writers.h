@@ -4,9 +4,9 @@
 // Thread rule: every method from any thread.
 #pragma once
 
-#include <mutex>
 #include <set>
 
+#include "common/base/mutex.h"
 #include "objstore/drive/id128.h"
 
 namespace strata::replica {
@@ -17,11 +17,11 @@ class LiveWriters {
   class Entry {
    public:
     Entry(LiveWriters& owner, const drive::Id128& id) : owner_(owner), id_(id) {
-      const std::lock_guard lock(owner_.mutex_);
+      const MutexLock lock(owner_.mutex_);
       owner_.ids_.insert(id_);
     }
     ~Entry() {
-      const std::lock_guard lock(owner_.mutex_);
+      const MutexLock lock(owner_.mutex_);
       owner_.ids_.erase(id_);
     }
     Entry(const Entry&) = delete;
@@ -33,12 +33,12 @@ class LiveWriters {
   };
 
   [[nodiscard]] bool contains(const drive::Id128& id) const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return ids_.contains(id);
   }
 
  private:
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::set<drive::Id128> ids_;  // guarded by mutex_
 };
 

@@ -15,7 +15,7 @@ uint64_t Order::trim_point(uint64_t sequence, bool all_drives_in) const {
 void Order::ended(const drive::Change& change) {
   std::vector<async::Completion<bool>*> wake;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     under_way_.erase(change.sequence);
     for (const std::string& key : change.deletes) {
       auto [from, to] = deleting_.equal_range(std::hash<std::string>{}(key));
@@ -36,7 +36,7 @@ void Order::ended(const drive::Change& change) {
 
 void Order::flushed(const drive::Change& change) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     unflushed_.erase(change.sequence);
     durable_.store(unflushed_.empty() ? begun_ : *unflushed_.begin() - 1);
   }
@@ -47,7 +47,7 @@ async::Task<void> Order::until_agreed(uint64_t sequence) {
   if (agreed_.load() >= sequence) co_return;
   async::Completion<bool> done;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (under_way_.empty() || under_way_.begin()->first > sequence) co_return;
     waiters_.emplace(sequence, &done);
   }
@@ -55,7 +55,7 @@ async::Task<void> Order::until_agreed(uint64_t sequence) {
 }
 
 bool Order::wait_until_agreed(uint64_t sequence, Deadline deadline) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   return moved_.wait_until(lock, deadline.when(), [&] {
     return under_way_.empty() || under_way_.begin()->first > sequence;
   });
@@ -63,19 +63,19 @@ bool Order::wait_until_agreed(uint64_t sequence, Deadline deadline) {
 
 bool Order::wait_until_durable(uint64_t sequence, Deadline deadline) {
   if (durability_ == drive::Durability::kStrict) return wait_until_agreed(sequence, deadline);
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   return moved_.wait_until(lock, deadline.when(),
                            [&] { return unflushed_.empty() || *unflushed_.begin() > sequence; });
 }
 
 uint64_t Order::last_change() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return begun_;
 }
 
 uint64_t Order::deleting(std::string_view key) const {
   if (deletes_under_way_.load() == 0) return 0;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   uint64_t last = 0;
   auto [from, to] = deleting_.equal_range(std::hash<std::string>{}(std::string(key)));
   for (auto it = from; it != to; ++it) last = std::max(last, it->second);
@@ -84,7 +84,7 @@ uint64_t Order::deleting(std::string_view key) const {
 
 uint64_t Order::deleting_any() const {
   if (deletes_under_way_.load() == 0) return 0;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (auto it = under_way_.rbegin(); it != under_way_.rend(); ++it) {
     if (it->second) return it->first;
   }

@@ -10,7 +10,6 @@
 #include <atomic>
 #include <condition_variable>
 #include <map>
-#include <mutex>
 #include <set>
 #include <unordered_map>
 #include <vector>
@@ -18,6 +17,7 @@
 #include "common/async/completion.h"
 #include "common/async/task.h"
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 #include "objstore/drive/change.h"
 #include "objstore/drive/durability.h"
 
@@ -92,7 +92,7 @@ class Order {
   std::atomic<uint64_t> agreed_;
   std::atomic<uint64_t> durable_;
   std::atomic<size_t> deletes_under_way_{0};
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::condition_variable moved_;
   uint64_t begun_;                                      // guarded by mutex_: the last one numbered
   std::map<uint64_t, bool> under_way_;                  // guarded by mutex_: whether it deletes
@@ -103,13 +103,13 @@ class Order {
 
 template <typename Function>
 void Order::locked(Function function) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   function();
 }
 
 template <typename Ready, typename Enqueue>
 bool Order::begin(drive::Change& change, bool all_drives_in, Ready ready, Enqueue enqueue) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!ready()) return false;
   change.sequence = next_.fetch_add(1);
   change.agreed = durable_.load();

@@ -15,26 +15,26 @@ class PinBoard::Pin final : public ReadPin {
 };
 
 std::unique_ptr<ReadPin> PinBoard::pin() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (pinned_.empty() || pinned_.back().time != time_) pinned_.push_back(Pinned{time_, 0});
   ++pinned_.back().pins;
   return std::make_unique<Pin>(*this, time_);
 }
 
 uint64_t PinBoard::mark() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return ++time_;
 }
 
 bool PinBoard::released_since(uint64_t mark) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return pinned_.empty() || pinned_.front().time >= mark;
 }
 
 void PinBoard::dropped(DroppedBlobs blobs) {
   std::vector<DroppedBlobs> free;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ++time_;
     kept_.push_back(Kept{time_, std::move(blobs)});
     free = take_free();
@@ -45,7 +45,7 @@ void PinBoard::dropped(DroppedBlobs blobs) {
 void PinBoard::release(uint64_t time) {
   std::vector<DroppedBlobs> free;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = std::ranges::lower_bound(pinned_, time, {}, &Pinned::time);
     --found->pins;
     while (!pinned_.empty() && pinned_.front().pins == 0) pinned_.pop_front();

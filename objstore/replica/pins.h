@@ -7,9 +7,9 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "objstore/drive/change.h"
 #include "objstore/replica/store.h"
 
@@ -40,7 +40,7 @@ class PinBoard {
   [[nodiscard]] std::vector<DroppedBlobs> take_free();
 
   std::function<void(std::vector<DroppedBlobs>)> free_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   uint64_t time_ = 0;  // guarded by mutex_: counts drops
   // Living pins by the time at which they came, ascending; few drops happen while one lives, so
   // few times stand here. Guarded by mutex_.

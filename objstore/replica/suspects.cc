@@ -6,7 +6,7 @@
 namespace strata::replica {
 
 bool Suspects::kept_waiting(size_t seat) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Suspect& suspect = suspects_[seat];
   const bool fresh = count_.exchange(suspects_.size()) < suspects_.size();
   suspect.last_wait = now();
@@ -16,7 +16,7 @@ bool Suspects::kept_waiting(size_t seat) {
 
 bool Suspects::is_suspect(size_t seat) const {
   if (count_.load() == 0) return false;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return suspects_.contains(seat);
 }
 
@@ -30,7 +30,7 @@ void Suspects::order(std::vector<size_t>& seats) const {
 std::vector<size_t> Suspects::begin_probes() {
   std::vector<size_t> seats;
   if (count_.load() == 0) return seats;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (auto& [seat, suspect] : suspects_) {
     if (std::exchange(suspect.probing, true)) continue;
     seats.push_back(seat);
@@ -39,7 +39,7 @@ std::vector<size_t> Suspects::begin_probes() {
 }
 
 bool Suspects::probe_ended(size_t seat, bool in_time) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = suspects_.find(seat);
   if (found == suspects_.end()) return false;
   Suspect& suspect = found->second;
@@ -55,7 +55,7 @@ bool Suspects::probe_ended(size_t seat, bool in_time) {
 }
 
 void Suspects::forget(size_t seat) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   suspects_.erase(seat);
   count_ = suspects_.size();
 }

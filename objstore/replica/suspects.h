@@ -12,9 +12,9 @@
 #include <array>
 #include <atomic>
 #include <map>
-#include <mutex>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 
 namespace strata::replica {
@@ -67,7 +67,7 @@ class Suspects {
   const Duration read_wait_max_;
   std::array<std::atomic<uint32_t>, kSuspectSeatsMax> reading_{};
   std::atomic<size_t> count_{0};  // of suspects_: readers need not lock while there are none
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::map<size_t, Suspect> suspects_;  // guarded by mutex_, by seat
 };
 

@@ -1,8 +1,8 @@
 #include "objstore/rules/bucket_rules.h"
 
-#include <mutex>
 #include <utility>
 
+#include "common/base/mutex.h"
 #include "objstore/rules/bucket_guards.h"
 #include "objstore/settings/tag_document.h"
 
@@ -45,7 +45,7 @@ Result<BucketRules> BucketRulesCache::rules_of(const object::BucketInfo& bucket)
     return rules;
   }
   {
-    const std::shared_lock lock(mutex_);
+    const ReaderLock lock(mutex_);
     const auto found = entries_.find(bucket.name);
     if (found != entries_.end() && found->second.settings == bucket.settings) {
       rules.access = found->second.access;
@@ -61,7 +61,7 @@ Result<BucketRules> BucketRulesCache::rules_of(const object::BucketInfo& bucket)
     TRY_ASSIGN(object::Tags tags, bucket_tags(*bucket.settings));
     rules.tags = std::make_shared<const object::Tags>(std::move(tags));
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (entries_.size() >= object::kBucketsMax) entries_.clear();
   entries_.insert_or_assign(bucket.name,
                             Entry{bucket.settings, rules.access, rules.guards, rules.tags});

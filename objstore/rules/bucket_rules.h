@@ -5,11 +5,11 @@
 #pragma once
 
 #include <memory>
-#include <shared_mutex>
 #include <string>
 #include <unordered_map>
 
 #include "common/access/bucket_access.h"
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "objstore/object/records/types.h"
 
@@ -47,7 +47,7 @@ class BucketRulesCache {
     std::shared_ptr<const object::Tags> tags;
   };
   const std::string first_owner_;
-  std::shared_mutex mutex_;
+  SharedMutex mutex_;
   // Of buckets that have such settings; what was of a deleted bucket goes when it is full.
   std::unordered_map<std::string, Entry> entries_;  // guarded by mutex_
 };

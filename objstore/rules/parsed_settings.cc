@@ -50,14 +50,14 @@ std::shared_ptr<const ParsedSettings> SettingsCache::of(const object::BucketInfo
     return nothing_;
   }
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = by_bucket_.find(bucket.name);
     if (found != by_bucket_.end() && found->second.source.lock() == bucket.settings) {
       return found->second.parsed;
     }
   }
   auto parsed = std::make_shared<const ParsedSettings>(parse(bucket));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (by_bucket_.size() >= kEntriesMax && by_bucket_.find(bucket.name) == by_bucket_.end()) {
     by_bucket_.erase(by_bucket_.begin());
   }

@@ -3,10 +3,10 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 
+#include "common/base/mutex.h"
 #include "objstore/object/records/bucket_settings.h"
 #include "objstore/object/records/types.h"
 #include "objstore/settings/cors.h"
@@ -43,7 +43,7 @@ class SettingsCache {
   static constexpr size_t kEntriesMax = 1000;  // beyond, one is dropped for each that comes
 
   const std::shared_ptr<const ParsedSettings> nothing_ = std::make_shared<ParsedSettings>();
-  std::mutex mutex_;
+  Mutex mutex_;
   std::map<std::string, Entry, std::less<>> by_bucket_;  // guarded by mutex_
 };
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <functional>
 #include <map>
-#include <mutex>
 
+#include "common/base/mutex.h"
 #include "objstore/object/records/record_io.h"
 
 namespace strata::sessions {
@@ -24,14 +24,14 @@ class MemoryBoard final : public Board {
   [[nodiscard]] Moment now() const override { return clock_.steady_now().time_since_epoch(); }
 
   async::Task<Result<std::optional<Record>>> find(std::string name) override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = records_.find(name);
     co_return found == records_.end() ? std::optional<Record>() : std::optional(found->second);
   }
 
   async::Task<Result<std::vector<Record>>> list(std::string prefix) override {
     std::vector<Record> found;
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (auto at = records_.lower_bound(prefix); at != records_.end(); ++at) {
       if (!at->first.starts_with(prefix) || found.size() == replica::kScanRowsMax) break;
       found.push_back(at->second);
@@ -41,7 +41,7 @@ class MemoryBoard final : public Board {
 
   async::Task<Result<bool>> swap(std::string name, std::optional<Record> seen,
                                  std::optional<std::string> text) override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = records_.find(name);
     const bool is_there = found != records_.end();
     if (is_there != seen.has_value()) co_return false;
@@ -56,7 +56,7 @@ class MemoryBoard final : public Board {
 
  private:
   const io::Clock& clock_;
-  std::mutex mutex_;  // guards all below
+  Mutex mutex_;  // guards all below
   std::map<std::string, Record> records_;
   uint64_t last_version_ = 0;
 };

@@ -18,7 +18,7 @@ constexpr std::chrono::seconds kJobsWrittenEvery{1};
 
 JobList::~JobList() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ending_ = true;
   }
   ended_.notify_all();
@@ -40,7 +40,7 @@ async::Task<Result<uint64_t>> JobList::next_number() {
 
 Result<uint64_t> JobList::add(const std::function<Status(uint64_t number)>& start) {
   TRY_ASSIGN(const uint64_t number, loops_.run(next_number()));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!writer_.joinable()) {
     TRY_ASSIGN(writer_, start_thread("the console's jobs", [this] { keep_writing(); }));
   }
@@ -54,7 +54,7 @@ Result<uint64_t> JobList::add(const std::function<Status(uint64_t number)>& star
 
 Result<std::vector<Job>> JobList::list() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     TRY(write_own());
   }
   return loops_.run(read());
@@ -97,7 +97,7 @@ Status JobList::write_own() {
 }
 
 void JobList::keep_writing() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   while (!ended_.wait_for(lock, kJobsWrittenEvery, [this] { return ending_; })) (void)write_own();
 }
 

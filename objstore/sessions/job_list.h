@@ -6,13 +6,13 @@
 
 #include <condition_variable>
 #include <functional>
-#include <mutex>
 #include <set>
 #include <string>
 #include <thread>
 #include <vector>
 
 #include "common/async/loop_threads.h"
+#include "common/base/mutex.h"
 #include "objstore/sessions/board.h"
 
 namespace strata::sessions {
@@ -57,7 +57,7 @@ class JobList {
   async::LoopThreads& loops_;
   const std::function<std::vector<Job>()> own_;
 
-  std::mutex mutex_;         // guards all below; held while jobs are written
+  Mutex mutex_;              // guards all below; held while jobs are written
   std::set<uint64_t> open_;  // own jobs whose end is not written yet
   bool ending_ = false;
   std::condition_variable ended_;

@@ -30,7 +30,7 @@ Status Departure::open() {
 }
 
 std::optional<Leaving> Departure::now() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return mark_;
 }
 
@@ -39,7 +39,7 @@ Status Departure::refresh(bool always) {
 }
 
 void Departure::take_up(uint64_t reading, std::optional<Leaving> mark) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (reading < taken_up_) return;
   taken_up_ = reading;
   mark_ = std::move(mark);
@@ -70,7 +70,7 @@ async::Task<void> Departure::hear(std::string text) {
 
 Result<std::optional<Leaving>> Departure::change(const std::optional<Leaving>& before,
                                                  std::optional<Leaving> next) {
-  const std::lock_guard one_change(changing_);
+  const MutexLock one_change(changing_);
   Error raced(Code::kConflict, "the move was cancelled or ended meanwhile");
   if (now() != before) return raced;
   const Status written = ground_.loops.run(write_leaving(ground_.store, before, std::move(next)));

@@ -7,11 +7,11 @@
 
 #include <atomic>
 #include <functional>
-#include <mutex>
 #include <optional>
 
 #include "common/async/blocking_pool.h"
 #include "common/async/loop_threads.h"
+#include "common/base/mutex.h"
 #include "objstore/transfer/move_marks.h"
 
 namespace strata::transfer {
@@ -50,10 +50,10 @@ class Departure {
   void take_up(uint64_t reading, std::optional<Leaving> mark);
 
   const Ground ground_;
-  std::mutex changing_;
+  Mutex changing_;
   std::atomic<bool> stale_{false};
   std::atomic<uint64_t> readings_{0};
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   uint64_t taken_up_ = 0;        // the last reading; under mutex_
   std::optional<Leaving> mark_;  // under mutex_
 };

@@ -46,7 +46,7 @@ Status MoveWorker::settle() const {
 MoveStatus MoveWorker::status() const {
   const bool ending = ending_;
   const std::optional<Leaving> leaving = departure_.now();
-  const std::lock_guard lock(status_mutex_);
+  const MutexLock lock(status_mutex_);
   MoveStatus now = status_;
   if (!leaving) return now;
   now.to = leaving->to;
@@ -67,7 +67,7 @@ std::string MoveWorker::notice() const {
 }
 
 Status MoveWorker::start(const std::string& to, const std::string& data_pool) {
-  const std::lock_guard one_command(commands_);
+  const MutexLock one_command(commands_);
   const MoveStatus now = status();
   if (now.state != State::kNone && now.to != to) {
     return Error(Code::kConflict, fmt::format("a move to {} is under way: end it, or `strata move "
@@ -77,21 +77,21 @@ Status MoveWorker::start(const std::string& to, const std::string& data_pool) {
   if (now.state == State::kFinishing) ending_ = true;
   if (now.state != State::kNone) return {};
   TRY(ground_.check_can_move(to));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   forget();
   TRY_ASSIGN(auto target, ground_.open(to));
   TRY(target->claim(data_pool));
   target_ = std::move(target);
   pass_began_ = ground_.clock.steady_now();
   last_pass_ = Duration::max();
-  const std::lock_guard status_lock(status_mutex_);
+  const MutexLock status_lock(status_mutex_);
   status_.state = State::kCopying;
   status_.to = to;
   return {};
 }
 
 Status MoveWorker::finish() {
-  const std::lock_guard one_command(commands_);
+  const MutexLock one_command(commands_);
   const MoveStatus now = status();
   if (now.state == State::kNone) {
     return Error(Code::kNotFound, "no move is under way: begin one with `strata move --to PLACE`");
@@ -124,7 +124,7 @@ void MoveWorker::forget() {
   target_.reset();
   settled_.reset();
   ending_ = false;
-  const std::lock_guard lock(status_mutex_);
+  const MutexLock lock(status_mutex_);
   status_ = MoveStatus{.to = {}, .error = {}, .failures = status_.failures};
 }
 
@@ -148,9 +148,9 @@ std::string MoveWorker::take_back(const std::string& to) {
 }
 
 Result<std::string> MoveWorker::cancel() {
-  const std::lock_guard one_command(commands_);
+  const MutexLock one_command(commands_);
   cancelling_ = true;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   cancelling_ = false;
   TRY(departure_.refresh(true));
   const std::optional<Leaving> leaving = departure_.now();
@@ -161,7 +161,7 @@ Result<std::string> MoveWorker::cancel() {
   if (leaving) TRY(departure_.change(leaving, std::nullopt));
   TRY(departure_.settle());
   TRY(ground_.clean_up());
-  const std::lock_guard status_lock(status_mutex_);
+  const MutexLock status_lock(status_mutex_);
   status_.failures = 0;
   return warning;
 }
@@ -169,7 +169,7 @@ Result<std::string> MoveWorker::cancel() {
 Result<worker::Step> MoveWorker::step() {
   worker::Step next{.bytes = 0, .more = false, .wait = kNothingToDo};
   if (cancelling_ || !departure_.refresh(false).ok()) return next;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const bool ending = ending_;
   const std::optional<Leaving> leaving = departure_.now();
   Status outcome;
@@ -181,7 +181,7 @@ Result<worker::Step> MoveWorker::step() {
     outcome = copy(next);
   }
   if (outcome.ok()) return next;
-  const std::lock_guard status_lock(status_mutex_);
+  const MutexLock status_lock(status_mutex_);
   ++status_.failures;
   status_.error = outcome.error().message;
   return outcome.error();
@@ -191,7 +191,7 @@ Result<bool> MoveWorker::step_target(worker::Step& next) {
   MoveStatus before;
   const uint64_t read_before = target_->count(before);
   Result<bool> ended = target_->step();
-  const std::lock_guard lock(status_mutex_);
+  const MutexLock lock(status_mutex_);
   next.bytes = target_->count(status_) - read_before;
   next.more = true;
   if (ended.ok() && *ended) {
@@ -207,7 +207,7 @@ Status MoveWorker::copy(worker::Step& next) {
   const SteadyTime now = ground_.clock.steady_now();
   const Duration took = now - std::exchange(pass_began_, now);
   const bool shrinks = took < std::exchange(last_pass_, took) / 4 * 3;
-  const std::lock_guard lock(status_mutex_);
+  const MutexLock lock(status_mutex_);
   // The pause at the end is about as long as the next pass would be.
   if (took <= kShortPass || !shrinks) status_.state = State::kInStep;
   if (status_.state != State::kInStep) return {};

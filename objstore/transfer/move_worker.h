@@ -10,9 +10,9 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "common/worker/worker.h"
 #include "objstore/transfer/departure.h"
@@ -111,16 +111,16 @@ class MoveWorker final : public worker::Worker {
 
   const Ground ground_;
   Departure departure_;
-  std::mutex commands_;                  // one at a time; before mutex_
+  Mutex commands_;                       // one at a time; before mutex_
   std::atomic<bool> ending_{false};      // this process was told to end the move
   std::atomic<bool> cancelling_{false};  // steps leave mutex_ alone
-  std::mutex mutex_;                     // guards the next four; held during a step
+  Mutex mutex_;                          // guards the next four; held during a step
   std::unique_ptr<MoveTarget> target_;
   std::optional<Leaving> settled_;  // nothing has changed since the pass began
   SteadyTime pass_began_;
   Duration last_pass_ = Duration::max();
 
-  mutable std::mutex status_mutex_;
+  mutable Mutex status_mutex_;
   MoveStatus status_;  // guarded by status_mutex_
 };
 

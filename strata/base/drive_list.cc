@@ -73,7 +73,7 @@ Result<std::unique_ptr<DriveList>> DriveList::open(io::FileSystem& files, const 
 }
 
 std::vector<std::string> DriveList::paths() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<std::string> all;
   for (const std::string& path : configured_) {
     if (!by_default_ || !same_folder(left_, path)) all.push_back(path);
@@ -92,7 +92,7 @@ Status DriveList::write() const {
 }
 
 Result<bool> DriveList::remember(const std::string& path) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (path.find('\n') != std::string::npos) {
     return Error(Code::kInvalidArgument, "the path of a drive has no line breaks");
   }
@@ -115,7 +115,7 @@ Result<bool> DriveList::remember(const std::string& path) {
 }
 
 Status DriveList::forget(const std::string& path) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const bool leaves = by_default_ && same_folder(configured_, path) && !same_folder(left_, path);
   if (!leaves && !same_folder(remembered_, path)) return {};
   remove_folder(remembered_, path);

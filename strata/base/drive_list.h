@@ -6,10 +6,10 @@
 // Thread rule: any thread.
 #pragma once
 
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/base/result.h"
 #include "common/io/file_system.h"
 
@@ -48,7 +48,7 @@ class DriveList {
   const std::string file_;
   const std::vector<std::string> configured_;
   const bool by_default_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::vector<std::string> remembered_;  // guarded by mutex_
   std::vector<std::string> left_;        // guarded by mutex_: the data folder's own that have left
 };

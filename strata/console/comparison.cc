@@ -42,7 +42,7 @@ Status make_folder(io::FileSystem& files, const std::string& path) {
 }  // namespace
 
 Status Comparison::start(bool quick) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (program_.runs()) return Error(Code::kConflict, "a comparison runs already");
   std::string missing = missing_part();
   if (!missing.empty()) return Error(Code::kNotFound, std::move(missing));
@@ -64,13 +64,13 @@ Status Comparison::start(bool quick) {
 }
 
 void Comparison::stop() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   stopped_ = stopped_ || program_.runs();
   program_.ask_to_end();
 }
 
 void Comparison::end() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   program_.end();
 }
 
@@ -119,7 +119,7 @@ std::vector<ComparisonReport> Comparison::reports() const {
 }
 
 ComparisonState Comparison::state() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ComparisonState out;
   out.missing = missing_part();
   out.running = program_.runs();

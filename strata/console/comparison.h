@@ -5,12 +5,12 @@
 #pragma once
 
 #include <cstdint>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "blockdev/host/child_program.h"
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "common/io/file_system.h"
 
@@ -56,7 +56,7 @@ class Comparison {
   io::FileSystem& files_;
   const io::Clock& clock_;
   const std::string folder_;
-  std::mutex mutex_;  // guards what follows
+  Mutex mutex_;  // guards what follows
   host::ChildProgram program_;
   std::string id_;  // of the run that was started last
   int64_t started_ms_ = 0;

@@ -83,7 +83,7 @@ std::vector<std::string> ImageJobs::command(const ImageWish& wish) const {
 }
 
 Status ImageJobs::start(uint64_t number, ImageWish wish) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (Running& one : jobs_) look_at(one);
   const auto running =
       std::ranges::count(jobs_, false, [](const Running& r) { return r.job.ended; });
@@ -128,7 +128,7 @@ void ImageJobs::look_at(Running& one) {
 }
 
 std::vector<sessions::Job> ImageJobs::list() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<sessions::Job> out;
   for (Running& one : jobs_) {
     look_at(one);
@@ -154,7 +154,7 @@ Status ImageJobs::import_now(const ImageWish& wish) const {
 }
 
 void ImageJobs::stop() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (Running& one : jobs_) {
     one.program.end();
     look_at(one);

@@ -6,11 +6,11 @@
 
 #include <cstdint>
 #include <deque>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "blockdev/host/child_program.h"
+#include "common/base/mutex.h"
 #include "common/io/file_system.h"
 #include "objstore/sessions/job_list.h"
 
@@ -65,7 +65,7 @@ class ImageJobs {
 
   io::FileSystem& files_;
   const std::string data_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::deque<Running> jobs_;  // guarded by mutex_; newest first
 };
 

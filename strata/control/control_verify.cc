@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <memory>
-#include <mutex>
 #include <nlohmann/json.hpp>
 
+#include "common/base/mutex.h"
 #include "common/codec/json.h"
 #include "objstore/object/receipt.h"
 
@@ -127,16 +127,16 @@ Result<nlohmann::json> verify(replica::Inspector& inspector, const std::string& 
 
 ControlRoute verify_route(replica::Inspector& inspector, const std::atomic<bool>& stopping) {
   // It holds a thread of the pool and reads as fast as the drives give: one at a time.
-  const auto busy = std::make_shared<std::mutex>();
+  const auto busy = std::make_shared<Mutex>();
   return [&inspector, &stopping, busy](const std::string& method, const std::string&,
                                        const std::string& body) -> ControlAnswer {
     if (method != "POST") {
       return control_error(Error(Code::kUnsupported, "a receipt is asked for with POST"));
     }
-    const std::unique_lock lock(*busy, std::try_to_lock);
-    if (!lock.owns_lock()) {
+    if (!busy->try_lock()) {
       return control_error(Error(Code::kBusy, "another verification is under way; try again"));
     }
+    const MutexLock lock(*busy, std::adopt_lock);
     const object::GoOn go_on = [&stopping] { return !stopping.load(); };
     const Result<nlohmann::json> answer = verify(inspector, body, go_on);
     if (!answer.ok()) return control_error(answer.error());

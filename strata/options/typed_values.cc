@@ -90,7 +90,7 @@ std::optional<std::string> variable_meant(const std::string& name,
 }  // namespace
 
 std::string usual_path(const std::string& value) {
-  if (access(value.c_str(), F_OK) == 0) return value;
+  if (::access(value.c_str(), F_OK) == 0) return value;
   return expand_home(without_carriage_return(value));
 }
 

@@ -93,7 +93,7 @@ Result<std::unique_ptr<CertificateWatch>> CertificateWatch::start(
 
 CertificateWatch::~CertificateWatch() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   stopped_.notify_all();
@@ -101,7 +101,7 @@ CertificateWatch::~CertificateWatch() {
 }
 
 void CertificateWatch::run(std::chrono::milliseconds period) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   while (!stopped_.wait_for(lock, period, [this] { return stopping_; })) {
     lock.unlock();
     look();

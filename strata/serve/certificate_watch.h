@@ -7,11 +7,11 @@
 #include <chrono>
 #include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/io/file_system.h"
 #include "common/tls/current_context.h"
 #include "strata/options/tls_files.h"
@@ -45,7 +45,7 @@ class CertificateWatch {
   const std::vector<std::string> alpn_;
   tls::CurrentContext current_;
   std::string seen_;  // what the files looked like when they were last read
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable stopped_;
   bool stopping_ = false;  // guarded by mutex_
   std::thread thread_;

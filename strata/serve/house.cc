@@ -300,7 +300,7 @@ Status House::open_servers() {
 void House::stop(Deadline deadline) {
   draining_.store(true, std::memory_order_release);
   {
-    const std::lock_guard reset_has_ended(resetting_);
+    const MutexLock reset_has_ended(resetting_);
   }
   blocks_->snapshots().stop_retries();
   if (const Status stopped = crew_->stop(deadline.earlier(Deadline::after(kCrewStop)));

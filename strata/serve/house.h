@@ -3,12 +3,12 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <optional>
 
 #include "common/async/blocking_pool.h"
 #include "common/async/loop_threads.h"
 #include "common/base/memory_account.h"
+#include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "common/cost/meter.h"
 #include "common/cost/stock.h"
@@ -127,7 +127,7 @@ class House {
   std::unique_ptr<DataFolder> data_folder_;
   std::unique_ptr<DriveList> drive_list_;
   bool testing_folder_ = false;  // settled before anybody is served
-  std::mutex resetting_;
+  Mutex resetting_;
   front::Gate gate_;  // of the clouds' APIs, in a testing folder
   std::vector<std::string> missing_promises_;
   std::vector<std::string> warnings_;  // about the data folder; complete before anybody is served

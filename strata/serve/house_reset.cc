@@ -30,7 +30,7 @@ void House::mount_reset() {
 Status House::reset() {
   TRY(check_testing_folder());
   if (std::string moved = move_->notice(); !moved.empty()) return Error(Code::kConflict, moved);
-  const std::lock_guard one_at_a_time(resetting_);
+  const MutexLock one_at_a_time(resetting_);
   if (draining_.load(std::memory_order_acquire)) return Error(Code::kClosed, "the server stops");
   // First, since it alone may refuse: what this host has in use is not taken from it.
   TRY(cloud_front_->detach_from_host());

@@ -30,7 +30,7 @@ MemoryWatch::MemoryWatch(MemoryAccount& account, uint64_t expected_bytes)
 
 MemoryWatch::~MemoryWatch() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   changed_.notify_all();
@@ -39,7 +39,7 @@ MemoryWatch::~MemoryWatch() {
 
 void MemoryWatch::work() {
   pthread_setname_np(pthread_self(), "memory");
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   std::clock_t cpu = std::clock();
   for (int looks = 1; !changed_.wait_for(lock, kLookEvery, [this] { return stopping_; }); ++looks) {
     if (looks == kIdleLooks) {

@@ -9,10 +9,10 @@
 
 #include <condition_variable>
 #include <cstdint>
-#include <mutex>
 #include <thread>
 
 #include "common/base/memory_account.h"
+#include "common/base/mutex.h"
 
 namespace strata::roof {
 
@@ -31,7 +31,7 @@ class MemoryWatch {
 
   MemoryAccount& account_;
   const uint64_t expected_bytes_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable changed_;
   bool stopping_ = false;  // under mutex_
   std::thread thread_;

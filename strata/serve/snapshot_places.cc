@@ -2,9 +2,8 @@
 
 #include <fmt/format.h>
 
-#include <mutex>
-
 #include "blockdev/outside/s3_place.h"
+#include "common/base/mutex.h"
 #include "objstore/object/object_store.h"
 #include "objstore/replica/scrub/scrub.h"
 #include "strata/places/own_place.h"
@@ -26,7 +25,7 @@ class DamageWatch {
 
   [[nodiscard]] int64_t seen_ms() {
     if (objects_.drives() == nullptr) return 0;
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const replica::StoreStatus status = objects_.status();
     const uint64_t findings = objects_.drives()->scrub().progress().findings;
     const bool unhealed = status.corrupt_found > std::max(found_, status.corrupt_healed);
@@ -39,7 +38,7 @@ class DamageWatch {
  private:
   ObjectHalf& objects_;
   const io::Clock& clock_;
-  std::mutex mutex_;
+  Mutex mutex_;
   uint64_t found_ = 0;     // under mutex_
   uint64_t findings_ = 0;  // under mutex_
   int64_t seen_ms_ = 0;    // under mutex_

@@ -119,7 +119,7 @@ Status CloudVolumes::attach_now(const std::string& account, const std::string& i
   const std::string& device = wish.device;
   const std::string wanted = wish.instance.empty() ? ground_.host_instance() : wish.instance;
   TRY_ASSIGN(const Lock use, lock_use(id));
-  std::unique_lock one_at_a_time(attaching_, std::defer_lock);
+  UniqueLock one_at_a_time(attaching_, std::defer_lock);
   if (wanted == ground_.host_instance()) one_at_a_time.lock();
   TRY_ASSIGN(const auto all, list(account));
   const auto found = std::ranges::find(all, id, &CloudVolume::id);
@@ -297,7 +297,7 @@ Result<CloudVolume> CloudVolumes::detach(const std::string& account, const std::
 
 Status CloudVolumes::detach_now(const CloudVolume& volume, bool force) {
   if (volume.attached) {
-    const std::lock_guard one_at_a_time(attaching_);
+    const MutexLock one_at_a_time(attaching_);
     // What this host has mounted is not taken from it, by force neither.
     const std::string& link = volume.note.link;
     TRY(ground_.help.detach(volume.info.name, link.empty() ? ec2_device_link(volume.id) : link));
@@ -315,8 +315,8 @@ Status CloudVolumes::detach_now(const CloudVolume& volume, bool force) {
 }
 
 Status CloudVolumes::list_attachments() {
-  const std::unique_lock one_at_a_time(attaching_, std::try_to_lock);
-  if (!one_at_a_time) return {};
+  if (!attaching_.try_lock()) return {};
+  const MutexLock one_at_a_time(attaching_, std::adopt_lock);
   exports::Instances& instances = ground_.instances;
   const auto here = host::AttachmentStore(ground_.files, ground_.data).all();
   for (const exports::Reservation& one : instances.reservations()) {
@@ -341,7 +341,7 @@ Status CloudVolumes::list_attachments() {
 }
 
 Status CloudVolumes::detach_all_here() {
-  const std::lock_guard one_at_a_time(attaching_);
+  const MutexLock one_at_a_time(attaching_);
   for (const host::Attachment& one : host::AttachmentStore(ground_.files, ground_.data).all()) {
     const std::string id = cloud_id(kVolumePrefix, one.volume_id);
     TRY_ASSIGN(const std::shared_ptr<const CloudNote> note, notes_.find(id));

@@ -36,13 +36,13 @@ unsigned percent_done(const snapshot::JobStatus& job) {
 CloudSnapshots::~CloudSnapshots() {
   reports_.stop();
   // Their last step is here.
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   for (const auto& [name, job] : jobs_) (void)ground_.snapshots.jobs().cancel(job);
   job_ended_.wait(lock, [this] { return jobs_running_ == 0; });
 }
 
 std::optional<snapshot::JobStatus> CloudSnapshots::job_of(const std::string& name) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = jobs_.find(name);
   if (found == jobs_.end()) return std::nullopt;
   auto job = ground_.snapshots.jobs().show(found->second);
@@ -64,7 +64,7 @@ Status CloudSnapshots::begin_locked(const std::string& name, const SharedLock& a
   const auto ended = [this, name, held = alone.get()](const Status& outcome) {
     end_job(name, outcome, ground_.snapshots.is_left(*held));
   };
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   ++jobs_running_;
   lock.unlock();
   const Result<uint64_t> job = begin({.lock = alone, .ended = ended});
@@ -132,7 +132,7 @@ void CloudSnapshots::end_job(const std::string& name, const Status& outcome, boo
       return Status();
     });
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   --jobs_running_;
   job_ended_.notify_all();
 }

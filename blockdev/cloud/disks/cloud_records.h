@@ -7,12 +7,12 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "blockdev/snapshot/repository.h"
 #include "common/base/log.h"
+#include "common/base/mutex.h"
 
 namespace strata::cloud {
 
@@ -51,7 +51,7 @@ class CloudRecords {
 
   // By name.
   [[nodiscard]] Result<All> all() {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     const std::shared_ptr<const Known> known = known_;
     lock.unlock();
     TRY_ASSIGN(const auto listed, listing());
@@ -113,7 +113,7 @@ class CloudRecords {
       return format_.encode(record);
     };
     // Spares the threads of one server the retries.
-    const std::lock_guard lock(changing_);
+    const MutexLock lock(changing_);
     return repository->store().place().update(prefix_ + name, kRecordBytesMax, edited);
   }
 
@@ -130,8 +130,8 @@ class CloudRecords {
   const FindRepository repository_;
   const std::string prefix_;
   const Format format_;
-  std::mutex changing_;
-  std::mutex mutex_;
+  Mutex changing_;
+  Mutex mutex_;
   // Spares reading again what a listing shows unchanged. Under mutex_.
   std::shared_ptr<const Known> known_ = std::make_shared<Known>();
 };

@@ -10,7 +10,6 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +21,7 @@
 #include "blockdev/cloud/disks/errands.h"
 #include "blockdev/cloud/disks/public_sharing.h"
 #include "common/base/deadline.h"
+#include "common/base/mutex.h"
 
 namespace strata::cloud {
 
@@ -209,7 +209,7 @@ class CloudSnapshots {
   CloudEncryption encryption_;
   CloudNotes notes_;
   PublicSharings sharings_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   std::condition_variable job_ended_;
   size_t jobs_running_ = 0;                           // under mutex_
   std::map<std::string, uint64_t> jobs_;              // by name; under mutex_

@@ -138,7 +138,7 @@ Result<std::shared_ptr<const OpenSnapshot>> CloudSnapshots::open(const std::stri
   std::shared_ptr<const OpenSnapshot> before;
   bool fresh = false;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found =
         std::ranges::find_if(opened_, [&](const auto& one) { return one.first == id; });
     if (found != opened_.end() && (found->second.snapshot->manifest == nullptr) == to_write) {
@@ -184,12 +184,12 @@ Result<std::shared_ptr<const OpenSnapshot>> CloudSnapshots::open(const std::stri
 }
 
 void CloudSnapshots::close(const std::string& id) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   opened_.remove_if([&](const auto& one) { return one.first == id; });
 }
 
 void CloudSnapshots::keep_open(const std::string& id, Opened opened) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   opened_.remove_if([&](const auto& one) { return one.first == id; });
   opened_.emplace_front(id, std::move(opened));
   size_t entries = 0;
@@ -244,7 +244,7 @@ Result<bool> CloudSnapshots::related(const chunks::Manifest& a, const chunks::Ma
 }
 
 void CloudSnapshots::forget_all() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   jobs_.clear();
   opened_.clear();
 }

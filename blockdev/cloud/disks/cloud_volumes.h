@@ -9,7 +9,6 @@
 // work on it (making it, removing it later). Work whose lock is free is any server's to finish.
 #pragma once
 
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,6 +20,7 @@
 #include "blockdev/cloud/disks/errands.h"
 #include "blockdev/cloud/disks/volume_types.h"
 #include "blockdev/host/attachment.h"
+#include "common/base/mutex.h"
 
 namespace strata::cloud {
 
@@ -226,7 +226,7 @@ class CloudVolumes {
   const CloudGround ground_;
   CloudSnapshots& snapshots_;
   CloudNotes notes_;
-  std::mutex attaching_;    // to this host; after the volume's use
+  Mutex attaching_;         // to this host; after the volume's use
   SteadyTime next_survey_;  // of whoever runs survey()
   CloudHosts hosts_;        // the last two, for their threads use the others
   Errands errands_;         // by volume id

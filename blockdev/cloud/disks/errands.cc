@@ -15,7 +15,7 @@ constexpr std::chrono::milliseconds kErrandPauseMax{1000};
 }  // namespace
 
 void Errands::add(const std::string& errand) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (stopping_) return;
   Waiting& added = waiting_[errand];
   added.due = std::chrono::steady_clock::now();
@@ -36,7 +36,7 @@ void Errands::add(const std::string& errand) {
 }
 
 void Errands::stop() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   stopping_ = true;
   woken_.notify_all();
   for (Runner& runner : runners_) {
@@ -49,13 +49,13 @@ void Errands::stop() {
 
 void Errands::clear() {
   stop();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   waiting_.clear();
   stopping_ = false;
 }
 
 void Errands::run(Runner& runner) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   while (!stopping_ && !waiting_.empty()) {
     const auto next = std::ranges::min_element(waiting_, {}, [](const auto& one) {
       return std::pair(one.second.attempted, one.second.due);

@@ -9,10 +9,11 @@
 #include <condition_variable>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <string>
 #include <thread>
 #include <vector>
+
+#include "common/base/mutex.h"
 
 namespace strata::cloud {
 
@@ -47,7 +48,7 @@ class Errands {
   void run(Runner& runner);
 
   const Attempt attempt_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable woken_;
   std::map<std::string, Waiting> waiting_;  // under mutex_, as the following
   bool stopping_ = false;

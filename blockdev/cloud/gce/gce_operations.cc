@@ -76,7 +76,7 @@ GceOperation GceOperations::add(GceOperation operation) {
   operation.name = fmt::format("operation-{}-{}", operation.begun_ms, digits);
   operation.id = google_number(digits);
   if (!stored_.put(digits, operation).ok()) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     unstored_.push_back(operation);
     if (unstored_.size() > kGceOperationsMax) unstored_.pop_front();
   }
@@ -101,7 +101,7 @@ Result<std::vector<GceOperation>> GceOperations::list(const std::string& account
     if (one.account == account && one.project == project) out.push_back(one);
   };
   for (const auto& [digits, one] : all) take(*one);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const GceOperation& one : unstored_) {
     if (!all.contains(operation_digits(one.name))) take(one);
   }
@@ -114,7 +114,7 @@ Result<std::optional<GceOperation>> GceOperations::find(const std::string& accou
   using Found = std::optional<GceOperation>;
   TRY_ASSIGN(const auto stored, stored_.find(digits));
   if (stored) return stored->account == account ? Found(*stored) : Found();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const GceOperation& one : unstored_) {
     if (one.account == account && one.name.ends_with(digits)) return Found(one);
   }
@@ -145,7 +145,7 @@ GceOperation GceOperations::end(GceOperation operation) {
   };
   // If it fails, whoever looks next comes to the same end.
   (void)stored_.update(operation_digits(operation.name), first_end_stays);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = std::ranges::find(unstored_, operation.name, &GceOperation::name);
   if (found != unstored_.end()) *found = operation;
   return operation;
@@ -153,7 +153,7 @@ GceOperation GceOperations::end(GceOperation operation) {
 
 Status GceOperations::remove(const std::string& name) {
   TRY(stored_.remove(operation_digits(name)));
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::erase_if(unstored_, [&](const GceOperation& one) { return one.name == name; });
   return {};
 }

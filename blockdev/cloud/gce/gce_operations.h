@@ -7,7 +7,6 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,6 +14,7 @@
 
 #include "blockdev/cloud/disks/cloud_ground.h"
 #include "blockdev/cloud/disks/cloud_records.h"
+#include "common/base/mutex.h"
 
 namespace strata::cloud {
 
@@ -60,7 +60,7 @@ class GceOperations {
   [[nodiscard]] Status remove(const std::string& name);
   // Somebody else has emptied the store.
   void clear() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     unstored_.clear();
   }
 
@@ -73,7 +73,7 @@ class GceOperations {
   const CloudGround& ground_;
   CloudRecords<GceOperation> stored_;
   std::atomic<uint64_t> added_{0};
-  std::mutex mutex_;
+  Mutex mutex_;
   std::deque<GceOperation> unstored_;  // under mutex_
 };
 

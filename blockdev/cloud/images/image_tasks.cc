@@ -72,14 +72,14 @@ void ImageTasks::stop() {
 Status ImageTasks::clear() {
   errands_.clear();
   running_.clear();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   jobs_.clear();
   unstored_.clear();
   return std::exchange(has_file_, false) ? snapshots_.ground().files.remove_file(path_) : Status();
 }
 
 Result<ImageTasks::Tasks> ImageTasks::all() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   Tasks out = unstored_;
   lock.unlock();
   TRY_ASSIGN(const auto stored, stored_.all());
@@ -92,14 +92,14 @@ Result<ImageTasks::Tasks> ImageTasks::all() {
 
 void ImageTasks::keep(const ImageTask& task) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     unstored_[task.id] = task;
   }
   errands_.add(kLookErrand);
 }
 
 Status ImageTasks::store_kept() {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   const Tasks kept = unstored_;
   lock.unlock();
   for (const auto& one : kept) {
@@ -139,11 +139,11 @@ Status ImageTasks::resume() {
 }
 
 Status ImageTasks::run(const std::string& id, std::shared_ptr<worker::PeerLock> mine) {
-  std::unique_lock lock(mutex_);
+  UniqueLock lock(mutex_);
   TRY_ASSIGN(const uint64_t job,
              running_.begin(id, [this, id, mine](snapshot::JobProgress& progress) {
                auto done = work(id, *mine, progress);
-               const std::lock_guard known(mutex_);
+               const MutexLock known(mutex_);
                jobs_.erase(id);
                return done;
              }));
@@ -154,7 +154,7 @@ Status ImageTasks::run(const std::string& id, std::shared_ptr<worker::PeerLock> 
 }
 
 std::optional<unsigned> ImageTasks::percent_here(const std::string& id) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto job = jobs_.find(id);
   if (job == jobs_.end()) return std::nullopt;
   const auto status = running_.show(job->second);
@@ -164,7 +164,7 @@ std::optional<unsigned> ImageTasks::percent_here(const std::string& id) const {
 }
 
 void ImageTasks::cancel_here(const std::string& id) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto job = jobs_.find(id);
   if (job != jobs_.end()) (void)running_.cancel(job->second);
 }

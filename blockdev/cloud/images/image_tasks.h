@@ -9,7 +9,6 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +17,7 @@
 #include "blockdev/cloud/images/bucket_files.h"
 #include "blockdev/image/disk_image.h"
 #include "blockdev/snapshot/jobs.h"
+#include "common/base/mutex.h"
 
 namespace strata::cloud {
 
@@ -109,7 +109,7 @@ class ImageTasks {
   const BucketFiles& files_;
   const std::string path_;
   CloudRecords<ImageTask> stored_;
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   Tasks unstored_;                        // under mutex_
   bool has_file_ = false;                 // of an older release; under mutex_
   std::map<std::string, uint64_t> jobs_;  // of those under way, by task; under mutex_

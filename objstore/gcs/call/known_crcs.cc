@@ -31,14 +31,14 @@ KnownCrcs::Id KnownCrcs::id_of(std::string_view bucket, const object::ObjectInfo
 }
 
 std::string KnownCrcs::find(const Id& id) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (slots_.empty()) return {};
   const Slot& slot = slots_[slot_number(id)];
   return slot.id == id ? std::string(slot.crc32c.data(), slot.crc32c.size()) : std::string();
 }
 
 void KnownCrcs::add(const Id& id, std::string_view crc32c) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   slots_.resize(kCrcSlots);
   Slot& slot = slots_[slot_number(id)];
   slot.id = id;

@@ -4,12 +4,12 @@
 #pragma once
 
 #include <array>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "common/async/key_mutex.h"
+#include "common/base/mutex.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::gcs {
@@ -33,7 +33,7 @@ class KnownCrcs {
     Id id{};
     std::array<char, 4> crc32c{};
   };
-  std::mutex mutex_;
+  Mutex mutex_;
   std::vector<Slot> slots_;  // guarded by mutex_; empty until something is added
 };
 

@@ -4,6 +4,8 @@
 #include <condition_variable>
 #include <future>
 
+#include "common/base/mutex.h"
+
 namespace strata::replica {
 
 namespace {
@@ -19,24 +21,24 @@ class Milestone final : public drive::PendingChange {
     left_to_flush_ = drives;
   }
   void ended(size_t, const Status&) noexcept override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (--left_ > 0) return;
     core_.order.ended(change_);
     done_.notify_all();
   }
   void flushed(size_t) noexcept override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (--left_to_flush_ == 0) core_.order.flushed(change_);
   }
   [[nodiscard]] bool wait(Deadline deadline) {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     return done_.wait_until(lock, deadline.when(), [this] { return left_ == 0; });
   }
 
  private:
   Core& core_;
   drive::Change change_;
-  std::mutex mutex_;
+  Mutex mutex_;
   std::condition_variable done_;
   // Guarded by mutex_ once the change is under way.
   size_t left_ = 0;

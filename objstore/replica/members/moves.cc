@@ -141,7 +141,7 @@ Status Moves::begin_move(std::unique_ptr<View> move) {
 }
 
 Status Moves::add(DriveFolderOption folder) {
-  const std::lock_guard lock(resync_.members_mutex());
+  const MutexLock lock(resync_.members_mutex());
   TRY(check_no_move());
   const View& now = core_.view();
   if (now.current.places.size() >= drive::kDrivesMax) {
@@ -165,7 +165,7 @@ Status Moves::add(DriveFolderOption folder) {
 }
 
 Status Moves::replace(const std::string& which, DriveFolderOption folder) {
-  const std::lock_guard lock(resync_.members_mutex());
+  const MutexLock lock(resync_.members_mutex());
   TRY(check_no_move());
   TRY_ASSIGN(const Place old, find(which));
   const View& now = core_.view();
@@ -221,7 +221,7 @@ Status Moves::check_room_without(const Place& leaving) const {
 }
 
 Status Moves::drain(const std::string& which) {
-  const std::lock_guard lock(resync_.members_mutex());
+  const MutexLock lock(resync_.members_mutex());
   TRY_ASSIGN(const Place leaving, find(which));
   const View& now = core_.view();
   if (now.next && now.current.place_of(leaving.seat) == nullptr) return give_up_move();

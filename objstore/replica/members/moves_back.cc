@@ -60,7 +60,7 @@ Status Moves::let_go(const Place& place) {
 }
 
 Status Moves::bring_back(const DriveFolderOption& folder) {
-  const std::lock_guard lock(resync_.members_mutex());
+  const MutexLock lock(resync_.members_mutex());
   const Result<Place> named = find(folder.path);
   if (named.ok() && core_.seat(named->seat).in_service()) {
     const View& view = core_.view();
@@ -117,7 +117,7 @@ Status Moves::bring_back(const DriveFolderOption& folder) {
 }
 
 Status Moves::accept_loss(const std::string& which) {
-  const std::lock_guard lock(resync_.members_mutex());
+  const MutexLock lock(resync_.members_mutex());
   TRY_ASSIGN(const Place lost, find(which));
   const View& before = core_.view();
   if (lost.member.is_lost()) return {};

@@ -33,7 +33,7 @@ std::unique_ptr<View> with_role(const View& view, size_t seat, Role role) {
 Resync::Resync(Core& core) : core_(core) {}
 
 std::optional<uint32_t> Resync::percent(size_t seat) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = joins_.find(seat);
   if (found == joins_.end()) return std::nullopt;
   return found->second.join->percent();
@@ -42,7 +42,7 @@ std::optional<uint32_t> Resync::percent(size_t seat) const {
 uint32_t Resync::move_percent() const {
   const std::vector<size_t> seats = gaining();
   uint32_t sum = 0;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const size_t seat : seats) {
     const auto found = joins_.find(seat);
     if (found == joins_.end() || !found->second.for_next) continue;
@@ -52,7 +52,7 @@ uint32_t Resync::move_percent() const {
 }
 
 worker::Progress Resync::progress() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   worker::Progress now = progress_;
   now.unit = "percent";
   now.total = joins_.size() * 100;
@@ -68,7 +68,7 @@ void Resync::forget_sweep() {
 }
 
 std::string Resync::hindrance() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return hindrance_;
 }
 
@@ -80,7 +80,7 @@ void Resync::forget_move() {
   check_.reset();
   std::vector<size_t> seats;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const auto& [seat, joining] : joins_) {
       if (joining.for_next) seats.push_back(seat);
     }
@@ -99,9 +99,9 @@ void Resync::close_later(size_t seat) {
 }
 
 Result<worker::Step> Resync::step() {
-  const std::lock_guard members(members_mutex_);
+  const MutexLock members(members_mutex_);
   Result<worker::Step> done = next_piece();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const bool held = !done.ok() && done.error().code == Code::kCorrupt;
   hindrance_ = held ? done.error().message : std::string();
   if (held && done.error().reason == drive::kReasonIndexDamaged) {
@@ -121,7 +121,7 @@ Result<worker::Step> Resync::next_piece() {
   close_left();
   // A drive that went out of service joins anew when it comes back.
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     std::erase_if(joins_, [&](const auto& entry) { return !core_.seat(entry.first).in_service(); });
   }
   bool idle = false;
@@ -145,7 +145,7 @@ Result<bool> Resync::advance(size_t seat, bool for_next, uint64_t& bytes) {
     }
     TRY_ASSIGN(std::unique_ptr<Join> join, Join::begin(core_, seat, for_next, agreed));
     agreed_.erase(seat);
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     joins_[seat] = Joining{.join = std::move(join), .for_next = for_next, .complete = false};
     return false;
   }
@@ -154,7 +154,7 @@ Result<bool> Resync::advance(size_t seat, bool for_next, uint64_t& bytes) {
   TRY_ASSIGN(const Join::Stepped stepped, joining.join->step());
   bytes += stepped.bytes;
   if (!stepped.complete) return false;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   joining.complete = true;
   return true;
 }
@@ -182,7 +182,7 @@ Status Resync::promote(size_t seat) {
   core_.order.locked([&] { core_.set_view(with_role(core_.view(), seat, Role::kServing)); });
   log::info("drive.joined",
             {{"path", core_.seat(seat).path}, {"changes", joins_.at(seat).join->changed()}});
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   joins_.erase(seat);
   return {};
 }
@@ -291,7 +291,7 @@ Status Resync::switch_members() {
     close_later(seat);
   }
   check_.reset();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   joins_.clear();
   return {};
 }

@@ -10,9 +10,9 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 
+#include "common/base/mutex.h"
 #include "common/worker/worker.h"
 #include "objstore/replica/core.h"
 #include "objstore/replica/members/join.h"
@@ -44,7 +44,7 @@ class Resync final : public worker::Worker {
   [[nodiscard]] std::string hindrance() const;
 
   // Held while the members change: by a step, and by whoever changes them.
-  [[nodiscard]] std::mutex& members_mutex() noexcept { return members_mutex_; }
+  [[nodiscard]] Mutex& members_mutex() noexcept { return members_mutex_; }
   // With the mutex held. A move begins: what has been swept may be strays once more.
   void forget_sweep();
   // With the mutex held: the joins of a move that has been given up.
@@ -74,7 +74,7 @@ class Resync final : public worker::Worker {
   void close_left();
 
   Core& core_;
-  std::mutex members_mutex_;
+  Mutex members_mutex_;
   struct Left {
     size_t seat;
     uint64_t mark;  // pins that came before it may still read there
@@ -86,7 +86,7 @@ class Resync final : public worker::Worker {
   uint64_t switched_at_ = 0;           // guarded by members_mutex_: mark of the last switch
   uint64_t settled_layout_ = 0;        // guarded by members_mutex_: see settle_members
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   struct Joining {
     std::unique_ptr<Join> join;
     bool for_next = false;

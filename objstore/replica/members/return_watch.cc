@@ -94,7 +94,7 @@ Result<worker::Step> ReturnWatch::step() {
     }
   }
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     shown_.done = missing.drives.size() - std::min<size_t>(returned, missing.drives.size());
     shown_.total = shown_.done;
     shown_.findings += returned;
@@ -105,7 +105,7 @@ Result<worker::Step> ReturnWatch::step() {
 }
 
 worker::Progress ReturnWatch::progress() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return shown_;
 }
 

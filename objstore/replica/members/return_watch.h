@@ -15,10 +15,10 @@
 #pragma once
 
 #include <map>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/worker/worker.h"
 #include "objstore/replica/core.h"
 #include "objstore/replica/members/moves.h"
@@ -60,7 +60,7 @@ class ReturnWatch final : public worker::Worker {
   const std::vector<DriveFolderOption> folders_;
   std::map<std::string, std::string> seen_;  // of each folder, what its index was like
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   worker::Progress shown_;  // guarded by mutex_
 };
 

@@ -24,7 +24,7 @@ void OrphanSweep::begin_pass() {
   in_pass_ = true;
   member_ = 0;
   folder_ = -1;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_ = worker::Progress{.done = 0,
                             .total = 0,
                             .unit = "files",
@@ -36,7 +36,7 @@ void OrphanSweep::begin_pass() {
 
 void OrphanSweep::end_pass() {
   in_pass_ = false;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_.total = shown_.done;
   shown_.pass_finished_ms = clock_.wall_now().time_since_epoch().count();
 }
@@ -78,7 +78,7 @@ Result<worker::Step> OrphanSweep::step() {
     ++removed;
     log::info("orphan.removed", {{"drive", drive.path()}, {"file", entry.name}});
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_.done += files;
   shown_.findings += removed;
   return worker::Step{.bytes = files * kOrphanLookBytes, .more = true, .wait = {}};
@@ -107,7 +107,7 @@ Result<bool> OrphanSweep::is_orphan(const drive::Drive& drive,
 }
 
 worker::Progress OrphanSweep::progress() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return shown_;
 }
 

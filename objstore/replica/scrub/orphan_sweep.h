@@ -8,9 +8,9 @@
 // Thread rule: as Worker.
 #pragma once
 
-#include <mutex>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "common/worker/worker.h"
 #include "objstore/replica/core.h"
@@ -53,7 +53,7 @@ class OrphanSweep final : public worker::Worker {
   int folder_ = -1;  // the one whose entries are looked at
   std::vector<drive::Drive::BlobEntry> entries_;
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   worker::Progress shown_;  // guarded by mutex_
 };
 

@@ -90,7 +90,7 @@ Result<worker::Step> Scrub::step() {
     return worker::Step{.bytes = 0, .more = false, .wait = kMoveWait};
   }
   {
-    const std::lock_guard lock(core_.heal_mutex);
+    const MutexLock lock(core_.heal_mutex);
     if (core_.healing.size() >= kRepairsBehind || counts_->copying >= kCopiesBehind) {
       return worker::Step{.bytes = 0, .more = false, .wait = kRepairsWait};
     }
@@ -366,12 +366,12 @@ void Scrub::publish() {
     const auto hours = std::chrono::duration_cast<std::chrono::hours>(until_next_pass()).count();
     now.note = fmt::format("the next pass begins in {} d {} h", hours / 24, hours % 24);
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   shown_ = std::move(now);
 }
 
 worker::Progress Scrub::progress() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return shown_;
 }
 

@@ -13,12 +13,12 @@
 #include <atomic>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "common/worker/worker.h"
 #include "objstore/replica/core.h"
@@ -101,7 +101,7 @@ class Scrub final : public worker::Worker {
   SteadyTime saved_at_{};
   std::string blob_key_;  // of the file under way
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_;
   worker::Progress shown_;  // guarded by mutex_
 };
 
