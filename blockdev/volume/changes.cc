@@ -172,7 +172,7 @@ Status Catalog::Impl::begin_exclusive(Entry& entry, std::string_view name) {
     }
     entry.changing = true;
   }
-  if (hooks != nullptr) hooks->let_go(entry.metadata.id);
+  if (hooks != nullptr) hooks->let_go(metadata_of(entry).id);
   const auto unless_held = [&]() -> Status {
     const MutexLock lock(mutex);
     if (entry.holds == 0) return {};
