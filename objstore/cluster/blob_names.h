@@ -46,11 +46,11 @@ class BlobNames {
   std::atomic<uint64_t> next_small_{kSmallNames};
   async::KeyMutex stating_;
   Mutex mutex_;
-  uint64_t gateway_ = 0;  // guarded by mutex_, and below
-  Registration said_;     // but for the numbers
-  uint64_t next_ = 1;
-  uint64_t stated_ = 1;  // numbers below it may be used
-  std::set<uint64_t> open_;
+  uint64_t gateway_ GUARDED_BY(mutex_) = 0;
+  Registration said_ GUARDED_BY(mutex_);  // but for the numbers
+  uint64_t next_ GUARDED_BY(mutex_) = 1;
+  uint64_t stated_ GUARDED_BY(mutex_) = 1;  // numbers below it may be used
+  std::set<uint64_t> open_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::cluster

@@ -46,7 +46,7 @@ Status StatusWatch::start() {
 void StatusWatch::run() {
   int ticks = 0;
   UniqueLock lock(mutex_);
-  while (!stopped_.wait_for(lock, kStatusTick, [this] { return stopping_; })) {
+  while (!stopped_.wait_for(lock, kStatusTick, [this]() REQUIRES(mutex_) { return stopping_; })) {
     const bool has_room = !core_.full && seen_.status.cluster->available_bytes > 0;
     if (++ticks < kTicksToLook && has_room) continue;
     ticks = 0;
@@ -84,7 +84,11 @@ async::Task<Status> StatusWatch::count_gateways(uint64_t& gateways) {
 
 void StatusWatch::look() {
   // What cannot be learnt now stays as it was. Only this thread changes it.
-  Seen next = seen_;
+  Seen next;
+  {
+    const MutexLock lock(mutex_);
+    next = seen_;
+  }
   if (!next.status.cluster) next.status.cluster.emplace().name = "ceph:" + core_.pool->name();
   replica::ClusterStatus& cluster = *next.status.cluster;
   cluster.state = "no answer";

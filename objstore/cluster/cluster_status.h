@@ -43,10 +43,10 @@ class StatusWatch {
   Core& core_;
   const std::string volume_pool_;
   std::thread thread_;
-  mutable Mutex mutex_;  // guards all below
+  mutable Mutex mutex_;
   std::condition_variable stopped_;
-  bool stopping_ = false;
-  Seen seen_;
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  Seen seen_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::cluster

@@ -57,8 +57,8 @@ class NearBodies {
  private:
   static constexpr size_t kBodiesMax = 256;
   Mutex mutex_;
-  std::map<replica::BlobId, std::string> bodies_;  // guarded by mutex_
-  std::deque<replica::BlobId> order_;              // guarded by mutex_
+  std::map<replica::BlobId, std::string> bodies_ GUARDED_BY(mutex_);
+  std::deque<replica::BlobId> order_ GUARDED_BY(mutex_);
 };
 
 // Thread rule: any thread, but for members that have a rule of their own.

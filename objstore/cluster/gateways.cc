@@ -49,7 +49,7 @@ struct Line::Held {
   std::atomic<int64_t> renewed{0};  // steady time
   std::atomic<bool> lost{false};
   Mutex changing;
-  bool given_back = false;  // under changing
+  bool given_back GUARDED_BY(changing) = false;
 
   void now_renewed() { renewed = std::chrono::steady_clock::now().time_since_epoch().count(); }
   int lock(uint8_t flags) {
@@ -160,7 +160,12 @@ void Line::leave() {
     changed_.notify_all();
   }
   if (keeper_.joinable()) keeper_.join();
-  unwatch(std::move(watch_));
+  std::unique_ptr<Watch> last;
+  {
+    const MutexLock lock(mutex_);
+    last = std::move(watch_);
+  }
+  unwatch(std::move(last));
 }
 
 Status Line::watch(std::shared_ptr<ceph::PoolConnection> connection) {
@@ -234,7 +239,7 @@ void Line::keep() {
     bool lost = false;
     {
       UniqueLock lock(mutex_);
-      changed_.wait_for(lock, kKeepEvery, [this] { return leaving_; });
+      changed_.wait_for(lock, kKeepEvery, [this]() REQUIRES(mutex_) { return leaving_; });
       if (leaving_) return;
       leases = leases_;
       lost = watch_lost_;
@@ -331,7 +336,7 @@ void Line::begin_to_hear_everything() {
 void Line::hear_everything() {
   UniqueLock lock(mutex_);
   begin_to_hear_everything();
-  changed_.wait(lock, [this] {
+  changed_.wait(lock, [this]() REQUIRES(mutex_) {
     return leaving_ || std::ranges::all_of(
                            topics_, [](const auto& topic) { return topic.second.running == 0; });
   });
@@ -393,7 +398,7 @@ void Line::answer(std::string topic, Answer answer) {
   const auto found = topics_.find(topic);
   if (found == topics_.end()) return;
   found->second.answer = nullptr;
-  changed_.wait(lock, [&] { return found->second.running == 0; });
+  changed_.wait(lock, [&]() REQUIRES(mutex_) { return found->second.running == 0; });
 }
 
 void Line::reply(std::string topic, Reply reply) {

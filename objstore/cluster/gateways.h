@@ -116,8 +116,8 @@ class Line final : public replica::Gateways {
   static void unwatch(std::unique_ptr<Watch> watch);
   // As if others had called every topic; returns when that has been done.
   void hear_everything();
-  // The same without the wait. Under mutex_.
-  void begin_to_hear_everything();
+  // The same without the wait.
+  void begin_to_hear_everything() REQUIRES(mutex_);
   // The watch is there, and nothing from before it is remembered.
   void note_listening();
   [[nodiscard]] bool hears();
@@ -151,17 +151,17 @@ class Line final : public replica::Gateways {
   std::atomic<bool> tells_news_{false};
   std::thread keeper_;
 
-  mutable Mutex mutex_;  // guards all below
+  mutable Mutex mutex_;
   std::condition_variable changed_;
-  std::map<std::string, Topic, std::less<>> topics_;
-  std::map<std::string, Reply, std::less<>> replies_;
-  std::vector<std::shared_ptr<Held>> leases_;
-  std::set<uint64_t> cut_off_;  // by this process
-  uint64_t last_cookie_ = 0;
-  std::unique_ptr<Watch> watch_;
-  bool watch_lost_ = false;
-  bool listening_ = false;
-  bool leaving_ = false;
+  std::map<std::string, Topic, std::less<>> topics_ GUARDED_BY(mutex_);
+  std::map<std::string, Reply, std::less<>> replies_ GUARDED_BY(mutex_);
+  std::vector<std::shared_ptr<Held>> leases_ GUARDED_BY(mutex_);
+  std::set<uint64_t> cut_off_ GUARDED_BY(mutex_);  // by this process
+  uint64_t last_cookie_ GUARDED_BY(mutex_) = 0;
+  std::unique_ptr<Watch> watch_ GUARDED_BY(mutex_);
+  bool watch_lost_ GUARDED_BY(mutex_) = false;
+  bool listening_ GUARDED_BY(mutex_) = false;
+  bool leaving_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace strata::cluster

@@ -57,7 +57,7 @@ class Readers::Pin final : public replica::NarrowingPin {
 
  private:
   Readers& readers_;
-  std::list<Read>::iterator read_;
+  std::list<Read>::iterator read_ GUARDED_BY(readers_.mutex_);
 };
 
 std::unique_ptr<replica::NarrowingPin> Readers::pin() {

@@ -56,8 +56,8 @@ class Readers {
   [[nodiscard]] std::vector<Blobs> reads_before(uint64_t moment) const;
 
   mutable Mutex mutex_;
-  uint64_t moment_ = 0;    // guarded by mutex_
-  std::list<Read> reads_;  // guarded by mutex_; the oldest first
+  uint64_t moment_ GUARDED_BY(mutex_) = 0;
+  std::list<Read> reads_ GUARDED_BY(mutex_);  // the oldest first
 };
 
 }  // namespace strata::cluster

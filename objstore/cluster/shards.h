@@ -86,10 +86,10 @@ class Shards {
   void show(ShardList list);
   const ceph::Pool& pool_;
   mutable Mutex mutex_;
-  std::shared_ptr<const ShardList> now_;  // guarded by mutex_, as are all below
+  std::shared_ptr<const ShardList> now_ GUARDED_BY(mutex_);
   // The last shard that was found closed, and since when.
-  std::string closed_;
-  SteadyTime closed_since_{};
+  std::string closed_ GUARDED_BY(mutex_);
+  SteadyTime closed_since_ GUARDED_BY(mutex_){};
 };
 
 }  // namespace strata::cluster

@@ -89,7 +89,7 @@ Status KeyRing::read() {
     keys = parse_keys(as_text(*text));
     crypto::wipe(*text);
   }
-  if (!keys.ok()) return keys.error().with_context(place_->name());
+  if (!keys.ok()) return keys.error().with_context(place_name_);
   merge(std::move(*keys));
   changes_read_ = told;
   return {};
@@ -104,7 +104,7 @@ void KeyRing::merge(std::vector<MasterKey> stored) {
   if (!keys_.empty()) {
     log::error(
         "keys.only_in_memory",
-        {{"place", place_->name()},
+        {{"place", place_name_},
          {"keys", keys_.size()},
          {"advice",
           "keys were removed from the key file; `strata key rotate sse-s3` writes them back"}});
@@ -134,7 +134,7 @@ Status KeyRing::check_not_lost() const {
       fmt::format(
           "the master keys are missing ({}): put the key file back, or name it with "
           "--kms-key-file. If it is lost for good, `strata key create sse-s3` begins a new one",
-          place_->name()));
+          place_name_));
 }
 
 Result<MasterKey> KeyRing::key_to_wrap(std::string_view name, bool make) {

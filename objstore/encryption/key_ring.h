@@ -107,24 +107,24 @@ class KeyRing {
 
  private:
   KeyRing(std::unique_ptr<KeyPlace> place, const io::Clock& clock, RandomSource& random)
-      : place_(std::move(place)), clock_(clock), random_(random) {}
+      : place_(std::move(place)), place_name_(place_->name()), clock_(clock), random_(random) {}
   // Keys that only this process knows stay, as older than the stored ones.
-  void merge(std::vector<MasterKey> stored);
-  // With changing_ held, as what calls them.
-  [[nodiscard]] Status read();
-  [[nodiscard]] Status add_if_absent(std::string_view name);
+  void merge(std::vector<MasterKey> stored) REQUIRES(changing_);
+  [[nodiscard]] Status read() REQUIRES(changing_);
+  [[nodiscard]] Status add_if_absent(std::string_view name) REQUIRES(changing_);
   // only_new: kAlreadyExists if the name is taken.
-  [[nodiscard]] Status add(std::string_view name, bool only_new);
-  [[nodiscard]] Status try_add(std::string_view name, bool only_new);
+  [[nodiscard]] Status add(std::string_view name, bool only_new) REQUIRES(changing_);
+  [[nodiscard]] Status try_add(std::string_view name, bool only_new) REQUIRES(changing_);
 
-  const std::unique_ptr<KeyPlace> place_;  // guarded by changing_
+  const std::unique_ptr<KeyPlace> place_ PT_GUARDED_BY(changing_);
+  const std::string place_name_;  // for errors, which do not wait for changing_
   const io::Clock& clock_;
   RandomSource& random_;
-  Mutex changing_;  // held while the place is used, which may take long; before mutex_
+  Mutex changing_ ACQUIRED_BEFORE(mutex_);  // held while the place is used, which may take long
   std::atomic<uint64_t> changes_told_{0};
   std::atomic<uint64_t> changes_read_{0};
   mutable Mutex mutex_;
-  std::vector<MasterKey> keys_;  // guarded by mutex_; in the order in which they were made
+  std::vector<MasterKey> keys_ GUARDED_BY(mutex_);  // in the order in which they were made
 };
 
 // Exposed for the fuzzer and tests.

@@ -62,7 +62,7 @@ void Collector::close(Deadline deadline) {
   };
   UniqueLock lock(mutex_);
   fetched_.wait_until(lock, deadline.when(),
-                      [&] { return std::ranges::all_of(shelves_, is_fetched); });
+                      [&]() REQUIRES(mutex_) { return std::ranges::all_of(shelves_, is_fetched); });
   shelves_.clear();
   forget_silent();
   set_wanted_ = nullptr;

@@ -40,17 +40,16 @@ class Collector {
     Parcel sent;
     SteadyTime asked{};
   };
-  // mutex_ is held for these two.
-  void forget_silent();
-  [[nodiscard]] size_t held_bytes() const;
+  void forget_silent() REQUIRES(mutex_);
+  [[nodiscard]] size_t held_bytes() const REQUIRES(mutex_);
 
   const uint64_t id_;
   const io::Clock& clock_;
-  Mutex mutex_;  // guards all below
+  Mutex mutex_;
   std::condition_variable fetched_;
-  std::function<void(bool)> set_wanted_;  // empty: closed
-  std::map<uint64_t, Shelf> shelves_;     // by gatherer
-  uint64_t last_parcel_ = 0;
+  std::function<void(bool)> set_wanted_ GUARDED_BY(mutex_);  // empty: closed
+  std::map<uint64_t, Shelf> shelves_ GUARDED_BY(mutex_);     // by gatherer
+  uint64_t last_parcel_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace strata::events

@@ -42,7 +42,10 @@ Result<std::unique_ptr<Courier>> Courier::open(Hub& hub, GroupOf group_of,
 
 void Courier::begin() {
   async::EventLoop& loop = thread_->loop();
-  loop.post([this] { async::spawn(tasks_, keep_counting()); });
+  loop.post([this] {
+    on_loop_.check();
+    async::spawn(tasks_, keep_counting());
+  });
   hub_.outbox.set_wake(
       [this, &loop](const std::string& target) { loop.post([this, target] { wake(target); }); });
 }
@@ -71,6 +74,7 @@ void Courier::run_and_wait(const std::function<async::Task<void>()>& make_task) 
 }
 
 async::Task<void> Courier::end_all() {
+  on_loop_.check();
   stopped_ = true;
   tasks_.close();
   count_bell_.ring();
@@ -79,6 +83,7 @@ async::Task<void> Courier::end_all() {
 }
 
 void Courier::wake(const std::string& target) {
+  on_loop_.check();
   const auto lane = lanes_.find(target);
   if (lane == lanes_.end()) {
     async::spawn(tasks_, run_lane(target));
@@ -95,6 +100,7 @@ async::Task<void> Courier::run_lane(std::string target) {
 }
 
 async::Task<void> Courier::count() {
+  on_loop_.check();
   const Status done = co_await rows_.count(stopped_);
   if (!done.ok() && !stopped_ && !count_failed_) {
     log::warning("events.count", {{"error", done.error().to_string()}});
@@ -103,6 +109,7 @@ async::Task<void> Courier::count() {
 }
 
 async::Task<void> Courier::keep_counting() {
+  on_loop_.check();
   Duration pause = kCountPauseMin;
   while (!stopped_) {
     co_await count_bell_.until(Deadline::after(pause));
@@ -117,6 +124,7 @@ async::Task<void> Courier::keep_counting() {
 }
 
 async::Task<void> Courier::drop_rows(const std::string& target, Result<uint64_t>& dropped) {
+  on_loop_.check();
   if (stopped_) co_return;
   tasks_.enter();
   dropped = co_await rows_.remove_all(target, stopped_);
@@ -139,6 +147,7 @@ Result<uint64_t> Courier::drop(const std::string& target) {
 }
 
 async::Task<void> Courier::start_lanes_over() {
+  on_loop_.check();
   for (auto& lane : lanes_) lane.second.start_over();
   co_return;
 }

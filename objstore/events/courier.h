@@ -9,6 +9,7 @@
 #include "common/async/gate.h"
 #include "common/async/loop_thread.h"
 #include "common/base/mutex.h"
+#include "common/base/thread_checker.h"
 #include "objstore/events/lane.h"
 
 namespace strata::events {
@@ -63,7 +64,7 @@ class Courier final : LaneWatch {
   void run_and_wait(const std::function<async::Task<void>()>& make_task);
   // These run on the loop.
   void wake(const std::string& target);
-  [[nodiscard]] async::Task<void> run_lane(std::string target);
+  [[nodiscard]] async::Task<void> run_lane(std::string target) REQUIRES(on_loop_);
   [[nodiscard]] async::Task<void> count();
   [[nodiscard]] async::Task<void> keep_counting();
   [[nodiscard]] async::Task<void> drop_rows(const std::string& target, Result<uint64_t>& dropped);
@@ -75,16 +76,16 @@ class Courier final : LaneWatch {
   Hub& hub_;
   WaitingRows rows_;
   const emulation::Faults* const faults_;
-  // Of the loop.
-  std::map<std::string, Lane> lanes_;
-  async::Gate tasks_;
-  Bell count_bell_;
-  bool count_failed_ = false;
-  bool stopped_ = false;
+  ThreadChecker on_loop_;
+  std::map<std::string, Lane> lanes_ GUARDED_BY(on_loop_);
+  async::Gate tasks_ GUARDED_BY(on_loop_);
+  Bell count_bell_ GUARDED_BY(on_loop_);
+  bool count_failed_ GUARDED_BY(on_loop_) = false;
+  bool stopped_ GUARDED_BY(on_loop_) = false;
 
   mutable Mutex mutex_;
-  CourierState sums_;                           // guarded by mutex_, as is the next
-  std::map<std::string, TargetState> failing_;  // by target
+  CourierState sums_ GUARDED_BY(mutex_);
+  std::map<std::string, TargetState> failing_ GUARDED_BY(mutex_);  // by target
 
   std::unique_ptr<async::LoopThread> thread_;  // last: it ends first
 };

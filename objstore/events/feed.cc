@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "common/base/check.h"
 #include "common/base/mutex.h"
 #include "objstore/events/bell.h"
 #include "objstore/events/relay.h"
@@ -39,8 +40,8 @@ class Feed::Ears final : public Audience {
   void miss(const std::string& bucket, uint64_t events, uint64_t round) override;
 
   Mutex mutex;
-  std::vector<Ear*> all;  // guarded by mutex, as is all that they hold
-  bool closed = false;
+  std::vector<Ear*> all GUARDED_BY(mutex);
+  bool closed GUARDED_BY(mutex) = false;
 };
 
 class Feed::Ear final : public Listener {
@@ -72,15 +73,18 @@ class Feed::Ear final : public Listener {
     co_return take();
   }
 
-  // The mutex of the ears is held for these five.
-  [[nodiscard]] const std::string& begin_round(uint64_t round) {
+  // Tells the analysis, which cannot see it, that the mutex of `ears` is that of ears_.
+  void check_among(const Ears& ears) const REQUIRES(ears.mutex) ASSERT_CAPABILITY(ears_.mutex) {
+    CHECK(&ears == &ears_);
+  }
+  [[nodiscard]] const std::string& begin_round(uint64_t round) REQUIRES(ears_.mutex) {
     first_round_ = std::min(first_round_, round);
     return bucket_;
   }
-  void end_round(uint64_t round) {
+  void end_round(uint64_t round) REQUIRES(ears_.mutex) {
     if (round >= first_round_ && !std::exchange(ready_, true)) wake();
   }
-  void hear(const Event& event, uint64_t round) {
+  void hear(const Event& event, uint64_t round) REQUIRES(ears_.mutex) {
     if (round <= first_round_ || (!bucket_.empty() && bucket_ != event.bucket)) return;
     if (!object::is_wanted(event, filter_)) return;
     if (bytes_ >= kListenerBytesMax || heard_.missed > 0) {
@@ -91,12 +95,12 @@ class Feed::Ear final : public Listener {
     heard_.events.push_back(event);
     wake();
   }
-  void miss(const std::string& bucket, uint64_t events, uint64_t round) {
+  void miss(const std::string& bucket, uint64_t events, uint64_t round) REQUIRES(ears_.mutex) {
     if (round <= first_round_ || (!bucket.empty() && bucket != bucket_)) return;
     heard_.missed += events;
     wake();
   }
-  void wake() {
+  void wake() REQUIRES(ears_.mutex) {
     if (bell_) loop_->post([bell = std::move(bell_)] { bell->ring(); });
   }
 
@@ -128,34 +132,47 @@ class Feed::Ear final : public Listener {
   Ears& ears_;
   const std::string bucket_;
   const Subscription filter_;
-  uint64_t first_round_ = UINT64_MAX;  // what that one fetches happened before
-  bool ready_ = false;
-  Heard heard_;
-  size_t bytes_ = 0;
-  std::shared_ptr<Bell> bell_;  // while a task waits on loop_
-  async::EventLoop* loop_ = nullptr;
+  // What that round fetches happened before this listener began.
+  uint64_t first_round_ GUARDED_BY(ears_.mutex) = UINT64_MAX;
+  bool ready_ GUARDED_BY(ears_.mutex) = false;
+  Heard heard_ GUARDED_BY(ears_.mutex);
+  size_t bytes_ GUARDED_BY(ears_.mutex) = 0;
+  std::shared_ptr<Bell> bell_ GUARDED_BY(ears_.mutex);  // while a task waits on loop_
+  async::EventLoop* loop_ GUARDED_BY(ears_.mutex) = nullptr;
 };
 
 BucketNames Feed::Ears::begin_round(uint64_t round) {
   BucketNames buckets;
   const MutexLock lock(mutex);
-  for (Ear* const ear : all) buckets.insert(ear->begin_round(round));
+  for (Ear* const ear : all) {
+    ear->check_among(*this);
+    buckets.insert(ear->begin_round(round));
+  }
   return buckets;
 }
 
 void Feed::Ears::end_round(uint64_t round) {
   const MutexLock lock(mutex);
-  for (Ear* const ear : all) ear->end_round(round);
+  for (Ear* const ear : all) {
+    ear->check_among(*this);
+    ear->end_round(round);
+  }
 }
 
 void Feed::Ears::hear(const Event& event, uint64_t round) {
   const MutexLock lock(mutex);
-  for (Ear* const ear : all) ear->hear(event, round);
+  for (Ear* const ear : all) {
+    ear->check_among(*this);
+    ear->hear(event, round);
+  }
 }
 
 void Feed::Ears::miss(const std::string& bucket, uint64_t events, uint64_t round) {
   const MutexLock lock(mutex);
-  for (Ear* const ear : all) ear->miss(bucket, events, round);
+  for (Ear* const ear : all) {
+    ear->check_among(*this);
+    ear->miss(bucket, events, round);
+  }
 }
 
 Feed::Feed(object::Outbox& outbox) : outbox_(outbox), ears_(std::make_unique<Ears>()) {
@@ -192,7 +209,10 @@ Result<std::unique_ptr<Listener>> Feed::listen(std::string bucket, Subscription 
 void Feed::close() {
   const MutexLock lock(ears_->mutex);
   ears_->closed = true;
-  for (Ear* const ear : ears_->all) ear->wake();
+  for (Ear* const ear : ears_->all) {
+    ear->check_among(*ears_);
+    ear->wake();
+  }
 }
 
 }  // namespace strata::events

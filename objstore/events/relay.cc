@@ -42,7 +42,7 @@ struct Relay::Desk {
   io::SystemClock clock;
   Collector collector;
   Mutex mutex;
-  std::string packed_wish;  // guarded by mutex
+  std::string packed_wish GUARDED_BY(mutex);
 };
 
 Relay::Relay(replica::Neighbours& neighbours, Audience& audience,
@@ -71,6 +71,7 @@ Result<std::unique_ptr<Relay>> Relay::start(replica::Neighbours& neighbours, Aud
 
 Relay::~Relay() {
   thread_->loop().post([this] {
+    on_loop_.check();
     stopped_ = true;
     bell_.ring();
   });
@@ -86,12 +87,14 @@ void Relay::keep(const object::Event& event) {
 
 void Relay::wake() {
   thread_->loop().post([this] {
+    on_loop_.check();
     woken_ = true;
     bell_.ring();
   });
 }
 
 async::detail::Detached Relay::run(std::promise<void> started, std::promise<void> ended) {
+  on_loop_.check();
   co_await learn_wishes();
   started.set_value();
   while (!stopped_) {

@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "common/async/loop_thread.h"
+#include "common/base/thread_checker.h"
 #include "objstore/events/bell.h"
 #include "objstore/events/collector.h"
 #include "objstore/replica/neighbours.h"
@@ -57,24 +58,23 @@ class Relay {
   };
   Relay(replica::Neighbours& neighbours, Audience& audience, std::function<void(bool)> set_wanted,
         std::unique_ptr<async::LoopThread> thread);
-  // These run on the loop.
   async::detail::Detached run(std::promise<void> started, std::promise<void> ended);
-  [[nodiscard]] async::Task<void> learn_wishes();
+  [[nodiscard]] async::Task<void> learn_wishes() REQUIRES(on_loop_);
   // Until nobody listens.
-  [[nodiscard]] async::Task<void> gather();
-  [[nodiscard]] async::Task<Result<Haul>> fetch(Wish& wish);
-  [[nodiscard]] async::Task<void> pass_on(Haul& before, Haul& now);
+  [[nodiscard]] async::Task<void> gather() REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<Result<Haul>> fetch(Wish& wish) REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<void> pass_on(Haul& before, Haul& now) REQUIRES(on_loop_);
 
   replica::Neighbours& neighbours_;
   Audience& audience_;
   const std::shared_ptr<Desk> desk_;
   std::future<void> ended_;
-  // Of the loop.
-  Bell bell_;
-  uint64_t round_ = 1;
-  std::map<uint64_t, uint64_t> last_heard_;  // the round, by collector
-  bool woken_ = false;
-  bool stopped_ = false;
+  ThreadChecker on_loop_;
+  Bell bell_ GUARDED_BY(on_loop_);
+  uint64_t round_ GUARDED_BY(on_loop_) = 1;
+  std::map<uint64_t, uint64_t> last_heard_ GUARDED_BY(on_loop_);  // the round, by collector
+  bool woken_ GUARDED_BY(on_loop_) = false;
+  bool stopped_ GUARDED_BY(on_loop_) = false;
 
   std::unique_ptr<async::LoopThread> thread_;  // last: it ends first
 };

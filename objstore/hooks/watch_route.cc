@@ -168,7 +168,7 @@ class Watches {
   // Changes cost more while anybody listens, so a watch must not outlive its client for long.
   void sweep() {
     UniqueLock lock(mutex_);
-    while (!ended_.wait_for(lock, kWatchIdleMax, [this] { return ending_; })) {
+    while (!ended_.wait_for(lock, kWatchIdleMax, [this]() REQUIRES(mutex_) { return ending_; })) {
       const SteadyTime limit = std::chrono::steady_clock::now() - kWatchIdleMax;
       std::erase_if(resting_, [limit](const auto& one) { return one.second.since < limit; });
     }
@@ -176,11 +176,11 @@ class Watches {
 
   events::Feed& feed_;
   object::ObjectStore& store_;
-  Mutex mutex_;  // guards all below
-  std::map<std::string, Resting> resting_;
-  bool ending_ = false;
+  Mutex mutex_;
+  std::map<std::string, Resting> resting_ GUARDED_BY(mutex_);
+  bool ending_ GUARDED_BY(mutex_) = false;
   std::condition_variable ended_;
-  std::thread sweeper_;
+  std::thread sweeper_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

@@ -100,7 +100,7 @@ class Directory final : public access::CredentialSource {
   bool uncertain_ = false;  // held by changing_: a commit failed, so the rows have to be read again
   std::string edition_;     // held by changing_: of what is shown
   mutable Mutex mutex_;
-  std::shared_ptr<const View> view_;  // guarded by mutex_
+  std::shared_ptr<const View> view_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::iam

@@ -84,7 +84,7 @@ class LifecycleWorker final : public worker::Worker {
   std::string last_key_;
 
   mutable Mutex mutex_;
-  worker::Progress shown_;  // guarded by mutex_
+  worker::Progress shown_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::lifecycle

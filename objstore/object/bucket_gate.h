@@ -50,6 +50,7 @@ class SharedGate {
     friend class SharedGate;
     SharedGate& gate_;
     bool alone_;
+    // While it is in the queue, the gate's mutex guards these three.
     async::EventLoop* loop_ = nullptr;
     std::coroutine_handle<> waiter_;
     Awaiter* next_ = nullptr;
@@ -65,14 +66,14 @@ class SharedGate {
 
  private:
   void leave(bool alone) noexcept;
-  // Lets in whoever may come in now. Called with mutex_ held.
-  void admit() noexcept;
+  // Lets in whoever may come in now.
+  void admit() noexcept REQUIRES(mutex_);
 
   Mutex mutex_;
-  uint64_t sharing_ = 0;      // guarded by mutex_, as are all below
-  bool taken_alone_ = false;  // then sharing_ is 0
-  Awaiter* first_ = nullptr;
-  Awaiter* last_ = nullptr;
+  uint64_t sharing_ GUARDED_BY(mutex_) = 0;
+  bool taken_alone_ GUARDED_BY(mutex_) = false;  // then sharing_ is 0
+  Awaiter* first_ GUARDED_BY(mutex_) = nullptr;
+  Awaiter* last_ GUARDED_BY(mutex_) = nullptr;
 };
 
 class BucketGate {

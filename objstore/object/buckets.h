@@ -101,7 +101,7 @@ class Buckets {
   // Buckets that exist. Entries come and go only inside the bucket's gate, so that none outlives
   // its bucket; at most kBucketsMax.
   mutable SharedMutex known_mutex_;
-  std::unordered_map<std::string, BucketInfo> known_;  // guarded by known_mutex_
+  std::unordered_map<std::string, BucketInfo> known_ GUARDED_BY(known_mutex_);
 };
 
 [[nodiscard]] Error no_such_bucket(std::string_view name);

@@ -84,7 +84,7 @@ void Md5Bench::fill(Lanes& lanes) {
   while (lanes.texts.size() < digest::kMd5Lanes && !waiting_.empty()) {
     Text& text = *lanes.texts.emplace_back(std::move(waiting_.front()));
     waiting_.pop_front();
-    lanes.rests.push_back({&text.md5_, text.pieces_.front().bytes});
+    lanes.rests.push_back({&text.md5_, pieces_of(text).front().bytes});
   }
 }
 
@@ -97,7 +97,7 @@ void Md5Bench::run() {
   while (true) {
     if (lanes.texts.empty()) {
       ++idle_;
-      wanted_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
+      wanted_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || !waiting_.empty(); });
       --idle_;
       if (waiting_.empty()) return;
     }
@@ -107,7 +107,7 @@ void Md5Bench::run() {
     lock.lock();
     for (size_t i = lanes.texts.size(); i-- > 0;) {
       if (!lanes.rests[i].bytes.empty()) continue;
-      std::list<Text::Piece>& pieces = lanes.texts[i]->pieces_;
+      std::list<Text::Piece>& pieces = pieces_of(*lanes.texts[i]);
       seen.push_back(std::move(pieces.front().seen));
       pieces.pop_front();
       if (!pieces.empty()) {

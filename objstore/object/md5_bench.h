@@ -46,7 +46,7 @@ class Md5Bench {
     };
     Md5Bench& bench_;
     digest::Md5 md5_;
-    std::list<Piece> pieces_;  // guarded by the bench's mutex; not empty: a thread has the MD5
+    std::list<Piece> pieces_ GUARDED_BY(bench_.mutex_);  // not empty: a thread has the MD5
   };
 
   Md5Bench();
@@ -60,17 +60,22 @@ class Md5Bench {
   // What a thread works on: the front pieces of these texts.
   struct Lanes;
   // False: the system gives no thread.
-  [[nodiscard]] bool take(Text& text);
+  [[nodiscard]] bool take(Text& text) REQUIRES(mutex_);
   void run();
-  void fill(Lanes& lanes);
+  void fill(Lanes& lanes) REQUIRES(mutex_);
+  // The analysis cannot see that the bench of the text is this one.
+  [[nodiscard]] std::list<Text::Piece>& pieces_of(Text& text)
+      REQUIRES(mutex_) NO_THREAD_SAFETY_ANALYSIS {
+    return text.pieces_;
+  }
 
   const size_t threads_max_;
-  Mutex mutex_;  // guards all below
+  Mutex mutex_;
   std::condition_variable wanted_;
-  std::deque<std::shared_ptr<Text>> waiting_;
-  size_t idle_ = 0;  // threads that wait for a text
-  bool stopping_ = false;
-  std::vector<std::thread> threads_;  // started when they are first needed
+  std::deque<std::shared_ptr<Text>> waiting_ GUARDED_BY(mutex_);
+  size_t idle_ GUARDED_BY(mutex_) = 0;  // threads that wait for a text
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::vector<std::thread> threads_ GUARDED_BY(mutex_);  // started when they are first needed
 };
 
 }  // namespace strata::object

@@ -107,9 +107,8 @@ class Outbox {
   [[nodiscard]] Status begin(std::vector<Event>& events, std::vector<Entry>& entries,
                              uint64_t floor);
   void end(const std::vector<Entry>& entries, const std::string& placement, const Status& outcome);
-  // mutex_ is held.
-  [[nodiscard]] Status check_room(const std::string& target);
-  void lower_due(const std::string& target, Line& line, uint64_t from);
+  [[nodiscard]] Status check_room(const std::string& target) REQUIRES(mutex_);
+  void lower_due(const std::string& target, Line& line, uint64_t from) REQUIRES(mutex_);
 
   replica::Store& store_;
   const io::Clock& clock_;
@@ -119,13 +118,13 @@ class Outbox {
   std::atomic<bool> doubts_{false};
   std::function<void(const Event&)> tap_;
 
-  mutable Mutex mutex_;  // guards all below
-  std::function<void(const std::string&)> wake_;
-  std::map<std::string, Line> lines_;
-  uint64_t last_number_ = 0;
+  mutable Mutex mutex_;
+  std::function<void(const std::string&)> wake_ GUARDED_BY(mutex_);
+  std::map<std::string, Line> lines_ GUARDED_BY(mutex_);
+  uint64_t last_number_ GUARDED_BY(mutex_) = 0;
   // By placement: the first number of a commit that failed. If it happens all the same, it does so
   // before the key's next one.
-  std::map<std::string, uint64_t> doubtful_;
+  std::map<std::string, uint64_t> doubtful_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::object

@@ -180,7 +180,7 @@ struct ObjectStore::Impl {
       std::string bucket, std::string key, UploadId id, uint32_t after_number, size_t rows_max);
 
  private:
-  RandomSource& random_;  // guarded by random_mutex_
+  RandomSource& random_ GUARDED_BY(random_mutex_);
   Mutex random_mutex_;
 };
 

@@ -50,7 +50,7 @@ class UploadExpiry final : public worker::Worker {
   std::string upload_marker_;
 
   mutable Mutex mutex_;
-  worker::Progress shown_;  // guarded by mutex_
+  worker::Progress shown_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::object

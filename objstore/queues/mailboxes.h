@@ -113,9 +113,9 @@ class Mailboxes {
   async::KeyMutex locks_;
   std::array<std::atomic<uint64_t>, 1024> arrivals_{};
   Mutex raised_mutex_;
-  std::map<std::string, Raised> raised_;  // guarded by raised_mutex_
+  std::map<std::string, Raised> raised_ GUARDED_BY(raised_mutex_);
   Mutex checked_mutex_;
-  std::unordered_set<size_t> checked_;  // guarded by checked_mutex_: hashes of names
+  std::unordered_set<size_t> checked_ GUARDED_BY(checked_mutex_);  // hashes of names
 };
 
 }  // namespace strata::queues

@@ -49,7 +49,7 @@ class BucketRulesCache {
   const std::string first_owner_;
   SharedMutex mutex_;
   // Of buckets that have such settings; what was of a deleted bucket goes when it is full.
-  std::unordered_map<std::string, Entry> entries_;  // guarded by mutex_
+  std::unordered_map<std::string, Entry> entries_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::rules

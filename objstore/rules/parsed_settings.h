@@ -44,7 +44,7 @@ class SettingsCache {
 
   const std::shared_ptr<const ParsedSettings> nothing_ = std::make_shared<ParsedSettings>();
   Mutex mutex_;
-  std::map<std::string, Entry, std::less<>> by_bucket_;  // guarded by mutex_
+  std::map<std::string, Entry, std::less<>> by_bucket_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::rules

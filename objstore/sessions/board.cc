@@ -56,9 +56,9 @@ class MemoryBoard final : public Board {
 
  private:
   const io::Clock& clock_;
-  Mutex mutex_;  // guards all below
-  std::map<std::string, Record> records_;
-  uint64_t last_version_ = 0;
+  Mutex mutex_;
+  std::map<std::string, Record> records_ GUARDED_BY(mutex_);
+  uint64_t last_version_ GUARDED_BY(mutex_) = 0;
 };
 
 std::string board_value(Moment written, std::string_view text) {

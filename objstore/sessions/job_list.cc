@@ -98,7 +98,9 @@ Status JobList::write_own() {
 
 void JobList::keep_writing() {
   UniqueLock lock(mutex_);
-  while (!ended_.wait_for(lock, kJobsWrittenEvery, [this] { return ending_; })) (void)write_own();
+  while (!ended_.wait_for(lock, kJobsWrittenEvery, [this]() REQUIRES(mutex_) { return ending_; })) {
+    (void)write_own();
+  }
 }
 
 }  // namespace strata::sessions

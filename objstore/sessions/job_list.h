@@ -50,18 +50,18 @@ class JobList {
  private:
   [[nodiscard]] async::Task<Result<uint64_t>> next_number();
   [[nodiscard]] async::Task<Result<std::vector<Job>>> read();
-  [[nodiscard]] Status write_own();
+  [[nodiscard]] Status write_own() REQUIRES(mutex_);
   void keep_writing();
 
   Board& board_;
   async::LoopThreads& loops_;
   const std::function<std::vector<Job>()> own_;
 
-  Mutex mutex_;              // guards all below; held while jobs are written
-  std::set<uint64_t> open_;  // own jobs whose end is not written yet
-  bool ending_ = false;
+  Mutex mutex_;                                 // held while jobs are written
+  std::set<uint64_t> open_ GUARDED_BY(mutex_);  // own jobs whose end is not written yet
+  bool ending_ GUARDED_BY(mutex_) = false;
   std::condition_variable ended_;
-  std::thread writer_;  // from the first job on
+  std::thread writer_ GUARDED_BY(mutex_);  // from the first job on
 };
 
 }  // namespace strata::sessions

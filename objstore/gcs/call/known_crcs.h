@@ -34,7 +34,7 @@ class KnownCrcs {
     std::array<char, 4> crc32c{};
   };
   Mutex mutex_;
-  std::vector<Slot> slots_;  // guarded by mutex_; empty until something is added
+  std::vector<Slot> slots_ GUARDED_BY(mutex_);  // empty until something is added
 };
 
 }  // namespace strata::gcs

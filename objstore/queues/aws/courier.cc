@@ -31,7 +31,10 @@ Status Courier::start() {
 }
 
 void Courier::begin_rounds() {
-  thread_->loop().post([this] { async::spawn(gate_, make_rounds()); });
+  thread_->loop().post([this] {
+    on_loop_.check();
+    async::spawn(gate_, make_rounds());
+  });
 }
 
 void Courier::stop() {
@@ -40,6 +43,7 @@ void Courier::stop() {
   const auto empty = std::make_shared<std::promise<void>>();
   const std::future<void> is_empty = empty->get_future();
   thread_->loop().post([this, empty] {
+    on_loop_.check();
     gate_.close();
     for (async::Timer* const timer : resting_) {
       async::EventLoop::current().set_timer(*timer, Deadline::after(Duration(0)));
@@ -50,7 +54,10 @@ void Courier::stop() {
 }
 
 void Courier::attend(const std::string& mailbox) {
-  thread_->loop().post([this, mailbox] { begin_work(mailbox); });
+  thread_->loop().post([this, mailbox] {
+    on_loop_.check();
+    begin_work(mailbox);
+  });
 }
 
 async::Task<void> Courier::rest(Duration length) {

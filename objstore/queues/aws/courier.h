@@ -10,6 +10,7 @@
 
 #include "common/async/gate.h"
 #include "common/async/loop_thread.h"
+#include "common/base/thread_checker.h"
 #include "common/post/poster.h"
 #include "objstore/queues/aws/ground.h"
 
@@ -32,22 +33,22 @@ class Courier {
 
  private:
   // Also finds what was left by a crash or by another server.
-  [[nodiscard]] async::Task<void> make_rounds();
-  [[nodiscard]] async::Task<Status> make_round();
-  void begin_work(const std::string& mailbox);
-  [[nodiscard]] async::Task<void> work_on(std::string mailbox);
+  [[nodiscard]] async::Task<void> make_rounds() REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<Status> make_round() REQUIRES(on_loop_);
+  void begin_work(const std::string& mailbox) REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<void> work_on(std::string mailbox) REQUIRES(on_loop_);
   // Whether there is more to do. The mailbox outlives the task.
   [[nodiscard]] async::Task<Result<bool>> step(const std::string& mailbox, size_t posts);
   [[nodiscard]] async::Task<Result<bool>> post_some(Subscriber subscriber, size_t posts);
-  [[nodiscard]] async::Task<void> rest(Duration length);
+  [[nodiscard]] async::Task<void> rest(Duration length) REQUIRES(on_loop_);
 
   const Ground& ground_;
   post::Poster poster_;  // its own, so that dead subscribers hold up no webhook
   bool running_ = false;
-  // Of the loop.
-  async::Gate gate_;
-  std::set<async::Timer*> resting_;
-  std::map<std::string, bool> at_work_;  // true: asked for again meanwhile
+  ThreadChecker on_loop_;
+  async::Gate gate_ GUARDED_BY(on_loop_);
+  std::set<async::Timer*> resting_ GUARDED_BY(on_loop_);
+  std::map<std::string, bool> at_work_ GUARDED_BY(on_loop_);  // true: asked for again meanwhile
   std::unique_ptr<async::LoopThread> thread_;
 };
 
