@@ -64,7 +64,7 @@ void BlockingPool::work() {
     {
       UniqueLock lock(mutex_);
       ++idle_;
-      available_.wait(lock, [this] { return stopping_ || !jobs_.empty(); });
+      available_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || !jobs_.empty(); });
       --idle_;
       if (jobs_.empty()) return;
       job = jobs_.front();
@@ -79,9 +79,10 @@ void BlockingPool::keep_going() {
   pthread_setname_np(pthread_self(), name_.c_str());
   UniqueLock lock(mutex_);
   for (;;) {
-    wanted_.wait(lock, [this] { return stopping_ || keeping_; });
+    wanted_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || keeping_; });
     const uint64_t begun = begun_;
-    if (wanted_.wait_for(lock, kStuckAfter, [this] { return stopping_; })) return;
+    const auto stops = [this]() REQUIRES(mutex_) { return stopping_; };
+    if (wanted_.wait_for(lock, kStuckAfter, stops)) return;
     bool refused = false;
     if (!jobs_.empty() && begun_ == begun) {
       auto thread = start_thread("files that block", [this] { work(); });

@@ -85,15 +85,15 @@ class BlockingPool {
 
   const std::string name_;
   const size_t threads_max_;
-  mutable Mutex mutex_;  // guards all below
+  mutable Mutex mutex_;
   std::condition_variable available_;
   std::condition_variable wanted_;  // the keeper is
-  std::deque<Job*> jobs_;
-  size_t idle_ = 0;       // threads that wait for a job
-  uint64_t begun_ = 0;    // jobs so far
-  bool keeping_ = false;  // the keeper looks whether jobs go on
-  bool stopping_ = false;
-  std::vector<std::thread> threads_;
+  std::deque<Job*> jobs_ GUARDED_BY(mutex_);
+  size_t idle_ GUARDED_BY(mutex_) = 0;       // threads that wait for a job
+  uint64_t begun_ GUARDED_BY(mutex_) = 0;    // jobs so far
+  bool keeping_ GUARDED_BY(mutex_) = false;  // the keeper looks whether jobs go on
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::vector<std::thread> threads_ GUARDED_BY(mutex_);
   std::thread keeper_;
 };
 

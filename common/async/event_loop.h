@@ -69,7 +69,7 @@ class EventLoop {
   // that thread has rung the bell.
   std::atomic<uint32_t> posting_{0};
   Mutex posted_mutex_;
-  std::vector<Posted> posted_;  // guarded by posted_mutex_
+  std::vector<Posted> posted_ GUARDED_BY(posted_mutex_);
   std::vector<Posted> running_;
 };
 

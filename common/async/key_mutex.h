@@ -24,9 +24,9 @@ class KeyMutex {
   };
   struct Stripe {
     Mutex mutex;
-    bool held = false;        // guarded by mutex, and below
-    Waiter* first = nullptr;  // the queue of those who wait
-    Waiter* last = nullptr;
+    bool held GUARDED_BY(mutex) = false;
+    Waiter* first GUARDED_BY(mutex) = nullptr;  // the queue of those who wait
+    Waiter* last GUARDED_BY(mutex) = nullptr;
   };
 
  public:

@@ -67,8 +67,8 @@ class PagePipes {
 
  private:
   Mutex mutex_;
-  std::vector<std::unique_ptr<PagePipe>> kept_;
-  size_t taken_ = 0;
+  std::vector<std::unique_ptr<PagePipe>> kept_ GUARDED_BY(mutex_);
+  size_t taken_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace strata::async

@@ -60,7 +60,7 @@ class BufferPool {
   const size_t buffer_bytes_;
   const size_t kept_max_;
   Mutex mutex_;
-  std::vector<std::byte*> kept_;  // guarded by mutex_
+  std::vector<std::byte*> kept_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata

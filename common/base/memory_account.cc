@@ -86,7 +86,6 @@ void MemoryAccount::set_other(uint64_t bytes) noexcept {
   serve();
 }
 
-// Under mutex_, like the next.
 void MemoryAccount::serve() noexcept {
   while (first_ != nullptr && add_within(first_->bytes_, room())) {
     Waiter& next = *first_;

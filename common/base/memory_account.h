@@ -48,10 +48,10 @@ class MemoryAccount {
 
    private:
     friend MemoryAccount;
-    uint64_t bytes_ = 0;
-    Waiter* before_ = nullptr;
-    Waiter* after_ = nullptr;
-    bool waits_ = false;
+    uint64_t bytes_ GUARDED_BY(&MemoryAccount::mutex_) = 0;
+    Waiter* before_ GUARDED_BY(&MemoryAccount::mutex_) = nullptr;
+    Waiter* after_ GUARDED_BY(&MemoryAccount::mutex_) = nullptr;
+    bool waits_ GUARDED_BY(&MemoryAccount::mutex_) = false;
   };
   void wait(Waiter& waiter, uint64_t bytes) noexcept;
   // True: it waits no more, and granted() will not be called. False: it has been, or is being.
@@ -88,8 +88,8 @@ class MemoryAccount {
 
  private:
   [[nodiscard]] bool add_within(uint64_t bytes, uint64_t bound) noexcept;
-  void serve() noexcept;
-  void unlink(Waiter& waiter) noexcept;
+  void serve() noexcept REQUIRES(mutex_);
+  void unlink(Waiter& waiter) noexcept REQUIRES(mutex_);
 
   const uint64_t limit_;
   // Read by everybody, changed seldom.
@@ -100,8 +100,8 @@ class MemoryAccount {
   std::atomic<uint64_t> waits_{0};
   std::atomic<uint64_t> refusals_{0};
   Mutex mutex_;
-  Waiter* first_ = nullptr;  // under mutex_
-  Waiter* last_ = nullptr;   // under mutex_
+  Waiter* first_ GUARDED_BY(mutex_) = nullptr;
+  Waiter* last_ GUARDED_BY(mutex_) = nullptr;
   alignas(64) std::atomic<uint64_t> taken_{0};
 };
 

@@ -71,8 +71,8 @@ class Pool {
   const RadosFunctions& api_;
   const std::string name_;
   mutable Mutex mutex_;
-  std::shared_ptr<PoolConnection> now_;                  // guarded by mutex_
-  std::vector<std::shared_ptr<PoolConnection>> before_;  // guarded by mutex_
+  std::shared_ptr<PoolConnection> now_ GUARDED_BY(mutex_);
+  std::vector<std::shared_ptr<PoolConnection>> before_ GUARDED_BY(mutex_);
 };
 
 // A value for one of Ceph's options, in place of Ceph's usual one. Another value in ceph.conf

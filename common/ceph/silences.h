@@ -46,11 +46,11 @@ class Silences {
     SteadyTime first_missed{};  // of the questions that it has missed in a row
     SteadyTime last_missed{};   // zero: it is not silent
   };
-  Client& find(uint64_t client, SteadyTime now);
+  Client& find(uint64_t client, SteadyTime now) REQUIRES(mutex_);
 
   mutable Mutex mutex_;
-  std::map<uint64_t, Client> clients_;  // guarded by mutex_
-  SteadyTime spared_until_{};           // guarded by mutex_
+  std::map<uint64_t, Client> clients_ GUARDED_BY(mutex_);
+  SteadyTime spared_until_ GUARDED_BY(mutex_){};
 };
 
 }  // namespace strata::ceph

@@ -55,15 +55,16 @@ class Meter final : public front::Journal::Listener {
   void mark();
 
  private:
-  [[nodiscard]] Tally& tally_for(std::string_view bucket, const Tally& kind, bool done);
+  [[nodiscard]] Tally& tally_for(std::string_view bucket, const Tally& kind, bool done)
+      REQUIRES(mutex_);
 
   const front::Journal& journal_;
   const io::Clock& clock_;
-  mutable Mutex mutex_;  // guards all below
-  Reading counted_;
-  size_t tallies_ = 0;
+  mutable Mutex mutex_;
+  Reading counted_ GUARDED_BY(mutex_);
+  size_t tallies_ GUARDED_BY(mutex_) = 0;
   // Of the request before, which mostly names the same; null: none.
-  decltype(Reading::buckets)::value_type* last_bucket_ = nullptr;
+  decltype(Reading::buckets)::value_type* last_bucket_ GUARDED_BY(mutex_) = nullptr;
 };
 
 }  // namespace strata::cost

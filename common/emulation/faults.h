@@ -60,16 +60,15 @@ class Faults {
 
  private:
   [[nodiscard]] Result<std::string_view> keep_code(const std::string& code);
-  // With mutex_ held.
-  void publish(FaultList next);
+  void publish(FaultList next) REQUIRES(mutex_);
 
   const std::vector<ApiNames> apis_;
   std::atomic<bool> any_{false};
   mutable Mutex mutex_;
-  // Guarded by mutex_, as are the rest.
-  std::shared_ptr<const FaultList> list_ = std::make_shared<const FaultList>();
-  uint64_t last_id_ = 0;
-  std::set<std::string> codes_;  // never shrinks: records of requests have views of them
+  std::shared_ptr<const FaultList> list_ GUARDED_BY(mutex_) = std::make_shared<const FaultList>();
+  uint64_t last_id_ GUARDED_BY(mutex_) = 0;
+  // Never shrinks: records of requests have views of them.
+  std::set<std::string> codes_ GUARDED_BY(mutex_);
 };
 
 // The rule with its id, and how many requests it matched and hit.

@@ -53,8 +53,8 @@ class Profiles {
   std::atomic<uint64_t> draws_{0};
   std::atomic<bool> any_{false};
   mutable Mutex mutex_;
-  State now_;  // guarded by mutex_, as is:
-  State start_;
+  State now_ GUARDED_BY(mutex_);
+  State start_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::emulation

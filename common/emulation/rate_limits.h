@@ -18,13 +18,12 @@ class RateLimits {
   void clear();
 
  private:
-  void forget_idle(SteadyTime now);
+  void forget_idle(SteadyTime now) REQUIRES(mutex_);
 
   Mutex mutex_;
-  // By a hash of the limit and what it is about: when that has its whole burst again. Guarded by
-  // mutex_, as is sweep_at_.
-  std::unordered_map<uint64_t, SteadyTime> idle_at_;
-  size_t sweep_at_ = 0;
+  // By a hash of the limit and what it is about: when that has its whole burst again.
+  std::unordered_map<uint64_t, SteadyTime> idle_at_ GUARDED_BY(mutex_);
+  size_t sweep_at_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace strata::emulation

@@ -51,9 +51,9 @@ class Gate {
   void look_at(uint64_t number, bool interrupt);
 
   Mutex mutex_;
-  bool closed_ = false;  // guarded by mutex_, as are all below
-  uint64_t entered_ = 0;
-  std::map<uint64_t, Inside> inside_;
+  bool closed_ GUARDED_BY(mutex_) = false;
+  uint64_t entered_ GUARDED_BY(mutex_) = 0;
+  std::map<uint64_t, Inside> inside_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::front

@@ -98,17 +98,17 @@ class Journal {
     uint64_t text_at = 0;  // counts on where the ring begins again
     std::array<uint16_t, kTexts> sizes{};
   };
-  [[nodiscard]] JournalRecord unpack(const Slot& slot) const;
+  [[nodiscard]] JournalRecord unpack(const Slot& slot) const REQUIRES(mutex_);
 
   Listener* listener_ = nullptr;
   std::vector<async::EventLoop*> loops_;
-  mutable Mutex mutex_;      // guards all below
-  std::vector<Slot> slots_;  // number N is at (N - 1) % kRecordsMax
-  std::unique_ptr<char[]> text_;
-  uint64_t text_end_ = 0;
-  std::atomic<uint64_t> last_{0};  // may be read without the mutex
-  uint64_t gone_ = 0;              // records up to this one are not kept
-  uint64_t cleared_ = 0;           // and up to this one nobody misses them
+  mutable Mutex mutex_;
+  std::vector<Slot> slots_ GUARDED_BY(mutex_);  // number N is at (N - 1) % kRecordsMax
+  std::unique_ptr<char[]> text_ GUARDED_BY(mutex_);
+  uint64_t text_end_ GUARDED_BY(mutex_) = 0;
+  std::atomic<uint64_t> last_{0};            // changed under mutex_
+  uint64_t gone_ GUARDED_BY(mutex_) = 0;     // records up to this one are not kept
+  uint64_t cleared_ GUARDED_BY(mutex_) = 0;  // and up to this one nobody misses them
 };
 
 // Who a request says that it comes from, in whichever place; a view of the head.

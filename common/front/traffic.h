@@ -48,8 +48,8 @@ class Traffic final : public http::Observer {
   metrics::Counter& sent_;
   std::atomic<int64_t> open_{0};
   Mutex mutex_;
-  // Guarded by mutex_. Handlers name static operations, so their number is bounded.
-  std::map<std::string, Operation, std::less<>> operations_;
+  // Handlers name static operations, so their number is bounded.
+  std::map<std::string, Operation, std::less<>> operations_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::front

@@ -44,7 +44,7 @@ class Countdown {
   // False if the deadline passed first.
   [[nodiscard]] bool wait(Deadline deadline) {
     UniqueLock lock(mutex_);
-    const auto finished = [this] { return left_ == 0; };
+    const auto finished = [this]() REQUIRES(mutex_) { return left_ == 0; };
     if (!deadline.is_never()) return changed_.wait_until(lock, deadline.when(), finished);
     changed_.wait(lock, finished);
     return true;
@@ -53,7 +53,7 @@ class Countdown {
  private:
   Mutex mutex_;
   std::condition_variable changed_;
-  size_t left_;  // guarded by mutex_
+  size_t left_ GUARDED_BY(mutex_);
 };
 
 // Tells the countdown when everybody has left the gate. The message goes through the loop's queue,

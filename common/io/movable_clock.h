@@ -62,10 +62,10 @@ class MovableClock final : public Clock {
     int64_t second = 0;         // of the real clock, when it began
     int64_t offset_before = 0;  // seconds
   };
-  // mutex_ is held for these.
-  [[nodiscard]] bool take_line(std::string_view line);
-  [[nodiscard]] std::string render(int64_t offset, Advance last) const;
-  [[nodiscard]] int64_t offset_at_first_use(uint64_t signature, int64_t offset) const;
+  [[nodiscard]] bool take_line(std::string_view line) REQUIRES(mutex_);
+  [[nodiscard]] std::string render(int64_t offset, Advance last) const REQUIRES(mutex_);
+  [[nodiscard]] int64_t offset_at_first_use(uint64_t signature, int64_t offset) const
+      REQUIRES(mutex_);
 
   const Clock& real_;
   FileSystem* files_ = nullptr;
@@ -73,11 +73,12 @@ class MovableClock final : public Clock {
   std::string store_;
   bool will_move_ = false;
   std::atomic<int64_t> offset_{0};  // seconds
-  Mutex advancing_;                 // taken before mutex_
-  mutable Mutex mutex_;             // guards the rest
-  std::deque<Advance> advances_;
-  mutable std::unordered_map<uint64_t, int64_t> first_uses_;  // hash of a signature: the offset
-  mutable std::deque<uint64_t> use_order_;
+  Mutex advancing_ ACQUIRED_BEFORE(mutex_);
+  mutable Mutex mutex_;
+  std::deque<Advance> advances_ GUARDED_BY(mutex_);
+  // By the hash of a signature: the offset.
+  mutable std::unordered_map<uint64_t, int64_t> first_uses_ GUARDED_BY(mutex_);
+  mutable std::deque<uint64_t> use_order_ GUARDED_BY(mutex_);
 };
 
 // The time of the clients' own clocks, whether or not this one can be moved.

@@ -45,36 +45,36 @@ struct SpaceShare::Account {
 
   SystemClock own_clock;
   const Clock& clock;
-  Mutex mutex;  // guards all below but the atomics
-  uint64_t filesystem = 0;
-  Space space;
-  SteadyTime looked_at{};
-  uint64_t promised = 0;  // let through since then
-  uint64_t held = 0;      // by the holds that live
-  uint64_t released = 0;  // by holds since `space` was read: it may not show that yet
-  uint64_t claimed = 0;   // by the claims that count
-  uint64_t lacking = 0;   // of all users
-  uint64_t drives = 0;
-  uint64_t next_number = 1;
-  std::map<uint64_t, User> users;
-  std::unordered_map<uint64_t, Claim> claims;
+  Mutex mutex;
+  uint64_t filesystem GUARDED_BY(mutex) = 0;
+  Space space GUARDED_BY(mutex);
+  SteadyTime looked_at GUARDED_BY(mutex){};
+  uint64_t promised GUARDED_BY(mutex) = 0;  // let through since then
+  uint64_t held GUARDED_BY(mutex) = 0;      // by the holds that live
+  // By holds since `space` was read: it may not show that yet.
+  uint64_t released GUARDED_BY(mutex) = 0;
+  uint64_t claimed GUARDED_BY(mutex) = 0;  // by the claims that count
+  uint64_t lacking GUARDED_BY(mutex) = 0;  // of all users
+  uint64_t drives GUARDED_BY(mutex) = 0;
+  uint64_t next_number GUARDED_BY(mutex) = 1;
+  std::map<uint64_t, User> users GUARDED_BY(mutex);
+  std::unordered_map<uint64_t, Claim> claims GUARDED_BY(mutex);
   // For may_grow: until when the answer holds.
   std::atomic<int64_t> growth_until{0};
   std::atomic<bool> growth{true};
 
-  // All below with the mutex held.
-  [[nodiscard]] uint64_t reserve() const {
+  [[nodiscard]] uint64_t reserve() const REQUIRES(mutex) {
     return drives == 0 ? 0 : std::min(kReserveBytes, space.capacity_bytes / kReserveDivisor);
   }
-  [[nodiscard]] uint64_t kept() const { return reserve() + lacking; }
-  [[nodiscard]] uint64_t pending() const { return promised + held + released; }
-  void look() {
+  [[nodiscard]] uint64_t kept() const REQUIRES(mutex) { return reserve() + lacking; }
+  [[nodiscard]] uint64_t pending() const REQUIRES(mutex) { return promised + held + released; }
+  void look() REQUIRES(mutex) {
     const SteadyTime now = clock.steady_now();
     if (now - looked_at <= kSpaceAge && promised + released <= reserve() / kPromisedDivisor) return;
     ask(now);
   }
   // Asks by any folder that is still there: a drive's may have been moved away.
-  void read_space() {
+  void read_space() REQUIRES(mutex) {
     for (const auto& [number, user] : users) {
       const auto found = user.files->space(user.folder);
       if (!found.ok() || found->filesystem != filesystem) continue;
@@ -83,7 +83,7 @@ struct SpaceShare::Account {
     }
     released = 0;
   }
-  void ask(SteadyTime now) {
+  void ask(SteadyTime now) REQUIRES(mutex) {
     read_space();
     looked_at = now;
     promised = 0;
@@ -94,15 +94,15 @@ struct SpaceShare::Account {
     }
   }
   // The last of the room is given, or refused, only on what the filesystem says now.
-  [[nodiscard]] Status admit(uint64_t bytes) {
+  [[nodiscard]] Status admit(uint64_t bytes) REQUIRES(mutex) {
     look();
     if (bytes + reserve() / kPromisedDivisor > room()) read_space();
     return check(bytes);
   }
-  [[nodiscard]] uint64_t room() const {
+  [[nodiscard]] uint64_t room() const REQUIRES(mutex) {
     return less(space.available_bytes, kept() + pending() + claimed);
   }
-  [[nodiscard]] Status check(uint64_t bytes) const {
+  [[nodiscard]] Status check(uint64_t bytes) const REQUIRES(mutex) {
     if (bytes <= room() && space.available_files >= kReserveFiles) return {};
     if (space.available_files < kReserveFiles) {
       return Error(Code::kNoSpace, "the filesystem has no room for more files; delete some");

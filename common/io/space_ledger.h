@@ -143,7 +143,7 @@ class SpaceLedger {
  private:
   const Clock* const clock_;
   Mutex mutex_;
-  std::unordered_map<uint64_t, std::weak_ptr<SpaceShare::Account>> accounts_;  // guarded by mutex_
+  std::unordered_map<uint64_t, std::weak_ptr<SpaceShare::Account>> accounts_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::io

@@ -126,10 +126,11 @@ LatencyHistogram::Snapshot LatencyHistogram::snapshot() const noexcept {
 
 struct Registry::Impl {
   mutable Mutex mutex;
-  std::map<std::string, Family> families;  // guarded by mutex; series are never removed
+  std::map<std::string, Family> families GUARDED_BY(mutex);  // series are never removed
 
-  // The series, made if need be; mutex held.
-  Series& find(const std::string& name, const std::string& help, Kind kind, const Labels& labels) {
+  // The series, made if need be.
+  Series& find(const std::string& name, const std::string& help, Kind kind, const Labels& labels)
+      REQUIRES(mutex) {
     CHECK(is_name(name, true), "not a metric's name");
     Family& family = families[name];
     if (family.series.empty()) {

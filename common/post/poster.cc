@@ -149,17 +149,20 @@ class Poster::Engine {
   [[nodiscard]] const std::string& authorities() const { return authorities_; }
 
  private:
+  // For the thread, which needs no lock: multi_ is set once, before the thread starts.
+  [[nodiscard]] CURLM* multi() const NO_THREAD_SAFETY_ANALYSIS { return multi_; }
+
   void run() {
     (void)pthread_setname_np(pthread_self(), "post");
     while (take_new()) {
       int left = 0;
-      curl_multi_perform(multi_, &left);
-      while (const CURLMsg* const message = curl_multi_info_read(multi_, &left)) {
+      curl_multi_perform(multi(), &left);
+      while (const CURLMsg* const message = curl_multi_info_read(multi(), &left)) {
         const auto job = std::ranges::find(running_, message->easy_handle,
                                            [](const Job* one) { return one->handle.get(); });
         finish(**job, (*job)->outcome(message->data.result));
       }
-      curl_multi_poll(multi_, nullptr, 0, kIdleWaitMs, nullptr);
+      curl_multi_poll(multi(), nullptr, 0, kIdleWaitMs, nullptr);
     }
     while (!running_.empty()) finish(*running_.back(), poster_stopped());
   }
@@ -172,7 +175,7 @@ class Poster::Engine {
     lock.unlock();
     for (Job* const job : taken) {
       running_.push_back(job);
-      if (curl_multi_add_handle(multi_, job->handle.get()) != CURLM_OK) {
+      if (curl_multi_add_handle(multi(), job->handle.get()) != CURLM_OK) {
         finish(*job, Error(Code::kBusy, "libcurl is out of memory"));
       }
     }
@@ -180,7 +183,7 @@ class Poster::Engine {
   }
 
   void finish(Job& job, Result<Reply> reply) {
-    curl_multi_remove_handle(multi_, job.handle.get());
+    curl_multi_remove_handle(multi(), job.handle.get());
     job.handle.reset();
     std::erase(running_, &job);
     {
@@ -192,12 +195,12 @@ class Poster::Engine {
 
   const std::string authorities_ = find_authorities();
   Mutex mutex_;
-  std::vector<Job*> new_;      // under mutex_
-  size_t jobs_ = 0;            // under mutex_
-  bool stopped_ = false;       // under mutex_
-  CURLM* multi_ = nullptr;     // set once, under mutex_, before the thread starts
+  std::vector<Job*> new_ GUARDED_BY(mutex_);
+  size_t jobs_ GUARDED_BY(mutex_) = 0;
+  bool stopped_ GUARDED_BY(mutex_) = false;
+  CURLM* multi_ GUARDED_BY(mutex_) = nullptr;
   std::vector<Job*> running_;  // the thread's
-  std::thread thread_;
+  std::thread thread_ GUARDED_BY(mutex_);
 };
 
 Poster::Poster() : engine_(std::make_unique<Engine>()) {}

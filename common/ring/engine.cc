@@ -20,7 +20,7 @@ constexpr uint32_t kProbeEntries = 512;
 
 struct ChosenEngine {
   Mutex mutex;
-  std::optional<EngineInUse> value;  // under the mutex
+  std::optional<EngineInUse> value GUARDED_BY(mutex);
 };
 
 ChosenEngine& chosen_engine() {

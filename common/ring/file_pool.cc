@@ -33,20 +33,21 @@ void hand_back(Job& job) noexcept {
 struct FilePool::State {
   Mutex mutex;
   std::condition_variable available;
-  // The rest is under the mutex.
-  JobList jobs;
-  uint32_t threads = 0;
-  uint32_t idle = 0;    // wait, and nobody has called them
-  uint32_t called = 0;  // were called, and have not woken up yet
-  bool stopping = false;
+  JobList jobs GUARDED_BY(mutex);
+  uint32_t threads GUARDED_BY(mutex) = 0;
+  uint32_t idle GUARDED_BY(mutex) = 0;    // wait, and nobody has called them
+  uint32_t called GUARDED_BY(mutex) = 0;  // were called, and have not woken up yet
+  bool stopping GUARDED_BY(mutex) = false;
 };
 
 std::shared_ptr<FilePool> FilePool::of_device(uint64_t device) {
-  static Mutex mutex;
-  static std::map<uint64_t, std::weak_ptr<FilePool>> pools;
-  const MutexLock lock(mutex);
-  std::erase_if(pools, [](const auto& one) { return one.second.expired(); });
-  std::weak_ptr<FilePool>& known = pools[device];
+  static struct {
+    Mutex mutex;
+    std::map<uint64_t, std::weak_ptr<FilePool>> by_device GUARDED_BY(mutex);
+  } pools;
+  const MutexLock lock(pools.mutex);
+  std::erase_if(pools.by_device, [](const auto& one) { return one.second.expired(); });
+  std::weak_ptr<FilePool>& known = pools.by_device[device];
   std::shared_ptr<FilePool> pool = known.lock();
   if (pool == nullptr) {
     pool = std::make_shared<FilePool>();

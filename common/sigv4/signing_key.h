@@ -69,12 +69,13 @@ class SigningKeyCache {
     ReadyKey ready;
   };
   using Entries = std::list<Entry>;
-  void drop(Entries::iterator entry);  // mutex_ held
+  void drop(Entries::iterator entry) REQUIRES(mutex_);
 
   const size_t capacity_;
   mutable Mutex mutex_;
-  Entries entries_;                                                  // used most recently first
-  std::unordered_map<std::string_view, Entries::iterator> by_name_;  // views of Entry::name
+  Entries entries_ GUARDED_BY(mutex_);  // used most recently first
+  // The keys are views of Entry::name.
+  std::unordered_map<std::string_view, Entries::iterator> by_name_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::sigv4

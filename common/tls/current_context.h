@@ -27,7 +27,7 @@ class CurrentContext {
 
  private:
   mutable Mutex mutex_;
-  std::shared_ptr<const Context> context_;  // guarded by mutex_; never null
+  std::shared_ptr<const Context> context_ GUARDED_BY(mutex_);  // never null
 };
 
 }  // namespace strata::tls

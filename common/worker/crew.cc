@@ -23,9 +23,9 @@ struct Crew::Post {
         shift(settings.rate.value_or(its_default_rate), settings.paused) {}
   Worker& worker;
   const uint64_t default_rate;
-  bool rate_is_default;  // guarded by mutex_, and so is the rest
-  Shift shift;
-  bool ended = false;
+  bool rate_is_default GUARDED_BY(&Crew::mutex_);
+  Shift shift GUARDED_BY(&Crew::mutex_);
+  bool ended GUARDED_BY(&Crew::mutex_) = false;
   std::thread thread;  // by the thread that starts and stops
 };
 
@@ -47,6 +47,7 @@ void Crew::load() {
   };
   Result<SettingsByName> settings = read();
   if (settings.ok()) {
+    const MutexLock settings_lock(settings_mutex_);
     settings_ = std::move(*settings);
     return;
   }
@@ -58,6 +59,7 @@ void Crew::load() {
 void Crew::add(Worker& worker, uint64_t default_rate) {
   CHECK(!started_ && posts_.size() < kWorkersMax, "workers are added before the start");
   CHECK(is_worker_name(worker.name()) && !find(worker.name()).ok(), "a worker's name is its own");
+  const MutexLock settings_lock(settings_mutex_);
   const auto found = settings_.find(worker.name());
   const Settings settings = found == settings_.end() ? Settings{} : found->second;
   posts_.push_back(std::make_unique<Post>(worker, default_rate, settings));
@@ -112,7 +114,7 @@ Status Crew::stop(Deadline deadline) {
     changed_.notify_all();
     for (const std::unique_ptr<Post>& post : posts_) {
       if (!post->thread.joinable()) continue;
-      const auto ended = [&] { return post->ended; };
+      const auto ended = [&]() REQUIRES(mutex_) { return post->ended; };
       if (deadline.is_never()) {
         changed_.wait(lock, ended);
       } else if (!changed_.wait_until(lock, deadline.when(), ended)) {

@@ -78,19 +78,19 @@ class Crew {
  private:
   struct Post;
   [[nodiscard]] Result<Post*> find(std::string_view name) const;
-  [[nodiscard]] WorkerStatus status_of(const Post& post) const;  // mutex_ held
+  [[nodiscard]] WorkerStatus status_of(const Post& post) const REQUIRES(mutex_);
   void load();
-  [[nodiscard]] Status keep(const Post& post, const Settings& settings);
+  [[nodiscard]] Status keep(const Post& post, const Settings& settings) REQUIRES(settings_mutex_);
   void work(Post& post);
 
   io::FileSystem& files_;
   const std::string path_;
   const io::Clock& clock_;
-  Mutex settings_mutex_;     // one change of settings at a time; taken before mutex_
-  SettingsByName settings_;  // guarded by settings_mutex_
-  mutable Mutex mutex_;      // guards every post's shift
+  Mutex settings_mutex_ ACQUIRED_BEFORE(mutex_);  // one change of settings at a time
+  SettingsByName settings_ GUARDED_BY(settings_mutex_);
+  mutable Mutex mutex_;
   std::condition_variable changed_;
-  bool stopping_ = false;                     // guarded by mutex_
+  bool stopping_ GUARDED_BY(mutex_) = false;
   bool started_ = false;                      // by the thread that starts
   std::vector<std::unique_ptr<Post>> posts_;  // fixed once started
 };

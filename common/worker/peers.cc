@@ -39,9 +39,8 @@ Result<std::unique_ptr<PeerLock>> Peers::lock(const std::string& name, Duration 
   const Deadline end = Deadline::after(shared() ? std::max(patience, kLockGrace) : patience);
   {
     UniqueLock lock(mutex_);
-    if (!freed_.wait_until(lock, end.when(), [&] { return !names_.contains(name); })) {
-      return lock_taken();
-    }
+    const auto is_free = [&]() REQUIRES(mutex_) { return !names_.contains(name); };
+    if (!freed_.wait_until(lock, end.when(), is_free)) return lock_taken();
     names_.insert(name);
   }
   auto held = std::make_unique<Held>(*this, name);

@@ -78,7 +78,7 @@ class Peers {
 
   Mutex mutex_;
   std::condition_variable freed_;
-  std::set<std::string> names_;  // locked by this server, or about to be; under mutex_
+  std::set<std::string> names_ GUARDED_BY(mutex_);  // locked by this server, or about to be
 };
 
 }  // namespace strata::worker

@@ -65,6 +65,7 @@ Result<std::unique_ptr<DriveList>> DriveList::open(io::FileSystem& files, const 
       new DriveList(files, io::join_path(data, "drives"), std::move(configured), by_default));
   const Result<ByteVector> bytes = io::read_file(files, list->file_, kDriveListBytesMax);
   if (bytes.ok()) {
+    const MutexLock lock(list->mutex_);
     TRY(list->parse(as_text(*bytes)));
   } else if (bytes.error().code != Code::kNotFound) {
     return bytes.error().with_context("the list of drives that were added");

@@ -41,16 +41,16 @@ class DriveList {
         file_(std::move(file)),
         configured_(std::move(configured)),
         by_default_(by_default) {}
-  [[nodiscard]] Status parse(std::string_view text);
-  [[nodiscard]] Status write() const;  // mutex_ held
+  [[nodiscard]] Status parse(std::string_view text) REQUIRES(mutex_);
+  [[nodiscard]] Status write() const REQUIRES(mutex_);
 
   io::FileSystem& files_;
   const std::string file_;
   const std::vector<std::string> configured_;
   const bool by_default_;
   mutable Mutex mutex_;
-  std::vector<std::string> remembered_;  // guarded by mutex_
-  std::vector<std::string> left_;        // guarded by mutex_: the data folder's own that have left
+  std::vector<std::string> remembered_ GUARDED_BY(mutex_);
+  std::vector<std::string> left_ GUARDED_BY(mutex_);  // the data folder's own that have left
 };
 
 // The path as it is from the root, without "." and "..": two names of one folder become the same,

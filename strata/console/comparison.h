@@ -50,17 +50,17 @@ class Comparison {
   [[nodiscard]] Result<std::string> read(std::string_view id, std::string_view file);
 
  private:
-  [[nodiscard]] std::vector<std::string> last_lines() const;
+  [[nodiscard]] std::vector<std::string> last_lines() const REQUIRES(mutex_);
   [[nodiscard]] std::vector<ComparisonReport> reports() const;
 
   io::FileSystem& files_;
   const io::Clock& clock_;
   const std::string folder_;
-  Mutex mutex_;  // guards what follows
-  host::ChildProgram program_;
-  std::string id_;  // of the run that was started last
-  int64_t started_ms_ = 0;
-  bool stopped_ = false;  // by request, which is no failure
+  Mutex mutex_;
+  host::ChildProgram program_ GUARDED_BY(mutex_);
+  std::string id_ GUARDED_BY(mutex_);  // of the run that was started last
+  int64_t started_ms_ GUARDED_BY(mutex_) = 0;
+  bool stopped_ GUARDED_BY(mutex_) = false;  // by request, which is no failure
 };
 
 }  // namespace strata::roof

@@ -61,12 +61,12 @@ class ImageJobs {
     std::string log;
   };
   [[nodiscard]] std::vector<std::string> command(const ImageWish& wish) const;
-  void look_at(Running& one);
+  void look_at(Running& one) REQUIRES(mutex_);
 
   io::FileSystem& files_;
   const std::string data_;
   Mutex mutex_;
-  std::deque<Running> jobs_;  // guarded by mutex_; newest first
+  std::deque<Running> jobs_ GUARDED_BY(mutex_);  // newest first
 };
 
 }  // namespace strata::roof

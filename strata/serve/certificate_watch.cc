@@ -102,7 +102,7 @@ CertificateWatch::~CertificateWatch() {
 
 void CertificateWatch::run(std::chrono::milliseconds period) {
   UniqueLock lock(mutex_);
-  while (!stopped_.wait_for(lock, period, [this] { return stopping_; })) {
+  while (!stopped_.wait_for(lock, period, [this]() REQUIRES(mutex_) { return stopping_; })) {
     lock.unlock();
     look();
     lock.lock();

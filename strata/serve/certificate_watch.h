@@ -47,7 +47,7 @@ class CertificateWatch {
   std::string seen_;  // what the files looked like when they were last read
   Mutex mutex_;
   std::condition_variable stopped_;
-  bool stopping_ = false;  // guarded by mutex_
+  bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

@@ -53,7 +53,7 @@ class House {
   House& operator=(const House&) = delete;
 
   // Accepts nothing new, answers what is under way until the deadline, and closes the rooms.
-  void stop(Deadline deadline);
+  void stop(Deadline deadline) EXCLUDES(resetting_);
 
   [[nodiscard]] ServerStatus status() const;
   [[nodiscard]] BannerFacts facts() const;
@@ -102,7 +102,7 @@ class House {
   void make_doors();
   void mount_reset();
   // From a pool thread. Requests wait meanwhile.
-  [[nodiscard]] Status reset();
+  [[nodiscard]] Status reset() EXCLUDES(resetting_);
   [[nodiscard]] Status wipe_and_set_up();
   // At the start: --init, or the rest of a reset that was interrupted.
   [[nodiscard]] Status set_up();

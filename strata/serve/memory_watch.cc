@@ -41,7 +41,8 @@ void MemoryWatch::work() {
   pthread_setname_np(pthread_self(), "memory");
   UniqueLock lock(mutex_);
   std::clock_t cpu = std::clock();
-  for (int looks = 1; !changed_.wait_for(lock, kLookEvery, [this] { return stopping_; }); ++looks) {
+  const auto stops = [this]() REQUIRES(mutex_) { return stopping_; };
+  for (int looks = 1; !changed_.wait_for(lock, kLookEvery, stops); ++looks) {
     if (looks == kIdleLooks) {
       const std::clock_t before = std::exchange(cpu, std::clock());
       if (cpu - before < kIdleCpu) release_free_memory();

@@ -33,7 +33,7 @@ class MemoryWatch {
   const uint64_t expected_bytes_;
   Mutex mutex_;
   std::condition_variable changed_;
-  bool stopping_ = false;  // under mutex_
+  bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

@@ -39,9 +39,9 @@ class DamageWatch {
   ObjectHalf& objects_;
   const io::Clock& clock_;
   Mutex mutex_;
-  uint64_t found_ = 0;     // under mutex_
-  uint64_t findings_ = 0;  // under mutex_
-  int64_t seen_ms_ = 0;    // under mutex_
+  uint64_t found_ GUARDED_BY(mutex_) = 0;
+  uint64_t findings_ GUARDED_BY(mutex_) = 0;
+  int64_t seen_ms_ GUARDED_BY(mutex_) = 0;
 };
 
 Result<Place> bucket_place(ObjectHalf& objects, async::LoopThreads& loops,
