@@ -47,7 +47,8 @@ Status Committer::stop_by(Deadline deadline) {
     UniqueLock lock(mutex_);
     stopping_ = true;
     available_.notify_all();
-    if (!thread_ended_.wait_until(lock, deadline.when(), [this] { return ended_; })) {
+    if (!thread_ended_.wait_until(lock, deadline.when(),
+                                  [this]() REQUIRES(mutex_) { return ended_; })) {
       return Error(Code::kBusy, "a write to the drive has not returned");
     }
   }

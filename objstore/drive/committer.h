@@ -123,19 +123,19 @@ class Committer {
   using Group = std::vector<std::shared_ptr<PendingChange>>;
   void work();
   async::detail::Detached work_on_loop();
-  // These four with mutex_ held; the last three while nobody else writes.
-  [[nodiscard]] bool has_work() const;
-  void find_writer();
-  [[nodiscard]] bool suits_loop() const;
-  void take_group();
+  [[nodiscard]] bool has_work() const REQUIRES(mutex_);
+  // These three while nobody else writes.
+  void find_writer() REQUIRES(mutex_);
+  [[nodiscard]] bool suits_loop() const REQUIRES(mutex_);
+  void take_group() REQUIRES(mutex_);
   // The thread writes a group and runs a task. False: it has stopped, and nothing is left.
-  [[nodiscard]] bool take_turn(UniqueLock& lock);
+  [[nodiscard]] bool take_turn() REQUIRES(mutex_);
   void finish_handed_group();
   // Has the index note how far it is flushed, if that is due. False: it was not.
-  [[nodiscard]] bool note_flushed(UniqueLock& lock);
-  void wait_for_work(UniqueLock& lock);
-  // With mutex_ held, after a write.
-  void note_flushed_soon();
+  [[nodiscard]] bool note_flushed() REQUIRES(mutex_);
+  void wait_for_work(UniqueLock& lock) REQUIRES(mutex_);
+  // After a write.
+  void note_flushed_soon() REQUIRES(mutex_);
   // Makes batch_ of group_ and freeing_.
   void fill_batch();
   [[nodiscard]] Status note_outcome(Status written, bool synced);
@@ -144,37 +144,37 @@ class Committer {
   void flush_unflushed();
   // Relaxed: tells what waits for a flush that it waits no more.
   void end_unflushed();
-  // Whether what waits for a flush has waited enough; with mutex_ held.
-  [[nodiscard]] bool flush_is_due() const;
+  // Whether what waits for a flush has waited enough.
+  [[nodiscard]] bool flush_is_due() const REQUIRES(mutex_);
 
   Wiring wiring_;
   std::atomic<uint64_t> log_start_;
   std::atomic<uint64_t> groups_{0};
   mutable Mutex mutex_;
   std::condition_variable available_;
-  std::deque<std::shared_ptr<PendingChange>> changes_;  // guarded by mutex_
-  Group in_write_;  // guarded by mutex_: the group under way, unless it was abandoned
-  // Relaxed, guarded by mutex_: what has ended and waits for a flush, since when, and how much.
-  Group unflushed_;
-  SteadyTime unflushed_since_{};
-  size_t unflushed_bytes_ = 0;
-  SteadyTime busy_since_{};  // guarded by mutex_: of the write or task under way; 0: none
-  std::deque<std::function<void(Index&)>> tasks_;  // guarded by mutex_
-  size_t queued_bytes_ = 0;                        // guarded by mutex_
-  bool stopping_ = false;                          // guarded by mutex_
-  bool ended_ = false;                             // guarded by mutex_
+  std::deque<std::shared_ptr<PendingChange>> changes_ GUARDED_BY(mutex_);
+  Group in_write_ GUARDED_BY(mutex_);  // the group under way, unless it was abandoned
+  // Relaxed: what has ended and waits for a flush, since when, and how much.
+  Group unflushed_ GUARDED_BY(mutex_);
+  SteadyTime unflushed_since_ GUARDED_BY(mutex_){};
+  size_t unflushed_bytes_ GUARDED_BY(mutex_) = 0;
+  SteadyTime busy_since_ GUARDED_BY(mutex_){};  // of the write or task under way; 0: none
+  std::deque<std::function<void(Index&)>> tasks_ GUARDED_BY(mutex_);
+  size_t queued_bytes_ GUARDED_BY(mutex_) = 0;
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  bool ended_ GUARDED_BY(mutex_) = false;
   std::condition_variable thread_ended_;
-  size_t uncounted_bytes_ = 0;    // guarded by mutex_: of queued_bytes_
-  std::deque<BlobName> to_free_;  // guarded by mutex_
-  SteadyTime free_at_{};          // guarded by mutex_: when the thread looks at those; 0: never
-  SteadyTime note_at_{};          // guarded by mutex_: when note_flushed is due; 0: never
-  SteadyTime noting_since_{};     // guarded by mutex_; 0: it is not under way
+  size_t uncounted_bytes_ GUARDED_BY(mutex_) = 0;  // of queued_bytes_
+  std::deque<BlobName> to_free_ GUARDED_BY(mutex_);
+  SteadyTime free_at_ GUARDED_BY(mutex_){};       // when the thread looks at those; 0: never
+  SteadyTime note_at_ GUARDED_BY(mutex_){};       // when note_flushed is due; 0: never
+  SteadyTime noting_since_ GUARDED_BY(mutex_){};  // 0: it is not under way
   // kHandedToThread: the loop has begun a group, and the thread is to finish it.
   enum class Writer : uint8_t { kNobody, kThread, kLoop, kHandedToThread };
-  Writer writer_ = Writer::kNobody;      // guarded by mutex_
-  async::EventLoop* loop_ = nullptr;     // guarded by mutex_; or null
-  async::BlockingPool* pool_ = nullptr;  // set with it
-  // Touched by the writer only.
+  Writer writer_ GUARDED_BY(mutex_) = Writer::kNobody;
+  async::EventLoop* loop_ GUARDED_BY(mutex_) = nullptr;     // or null
+  async::BlockingPool* pool_ GUARDED_BY(mutex_) = nullptr;  // set with it
+  // Touched by the writer only: the thread or the loop, as writer_ says.
   bool remembers_gone_ = false;
   Group group_;  // batch_ refers to its bytes
   std::vector<BlobName> freeing_;

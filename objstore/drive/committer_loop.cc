@@ -33,6 +33,7 @@ bool Committer::suits_loop() const {
 async::detail::Detached Committer::work_on_loop() {
   wiring_.index.take_writer();
   for (bool wrote = false;; wrote = true) {
+    async::BlockingPool* pool = nullptr;
     {
       const MutexLock lock(mutex_);
       if (wrote) note_flushed_soon();
@@ -44,13 +45,14 @@ async::detail::Detached Committer::work_on_loop() {
         co_return;
       }
       take_group();
+      pool = pool_;
     }
     Result<bool> done = false;
     const Status health = wiring_.health();
     if (health.ok()) {
       fill_batch();
       if (const std::optional<Index::Staged> staged = wiring_.index.stage(batch_)) {
-        const Status outcome = co_await async::write_file_at(*pool_, *staged->file, staged->offset,
+        const Status outcome = co_await async::write_file_at(*pool, *staged->file, staged->offset,
                                                              staged->bytes, async::Stable::kYes);
         done = wiring_.index.staged_was_written(batch_, outcome);
       }

@@ -52,7 +52,7 @@ void Committer::work() {
   thread_id_ = std::this_thread::get_id();
   UniqueLock lock(mutex_);
   for (;;) {
-    if (note_flushed(lock)) continue;
+    if (note_flushed()) continue;
     if (free_at_ != SteadyTime() && std::chrono::steady_clock::now() >= free_at_) {
       free_at_ = SteadyTime();
     }
@@ -65,7 +65,7 @@ void Committer::work() {
       lock.lock();
     } else if (suits_loop()) {
       find_writer();
-    } else if (!take_turn(lock)) {
+    } else if (!take_turn()) {
       thread_id_ = std::thread::id();  // a later thread may get the same
       ended_ = true;
       thread_ended_.notify_all();
@@ -97,14 +97,15 @@ void Committer::note_flushed_soon() {
   available_.notify_one();
 }
 
-bool Committer::note_flushed(UniqueLock& lock) {
+bool Committer::note_flushed() {
   if (note_at_ == SteadyTime() || std::chrono::steady_clock::now() < note_at_) return false;
   note_at_ = SteadyTime();
   noting_since_ = std::chrono::steady_clock::now();
-  lock.unlock();
-  const Status noted = wiring_.health().ok() ? wiring_.index.note_flushed() : Status();
-  if (!noted.ok()) wiring_.failed(noted.error());
-  lock.lock();
+  {
+    const MutexUnlock unlock(mutex_);
+    const Status noted = wiring_.health().ok() ? wiring_.index.note_flushed() : Status();
+    if (!noted.ok()) wiring_.failed(noted.error());
+  }
   noting_since_ = SteadyTime();
   return true;
 }
@@ -115,7 +116,7 @@ void Committer::finish_handed_group() {
   wiring_.index.release_writer();
 }
 
-bool Committer::take_turn(UniqueLock& lock) {
+bool Committer::take_turn() {
   const bool flush = flush_is_due();
   if (stopping_ && changes_.empty() && tasks_.empty() && to_free_.empty() && !flush) return false;
   writer_ = Writer::kThread;
@@ -125,7 +126,7 @@ bool Committer::take_turn(UniqueLock& lock) {
     task = std::move(tasks_.front());
     tasks_.pop_front();
   }
-  lock.unlock();
+  const MutexUnlock unlock(mutex_);
   wiring_.index.take_writer();
   if (!group_.empty() || !freeing_.empty()) {
     const auto is_marker = [](const auto& pending) { return pending->change().marker; };
@@ -143,7 +144,6 @@ bool Committer::take_turn(UniqueLock& lock) {
   if (task) task(wiring_.index);
   task = nullptr;
   wiring_.index.release_writer();
-  lock.lock();
   return true;
 }
 

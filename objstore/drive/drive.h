@@ -255,7 +255,8 @@ class Drive {
   [[nodiscard]] uint64_t room_beyond_reserve();
 
   Setup setup_;
-  Mutex identity_mutex_;  // held while the files of the identity are written
+  // Held while the files of the identity are written, and while setup_.identity changes.
+  Mutex identity_mutex_ ACQUIRED_BEFORE(mutex_);
   uint32_t repaired_at_open_ = 0;
   RecordSeed seed_;
   std::unique_ptr<io::SpaceShare> share_;
@@ -267,8 +268,8 @@ class Drive {
   std::atomic<bool> waits_{false};
   std::atomic<bool> damage_noted_{false};
   mutable Mutex mutex_;
-  std::string reason_;             // guarded by mutex_
-  std::set<std::string> folders_;  // guarded by mutex_: blob folders known to be flushed
+  std::string reason_ GUARDED_BY(mutex_);
+  std::set<std::string> folders_ GUARDED_BY(mutex_);  // blob folders known to be flushed
 };
 
 // Marks. filling: the drive is being filled, what it holds is no state of its own. strays: there

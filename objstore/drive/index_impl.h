@@ -104,7 +104,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   // Reads, writes and cursors under way; whoever comes when it is closing goes again.
   std::atomic<size_t> uses{0};
   std::atomic<bool> closing{false};
-  Mutex mutex;
+  Mutex mutex;  // only for the wait on `unused`
   std::condition_variable unused;
 
   ~Impl() { close_files(); }
@@ -201,7 +201,7 @@ class Index::Use {
   }
 
  private:
-  void release() {
+  void release() EXCLUDES(impl_->mutex) {
     if (impl_ == nullptr) return;
     Impl& impl = *std::exchange(impl_, nullptr);
     if (impl.uses.fetch_sub(1) == 1 && impl.closing.load()) {

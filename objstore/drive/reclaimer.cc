@@ -110,21 +110,23 @@ Duration Reclaimer::look() {
 
 void Reclaimer::work() {
   pthread_setname_np(pthread_self(), "reclaimer");
+  own_thread_.check();
   {
     UniqueLock lock(mutex_);
-    asked_changed_.wait(lock, [this] { return begun_ || stopping_; });
+    asked_changed_.wait(lock, [this]() REQUIRES(mutex_) { return begun_ || stopping_; });
   }
   const auto now = [] { return std::chrono::steady_clock::now(); };
   SteadyTime may_merge = now();
   SteadyTime next_look = now() + kGarbageLookEvery;
-  const auto merge_is_due = [&] { return to_merge_ && now() >= may_merge; };
+  const auto merge_is_due = [&]() REQUIRES(mutex_) { return to_merge_ && now() >= may_merge; };
   for (;;) {
     bool squeeze = false;
     std::optional<Range> merge;
     {
       UniqueLock lock(mutex_);
-      asked_changed_.wait_until(lock, next_look,
-                                [&] { return stopping_ || asked_ || merge_is_due(); });
+      asked_changed_.wait_until(lock, next_look, [&]() REQUIRES(mutex_) {
+        return stopping_ || asked_ || merge_is_due();
+      });
       if (stopping_) return;
       squeeze = std::exchange(asked_, false);
       if (merge_is_due()) merge = std::exchange(to_merge_, std::nullopt);

@@ -21,6 +21,7 @@
 #include <thread>
 
 #include "common/base/mutex.h"
+#include "common/base/thread_checker.h"
 #include "objstore/drive/garbage.h"
 
 namespace strata::drive {
@@ -61,24 +62,25 @@ class Reclaimer {
   };
   void work();
   // Returns how long to wait until the next look.
-  [[nodiscard]] Duration look();
+  [[nodiscard]] Duration look() REQUIRES(own_thread_);
   void report(const Status& done) const;
 
   Wiring wiring_;
   GarbageCollector collector_;
-  // Touched by the thread only: the index's records at the last look, and its removals and the
-  // urgency when last there was nothing to do.
-  uint64_t records_seen_ = 0;
-  std::optional<std::pair<uint64_t, Urgency>> settled_;
-  int failures_ = 0;  // in a row
+  ThreadChecker own_thread_;
+  // The index's records at the last look, and its removals and the urgency when last there was
+  // nothing to do.
+  uint64_t records_seen_ GUARDED_BY(own_thread_) = 0;
+  std::optional<std::pair<uint64_t, Urgency>> settled_ GUARDED_BY(own_thread_);
+  int failures_ GUARDED_BY(own_thread_) = 0;  // in a row
   Mutex mutex_;
   std::condition_variable asked_changed_;
-  bool begun_ = false;     // guarded by mutex_
-  bool asked_ = false;     // guarded by mutex_
-  bool stopping_ = false;  // guarded by mutex_
+  bool begun_ GUARDED_BY(mutex_) = false;
+  bool asked_ GUARDED_BY(mutex_) = false;
+  bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
-  std::optional<Range> to_merge_;    // guarded by mutex_
-  uint64_t passed_since_merge_ = 0;  // guarded by mutex_
+  std::optional<Range> to_merge_ GUARDED_BY(mutex_);
+  uint64_t passed_since_merge_ GUARDED_BY(mutex_) = 0;
   std::atomic<uint64_t> deleted_passed_{0};
 };
 

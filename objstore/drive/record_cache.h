@@ -59,18 +59,19 @@ class RecordCache {
   };
   using Bucket = std::array<Slot, kWays>;
   struct Shard {
-    Mutex mutex;  // guards all below
-    std::unique_ptr<char[]> ring;
-    uint64_t end = 0;
-    std::vector<Bucket> buckets;  // a power of two of them
-    uint64_t slots_used = 0;
-    uint64_t changes = 0;
+    Mutex mutex;
+    std::unique_ptr<char[]> ring GUARDED_BY(mutex);
+    uint64_t end GUARDED_BY(mutex) = 0;
+    std::vector<Bucket> buckets GUARDED_BY(mutex);  // a power of two of them
+    uint64_t slots_used GUARDED_BY(mutex) = 0;
+    uint64_t changes GUARDED_BY(mutex) = 0;
   };
 
   [[nodiscard]] Shard& shard_of(const Key& key);
-  [[nodiscard]] bool is_live(const Shard& shard, const Slot& slot) const noexcept;
-  void keep(Shard& shard, const Key& key, std::string_view value);
-  static void place(Shard& shard, Slot slot);
+  [[nodiscard]] bool is_live(const Shard& shard, const Slot& slot) const noexcept
+      REQUIRES(shard.mutex);
+  void keep(Shard& shard, const Key& key, std::string_view value) REQUIRES(shard.mutex);
+  static void place(Shard& shard, Slot slot) REQUIRES(shard.mutex);
 
   const uint64_t ring_bytes_;
   const uint64_t buckets_max_;

@@ -57,14 +57,16 @@ void ReserveFile::hold() {
 }
 
 void ReserveFile::end() {
+  std::thread thread;
   {
     const MutexLock lock(mutex_);
     waits_ = false;
     stopping_ = true;
     wiring_.share.set_lacking(0);
+    thread = std::move(thread_);
   }
   changed_.notify_all();
-  if (thread_.joinable()) thread_.join();
+  if (thread.joinable()) thread.join();
 }
 
 void ReserveFile::refill() {
@@ -194,7 +196,7 @@ void ReserveFile::work() {
     }
     // Whoever needs room goes first.
     changed_.wait_for(lock, got_some ? kBetweenPieces : kAllocateEvery,
-                      [this] { return stopping_ || should_ask(); });
+                      [this]() REQUIRES(mutex_) { return stopping_ || should_ask(); });
   }
   working_ = false;
 }

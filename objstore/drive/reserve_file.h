@@ -118,14 +118,13 @@ class ReserveFile {
   // Gives up a piece, or waits a moment. False: there is no use in another try.
   [[nodiscard]] bool make_room(Use use, uint64_t bytes);
   [[nodiscard]] uint64_t kept_from(Use use) const noexcept;
-  // With mutex_ held.
-  [[nodiscard]] bool give_up(uint64_t bytes);
+  [[nodiscard]] bool give_up(uint64_t bytes) REQUIRES(mutex_);
   // Whether it got some.
-  bool allocate_some();
-  [[nodiscard]] bool should_ask() const noexcept;
-  [[nodiscard]] Status allocate(io::File& file, uint64_t bytes);
-  void set_left(uint64_t bytes);
-  void start_thread();
+  bool allocate_some() REQUIRES(mutex_);
+  [[nodiscard]] bool should_ask() const noexcept REQUIRES(mutex_);
+  [[nodiscard]] Status allocate(io::File& file, uint64_t bytes) REQUIRES(mutex_);
+  void set_left(uint64_t bytes) REQUIRES(mutex_);
+  void start_thread() REQUIRES(mutex_);
   void work();
 
   const Wiring wiring_;
@@ -135,14 +134,14 @@ class ReserveFile {
   std::atomic<bool> scarce_{false};
   Mutex mutex_;
   std::condition_variable changed_;
-  bool waits_ = false;     // guarded by mutex_
-  bool told_ = false;      // guarded by mutex_: that a write waits
-  uint64_t logged_ = 0;    // guarded by mutex_: given up for the log since `lacking` was called
-  SteadyTime asked_at_{};  // guarded by mutex_: when it was
-  bool holds_ = false;     // guarded by mutex_: what is lacking is allocated
-  bool stopping_ = false;  // guarded by mutex_
-  bool working_ = false;   // guarded by mutex_: thread_ has work, and goes on until there is none
-  std::thread thread_;     // guarded by mutex_ until the destructor
+  bool waits_ GUARDED_BY(mutex_) = false;
+  bool told_ GUARDED_BY(mutex_) = false;      // that a write waits
+  uint64_t logged_ GUARDED_BY(mutex_) = 0;    // given up for the log since `lacking` was called
+  SteadyTime asked_at_ GUARDED_BY(mutex_){};  // when it was
+  bool holds_ GUARDED_BY(mutex_) = false;     // what is lacking is allocated
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  bool working_ GUARDED_BY(mutex_) = false;  // thread_ has work, and goes on until there is none
+  std::thread thread_ GUARDED_BY(mutex_);
   std::atomic<uint64_t> most_{0};  // changed with mutex_ held
 };
 

@@ -46,11 +46,11 @@ class SegmentFiles {
   io::FileSystem& files_;
   const std::string folder_;
   const size_t open_max_;
-  Mutex mutex_;  // guards all below
-  Open open_;    // the one that was used last is first
-  std::unordered_map<uint32_t, Open::iterator> by_number_;
-  uint32_t newest_ = 0;
-  uint64_t removals_ = 0;
+  Mutex mutex_;
+  Open open_ GUARDED_BY(mutex_);  // the one that was used last is first
+  std::unordered_map<uint32_t, Open::iterator> by_number_ GUARDED_BY(mutex_);
+  uint32_t newest_ GUARDED_BY(mutex_) = 0;
+  uint64_t removals_ GUARDED_BY(mutex_) = 0;
 };
 
 // Reads segments past the page cache, a window at a time: for walks from front to back.

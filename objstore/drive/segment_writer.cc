@@ -66,17 +66,17 @@ SegmentWriter::SegmentWriter(SegmentFiles& segments, uint64_t segment_bytes, Res
       buffer_(allocate_aligned(buffer_bytes_)) {}
 
 void SegmentWriter::take() {
-  const auto before = holder_.exchange(std::this_thread::get_id(), std::memory_order_relaxed);
+  const auto before = holder_.id.exchange(std::this_thread::get_id(), std::memory_order_relaxed);
   CHECK(before == std::thread::id(), "an index has one writer at a time");
 }
 
 void SegmentWriter::release() {
   check_thread();
-  holder_.store({}, std::memory_order_relaxed);
+  holder_.id.store({}, std::memory_order_relaxed);
 }
 
 bool SegmentWriter::is_held_here() const noexcept {
-  return holder_.load(std::memory_order_relaxed) == std::this_thread::get_id();
+  return holder_.id.load(std::memory_order_relaxed) == std::this_thread::get_id();
 }
 
 void SegmentWriter::check_thread() const {
@@ -136,17 +136,17 @@ Result<SegmentPoint> SegmentWriter::append(const Record& record) {
   check_thread();
   TRY(checked({}));
   const uint64_t bytes = record_bytes(record.operations.size(), sum_of_sizes(record.values));
-  if (end_ >= segment_bytes_) {
+  if (own_end() >= segment_bytes_) {
     TRY(end_segment());
     busy_ = true;
   }
-  if (end_ + bytes + kRecordHeaderBytes > kSegmentBytesLimit) {
+  if (own_end() + bytes + kRecordHeaderBytes > kSegmentBytesLimit) {
     return Error(Code::kBusy, "no file can be made for the next segment");
   }
   recent_bytes_ += bytes;
   ++recent_records_;
-  if (end_ + bytes > base_ + buffer_bytes_) make_room_in_buffer();
-  if (end_ + bytes > prepared_) TRY(prepare(bytes));
+  if (own_end() + bytes > own_base() + buffer_bytes_) make_room_in_buffer();
+  if (own_end() + bytes > prepared_) TRY(prepare(bytes));
   const SegmentPoint at = newest();
   TRY(add(record, false));
   return at;
@@ -168,19 +168,19 @@ Status SegmentWriter::add(const Record& record, bool last) {
   TRY(copy(as_bytes(record.operations)));
   prefetch_ = prefetch_ || record.prefetch;
   for (const std::string_view value : record.values) TRY(copy(as_bytes(value)));
-  return copy(Bytes(segment_zeros).first(round_up(end_, kRecordAlignment) - end_));
+  return copy(Bytes(segment_zeros).first(round_up(own_end(), kRecordAlignment) - own_end()));
 }
 
 Status SegmentWriter::copy(Bytes bytes) {
   while (!bytes.empty()) {
-    if (end_ == base_ + buffer_bytes_) {
+    if (own_end() == own_base() + buffer_bytes_) {
       const bool prefetch = prefetch_;
       TRY(write_blocks(false));
       make_room_in_buffer();
       prefetch_ = prefetch;
     }
-    const uint64_t fits = std::min<uint64_t>(bytes.size(), base_ + buffer_bytes_ - end_);
-    std::memcpy(buffer_.get() + (end_ - base_), bytes.data(), fits);
+    const uint64_t fits = std::min<uint64_t>(bytes.size(), own_base() + buffer_bytes_ - own_end());
+    std::memcpy(buffer_.get() + (own_end() - own_base()), bytes.data(), fits);
     bytes = bytes.subspan(fits);
     const MutexLock lock(mutex_);
     end_ += fits;
@@ -190,8 +190,8 @@ Status SegmentWriter::copy(Bytes bytes) {
 
 // All that the buffer holds has been written. Its whole blocks never change again.
 void SegmentWriter::make_room_in_buffer() {
-  const uint64_t kept_from = blocks_down(end_);
-  if (std::exchange(prefetch_, false)) segments_.prefetch(number_, base_, kept_from);
+  const uint64_t kept_from = blocks_down(own_end());
+  if (std::exchange(prefetch_, false)) segments_.prefetch(own_number(), own_base(), kept_from);
   const MutexLock lock(mutex_);
   std::memmove(buffer_.get(), buffer_.get() + (kept_from - base_), end_ - kept_from);
   base_ = kept_from;
@@ -203,24 +203,24 @@ Status SegmentWriter::prepare(uint64_t bytes) {
   recent_bytes_ = recent_records_ = 0;
   const uint64_t ahead_max = std::min(buffer_bytes_, segment_bytes_ / 4);
   const uint64_t ahead =
-      busy_ ? ahead_max : std::min(std::max(end_ - started_at_, kPreparedBytesMin), ahead_max);
-  const uint64_t from = blocks_up(std::max(prepared_, end_));
-  prepared_ = blocks_up(std::max(end_ + bytes, std::min(end_ + ahead, segment_bytes_)));
+      busy_ ? ahead_max : std::min(std::max(own_end() - started_at_, kPreparedBytesMin), ahead_max);
+  const uint64_t from = blocks_up(std::max(prepared_, own_end()));
+  prepared_ = blocks_up(std::max(own_end() + bytes, std::min(own_end() + ahead, segment_bytes_)));
   const uint64_t unallocated = segment_bytes_ - std::min(segment_bytes_, allocated_);
   if (reserve_ != nullptr && !reserve_->may_allocate_ahead(unallocated)) return {};
   Status done;
   if (prepared_ > allocated_) {
     // All of a busy segment at once, so that the filesystem has few extents to keep track of.
     const uint64_t to = ahead == ahead_max ? std::max(prepared_, segment_bytes_) : prepared_;
-    const uint64_t at = std::max(allocated_, end_);
-    done = file_->allocate(at, to - at);
+    const uint64_t at = std::max(allocated_, own_end());
+    done = own_file()->allocate(at, to - at);
     if (done.ok()) allocated_ = to;
   }
   if (done.ok() && small && prepared_ > from && prepared_ - from <= segment_zeros.size()) {
-    done = file_->write_at(from, Bytes(segment_zeros).first(prepared_ - from));
+    done = own_file()->write_at(from, Bytes(segment_zeros).first(prepared_ - from));
     if (done.ok()) {
       const MutexLock flushing(flush_mutex_);
-      return checked(file_->sync_data());
+      return checked(own_file()->sync_data());
     }
   }
   return done.ok() || may_pass(done.error()) ? Status() : checked(done);
@@ -228,21 +228,21 @@ Status SegmentWriter::prepare(uint64_t bytes) {
 
 bool SegmentWriter::takes_at_once(uint64_t bytes) const {
   const MutexLock lock(mutex_);
-  return flag_flushes_ && failure_.ok() && flushed_ == end_ && end_ < segment_bytes_ &&
-         end_ + bytes <= std::min(prepared_, base_ + buffer_bytes_);
+  return is_ready_up_to(end_ + bytes) && failure_.ok() && flushed_ == end_ &&
+         end_ < segment_bytes_ && end_ + bytes <= base_ + buffer_bytes_;
 }
 
 SegmentWriter::Blocks SegmentWriter::unwritten() {
   check_thread();
   const uint64_t from = blocks_down(handed_);
-  std::memset(buffer_.get() + (end_ - base_), 0, blocks_up(end_) - end_);
-  return {.file = file_.get(),
+  std::memset(buffer_.get() + (own_end() - own_base()), 0, blocks_up(own_end()) - own_end());
+  return {.file = own_file(),
           .offset = from,
-          .bytes = Bytes(buffer_.get() + (from - base_), blocks_up(end_) - from)};
+          .bytes = Bytes(buffer_.get() + (from - own_base()), blocks_up(own_end()) - from)};
 }
 
 void SegmentWriter::note_written(bool stable) {
-  handed_ = end_;
+  handed_ = own_end();
   const MutexLock lock(mutex_);
   written_ = end_;
   if (stable) flushed_ = end_;
@@ -258,7 +258,7 @@ Result<bool> SegmentWriter::wrote(const Status& outcome) {
 
 Status SegmentWriter::write_out(bool stable) {
   check_thread();
-  if (written_ == end_) return stable ? flush() : checked({});
+  if (own_written() == own_end()) return stable ? flush() : checked({});
   // A write that is stable by itself says nothing of those before it, which a cache of the device
   // may still hold.
   bool alone = false;
@@ -273,19 +273,19 @@ Status SegmentWriter::write_out(bool stable) {
 }
 
 Status SegmentWriter::write_blocks(bool stable) {
-  if (handed_ == end_) return {};
+  if (handed_ == own_end()) return {};
   const Blocks blocks = unwritten();
   const uint64_t wanted = blocks.bytes.size() + kAheadOnFullDiskBytes;
   bool again = false;
   const auto write = [&] {
     // What the reserve gave up is allocated at once, before another program can take it.
-    if (std::exchange(again, true)) (void)file_->allocate(blocks.offset, wanted);
-    return stable ? file_->write_stable_at(blocks.offset, blocks.bytes)
-                  : file_->write_at(blocks.offset, blocks.bytes);
+    if (std::exchange(again, true)) (void)blocks.file->allocate(blocks.offset, wanted);
+    return stable ? blocks.file->write_stable_at(blocks.offset, blocks.bytes)
+                  : blocks.file->write_at(blocks.offset, blocks.bytes);
   };
   TRY(checked(reserve_ == nullptr ? write()
                                   : reserve_->with_room(ReserveFile::Use::kLog, wanted, write)));
-  handed_ = end_;
+  handed_ = own_end();
   return {};
 }
 
@@ -304,16 +304,17 @@ Status SegmentWriter::flush() {
 
 // The next file comes first: a last record without one shows that a segment is missing.
 Status SegmentWriter::end_segment() {
+  check_thread();
   TRY(write_out(true));
-  auto next = open(number_ + 1);
+  auto next = open(own_number() + 1);
   if (!next.ok()) return may_pass(next.error()) ? Status() : checked(next.error());
   TRY(add({}, true));
   TRY(write_out(true));
   // Space behind the records is only wasted if this fails or is lost.
-  (void)file_->truncate(blocks_up(end_));
-  if (std::exchange(prefetch_, false)) segments_.prefetch(number_, base_, end_);
+  (void)own_file()->truncate(blocks_up(own_end()));
+  if (std::exchange(prefetch_, false)) segments_.prefetch(own_number(), own_base(), own_end());
   busy_ = false;
-  begin(number_ + 1, std::move(next).value(), 0);
+  begin(own_number() + 1, std::move(next).value(), 0);
   return {};
 }
 

@@ -55,6 +55,7 @@ class SegmentWriter {
 
   // For a writer that must not block. Whether a record of this length can be appended without a
   // call to the disk, and is durable after one stable write of unwritten(). wrote() follows that.
+  // Another thread may ask too, if it makes sure that no thread is the writer meanwhile.
   [[nodiscard]] bool takes_at_once(uint64_t bytes) const;
   struct Blocks {
     io::File* file = nullptr;
@@ -76,45 +77,75 @@ class SegmentWriter {
   [[nodiscard]] size_t read_end(SegmentPoint at, MutableBytes out) const;
 
  private:
-  void check_thread() const;
+  // The thread that may write.
+  struct CAPABILITY("thread") Holder {
+    // Read and written relaxed: it only checks, and must not hide a missing lock from a sanitizer.
+    std::atomic<std::thread::id> id{std::this_thread::get_id()};
+  };
+
+  void check_thread() const ASSERT_CAPABILITY(holder_);
   [[nodiscard]] Result<std::shared_ptr<io::File>> open(uint32_t number);
-  void begin(uint32_t number, std::shared_ptr<io::File> file, uint64_t end);
-  [[nodiscard]] Status add(const Record& record, bool last);
-  [[nodiscard]] Status copy(Bytes bytes);
-  [[nodiscard]] Status prepare(uint64_t bytes);
-  void make_room_in_buffer();
-  [[nodiscard]] Status write_blocks(bool stable);
-  void note_written(bool stable);
+  void begin(uint32_t number, std::shared_ptr<io::File> file, uint64_t end) REQUIRES(holder_);
+  [[nodiscard]] Status add(const Record& record, bool last) REQUIRES(holder_);
+  [[nodiscard]] Status copy(Bytes bytes) REQUIRES(holder_);
+  [[nodiscard]] Status prepare(uint64_t bytes) REQUIRES(holder_);
+  void make_room_in_buffer() REQUIRES(holder_);
+  [[nodiscard]] Status write_blocks(bool stable) REQUIRES(holder_);
+  void note_written(bool stable) REQUIRES(holder_);
   [[nodiscard]] Status checked(Status outcome);
+
+  // Only the writer changes these, so it reads them without mutex_. close() resets file_ too, but
+  // comes after the last write.
+  [[nodiscard]] io::File* own_file() const REQUIRES(holder_) NO_THREAD_SAFETY_ANALYSIS {
+    return file_.get();
+  }
+  [[nodiscard]] uint32_t own_number() const REQUIRES(holder_) NO_THREAD_SAFETY_ANALYSIS {
+    return number_;
+  }
+  [[nodiscard]] uint64_t own_base() const REQUIRES(holder_) NO_THREAD_SAFETY_ANALYSIS {
+    return base_;
+  }
+  [[nodiscard]] uint64_t own_end() const REQUIRES(holder_) NO_THREAD_SAFETY_ANALYSIS {
+    return end_;
+  }
+  [[nodiscard]] uint64_t own_written() const REQUIRES(holder_) NO_THREAD_SAFETY_ANALYSIS {
+    return written_;
+  }
+  // For takes_at_once, whose caller is the writer or keeps every thread from becoming it.
+  [[nodiscard]] bool is_ready_up_to(uint64_t end) const NO_THREAD_SAFETY_ANALYSIS {
+    return flag_flushes_ && end <= prepared_;
+  }
 
   SegmentFiles& segments_;
   const uint64_t segment_bytes_;
   const uint64_t buffer_bytes_;
   ReserveFile* const reserve_;
   const AlignedMemory buffer_;  // the segment's bytes from base_ to end_
-  // Read and written relaxed: it only checks, and must not hide a missing lock from a sanitizer.
-  std::atomic<std::thread::id> holder_{std::this_thread::get_id()};
+  Holder holder_;
 
-  Mutex flush_mutex_;    // held during a flush, so that only one of them is told of a failure
-  mutable Mutex mutex_;  // guards the next group; the writer reads its own changes without it
-  std::shared_ptr<io::File> file_;
-  uint32_t number_ = 0;
-  uint64_t base_ = 0;  // a multiple of kSegmentBlockBytes
-  uint64_t end_ = 0;
-  uint64_t written_ = 0;  // this and the next are ends of records
-  uint64_t flushed_ = 0;
-  Status failure_;
+  // Held during a flush, so that only one of them is told of a failure.
+  Mutex flush_mutex_ ACQUIRED_BEFORE(mutex_);
+  mutable Mutex mutex_;
+  std::shared_ptr<io::File> file_ GUARDED_BY(mutex_);
+  uint32_t number_ GUARDED_BY(mutex_) = 0;
+  uint64_t base_ GUARDED_BY(mutex_) = 0;  // a multiple of kSegmentBlockBytes
+  uint64_t end_ GUARDED_BY(mutex_) = 0;
+  uint64_t written_ GUARDED_BY(mutex_) = 0;  // this and the next are ends of records
+  uint64_t flushed_ GUARDED_BY(mutex_) = 0;
+  Status failure_ GUARDED_BY(mutex_);
 
-  // The writer's alone.
-  bool flag_flushes_ = false;  // a write with RWF_DSYNC is durable on this filesystem
-  bool busy_ = false;          // the segment before this one got full
-  bool prefetch_ = false;      // for what is in the buffer
-  uint64_t started_at_ = 0;    // where this run began to write in the segment
-  uint64_t handed_ = 0;  // the kernel has what lies in front of this: maybe a part of a record
-  uint64_t allocated_ = 0;
-  uint64_t prepared_ = 0;      // up to here nothing is to be done before a record is written
-  uint64_t recent_bytes_ = 0;  // of the records since the last preparation
-  uint64_t recent_records_ = 0;
+  // A write with RWF_DSYNC is durable on this filesystem.
+  bool flag_flushes_ GUARDED_BY(holder_) = false;
+  bool busy_ GUARDED_BY(holder_) = false;        // the segment before this one got full
+  bool prefetch_ GUARDED_BY(holder_) = false;    // for what is in the buffer
+  uint64_t started_at_ GUARDED_BY(holder_) = 0;  // where this run began to write in the segment
+  // The kernel has what lies in front of this: maybe a part of a record.
+  uint64_t handed_ GUARDED_BY(holder_) = 0;
+  uint64_t allocated_ GUARDED_BY(holder_) = 0;
+  // Up to here nothing is to be done before a record is written.
+  uint64_t prepared_ GUARDED_BY(holder_) = 0;
+  uint64_t recent_bytes_ GUARDED_BY(holder_) = 0;  // of the records since the last preparation
+  uint64_t recent_records_ GUARDED_BY(holder_) = 0;
 };
 
 }  // namespace strata::drive

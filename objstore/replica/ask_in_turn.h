@@ -76,13 +76,13 @@ class Answers {
   }
 
  private:
-  void wake() {
+  void wake() REQUIRES(mutex_) {
     if (waiter_ != nullptr) std::exchange(waiter_, nullptr)->set(true);
   }
   mutable Mutex mutex_;
-  std::deque<Answer> arrived_;                 // guarded by mutex_
-  std::vector<size_t> running_;                // guarded by mutex_
-  async::Completion<bool>* waiter_ = nullptr;  // guarded by mutex_
+  std::deque<Answer> arrived_ GUARDED_BY(mutex_);
+  std::vector<size_t> running_ GUARDED_BY(mutex_);
+  async::Completion<bool>* waiter_ GUARDED_BY(mutex_) = nullptr;
 };
 
 template <typename T>

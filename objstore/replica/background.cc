@@ -47,7 +47,7 @@ void Background::leave() {
 
 void Background::drain() {
   UniqueLock lock(mutex_);
-  idle_.wait(lock, [this] { return running_ == 0; });
+  idle_.wait(lock, [this]() REQUIRES(mutex_) { return running_ == 0; });
 }
 
 }  // namespace strata::replica

@@ -35,7 +35,7 @@ class Background {
   async::BlockingPool& pool_;
   Mutex mutex_;
   std::condition_variable idle_;
-  size_t running_ = 0;  // guarded by mutex_
+  size_t running_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace strata::replica

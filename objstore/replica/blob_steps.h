@@ -59,13 +59,18 @@ struct ReplicaBlobWriter::Step {
   std::vector<uint64_t> checksums;  // for kFinish: all of them
 
   Mutex mutex;
-  size_t left;                  // guarded by mutex
-  bool announced = false;       // guarded by mutex: done has been set
-  bool given_up = false;        // guarded by mutex: a drive may still write from the run
-  std::vector<bool> ended;      // guarded by mutex
-  std::vector<Status> results;  // guarded by mutex until done
-  std::vector<bool> unneeded;   // set before the start: the drive has failed before
+  size_t left GUARDED_BY(mutex);
+  bool announced GUARDED_BY(mutex) = false;  // done has been set
+  bool given_up GUARDED_BY(mutex) = false;   // a drive may still write from the run
+  std::vector<bool> ended GUARDED_BY(mutex);
+  std::vector<Status> results GUARDED_BY(mutex);
+  std::vector<bool> unneeded;  // set before the start: the drive has failed before
   async::Completion<bool> done;
+
+  // Only after `done`: every lane has ended then, so no result changes any more.
+  [[nodiscard]] const Status& result_of(size_t lane) const NO_THREAD_SAFETY_ANALYSIS {
+    return results[lane];
+  }
 
   void lane_ended(size_t lane, Status result) {
     const MutexLock lock(mutex);
@@ -96,7 +101,7 @@ struct ReplicaBlobWriter::Step {
   }
 
  private:
-  void announce() {
+  void announce() REQUIRES(mutex) {
     announced = true;
     done.set(true);
   }

@@ -137,10 +137,10 @@ struct Core {
   std::atomic<uint64_t> corrupt_healed{0};
 
   Mutex random_mutex;
-  RandomSource& random;  // guarded by random_mutex
+  RandomSource& random GUARDED_BY(random_mutex);
 
   Mutex heal_mutex;
-  std::set<std::string> healing;  // guarded by heal_mutex: drive and name of what is being repaired
+  std::set<std::string> healing GUARDED_BY(heal_mutex);  // drive and name of what is being repaired
 
   // An upload was refused for lack of space, and its files are not removed yet.
   std::atomic<bool> upload_gives_way{false};

@@ -39,7 +39,7 @@ class LiveWriters {
 
  private:
   mutable Mutex mutex_;
-  std::set<drive::Id128> ids_;  // guarded by mutex_
+  std::set<drive::Id128> ids_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::replica

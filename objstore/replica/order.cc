@@ -56,7 +56,7 @@ async::Task<void> Order::until_agreed(uint64_t sequence) {
 
 bool Order::wait_until_agreed(uint64_t sequence, Deadline deadline) {
   UniqueLock lock(mutex_);
-  return moved_.wait_until(lock, deadline.when(), [&] {
+  return moved_.wait_until(lock, deadline.when(), [&]() REQUIRES(mutex_) {
     return under_way_.empty() || under_way_.begin()->first > sequence;
   });
 }
@@ -64,8 +64,9 @@ bool Order::wait_until_agreed(uint64_t sequence, Deadline deadline) {
 bool Order::wait_until_durable(uint64_t sequence, Deadline deadline) {
   if (durability_ == drive::Durability::kStrict) return wait_until_agreed(sequence, deadline);
   UniqueLock lock(mutex_);
-  return moved_.wait_until(lock, deadline.when(),
-                           [&] { return unflushed_.empty() || *unflushed_.begin() > sequence; });
+  return moved_.wait_until(lock, deadline.when(), [&]() REQUIRES(mutex_) {
+    return unflushed_.empty() || *unflushed_.begin() > sequence;
+  });
 }
 
 uint64_t Order::last_change() const {

@@ -94,11 +94,11 @@ class Order {
   std::atomic<size_t> deletes_under_way_{0};
   mutable Mutex mutex_;
   std::condition_variable moved_;
-  uint64_t begun_;                                      // guarded by mutex_: the last one numbered
-  std::map<uint64_t, bool> under_way_;                  // guarded by mutex_: whether it deletes
-  std::set<uint64_t> unflushed_;                        // guarded by mutex_: relaxed only
-  std::unordered_multimap<size_t, uint64_t> deleting_;  // guarded by mutex_: by hash of the key
-  std::multimap<uint64_t, async::Completion<bool>*> waiters_;  // guarded by mutex_
+  uint64_t begun_ GUARDED_BY(mutex_);                                      // the last one numbered
+  std::map<uint64_t, bool> under_way_ GUARDED_BY(mutex_);                  // whether it deletes
+  std::set<uint64_t> unflushed_ GUARDED_BY(mutex_);                        // relaxed only
+  std::unordered_multimap<size_t, uint64_t> deleting_ GUARDED_BY(mutex_);  // by hash of the key
+  std::multimap<uint64_t, async::Completion<bool>*> waiters_ GUARDED_BY(mutex_);
 };
 
 template <typename Function>

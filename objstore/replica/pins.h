@@ -36,24 +36,24 @@ class PinBoard {
  private:
   class Pin;
   void release(uint64_t time);
-  // Takes what is free now; called with the mutex held.
-  [[nodiscard]] std::vector<DroppedBlobs> take_free();
+  // Takes what is free now.
+  [[nodiscard]] std::vector<DroppedBlobs> take_free() REQUIRES(mutex_);
 
   std::function<void(std::vector<DroppedBlobs>)> free_;
   mutable Mutex mutex_;
-  uint64_t time_ = 0;  // guarded by mutex_: counts drops
+  uint64_t time_ GUARDED_BY(mutex_) = 0;  // counts drops
   // Living pins by the time at which they came, ascending; few drops happen while one lives, so
-  // few times stand here. Guarded by mutex_.
+  // few times stand here.
   struct Pinned {
     uint64_t time;
     uint64_t pins;
   };
-  std::deque<Pinned> pinned_;
+  std::deque<Pinned> pinned_ GUARDED_BY(mutex_);
   struct Kept {
     uint64_t time;
     DroppedBlobs blobs;
   };
-  std::deque<Kept> kept_;  // guarded by mutex_, by time
+  std::deque<Kept> kept_ GUARDED_BY(mutex_);  // by time
 };
 
 }  // namespace strata::replica

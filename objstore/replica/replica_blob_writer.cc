@@ -406,7 +406,7 @@ void ReplicaBlobWriter::disown() noexcept {
 
 void ReplicaBlobWriter::start_step(std::shared_ptr<Step> step) {
   const size_t lanes = files_->all.size();
-  if (step->left == 0) step->done.set(true);
+  if (step->unneeded.empty()) step->done.set(true);  // it has no lanes
   for (size_t lane = 0; lane < lanes; ++lane) {
     step->unneeded[lane] = !files_->all[lane].status.ok();
   }
@@ -429,7 +429,7 @@ Task<Status> ReplicaBlobWriter::await_steps(size_t left) {
     opening_ = false;
     for (size_t lane = 0; lane < files_->all.size(); ++lane) {
       File& file = files_->all[lane];
-      if (file.status.ok()) file.status = step->results[lane];
+      if (file.status.ok()) file.status = step->result_of(lane);
     }
     CO_TRY(check_files());
   }

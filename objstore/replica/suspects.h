@@ -68,7 +68,7 @@ class Suspects {
   std::array<std::atomic<uint32_t>, kSuspectSeatsMax> reading_{};
   std::atomic<size_t> count_{0};  // of suspects_: readers need not lock while there are none
   mutable Mutex mutex_;
-  std::map<size_t, Suspect> suspects_;  // guarded by mutex_, by seat
+  std::map<size_t, Suspect> suspects_ GUARDED_BY(mutex_);  // by seat
 };
 
 }  // namespace strata::replica

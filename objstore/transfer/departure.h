@@ -50,12 +50,12 @@ class Departure {
   void take_up(uint64_t reading, std::optional<Leaving> mark);
 
   const Ground ground_;
-  Mutex changing_;
+  Mutex changing_ ACQUIRED_BEFORE(mutex_);
   std::atomic<bool> stale_{false};
   std::atomic<uint64_t> readings_{0};
   mutable Mutex mutex_;
-  uint64_t taken_up_ = 0;        // the last reading; under mutex_
-  std::optional<Leaving> mark_;  // under mutex_
+  uint64_t taken_up_ GUARDED_BY(mutex_) = 0;  // the last reading
+  std::optional<Leaving> mark_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::transfer

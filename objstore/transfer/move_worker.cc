@@ -130,7 +130,7 @@ void MoveWorker::forget() {
 
 // The old place must be able to go on when the new one is broken, so this only warns.
 std::string MoveWorker::take_back(const std::string& to) {
-  const auto unused = [&]() -> Result<bool> {
+  const auto unused = [&]() REQUIRES(mutex_) -> Result<bool> {
     if (!target_) {
       TRY_ASSIGN(target_, ground_.reopen(to));
     }

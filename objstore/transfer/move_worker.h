@@ -102,26 +102,25 @@ class MoveWorker final : public worker::Worker {
 
  private:
   [[nodiscard]] Status settle() const;
-  // Under mutex_.
-  [[nodiscard]] Status copy(worker::Step& next);
-  [[nodiscard]] Status end(const Leaving& leaving, worker::Step& next);
-  [[nodiscard]] Result<bool> step_target(worker::Step& next);
-  [[nodiscard]] std::string take_back(const std::string& to);
-  void forget();
+  [[nodiscard]] Status copy(worker::Step& next) REQUIRES(mutex_);
+  [[nodiscard]] Status end(const Leaving& leaving, worker::Step& next) REQUIRES(mutex_);
+  [[nodiscard]] Result<bool> step_target(worker::Step& next) REQUIRES(mutex_);
+  [[nodiscard]] std::string take_back(const std::string& to) REQUIRES(mutex_);
+  void forget() REQUIRES(mutex_);
 
   const Ground ground_;
   Departure departure_;
-  Mutex commands_;                       // one at a time; before mutex_
-  std::atomic<bool> ending_{false};      // this process was told to end the move
-  std::atomic<bool> cancelling_{false};  // steps leave mutex_ alone
-  Mutex mutex_;                          // guards the next four; held during a step
-  std::unique_ptr<MoveTarget> target_;
-  std::optional<Leaving> settled_;  // nothing has changed since the pass began
-  SteadyTime pass_began_;
-  Duration last_pass_ = Duration::max();
+  Mutex commands_ ACQUIRED_BEFORE(mutex_);      // one at a time
+  std::atomic<bool> ending_{false};             // this process was told to end the move
+  std::atomic<bool> cancelling_{false};         // steps leave mutex_ alone
+  Mutex mutex_ ACQUIRED_BEFORE(status_mutex_);  // held during a step
+  std::unique_ptr<MoveTarget> target_ GUARDED_BY(mutex_);
+  std::optional<Leaving> settled_ GUARDED_BY(mutex_);  // nothing has changed since the pass began
+  SteadyTime pass_began_ GUARDED_BY(mutex_);
+  Duration last_pass_ GUARDED_BY(mutex_) = Duration::max();
 
   mutable Mutex status_mutex_;
-  MoveStatus status_;  // guarded by status_mutex_
+  MoveStatus status_ GUARDED_BY(status_mutex_);
 };
 
 }  // namespace strata::transfer

@@ -17,6 +17,7 @@ class Milestone final : public drive::PendingChange {
   [[nodiscard]] drive::Change& numbered() noexcept { return change_; }
 
   void expect(size_t drives) {
+    const MutexLock lock(mutex_);
     left_ = drives;
     left_to_flush_ = drives;
   }
@@ -32,7 +33,8 @@ class Milestone final : public drive::PendingChange {
   }
   [[nodiscard]] bool wait(Deadline deadline) {
     UniqueLock lock(mutex_);
-    return done_.wait_until(lock, deadline.when(), [this] { return left_ == 0; });
+    return done_.wait_until(lock, deadline.when(),
+                            [this]() REQUIRES(mutex_) { return left_ == 0; });
   }
 
  private:
@@ -40,9 +42,8 @@ class Milestone final : public drive::PendingChange {
   drive::Change change_;
   Mutex mutex_;
   std::condition_variable done_;
-  // Guarded by mutex_ once the change is under way.
-  size_t left_ = 0;
-  size_t left_to_flush_ = 0;
+  size_t left_ GUARDED_BY(mutex_) = 0;
+  size_t left_to_flush_ GUARDED_BY(mutex_) = 0;
 };
 
 std::vector<size_t> drives_of(const Core& core, const View& view) {

@@ -137,8 +137,8 @@ Result<worker::Step> Resync::next_piece() {
 }
 
 Result<bool> Resync::advance(size_t seat, bool for_next, uint64_t& bytes) {
-  const auto found = joins_.find(seat);
-  if (found == joins_.end()) {
+  const auto found = joins().find(seat);
+  if (found == joins().end()) {
     std::optional<uint64_t> agreed;
     if (const auto known = agreed_.find(seat); known != agreed_.end() && !for_next) {
       agreed = known->second;
@@ -149,20 +149,20 @@ Result<bool> Resync::advance(size_t seat, bool for_next, uint64_t& bytes) {
     joins_[seat] = Joining{.join = std::move(join), .for_next = for_next, .complete = false};
     return false;
   }
-  Joining& joining = found->second;
+  const Joining& joining = found->second;
   if (joining.complete) return true;
   TRY_ASSIGN(const Join::Stepped stepped, joining.join->step());
   bytes += stepped.bytes;
   if (!stepped.complete) return false;
   const MutexLock lock(mutex_);
-  joining.complete = true;
+  joins_.at(seat).complete = true;
   return true;
 }
 
 // What a drive that has been filled writes down, before anybody relies on it.
 Status Resync::complete(size_t seat, bool was_filling) {
   drive::Drive& drive = core_.drive(seat);
-  const uint64_t begun_at = joins_.at(seat).join->begun_at();
+  const uint64_t begun_at = joins().at(seat).join->begun_at();
   const auto work = [&drive, begun_at, was_filling](drive::Index&) -> Status {
     drive::Committer& committer = drive.committer();
     TRY(committer.remember_gone(false));
@@ -181,7 +181,7 @@ Status Resync::promote(size_t seat) {
   TRY(complete(seat, true));
   core_.order.locked([&] { core_.set_view(with_role(core_.view(), seat, Role::kServing)); });
   log::info("drive.joined",
-            {{"path", core_.seat(seat).path}, {"changes", joins_.at(seat).join->changed()}});
+            {{"path", core_.seat(seat).path}, {"changes", joins().at(seat).join->changed()}});
   const MutexLock lock(mutex_);
   joins_.erase(seat);
   return {};
@@ -246,7 +246,7 @@ Result<worker::Step> Resync::join_next(bool& idle) {
 Result<bool> Resync::check_move(uint64_t& bytes) {
   if (!check_) {
     std::map<size_t, uint64_t> begun_at;
-    for (const size_t seat : gaining()) begun_at[seat] = joins_.at(seat).join->begun_at();
+    for (const size_t seat : gaining()) begun_at[seat] = joins().at(seat).join->begun_at();
     check_ = std::make_unique<MoveCheck>(core_, std::move(begun_at));
   }
   TRY_ASSIGN(const MoveCheck::Verdict verdict, check_->step(bytes));

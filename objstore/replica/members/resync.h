@@ -44,57 +44,66 @@ class Resync final : public worker::Worker {
   [[nodiscard]] std::string hindrance() const;
 
   // Held while the members change: by a step, and by whoever changes them.
-  [[nodiscard]] Mutex& members_mutex() noexcept { return members_mutex_; }
-  // With the mutex held. A move begins: what has been swept may be strays once more.
-  void forget_sweep();
-  // With the mutex held: the joins of a move that has been given up.
-  void forget_move();
-  // With the mutex held: a drive came back to this seat that agrees with the others up to a change.
-  void came_back(size_t seat, uint64_t agreed) { agreed_[seat] = agreed; }
-  // With the mutex held: MoveCheck::accept_loss.
-  [[nodiscard]] bool accept_unreadable(size_t seat);
-  // With the mutex held: the drive is closed once nobody reads from it any more.
-  void close_later(size_t seat);
+  [[nodiscard]] Mutex& members_mutex() noexcept RETURN_CAPABILITY(members_mutex_) {
+    return members_mutex_;
+  }
+  // A move begins: what has been swept may be strays once more.
+  void forget_sweep() REQUIRES(members_mutex_);
+  // The joins of a move that has been given up.
+  void forget_move() REQUIRES(members_mutex_);
+  // A drive came back to this seat that agrees with the others up to a change.
+  void came_back(size_t seat, uint64_t agreed) REQUIRES(members_mutex_) { agreed_[seat] = agreed; }
+  // MoveCheck::accept_loss.
+  [[nodiscard]] bool accept_unreadable(size_t seat) REQUIRES(members_mutex_);
+  // The drive is closed once nobody reads from it any more.
+  void close_later(size_t seat) REQUIRES(members_mutex_);
 
  private:
-  [[nodiscard]] Result<worker::Step> next_piece();
-  [[nodiscard]] Result<worker::Step> join_members(bool& idle);
-  [[nodiscard]] Result<worker::Step> join_next(bool& idle);
-  [[nodiscard]] Result<worker::Step> sweep(bool& idle);
-  // No change that was numbered before the members became what they are is still to be written.
-  [[nodiscard]] Status settle_members();
-  // One step of the seat's join, which is begun if it is not under way; true when it is complete.
-  [[nodiscard]] Result<bool> advance(size_t seat, bool for_next, uint64_t& bytes);
-  [[nodiscard]] Status promote(size_t seat);
-  [[nodiscard]] Status complete(size_t seat, bool was_filling);
-  [[nodiscard]] std::vector<size_t> gaining() const;
-  // One step of the check; true when it agrees that the joins are complete.
-  [[nodiscard]] Result<bool> check_move(uint64_t& bytes);
-  [[nodiscard]] Status switch_members();
-  void close_left();
-
-  Core& core_;
-  Mutex members_mutex_;
-  struct Left {
-    size_t seat;
-    uint64_t mark;  // pins that came before it may still read there
-  };
-  std::vector<Left> left_;             // guarded by members_mutex_
-  std::map<size_t, uint64_t> agreed_;  // guarded by members_mutex_: by seat, see came_back
-  std::unique_ptr<StraySweep> sweep_;  // guarded by members_mutex_
-  std::unique_ptr<MoveCheck> check_;   // guarded by members_mutex_
-  uint64_t switched_at_ = 0;           // guarded by members_mutex_: mark of the last switch
-  uint64_t settled_layout_ = 0;        // guarded by members_mutex_: see settle_members
-
-  mutable Mutex mutex_;
   struct Joining {
     std::unique_ptr<Join> join;
     bool for_next = false;
     bool complete = false;
   };
-  std::map<size_t, Joining> joins_;  // guarded by mutex_ and members_mutex_: changed with both held
-  worker::Progress progress_;        // guarded by mutex_
-  std::string hindrance_;            // guarded by mutex_
+  // joins_ changes only with both mutexes held, so either is enough to read it.
+  [[nodiscard]] const std::map<size_t, Joining>& joins() const
+      REQUIRES(members_mutex_) NO_THREAD_SAFETY_ANALYSIS {
+    return joins_;
+  }
+
+  [[nodiscard]] Result<worker::Step> next_piece() REQUIRES(members_mutex_);
+  [[nodiscard]] Result<worker::Step> join_members(bool& idle) REQUIRES(members_mutex_);
+  [[nodiscard]] Result<worker::Step> join_next(bool& idle) REQUIRES(members_mutex_);
+  [[nodiscard]] Result<worker::Step> sweep(bool& idle) REQUIRES(members_mutex_);
+  // No change that was numbered before the members became what they are is still to be written.
+  [[nodiscard]] Status settle_members() REQUIRES(members_mutex_);
+  // One step of the seat's join, which is begun if it is not under way; true when it is complete.
+  [[nodiscard]] Result<bool> advance(size_t seat, bool for_next, uint64_t& bytes)
+      REQUIRES(members_mutex_);
+  [[nodiscard]] Status promote(size_t seat) REQUIRES(members_mutex_);
+  [[nodiscard]] Status complete(size_t seat, bool was_filling) REQUIRES(members_mutex_);
+  [[nodiscard]] std::vector<size_t> gaining() const;
+  // One step of the check; true when it agrees that the joins are complete.
+  [[nodiscard]] Result<bool> check_move(uint64_t& bytes) REQUIRES(members_mutex_);
+  [[nodiscard]] Status switch_members() REQUIRES(members_mutex_);
+  void close_left() REQUIRES(members_mutex_);
+
+  Core& core_;
+  Mutex members_mutex_ ACQUIRED_BEFORE(mutex_);
+  struct Left {
+    size_t seat;
+    uint64_t mark;  // pins that came before it may still read there
+  };
+  std::vector<Left> left_ GUARDED_BY(members_mutex_);
+  std::map<size_t, uint64_t> agreed_ GUARDED_BY(members_mutex_);  // by seat, see came_back
+  std::unique_ptr<StraySweep> sweep_ GUARDED_BY(members_mutex_);
+  std::unique_ptr<MoveCheck> check_ GUARDED_BY(members_mutex_);
+  uint64_t switched_at_ GUARDED_BY(members_mutex_) = 0;     // mark of the last switch
+  uint64_t settled_layout_ GUARDED_BY(members_mutex_) = 0;  // see settle_members
+
+  mutable Mutex mutex_;
+  std::map<size_t, Joining> joins_ GUARDED_BY(mutex_);  // changed with members_mutex_ held too
+  worker::Progress progress_ GUARDED_BY(mutex_);
+  std::string hindrance_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::replica

@@ -61,7 +61,7 @@ class ReturnWatch final : public worker::Worker {
   std::map<std::string, std::string> seen_;  // of each folder, what its index was like
 
   mutable Mutex mutex_;
-  worker::Progress shown_;  // guarded by mutex_
+  worker::Progress shown_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::replica

@@ -54,7 +54,7 @@ class OrphanSweep final : public worker::Worker {
   std::vector<drive::Drive::BlobEntry> entries_;
 
   mutable Mutex mutex_;
-  worker::Progress shown_;  // guarded by mutex_
+  worker::Progress shown_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::replica

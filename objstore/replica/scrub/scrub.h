@@ -102,7 +102,7 @@ class Scrub final : public worker::Worker {
   std::string blob_key_;  // of the file under way
 
   mutable Mutex mutex_;
-  worker::Progress shown_;  // guarded by mutex_
+  worker::Progress shown_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::replica
