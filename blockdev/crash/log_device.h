@@ -39,15 +39,15 @@ class LogDevice final : public device::BlockDevice {
   [[nodiscard]] Status finish();
 
  private:
-  [[nodiscard]] Status record_marks();
-  [[nodiscard]] Status record(const device::IoRequest& request);
+  [[nodiscard]] Status record_marks() REQUIRES(mutex_);
+  [[nodiscard]] Status record(const device::IoRequest& request) REQUIRES(mutex_);
 
   const uint64_t size_bytes_;
   Mutex mutex_;
-  RecordingWriter writer_;
-  DiskMap content_;
-  std::optional<MarkPipe> marks_;
-  Status health_;
+  RecordingWriter writer_ GUARDED_BY(mutex_);
+  DiskMap content_ GUARDED_BY(mutex_);
+  std::optional<MarkPipe> marks_ GUARDED_BY(mutex_);
+  Status health_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::crash

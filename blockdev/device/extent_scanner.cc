@@ -127,7 +127,7 @@ void ExtentScanner::run() noexcept {
     IoRequest* request = nullptr;
     {
       UniqueLock lock(mutex_);
-      changed_.wait(lock, [this] { return first_ != nullptr || stopping_; });
+      changed_.wait(lock, [this]() REQUIRES(mutex_) { return first_ != nullptr || stopping_; });
       if (first_ == nullptr) return;
       request = std::exchange(first_, std::exchange(first_->state.next_queued, nullptr));
     }

@@ -40,10 +40,10 @@ class ExtentScanner {
   const Answer answer_;
   Mutex mutex_;
   std::condition_variable changed_;
-  IoRequest* first_ = nullptr;  // by state.next_queued
-  IoRequest* last_ = nullptr;
-  bool stopping_ = false;
-  std::thread thread_;
+  IoRequest* first_ GUARDED_BY(mutex_) = nullptr;  // by state.next_queued
+  IoRequest* last_ GUARDED_BY(mutex_) = nullptr;
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::thread thread_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::device

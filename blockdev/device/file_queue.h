@@ -97,7 +97,7 @@ class FileQueue final : public BlockQueue {
   uint32_t parked_ = 0;  // requests that wait for their range
   uint32_t away_ = 0;    // requests at the scanner, or leaders that wait for a sync
   Mutex returned_mutex_;
-  IoRequest* returned_ = nullptr;  // by state.next_queued; under returned_mutex_
+  IoRequest* returned_ GUARDED_BY(returned_mutex_) = nullptr;  // by state.next_queued
   bool wakeup_armed_ = false;
   Wakeup wakeup_;
   std::array<std::unique_ptr<std::byte, FreeAligned>, kBounceBuffers> bounces_;

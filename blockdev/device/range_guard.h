@@ -64,15 +64,15 @@ class RangeGuard {
   [[nodiscard]] IoRequest* take_granted(Lane& lane) noexcept;
 
  private:
-  [[nodiscard]] bool enter_table(IoRequest& request, bool exclusive) noexcept;
-  [[nodiscard]] bool may_hold(const IoRequest& request) const noexcept;
-  void grant_waiting() noexcept;
+  [[nodiscard]] bool enter_table(IoRequest& request, bool exclusive) noexcept REQUIRES(mutex_);
+  [[nodiscard]] bool may_hold(const IoRequest& request) const noexcept REQUIRES(mutex_);
+  void grant_waiting() noexcept REQUIRES(mutex_);
 
   std::atomic<uint32_t> exclusive_{0};  // exclusive writers that hold or wait
   Mutex mutex_;
-  std::vector<Lane*> lanes_;
-  RequestList held_;
-  RequestList waiting_;
+  std::vector<Lane*> lanes_ GUARDED_BY(mutex_);
+  RequestList held_ GUARDED_BY(mutex_);
+  RequestList waiting_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::device

@@ -60,8 +60,8 @@ class SharedSyncs {
   // At first too: an earlier server may have answered writes and died.
   std::atomic<bool> changed_{true};
   Mutex mutex_;
-  Group running_;  // under mutex_
-  Group next_;     // under mutex_
+  Group running_ GUARDED_BY(mutex_);
+  Group next_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::device

@@ -60,8 +60,8 @@ class Handovers {
   volume::Catalog* volumes_ = nullptr;
   std::function<void(const std::string&)> disconnect_;
   mutable Mutex mutex_;
-  std::multiset<std::string, std::less<>> refused_;         // under mutex_
-  std::map<std::string, std::string, std::less<>> forced_;  // the client of each; under mutex_
+  std::multiset<std::string, std::less<>> refused_ GUARDED_BY(mutex_);
+  std::map<std::string, std::string, std::less<>> forced_ GUARDED_BY(mutex_);  // the client of each
 };
 
 }  // namespace strata::exports

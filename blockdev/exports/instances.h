@@ -116,9 +116,10 @@ class Instances {
   void take_from_store();
   // The shared list, with the file's in it. stored: null if there is no object yet.
   [[nodiscard]] Result<InstanceList> shared_list(const ByteVector* stored) const;
-  [[nodiscard]] Status update_shared(const Edit& edit);
+  [[nodiscard]] Status update_shared(const Edit& edit) REQUIRES(changing_);
+  [[nodiscard]] bool has_file_to_share() const;
   // Once the shared list has what the file had.
-  void retire_file();
+  void retire_file() REQUIRES(changing_);
   void remember(InstanceList list);
 
   io::FileSystem& files_;
@@ -128,10 +129,10 @@ class Instances {
   const InstanceStore store_;
   Handovers handovers_;
   std::atomic<bool> refuses_changes_{false};
-  Mutex changing_;  // before mutex_
+  Mutex changing_ ACQUIRED_BEFORE(mutex_);
   mutable Mutex mutex_;
-  std::shared_ptr<const InstanceList> list_ = std::make_shared<InstanceList>();  // under mutex_
-  std::shared_ptr<const InstanceList> of_file_;  // still to be shared, or null; under mutex_
+  std::shared_ptr<const InstanceList> list_ GUARDED_BY(mutex_) = std::make_shared<InstanceList>();
+  std::shared_ptr<const InstanceList> of_file_ GUARDED_BY(mutex_);  // still to be shared, or null
 };
 
 // What a client from this address is called by device::ExportTable::lease_for(); nothing for a text

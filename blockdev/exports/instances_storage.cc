@@ -44,7 +44,9 @@ Result<std::unique_ptr<Instances>> Instances::open(io::FileSystem& files, const 
   if (!self->is_shared()) return self;
   // With a full pool the file's list counts all the same, and the next change takes it along.
   Status shared = self->refresh();
-  if (shared.ok() && self->of_file_) shared = self->update([](InstanceList&) { return Status(); });
+  if (shared.ok() && self->has_file_to_share()) {
+    shared = self->update([](InstanceList&) { return Status(); });
+  }
   if (!shared.ok()) log::warning("instances.not_shared", {{"error", shared.error().to_string()}});
   return self;
 }
@@ -58,6 +60,7 @@ Status Instances::load() {
   }
   TRY_ASSIGN(InstanceList list, decode_instance_list(*bytes));
   remember(std::move(list));
+  const MutexLock lock(mutex_);
   if (is_shared()) of_file_ = list_;
   return {};
 }
@@ -169,9 +172,14 @@ Status Instances::update_shared(const Edit& edit) {
   return {};
 }
 
+bool Instances::has_file_to_share() const {
+  const MutexLock lock(mutex_);
+  return of_file_ != nullptr;
+}
+
 // Until the file is gone the list names this server, so that a restart revives nothing from it.
 void Instances::retire_file() {
-  if (of_file_ == nullptr) return;
+  if (!has_file_to_share()) return;
   Status renamed = files_.rename(path_, path_ + ".taken");
   if (renamed.ok() || renamed.error().code == Code::kNotFound) {
     renamed = files_.sync_directory(io::parent_path(path_));

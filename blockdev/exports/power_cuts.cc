@@ -22,7 +22,7 @@ constexpr std::chrono::seconds kHangUpTime{2};
 
 // One cut and the thread that waits for its switch.
 struct PowerCuts::Cut {
-  Cut() = default;
+  explicit Cut(const CutWish& wish) : record{.wish = wish} {}
   Cut(const Cut&) = delete;
   Cut& operator=(const Cut&) = delete;
   ~Cut() { end(); }
@@ -41,9 +41,9 @@ struct PowerCuts::Cut {
   std::vector<volume::PowerHold> holds;  // the thread's
   std::vector<VolumeCut> volumes;        // the thread's
   mutable Mutex mutex;
-  CutRecord record;  // under mutex
+  CutRecord record GUARDED_BY(mutex);
   Mutex joining;
-  std::thread thread;  // under joining
+  std::thread thread GUARDED_BY(joining);
 };
 
 // The switch counts nothing before every cache is armed, so a failure here can still cancel it.
@@ -65,6 +65,7 @@ Status PowerCuts::arm(Cut& cut, const CutWish& wish) const {
                              "with: strata volume power-cut {0} --cancel",
                              wish.volumes[i]));
   }
+  const MutexLock lock(cut.joining);
   TRY_ASSIGN(cut.thread, start_thread("a power cut", [this, &cut] { carry_out(cut); }));
   return {};
 }
@@ -102,8 +103,7 @@ Result<CutRecord> PowerCuts::cut(const CutWish& wish) {
   if (names.empty() || names.size() != wish.volumes.size()) {
     return Error(Code::kInvalidArgument, "name each volume of a power cut once");
   }
-  const auto cut = std::make_shared<Cut>();
-  cut->record.wish = wish;
+  const auto cut = std::make_shared<Cut>(wish);
   TRY(arm(*cut, wish));
   std::map<std::string, std::shared_ptr<Cut>> next;  // also forgets deleted volumes
   {

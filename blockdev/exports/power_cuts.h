@@ -68,7 +68,7 @@ class PowerCuts {
 
   const Ground ground_;
   mutable Mutex mutex_;
-  std::map<std::string, std::shared_ptr<Cut>> latest_;  // by the volume's id; under mutex_
+  std::map<std::string, std::shared_ptr<Cut>> latest_ GUARDED_BY(mutex_);  // by the volume's id
 };
 
 }  // namespace strata::exports

@@ -38,6 +38,7 @@ Result<std::unique_ptr<UblkDevices>> UblkDevices::open(const Ground& ground,
                                                        const std::string& data) {
   std::unique_ptr<UblkDevices> self(new UblkDevices(ground, data));
   TRY_ASSIGN(std::vector<UblkRecord> records, recover_ublk_list(ground.files, self->path_));
+  const MutexLock lock(self->mutex_);
   for (UblkRecord& record : records) {
     self->entries_.push_back(std::make_unique<Entry>());
     self->entries_.back()->record = std::move(record);
@@ -94,7 +95,7 @@ Result<bool> UblkDevices::take_up(Entry& entry, Deadline deadline) {
 void UblkDevices::start() {
   const MutexLock lock(mutex_);
   const Deadline deadline = Deadline::after(kTakeUpTime);
-  const auto is_gone = [&](const std::unique_ptr<Entry>& entry) {
+  const auto is_gone = [&](const std::unique_ptr<Entry>& entry) REQUIRES(mutex_) {
     const std::string& volume = entry->record.volume;
     const std::string path = ublk::block_path(entry->record.number);
     const Result<bool> taken = take_up(*entry, deadline);
@@ -181,7 +182,7 @@ Status UblkDevices::make(Entry& entry, const UblkWish& wanted) {
   options.zero_copy = !wanted.copy;
   options.sector_bytes = wanted.sector_bytes;
   options.identity = entry.record.identity;
-  options.added = [&](uint32_t number) {
+  options.added = [&](uint32_t number) REQUIRES(mutex_) {
     entry.record.number = number;
     return save();
   };

@@ -80,12 +80,12 @@ class UblkDevices {
     std::string problem = {};
   };
   UblkDevices(const Ground& ground, const std::string& data);
-  [[nodiscard]] Status save();
-  void save_or_log();
-  [[nodiscard]] Status ensure_driver();
+  [[nodiscard]] Status save() REQUIRES(mutex_);
+  void save_or_log() REQUIRES(mutex_);
+  [[nodiscard]] Status ensure_driver() REQUIRES(mutex_);
   // False: the device is gone.
-  [[nodiscard]] Result<bool> take_up(Entry& entry, Deadline deadline);
-  [[nodiscard]] Status make(Entry& entry, const UblkWish& wanted);
+  [[nodiscard]] Result<bool> take_up(Entry& entry, Deadline deadline) REQUIRES(mutex_);
+  [[nodiscard]] Status make(Entry& entry, const UblkWish& wanted) REQUIRES(mutex_);
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(const UblkRecord& record) const;
   [[nodiscard]] static UblkStatus status_of(const Entry& entry);
 
@@ -93,9 +93,9 @@ class UblkDevices {
   const std::string path_;
   ublk::Instruments instruments_;
   mutable Mutex mutex_;
-  std::unique_ptr<ublk::Driver> driver_;         // under mutex_; opened when first needed
-  std::vector<std::unique_ptr<Entry>> entries_;  // under mutex_
-  bool stopped_ = false;                         // under mutex_
+  std::unique_ptr<ublk::Driver> driver_ GUARDED_BY(mutex_);  // opened when first needed
+  std::vector<std::unique_ptr<Entry>> entries_ GUARDED_BY(mutex_);
+  bool stopped_ GUARDED_BY(mutex_) = false;
   std::atomic<size_t> count_{0};
 };
 

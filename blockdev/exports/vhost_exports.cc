@@ -63,6 +63,7 @@ Status check(const VhostExport& wanted) {
 Result<std::unique_ptr<VhostExports>> VhostExports::open(const Ground& ground,
                                                          const std::string& data) {
   std::unique_ptr<VhostExports> self(new VhostExports(ground, io::join_path(data, kExportsFile)));
+  const MutexLock lock(self->mutex_);
   if (const Status loaded = self->load(); !loaded.ok()) {
     TRY(io::set_aside(ground.files, self->path_, loaded.error()));
     if (!self->entries_.empty()) TRY(self->save());

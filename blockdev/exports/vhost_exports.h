@@ -77,15 +77,15 @@ class VhostExports {
     std::unique_ptr<vhost_user::Server> server;
   };
   VhostExports(const Ground& ground, std::string path) : ground_(ground), path_(std::move(path)) {}
-  [[nodiscard]] Status load();
-  [[nodiscard]] Status save() const;
-  [[nodiscard]] Status serve(Entry& entry) const;
+  [[nodiscard]] Status load() REQUIRES(mutex_);
+  [[nodiscard]] Status save() const REQUIRES(mutex_);
+  [[nodiscard]] Status serve(Entry& entry) const REQUIRES(mutex_);
 
   const Ground ground_;
   const std::string path_;
   mutable Mutex mutex_;
-  std::vector<Entry> entries_;  // under mutex_
-  bool stopped_ = false;        // under mutex_
+  std::vector<Entry> entries_ GUARDED_BY(mutex_);
+  bool stopped_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace strata::exports

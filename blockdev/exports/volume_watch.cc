@@ -34,7 +34,7 @@ VolumeWatch::~VolumeWatch() {
 void VolumeWatch::work() {
   pthread_setname_np(pthread_self(), "volumes");
   UniqueLock lock(mutex_);
-  while (!changed_.wait_for(lock, kExamineEvery, [this] { return stopping_; })) {
+  while (!changed_.wait_for(lock, kExamineEvery, [this]() REQUIRES(mutex_) { return stopping_; })) {
     lock.unlock();
     catalog_.examine();
     publish();

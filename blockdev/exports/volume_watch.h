@@ -35,8 +35,8 @@ class VolumeWatch {
   metrics::Registry& registry_;
   Mutex mutex_;
   std::condition_variable changed_;
-  bool stopping_ = false;         // under mutex_
-  std::set<std::string> failed_;  // under mutex_
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::set<std::string> failed_ GUARDED_BY(mutex_);
   std::thread thread_;
 };
 

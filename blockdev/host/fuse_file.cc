@@ -214,8 +214,9 @@ class FuseFile {
   const NbdConnection& disk_;
   const UniqueFd fuse_;
   Mutex mutex_;
-  std::unordered_map<uint64_t, nbd::RequestHeader> under_way_;  // by FUSE's number of the request
-  bool ended_ = false;
+  // By FUSE's number of the request.
+  std::unordered_map<uint64_t, nbd::RequestHeader> under_way_ GUARDED_BY(mutex_);
+  bool ended_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace

@@ -72,8 +72,8 @@ class LayerStack final : public device::BlockDevice {
   ThrottleLayer throttle_;
   DelayLayer delay_;
   mutable Mutex mutex_;
-  std::shared_ptr<LayerChain> chain_;  // under mutex_
-  std::shared_ptr<PauseLayer> pause_;  // null: none; under mutex_
+  std::shared_ptr<LayerChain> chain_ GUARDED_BY(mutex_);
+  std::shared_ptr<PauseLayer> pause_ GUARDED_BY(mutex_);  // null: none
   std::atomic<uint64_t> generation_{0};
 };
 

@@ -47,7 +47,7 @@ class PowerSwitch {
   // Until it is cancelled, or tripped and on_trip has returned.
   [[nodiscard]] State wait() {
     UniqueLock lock(mutex_);
-    news_.wait(lock, [this] { return settled_; });
+    news_.wait(lock, [this]() REQUIRES(mutex_) { return settled_; });
     return state_;
   }
 
@@ -69,7 +69,7 @@ class PowerSwitch {
   std::atomic<uint64_t> flushes_{0};
   Mutex mutex_;
   std::condition_variable news_;
-  bool settled_ = false;  // under mutex_
+  bool settled_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace strata::layers

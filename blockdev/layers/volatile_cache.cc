@@ -63,7 +63,8 @@ Result<CutReport> VolatileCache::cut(const SurvivalRule& rule, device::BlockDevi
   watch_power();
   Result<CutReport> report =
       Error(Code::kTimeout, "the disk does not finish its writes, so none was taken back");
-  if (quiet_.wait_until(lock, deadline.when(), [this] { return under_way_ == 0; })) {
+  if (quiet_.wait_until(lock, deadline.when(),
+                        [this]() REQUIRES(mutex_) { return under_way_ == 0; })) {
     const std::deque<CachedWrite> writes = std::exchange(writes_, {});
     const uint64_t written_back = written_back_;
     first_number_ += writes.size();

@@ -87,32 +87,32 @@ class VolatileCache {
   // After kGo. False: the power has failed, and so does the request.
   [[nodiscard]] bool end(Ticket& ticket, Outcome outcome);
 
-  // All under mutex_.
-  void watch_power();
-  [[nodiscard]] Turn begin_write(Ticket& ticket);
-  void end_write(Ticket& ticket, Outcome outcome);
-  void make_room(uint64_t bytes);
-  void pop_oldest();
-  void forget();
+  void watch_power() REQUIRES(mutex_);
+  [[nodiscard]] Turn begin_write(Ticket& ticket) REQUIRES(mutex_);
+  void end_write(Ticket& ticket, Outcome outcome) REQUIRES(mutex_);
+  void make_room(uint64_t bytes) REQUIRES(mutex_);
+  void pop_oldest() REQUIRES(mutex_);
+  void forget() REQUIRES(mutex_);
 
   MemoryAccount* const memory_;
   std::atomic<bool> involved_{false};  // there is a cache, or a cut is not over
   std::atomic<uint64_t> epoch_{0};     // cuts so far
-  mutable Mutex mutex_;                // for all below, and changes of the two above
+  mutable Mutex mutex_;                // also for changes of the two above
   std::condition_variable quiet_;
-  std::shared_ptr<PowerSwitch> power_;
-  bool off_ = false;
-  uint64_t capacity_ = 0;
-  std::deque<CachedWrite> writes_;
-  uint64_t first_number_ = 0;  // of writes_.front()
-  uint64_t used_ = 0;          // by writes_
-  uint64_t reserved_ = 0;      // by writes under way
-  uint64_t written_back_ = 0;
-  uint64_t era_ = 0;         // a write that began before forget() is not remembered
-  std::list<Ticket*> line_;  // writes that wait or are under way, in the order of arrival
-  uint64_t under_way_ = 0;
-  uint64_t queues_ = 0;
-  uint64_t dead_queues_ = 0;
+  std::shared_ptr<PowerSwitch> power_ GUARDED_BY(mutex_);
+  bool off_ GUARDED_BY(mutex_) = false;
+  uint64_t capacity_ GUARDED_BY(mutex_) = 0;
+  std::deque<CachedWrite> writes_ GUARDED_BY(mutex_);
+  uint64_t first_number_ GUARDED_BY(mutex_) = 0;  // of writes_.front()
+  uint64_t used_ GUARDED_BY(mutex_) = 0;          // by writes_
+  uint64_t reserved_ GUARDED_BY(mutex_) = 0;      // by writes under way
+  uint64_t written_back_ GUARDED_BY(mutex_) = 0;
+  uint64_t era_ GUARDED_BY(mutex_) = 0;  // a write that began before forget() is not remembered
+  // Writes that wait or are under way, in the order of arrival.
+  std::list<Ticket*> line_ GUARDED_BY(mutex_);
+  uint64_t under_way_ GUARDED_BY(mutex_) = 0;
+  uint64_t queues_ GUARDED_BY(mutex_) = 0;
+  uint64_t dead_queues_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace strata::layers

@@ -51,7 +51,7 @@ class ExportUses {
 
   const uint32_t connections_max_;
   Mutex mutex_;
-  std::map<std::string, Export, std::less<>> exports_;  // under mutex_; those in use
+  std::map<std::string, Export, std::less<>> exports_ GUARDED_BY(mutex_);  // those in use
 };
 
 }  // namespace strata::nbd

@@ -92,6 +92,7 @@ bool QueueThread::stopped() const noexcept {
 }
 
 void QueueThread::run() {
+  own_thread_.check();
   arm_accepts();
   while (!stopped()) {
     // What others of the process give back wakes nobody here.
@@ -243,6 +244,7 @@ bool QueueThread::let_in(Accept& accept) {
 }
 
 void QueueThread::accepted(Accept& accept, int32_t result) {
+  own_thread_.check();
   accept.started = false;
   if (result >= 0) {
     accept.arrived = UniqueFd(result);

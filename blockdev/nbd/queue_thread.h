@@ -16,6 +16,7 @@
 #include "blockdev/nbd/buffer_pool.h"
 #include "blockdev/nbd/connection.h"
 #include "common/base/mutex.h"
+#include "common/base/thread_checker.h"
 
 namespace strata::nbd {
 
@@ -68,38 +69,39 @@ class QueueThread {
   QueueThread(ServerShared& shared, std::unique_ptr<ring::Ring> ring,
               std::vector<Listener> listeners, Deal deal);
   void run();
-  void take_inbox();
-  void pump();
-  void feed_starved();
-  void note_want(bool wants) noexcept;
-  void close_due(SteadyTime now);
-  void destroy(Connection& connection);
-  void arm_accepts();
+  void take_inbox() REQUIRES(own_thread_);
+  void pump() REQUIRES(own_thread_);
+  void feed_starved() REQUIRES(own_thread_);
+  void note_want(bool wants) noexcept REQUIRES(own_thread_);
+  void close_due(SteadyTime now) REQUIRES(own_thread_);
+  void destroy(Connection& connection) REQUIRES(own_thread_);
+  void arm_accepts() REQUIRES(own_thread_);
   void accepted(Accept& accept, int32_t result);
-  void pause_accepts();
-  [[nodiscard]] bool let_in(Accept& accept);
-  [[nodiscard]] bool stopped() const noexcept;
+  void pause_accepts() REQUIRES(own_thread_);
+  [[nodiscard]] bool let_in(Accept& accept) REQUIRES(own_thread_);
+  [[nodiscard]] bool stopped() const noexcept REQUIRES(own_thread_);
 
   ServerShared& shared_;
   std::unique_ptr<ring::Ring> ring_;
   Deal deal_;
-  std::vector<std::unique_ptr<Accept>> accepts_;
-  SteadyTime retry_accept_ = SteadyTime::max();
-  BufferPool buffers_;
-  ExportBytes export_bytes_;
-  PumpList pumps_;
-  std::vector<std::unique_ptr<Connection>> connections_;
-  SteadyTime next_due_ = SteadyTime::max();
-  SteadyTime now_{};
-  bool starved_ = false;  // a connection waits for buffers
-  uint64_t hungry_ = 0;   // the id of one that has hardly any
-  bool wants_ = false;    // the account of all memory was told so
-  bool stopping_ = false;
+  ThreadChecker own_thread_;
+  std::vector<std::unique_ptr<Accept>> accepts_ GUARDED_BY(own_thread_);
+  SteadyTime retry_accept_ GUARDED_BY(own_thread_) = SteadyTime::max();
+  BufferPool buffers_ GUARDED_BY(own_thread_);
+  ExportBytes export_bytes_ GUARDED_BY(own_thread_);
+  PumpList pumps_ GUARDED_BY(own_thread_);
+  std::vector<std::unique_ptr<Connection>> connections_ GUARDED_BY(own_thread_);
+  SteadyTime next_due_ GUARDED_BY(own_thread_) = SteadyTime::max();
+  SteadyTime now_ GUARDED_BY(own_thread_){};
+  bool starved_ GUARDED_BY(own_thread_) = false;  // a connection waits for buffers
+  uint64_t hungry_ GUARDED_BY(own_thread_) = 0;   // the id of one that has hardly any
+  bool wants_ GUARDED_BY(own_thread_) = false;    // the account of all memory was told so
+  bool stopping_ GUARDED_BY(own_thread_) = false;
 
   Mutex mutex_;
-  std::vector<Listener> arrivals_;     // under mutex_
-  std::vector<std::string> ended_;     // under mutex_; exports whose connections are closed
-  std::optional<Deadline> stop_;       // under mutex_
+  std::vector<Listener> arrivals_ GUARDED_BY(mutex_);
+  std::vector<std::string> ended_ GUARDED_BY(mutex_);  // exports whose connections are closed
+  std::optional<Deadline> stop_ GUARDED_BY(mutex_);
   std::atomic<bool> has_mail_{false};  // set after any of them
   std::thread thread_;
 };

@@ -6,6 +6,7 @@
 
 #include "blockdev/nbd/queue_thread.h"
 #include "common/base/log.h"
+#include "common/base/thread_checker.h"
 
 namespace strata::nbd {
 namespace {
@@ -57,6 +58,7 @@ struct Server::Impl {
 
   // Called on the first thread for every accepted socket.
   void deal(Listener arrival) {
+    first_thread.check();
     if (shared->connections.load(std::memory_order_relaxed) >= shared->options.connections_max) {
       shared->instruments.refused_connections.add();
       log::warning("nbd.refused", {{"reason", "too many connections"},
@@ -73,7 +75,8 @@ struct Server::Impl {
   // Shared with the metrics gauge, which may be asked after the server is gone.
   std::shared_ptr<ServerShared> shared;
   std::vector<std::unique_ptr<QueueThread>> threads;
-  size_t next_thread = 0;  // the first thread's own
+  ThreadChecker first_thread;
+  size_t next_thread GUARDED_BY(first_thread) = 0;
   bool stopped = false;
 };
 

@@ -58,7 +58,7 @@ void SlowLeases::work_on() {
   UniqueLock lock(mutex_);
   for (;;) {
     ++idle_;
-    changed_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
+    changed_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || !waiting_.empty(); });
     --idle_;
     if (waiting_.empty()) return;
     std::function<void()> work = std::move(waiting_.front());

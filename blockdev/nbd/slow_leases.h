@@ -37,7 +37,7 @@ class SlowLeases {
    private:
     friend class SlowLeases;
     mutable Mutex mutex_;
-    std::optional<Result<Lease>> lease_;  // under mutex_
+    std::optional<Result<Lease>> lease_ GUARDED_BY(mutex_);
   };
 
   // The table outlives this.
@@ -62,10 +62,10 @@ class SlowLeases {
   device::ExportTable& exports_;
   Mutex mutex_;
   std::condition_variable changed_;
-  std::deque<std::function<void()>> waiting_;  // under mutex_
-  size_t idle_ = 0;                            // threads; under mutex_
-  bool stopping_ = false;                      // under mutex_
-  std::vector<std::thread> threads_;           // under mutex_
+  std::deque<std::function<void()>> waiting_ GUARDED_BY(mutex_);
+  size_t idle_ GUARDED_BY(mutex_) = 0;  // threads
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::vector<std::thread> threads_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::nbd

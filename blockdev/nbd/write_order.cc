@@ -90,7 +90,7 @@ Result<std::unique_ptr<WriteOrder::Writer>> WriteOrder::join(int socket, size_t 
     ::shutdown(other->socket, SHUT_RDWR);
   }
   members_.push_back(member);
-  return std::make_unique<Writer>(*this, std::move(member), socket);
+  return std::make_unique<Writer>(*this, std::move(member), socket, hangups_.get());
 }
 
 bool WriteOrder::has_exclusive() {
@@ -98,14 +98,14 @@ bool WriteOrder::has_exclusive() {
   return std::ranges::any_of(members_, [](const auto& one) { return one->keeps_out({}); });
 }
 
-WriteOrder::Writer::Writer(WriteOrder& order, std::shared_ptr<Member> self, int socket)
-    : order_(order), self_(std::move(self)), socket_(socket) {}
+WriteOrder::Writer::Writer(WriteOrder& order, std::shared_ptr<Member> self, int socket, int hangups)
+    : order_(order), self_(std::move(self)), socket_(socket), hangups_(hangups) {}
 
 WriteOrder::Writer::~Writer() {
   const MutexLock lock(order_.mutex_);
   std::erase(order_.members_, self_);
   ++order_.generation_;
-  (void)epoll_ctl(order_.hangups_.get(), EPOLL_CTL_DEL, socket_, nullptr);
+  (void)epoll_ctl(hangups_, EPOLL_CTL_DEL, socket_, nullptr);
 }
 
 WriteOrder::Turn WriteOrder::Writer::turn() noexcept {
@@ -117,8 +117,7 @@ WriteOrder::Turn WriteOrder::Writer::turn() noexcept {
     std::erase_if(others_, [this](const auto& one) { return one == self_ || one->places.empty(); });
   }
   if (events_.size() == 1 && !overtaken()) return Turn::kGo;
-  const int count =
-      epoll_wait(order_.hangups_.get(), events_.data(), static_cast<int>(events_.size()), 0);
+  const int count = epoll_wait(hangups_, events_.data(), static_cast<int>(events_.size()), 0);
   if (count <= 0) return count == 0 ? Turn::kGo : Turn::kWait;
   uint64_t first = UINT64_MAX;
   for (const epoll_event& event : std::span(events_).first(static_cast<size_t>(count))) {

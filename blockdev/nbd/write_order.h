@@ -60,7 +60,7 @@ class WriteOrder {
   // One connection. Destroyed when the disk holds none of its requests and it starts no more.
   class Writer {
    public:
-    Writer(WriteOrder& order, std::shared_ptr<Member> self, int socket);
+    Writer(WriteOrder& order, std::shared_ptr<Member> self, int socket, int hangups);
     ~Writer();
     Writer(const Writer&) = delete;
     Writer& operator=(const Writer&) = delete;
@@ -79,6 +79,7 @@ class WriteOrder {
     WriteOrder& order_;
     const std::shared_ptr<Member> self_;
     const int socket_;
+    const int hangups_;  // the order's, which stays the same once it is made
     bool hung_up_ = false;
     uint64_t generation_ = 0;                      // of the next two
     std::vector<std::shared_ptr<Member>> others_;  // those over TCP
@@ -93,9 +94,10 @@ class WriteOrder {
 
  private:
   Mutex mutex_;
-  UniqueFd hangups_;  // an epoll over the members' sockets, made for the first member
-  std::vector<std::shared_ptr<Member>> members_;  // under mutex_
-  std::atomic<uint64_t> generation_{0};           // counts the changes of members_
+  // An epoll over the members' sockets, made for the first member.
+  UniqueFd hangups_ GUARDED_BY(mutex_);
+  std::vector<std::shared_ptr<Member>> members_ GUARDED_BY(mutex_);
+  std::atomic<uint64_t> generation_{0};  // counts the changes of members_
 };
 
 }  // namespace strata::nbd

@@ -140,7 +140,8 @@ bool HttpClient::must_abort(SteadyTime began) {
 
 bool HttpClient::pause(Duration time) {
   UniqueLock lock(mutex_);
-  return !stopping_.wait_for(lock, time, [this] { return stopped_.has_value(); });
+  return !stopping_.wait_for(lock, time,
+                             [this]() REQUIRES(mutex_) { return stopped_.has_value(); });
 }
 
 void HttpClient::stop() {

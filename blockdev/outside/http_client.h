@@ -66,9 +66,9 @@ class HttpClient {
   const std::string authorities_;  // file of trusted certificates; empty: libcurl's default
   Mutex mutex_;
   std::condition_variable stopping_;
-  std::optional<SteadyTime> stopped_;  // under mutex_
-  bool aborted_ = false;               // under mutex_
-  std::vector<Idle> idle_;             // under mutex_
+  std::optional<SteadyTime> stopped_ GUARDED_BY(mutex_);
+  bool aborted_ GUARDED_BY(mutex_) = false;
+  std::vector<Idle> idle_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::outside

@@ -52,7 +52,7 @@ class S3Client {
   const uint64_t attempts_max_;
   HttpClient http_;
   Mutex mutex_;
-  sigv4::Keys keys_;  // under mutex_
+  sigv4::Keys keys_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::outside

@@ -64,7 +64,7 @@ void ExtentTeller::ask(device::IoRequest& request) noexcept {
 void ExtentTeller::run() noexcept {
   UniqueLock lock(mutex_);
   for (;;) {
-    changed_.wait(lock, [this] { return stopping_ || first_ != nullptr; });
+    changed_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || first_ != nullptr; });
     if (first_ == nullptr) return;
     device::IoRequest& request = *first_;
     first_ = std::exchange(request.state.next_queued, nullptr);

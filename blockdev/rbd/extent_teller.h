@@ -34,9 +34,10 @@ class ExtentTeller {
   RbdDisk& disk_;
   Mutex mutex_;
   std::condition_variable changed_;
-  device::IoRequest* first_ = nullptr;  // by state.next_queued; the last one asked first
-  bool stopping_ = false;
-  std::thread thread_;  // begun by the first request
+  // Linked by state.next_queued; the last one asked first.
+  device::IoRequest* first_ GUARDED_BY(mutex_) = nullptr;
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::thread thread_ GUARDED_BY(mutex_);  // begun by the first request
 };
 
 // Describes [offset, offset + length), of which only the ranges hold data, as far as `into` has

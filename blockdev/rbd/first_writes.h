@@ -31,8 +31,8 @@ class FirstWrites {
 
   RbdDisk& disk_;
   Mutex mutex_;
-  std::vector<device::IoRequest*> waiting_;  // not empty: the thread runs; under mutex_
-  std::thread thread_;                       // under mutex_
+  std::vector<device::IoRequest*> waiting_ GUARDED_BY(mutex_);  // not empty: the thread runs
+  std::thread thread_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::rbd

@@ -72,7 +72,7 @@ class DiskLinks {
  private:
   const std::string pool_;
   Mutex mutex_;
-  std::vector<std::shared_ptr<Link>> links_;  // under mutex_
+  std::vector<std::shared_ptr<Link>> links_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::rbd

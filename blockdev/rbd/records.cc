@@ -40,7 +40,7 @@ class ObjectWait {
     result = begin(completion);
     if (result >= 0) {
       UniqueLock lock(mutex_);
-      changed_.wait(lock, [this] { return ended_; });
+      changed_.wait(lock, [this]() REQUIRES(mutex_) { return ended_; });
       result = result_;
     }
     api_.aio_release(completion);
@@ -58,8 +58,8 @@ class ObjectWait {
   const ceph::RadosFunctions& api_;
   Mutex mutex_;
   std::condition_variable changed_;
-  bool ended_ = false;
-  int result_ = 0;
+  bool ended_ GUARDED_BY(mutex_) = false;
+  int result_ GUARDED_BY(mutex_) = 0;
 };
 
 // Rows as librados takes them.

@@ -41,7 +41,8 @@ Status RbdVolumes::enter_as_user(const Session& at, const std::string& volume_id
   Status entered = at.records->change_users(volume_id, [&](Users& users) {
     if (users.gateways.size() >= kCrowdedRow) {
       const MutexLock lock(mutex_);
-      std::erase_if(users.gateways, [&](const auto& one) { return dead_.contains(one.client); });
+      std::erase_if(users.gateways,
+                    [&](const auto& one) REQUIRES(mutex_) { return dead_.contains(one.client); });
     }
     users.gateways.push_back({own, host_name()});
   });

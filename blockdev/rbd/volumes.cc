@@ -70,7 +70,10 @@ Result<std::unique_ptr<RbdVolumes>> RbdVolumes::open(const std::string& pool,
                                                      std::shared_ptr<ceph::Cluster> cluster) {
   std::unique_ptr<RbdVolumes> self(new RbdVolumes(pool));
   TRY_ASSIGN(Session made, self->connect(std::move(cluster)));
-  self->session_ = std::move(made);
+  {
+    const MutexLock lock(self->mutex_);
+    self->session_ = std::move(made);
+  }
   TRY_ASSIGN(self->thread_,
              start_thread("volumes on Ceph", [volumes = self.get()] { volumes->run(); }));
   return self;

@@ -25,6 +25,7 @@
 #include "blockdev/rbd/writer_lock.h"
 #include "blockdev/volume/cluster_volumes.h"
 #include "common/base/mutex.h"
+#include "common/base/thread_checker.h"
 
 namespace strata::rbd {
 
@@ -101,10 +102,11 @@ class RbdVolumes final : public volume::ClusterVolumes {
 
   // volumes_upkeep.cc: the thread
   void run();
-  void renew_session();
-  void look_for_writers(const Session& at, const Records::List& known);
-  void measure_some(const Session& at, std::vector<volume::ClusterVolume> volumes);
-  void remove_images(const Session& at, const Records::List& known);
+  void renew_session() REQUIRES(own_thread_);
+  void look_for_writers(const Session& at, const Records::List& known) REQUIRES(own_thread_);
+  void measure_some(const Session& at, std::vector<volume::ClusterVolume> volumes)
+      REQUIRES(own_thread_);
+  void remove_images(const Session& at, const Records::List& known) REQUIRES(own_thread_);
 
   const std::string pool_;
   DiskLinks disk_links_;
@@ -112,18 +114,20 @@ class RbdVolumes final : public volume::ClusterVolumes {
   std::atomic<bool> stopping_{false};  // whoever fills a volume gives up
   mutable Mutex mutex_;
   std::condition_variable wanted_;
-  Session session_;                            // under mutex_
-  bool ends_ = false;                          // under mutex_
-  bool news_ = false;                          // under mutex_
-  bool tell_ = false;                          // under mutex_
-  bool removed_ = true;                        // there may be images to remove; under mutex_
-  std::map<std::string, uint64_t> allocated_;  // by volume id; under mutex_
-  std::set<std::string> missing_;              // ids of volumes without an image; under mutex_
-  std::set<uint64_t> dead_;                    // clients that had volumes open; under mutex_
-  std::string last_measured_;                  // the thread's
-  std::chrono::steady_clock::time_point removals_since_;  // the thread's: images wait since
-  Mutex calling_;                                         // held while changed_ is called
-  std::function<void()> changed_;                         // under calling_
+  Session session_ GUARDED_BY(mutex_);
+  bool ends_ GUARDED_BY(mutex_) = false;
+  bool news_ GUARDED_BY(mutex_) = false;
+  bool tell_ GUARDED_BY(mutex_) = false;
+  bool removed_ GUARDED_BY(mutex_) = true;                        // there may be images to remove
+  std::map<std::string, uint64_t> allocated_ GUARDED_BY(mutex_);  // by volume id
+  std::set<std::string> missing_ GUARDED_BY(mutex_);              // ids of volumes without an image
+  std::set<uint64_t> dead_ GUARDED_BY(mutex_);                    // clients that had volumes open
+  ThreadChecker own_thread_;
+  std::string last_measured_ GUARDED_BY(own_thread_);
+  // Images have waited for removal since then.
+  std::chrono::steady_clock::time_point removals_since_ GUARDED_BY(own_thread_);
+  Mutex calling_ ACQUIRED_BEFORE(mutex_);  // held while changed_ is called
+  std::function<void()> changed_ GUARDED_BY(calling_);
   std::thread thread_;
 };
 

@@ -43,6 +43,7 @@ bool remove_image(const std::shared_ptr<Link>& link, const std::string& id, std:
 }  // namespace
 
 void RbdVolumes::run() {
+  own_thread_.check();
   auto measured = std::chrono::steady_clock::now() - kMeasure;
   auto looked = std::chrono::steady_clock::now();
   UniqueLock lock(mutex_);
@@ -76,7 +77,7 @@ void RbdVolumes::run() {
     const bool in_doubt = silences_.in_doubt(std::chrono::steady_clock::now());
     lock.lock();
     wanted_.wait_for(lock, in_doubt ? kLookInDoubt : kLook,
-                     [this] { return ends_ || news_ || tell_; });
+                     [this]() REQUIRES(mutex_) { return ends_ || news_ || tell_; });
   }
 }
 
@@ -164,9 +165,9 @@ Peers RbdVolumes::peers() {
 void RbdVolumes::measure_some(const Session& at, std::vector<volume::ClusterVolume> volumes) {
   std::sort(volumes.begin(), volumes.end(),
             [](const auto& a, const auto& b) { return a.metadata.id < b.metadata.id; });
-  const auto next = std::find_if(volumes.begin(), volumes.end(), [this](const auto& one) {
-    return one.metadata.id > last_measured_;
-  });
+  const auto next = std::find_if(
+      volumes.begin(), volumes.end(),
+      [this](const auto& one) REQUIRES(own_thread_) { return one.metadata.id > last_measured_; });
   std::rotate(volumes.begin(), next, volumes.end());
   volumes.resize(std::min(volumes.size(), kMeasuredAtOnce));
   for (const volume::ClusterVolume& volume : volumes) {

@@ -73,9 +73,9 @@ class WriterLock {
   // Asks until it answers or is overdue.
   [[nodiscard]] Result<Heard> wait_for(const WriterRecord& owner);
   [[nodiscard]] Status fence(const WriterRecord& owner);
-  [[nodiscard]] Status take();
-  [[nodiscard]] Status begin_as_owner();
-  void give_back() noexcept;
+  [[nodiscard]] Status take() REQUIRES(mutex_);
+  [[nodiscard]] Status begin_as_owner() REQUIRES(mutex_);
+  void give_back() noexcept REQUIRES(mutex_);
   [[nodiscard]] Error in_use(const WriterRecord& owner) const;
 
   Image& image_;
@@ -84,9 +84,9 @@ class WriterLock {
   const Peers peers_;
   std::atomic<bool> held_{false};
   std::atomic<bool> put_off_{false};
-  Mutex mutex_;                // held while the lock is taken or given back
-  WriterRecord silent_owner_;  // for whom the lock was put off; under mutex_
-  SteadyTime put_off_at_{};    // under mutex_
+  Mutex mutex_;                                   // held while the lock is taken or given back
+  WriterRecord silent_owner_ GUARDED_BY(mutex_);  // for whom the lock was put off
+  SteadyTime put_off_at_ GUARDED_BY(mutex_){};
 };
 
 // What a gateway is called in messages to others: this host's name.

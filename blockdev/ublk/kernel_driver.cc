@@ -182,8 +182,8 @@ class KernelDriver final : public Driver {
   bool encoded_ = false;
   uint64_t features_ = 0;
   Mutex mutex_;
-  std::set<uint32_t> users_;                          // under mutex_
-  std::map<uint32_t, std::weak_ptr<UniqueFd>> open_;  // under mutex_
+  std::set<uint32_t> users_ GUARDED_BY(mutex_);
+  std::map<uint32_t, std::weak_ptr<UniqueFd>> open_ GUARDED_BY(mutex_);
 };
 
 Status KernelDriver::stop(uint32_t device, bool force) {

@@ -123,6 +123,7 @@ void QueueLoop::request_stop() noexcept {
 }
 
 void QueueLoop::run(std::promise<Status> ready) {
+  own_thread_.check();
   become_flusher(device_);
   Status begun = offer_all();
   const bool serves = begun.ok();
@@ -195,6 +196,7 @@ void QueueLoop::fail_overdue() noexcept {
 }
 
 void QueueLoop::arrived(Slot& slot, int32_t result) noexcept {
+  own_thread_.check();
   --offered_;
   quiet_ = false;
   if (result == 0) {
@@ -289,6 +291,7 @@ void QueueLoop::submit(Slot& slot) noexcept {
 }
 
 void QueueLoop::completed(Slot& slot, int32_t error) noexcept {
+  own_thread_.check();
   --in_device_;
   slot.in_device = false;
   if (std::exchange(slot.overdue, false)) {

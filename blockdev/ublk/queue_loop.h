@@ -38,6 +38,7 @@
 #include "blockdev/ublk/instruments.h"
 #include "blockdev/ublk/request.h"
 #include "common/base/deadline.h"
+#include "common/base/thread_checker.h"
 #include "common/ring/ring.h"
 
 namespace strata::ublk {
@@ -85,19 +86,19 @@ class QueueLoop {
             std::unique_ptr<ring::Ring> ring);
   [[nodiscard]] Status make_slots();
   void run(std::promise<Status> ready);
-  [[nodiscard]] Status offer_all();
-  void turn(Deadline until);
+  [[nodiscard]] Status offer_all() REQUIRES(own_thread_);
+  void turn(Deadline until) REQUIRES(own_thread_);
   void arrived(Slot& slot, int32_t result) noexcept;
-  void begin(Slot& slot) noexcept;
-  void move_data(Slot& slot, bool no_buffer) noexcept;
-  void copy(Slot& slot) noexcept;
-  void submit(Slot& slot) noexcept;
-  [[nodiscard]] bool refused_registered(Slot& slot, int32_t error) noexcept;
+  void begin(Slot& slot) noexcept REQUIRES(own_thread_);
+  void move_data(Slot& slot, bool no_buffer) noexcept REQUIRES(own_thread_);
+  void copy(Slot& slot) noexcept REQUIRES(own_thread_);
+  void submit(Slot& slot) noexcept REQUIRES(own_thread_);
+  [[nodiscard]] bool refused_registered(Slot& slot, int32_t error) noexcept REQUIRES(own_thread_);
   void completed(Slot& slot, int32_t error) noexcept;
-  void answer(Slot& slot, int32_t error) noexcept;
+  void answer(Slot& slot, int32_t error) noexcept REQUIRES(own_thread_);
   void count(const Slot& slot, int32_t error) noexcept;
-  void fail_overdue() noexcept;
-  void give_memory_back() noexcept;
+  void fail_overdue() noexcept REQUIRES(own_thread_);
+  void give_memory_back() noexcept REQUIRES(own_thread_);
   [[nodiscard]] size_t memory_bytes() const noexcept {
     return slots_.size() * limits_.request_bytes_max * (unprivileged_ ? 2 : 1);
   }
@@ -111,20 +112,23 @@ class QueueLoop {
   const bool gives_back_;
   const bool unprivileged_;
   const Timing timing_;
-  SteadyTime next_overdue_ = SteadyTime::max();  // no request is overdue before
-  const uint32_t device_;                        // its number, for the log
+  ThreadChecker own_thread_;
+  // No request is overdue before.
+  SteadyTime next_overdue_ GUARDED_BY(own_thread_) = SteadyTime::max();
+  const uint32_t device_;  // its number, for the log
   DiskLimits limits_;
-  std::unique_ptr<device::BlockQueue> block_;
+  std::unique_ptr<device::BlockQueue> block_ GUARDED_BY(own_thread_);
   std::vector<Slot> slots_;
-  std::byte* memory_ = nullptr;  // of all slots
-  uint64_t used_bytes_ = 0;      // of it, since it was last given back
+  std::byte* memory_ = nullptr;                      // of all slots
+  uint64_t used_bytes_ GUARDED_BY(own_thread_) = 0;  // of it, since it was last given back
   // What a request that goes by a registered buffer is aligned to; 0: none does.
-  uint32_t registered_alignment_ = 0;
-  uint32_t refusals_ = 0;  // of such, since one was taken
-  bool quiet_ = true;      // nothing came and nothing was answered since it was set
-  uint32_t in_device_ = 0;
-  uint32_t offered_ = 0;  // tags that the kernel has
-  int32_t refused_ = 0;
+  uint32_t registered_alignment_ GUARDED_BY(own_thread_) = 0;
+  uint32_t refusals_ GUARDED_BY(own_thread_) = 0;  // of such, since one was taken
+  // Nothing came and nothing was answered since it was set.
+  bool quiet_ GUARDED_BY(own_thread_) = true;
+  uint32_t in_device_ GUARDED_BY(own_thread_) = 0;
+  uint32_t offered_ GUARDED_BY(own_thread_) = 0;  // tags that the kernel has
+  int32_t refused_ GUARDED_BY(own_thread_) = 0;
   std::atomic<bool> stop_{false};
   std::thread thread_;
 };

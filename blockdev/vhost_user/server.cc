@@ -12,6 +12,7 @@
 #include "common/base/log.h"
 #include "common/base/mutex.h"
 #include "common/base/thread.h"
+#include "common/base/thread_checker.h"
 
 namespace strata::vhost_user {
 namespace {
@@ -82,27 +83,28 @@ class Server::Loop {
     ring_->wake();
   }
   void run();
-  void take_inbox();
-  void arm_accept();
+  void take_inbox() REQUIRES(own_thread_);
+  void arm_accept() REQUIRES(own_thread_);
   void accepted(int32_t result) noexcept;
-  void arrive(UniqueFd socket);
-  void open_session(UniqueFd socket);
-  [[nodiscard]] Deadline next_deadline(bool again) const noexcept;
+  void arrive(UniqueFd socket) REQUIRES(own_thread_);
+  void open_session(UniqueFd socket) REQUIRES(own_thread_);
+  [[nodiscard]] Deadline next_deadline(bool again) const noexcept REQUIRES(own_thread_);
 
   const ServerOptions options_;
   device::ExportTable& exports_;
   Instruments instruments_;
   std::unique_ptr<ring::Ring> ring_;
-  Accept accept_;
-  SteadyTime retry_accept_ = SteadyTime::max();
-  std::unique_ptr<Session> session_;
-  UniqueFd waiting_;  // the next front end, until the last one has gone
-  SteadyTime now_{};
-  bool stopping_ = false;
-  std::optional<Deadline> drain_until_;
+  ThreadChecker own_thread_;
+  Accept accept_ GUARDED_BY(own_thread_);
+  SteadyTime retry_accept_ GUARDED_BY(own_thread_) = SteadyTime::max();
+  std::unique_ptr<Session> session_ GUARDED_BY(own_thread_);
+  UniqueFd waiting_ GUARDED_BY(own_thread_);  // the next front end, until the last one has gone
+  SteadyTime now_ GUARDED_BY(own_thread_){};
+  bool stopping_ GUARDED_BY(own_thread_) = false;
+  std::optional<Deadline> drain_until_ GUARDED_BY(own_thread_);
 
   Mutex mutex_;
-  std::optional<Deadline> stop_;  // under mutex_
+  std::optional<Deadline> stop_ GUARDED_BY(mutex_);
   std::atomic<bool> refresh_{false};
   std::atomic<bool> has_mail_{false};  // set after either of them
   std::atomic<uint32_t> sessions_{0};
@@ -117,6 +119,7 @@ Deadline Server::Loop::next_deadline(bool again) const noexcept {
 }
 
 void Server::Loop::run() {
+  own_thread_.check();
   arm_accept();
   bool again = false;
   while (!stopping_ || session_ || accept_.started) {
@@ -164,6 +167,7 @@ void Server::Loop::arm_accept() {
 }
 
 void Server::Loop::accepted(int32_t result) noexcept {
+  own_thread_.check();
   if (result >= 0) {
     arrive(UniqueFd(result));
   } else if (result == -EMFILE || result == -ENFILE || result == -ENOMEM || result == -ENOBUFS) {

@@ -21,18 +21,19 @@ namespace {
 
 constexpr uint64_t kPageBytes = 4096;
 
+Mutex guarded_mutex;
+
 // A mapping as the signal handler sees it. `end` is 0 while the slot is free or changes.
 struct GuardedRange {
   std::atomic<std::byte*> begin{nullptr};
   std::atomic<uintptr_t> end{0};
   std::atomic<bool> lost{false};
-  bool taken = false;  // under the mutex
+  bool taken GUARDED_BY(guarded_mutex) = false;
 };
 static_assert(std::atomic<uintptr_t>::is_always_lock_free &&
               std::atomic<std::byte*>::is_always_lock_free);
 
 std::array<GuardedRange, SharedMapping::kMappingsMax> guarded;
-Mutex guarded_mutex;
 struct sigaction previous_action{};
 
 // Only what a signal handler may do: atomics and one system call.

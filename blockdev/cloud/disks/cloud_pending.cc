@@ -38,7 +38,7 @@ CloudSnapshots::~CloudSnapshots() {
   // Their last step is here.
   UniqueLock lock(mutex_);
   for (const auto& [name, job] : jobs_) (void)ground_.snapshots.jobs().cancel(job);
-  job_ended_.wait(lock, [this] { return jobs_running_ == 0; });
+  job_ended_.wait(lock, [this]() REQUIRES(mutex_) { return jobs_running_ == 0; });
 }
 
 std::optional<snapshot::JobStatus> CloudSnapshots::job_of(const std::string& name) const {

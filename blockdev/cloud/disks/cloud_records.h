@@ -102,7 +102,7 @@ class CloudRecords {
   // error changes nothing. first: what it begins as if there is none; null: that is kNotFound.
   using Edit = std::function<Status(Record& record)>;
   [[nodiscard]] Status update(const std::string& name, const Edit& edit,
-                              const Record* first = nullptr) {
+                              const Record* first = nullptr) EXCLUDES(changing_) {
     TRY_ASSIGN(snapshot::Repository * repository, repository_());
     const auto edited = [&](const ByteVector* before) -> Result<std::string> {
       if (before == nullptr && first == nullptr) {
@@ -132,8 +132,8 @@ class CloudRecords {
   const Format format_;
   Mutex changing_;
   Mutex mutex_;
-  // Spares reading again what a listing shows unchanged. Under mutex_.
-  std::shared_ptr<const Known> known_ = std::make_shared<Known>();
+  // Spares reading again what a listing shows unchanged.
+  std::shared_ptr<const Known> known_ GUARDED_BY(mutex_) = std::make_shared<Known>();
 };
 
 }  // namespace strata::cloud

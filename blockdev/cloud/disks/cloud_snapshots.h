@@ -211,9 +211,9 @@ class CloudSnapshots {
   PublicSharings sharings_;
   mutable Mutex mutex_;
   std::condition_variable job_ended_;
-  size_t jobs_running_ = 0;                           // under mutex_
-  std::map<std::string, uint64_t> jobs_;              // by name; under mutex_
-  std::list<std::pair<std::string, Opened>> opened_;  // by id, last used first; under mutex_
+  size_t jobs_running_ GUARDED_BY(mutex_) = 0;
+  std::map<std::string, uint64_t> jobs_ GUARDED_BY(mutex_);              // by name
+  std::list<std::pair<std::string, Opened>> opened_ GUARDED_BY(mutex_);  // by id, last used first
   Errands reports_;
 };
 

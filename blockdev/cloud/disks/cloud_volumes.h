@@ -143,7 +143,7 @@ class CloudVolumes {
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
                             const std::function<Status(CloudNote& note)>& change);
   // Every volume that is a block device of this host, whoever attached it. Fails as detach() does.
-  [[nodiscard]] Status detach_all_here();
+  [[nodiscard]] Status detach_all_here() EXCLUDES(attaching_);
 
  private:
   using Lock = std::unique_ptr<worker::PeerLock>;
@@ -189,9 +189,9 @@ class CloudVolumes {
 
   // cloud_attach.cc
   [[nodiscard]] Status attach_now(const std::string& account, const std::string& id,
-                                  const AttachWish& wish);
+                                  const AttachWish& wish) EXCLUDES(attaching_);
   [[nodiscard]] Status attach_here(const CloudVolume& volume, const AttachWish& wish);
-  [[nodiscard]] Status detach_now(const CloudVolume& volume, bool force);
+  [[nodiscard]] Status detach_now(const CloudVolume& volume, bool force) EXCLUDES(attaching_);
   [[nodiscard]] Status reserve(const CloudVolume& volume, const AttachWish& wish);
   [[nodiscard]] Status keep_for(const CloudVolume& volume, const AttachWish& wish);
   [[nodiscard]] Status release(const CloudVolume& volume, bool force);
@@ -201,7 +201,7 @@ class CloudVolumes {
   [[nodiscard]] Status end_clients(const CloudVolume& volume) const;
   [[nodiscard]] Status carry_out(const exports::HostOrder& order);
   // Makes the shared list say what is attached to this host, by whatever command.
-  [[nodiscard]] Status list_attachments();
+  [[nodiscard]] Status list_attachments() EXCLUDES(attaching_);
 
   // What is finished later, in cloud_errands.cc.
   static void plan(CloudNote& note, uint64_t gib, const volume::Provision& provision,

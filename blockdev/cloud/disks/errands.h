@@ -50,9 +50,9 @@ class Errands {
   const Attempt attempt_;
   Mutex mutex_;
   std::condition_variable woken_;
-  std::map<std::string, Waiting> waiting_;  // under mutex_, as the following
-  bool stopping_ = false;
-  std::vector<Runner> runners_;
+  std::map<std::string, Waiting> waiting_ GUARDED_BY(mutex_);
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::vector<Runner> runners_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::cloud

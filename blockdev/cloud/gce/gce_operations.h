@@ -74,7 +74,7 @@ class GceOperations {
   CloudRecords<GceOperation> stored_;
   std::atomic<uint64_t> added_{0};
   Mutex mutex_;
-  std::deque<GceOperation> unstored_;  // under mutex_
+  std::deque<GceOperation> unstored_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::cloud

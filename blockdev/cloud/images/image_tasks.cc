@@ -54,6 +54,7 @@ Status ImageTasks::load() {
   const auto bytes = io::read_file(snapshots_.ground().files, path_, kTasksBytesMax);
   if (!bytes.ok()) return bytes.error().code == Code::kNotFound ? Status() : bytes.error();
   TRY_ASSIGN(const std::vector<ImageTask> all, decode_task_list(*bytes));
+  const MutexLock lock(mutex_);
   for (const ImageTask& one : all) unstored_.emplace(one.id, one);
   has_file_ = true;
   return {};

@@ -110,9 +110,9 @@ class ImageTasks {
   const std::string path_;
   CloudRecords<ImageTask> stored_;
   mutable Mutex mutex_;
-  Tasks unstored_;                        // under mutex_
-  bool has_file_ = false;                 // of an older release; under mutex_
-  std::map<std::string, uint64_t> jobs_;  // of those under way, by task; under mutex_
+  Tasks unstored_ GUARDED_BY(mutex_);
+  bool has_file_ GUARDED_BY(mutex_) = false;                 // of an older release
+  std::map<std::string, uint64_t> jobs_ GUARDED_BY(mutex_);  // of those under way, by task
   std::atomic<bool> stopping_{false};
   SteadyTime next_look_{};  // of the errands' thread
   Errands errands_;
