@@ -65,10 +65,10 @@ bool all_tables_fit(io::FileSystem& files, const std::string& path) {
 }  // namespace
 
 Status Index::Impl::open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& cache,
-                                        const std::optional<LogHead>& head, bool keep_open,
+                                        const std::optional<LogHead>& found, bool keep_open,
                                         bool lenient) {
   // Some versions of RocksDB remove files when a database that was opened to read is closed.
-  env = make_rocksdb_env(read_only_files, nullptr, [] { return Status(); }, torn_record_with(head));
+  env = make_rocksdb_env(read_only_files, nullptr, [] { return Status(); }, torn_record_with(found));
   rocksdb::DBOptions options =
       database_options(env.get(), path, Scale{kFullSizeBytes}, merges, [](const Error&) {});
   options.create_if_missing = false;
