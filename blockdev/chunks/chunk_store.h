@@ -81,8 +81,8 @@ class ChunkStore {
 
   const std::unique_ptr<ObjectPlace> place_;
   Mutex mutex_;
-  std::set<ChunkId> damaged_;    // also those whose note could not be written; under mutex_
-  std::set<std::string> names_;  // of manifests, kSnapshotsMax at most; under mutex_
+  std::set<ChunkId> damaged_ GUARDED_BY(mutex_);    // also those whose note could not be written
+  std::set<std::string> names_ GUARDED_BY(mutex_);  // of manifests, kSnapshotsMax at most
 };
 
 // "chunks/ab/abcd..."

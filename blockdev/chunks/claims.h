@@ -57,7 +57,7 @@ class ClaimSet {
 
  private:
   mutable Mutex mutex_;
-  std::set<std::string> keys_;  // under mutex_
+  std::set<std::string> keys_ GUARDED_BY(mutex_);
 };
 
 // The claim of one pass of a collector.

@@ -55,6 +55,7 @@ Bytes ChunkBuffer::bytes() const noexcept {
 
 Result<std::unique_ptr<BlockingIo>> BlockingIo::open(device::BlockDevice& device) {
   std::unique_ptr<BlockingIo> self(new BlockingIo(device.capabilities().block_status));
+  self->thread_.check();
   TRY_ASSIGN(self->ring_, ring::Ring::create({.entries = kRingEntries}));
   TRY_ASSIGN(self->queue_, device.open_queue(*self->ring_));
   return self;
@@ -65,6 +66,7 @@ BlockingIo::~BlockingIo() {
 }
 
 Status BlockingIo::run(device::Op op, uint64_t offset, MutableBytes buffer) {
+  thread_.check();
   Pending request;
   request.prepare(op, offset, buffer);
   queue_->submit(request);
@@ -87,6 +89,7 @@ Status BlockingIo::write(std::span<const Piece> pieces) {
 }
 
 Status BlockingIo::run_all(std::span<const Piece> pieces, bool write) {
+  thread_.check();
   std::vector<Pending> requests(pieces.size());
   for (size_t i = 0; i < pieces.size(); ++i) {
     const MutableBytes bytes = pieces[i].into;
@@ -114,6 +117,7 @@ Status BlockingIo::read_chunk(uint64_t chunk, uint64_t size_bytes, MutableBytes 
 
 std::span<const device::Extent> BlockingIo::extents(uint64_t offset, uint64_t length,
                                                     std::span<device::Extent> into) {
+  thread_.check();
   if (!knows_extents_) return {};
   Pending request;
   request.prepare(device::Op::kBlockStatus, offset, {});

@@ -10,6 +10,7 @@
 
 #include "blockdev/device/block_device.h"
 #include "common/base/result.h"
+#include "common/base/thread_checker.h"
 
 namespace strata::snapshot {
 
@@ -58,11 +59,12 @@ class BlockingIo {
   explicit BlockingIo(bool knows_extents) noexcept : knows_extents_(knows_extents) {}
   [[nodiscard]] Status run(device::Op op, uint64_t offset, MutableBytes buffer);
   [[nodiscard]] Status run_all(std::span<const Piece> pieces, bool write);
-  void turn();
+  void turn() REQUIRES(thread_);
 
   const bool knows_extents_;
-  std::unique_ptr<ring::Ring> ring_;
-  std::unique_ptr<device::BlockQueue> queue_;
+  ThreadChecker thread_;
+  std::unique_ptr<ring::Ring> ring_ GUARDED_BY(thread_);
+  std::unique_ptr<device::BlockQueue> queue_ GUARDED_BY(thread_);
 };
 
 }  // namespace strata::snapshot

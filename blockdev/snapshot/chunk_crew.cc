@@ -30,7 +30,8 @@ class ChunkCrew {
       }
     }
     running_ = threads.size();
-    while (!ended_.wait_for(lock, chunks::kClaimRenewal, [this] { return running_ == 0; })) {
+    const auto all_ended = [this]() REQUIRES(mutex_) { return running_ == 0; };
+    while (!ended_.wait_for(lock, chunks::kClaimRenewal, all_ended)) {
       lock.unlock();
       const Status renewed = renew();
       lock.lock();
@@ -38,6 +39,7 @@ class ChunkCrew {
     }
     lock.unlock();
     for (std::thread& thread : threads) thread.join();
+    lock.lock();
     return error_ ? Status(*error_) : Status();
   }
 
@@ -65,9 +67,9 @@ class ChunkCrew {
   const std::function<Result<ChunkWork>()>& make_work_;
   Mutex mutex_;
   std::condition_variable ended_;
-  size_t next_ = 0;             // under mutex_
-  size_t running_ = 0;          // under mutex_
-  std::optional<Error> error_;  // under mutex_
+  size_t next_ GUARDED_BY(mutex_) = 0;
+  size_t running_ GUARDED_BY(mutex_) = 0;
+  std::optional<Error> error_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

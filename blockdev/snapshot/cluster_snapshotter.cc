@@ -140,7 +140,10 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
   out.volume_id = request.volume_id;
   out.data_key = volume_.metadata.data_key;
   out.created_ms = clock_.wall_now().time_since_epoch().count();
-  bucket_.set_rate(request.rate, std::chrono::steady_clock::now());
+  {
+    const MutexLock lock(mutex_);
+    bucket_.set_rate(request.rate, std::chrono::steady_clock::now());
+  }
   TRY_ASSIGN(const auto ranges, cluster_.changes(volume_, base ? base->snapshot : "", instant));
   std::vector<uint32_t> changed;
   std::ranges::set_union(chunks_in(ranges), base ? base->suspects : std::vector<uint32_t>(),

@@ -74,9 +74,9 @@ class ClusterSnapshotter {
   const Pause pause_;
   const IsLeft is_left_;
   Mutex mutex_;
-  std::vector<chunks::ManifestEntry> entries_;  // under mutex_
-  uint64_t new_bytes_ = 0;                      // under mutex_
-  worker::TokenBucket bucket_{0};               // under mutex_
+  std::vector<chunks::ManifestEntry> entries_ GUARDED_BY(mutex_);
+  uint64_t new_bytes_ GUARDED_BY(mutex_) = 0;
+  worker::TokenBucket bucket_ GUARDED_BY(mutex_){0};
 };
 
 // The cluster's snapshot for the manifest of that id and name; nothing if there is none.

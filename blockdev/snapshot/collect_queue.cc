@@ -36,6 +36,7 @@ void CollectQueue::load() {
                  {{"path", path_}, {"advice", "run `strata snapshot gc --from` for each place"}});
     return;
   }
+  const MutexLock lock(mutex_);
   saved_ = lines;
   while (const auto place = volume::take_value(lines, "place")) {
     Pass& pass = entries_[std::string(*place)].pass;

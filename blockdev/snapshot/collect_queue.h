@@ -53,13 +53,13 @@ class CollectQueue {
     SteadyTime due{};
   };
   void load();
-  void save();  // mutex_ held
+  void save() REQUIRES(mutex_);
 
   io::FileSystem& files_;
   const std::string path_;
   Mutex mutex_;
-  std::map<std::string, Entry> entries_;  // by place; under mutex_
-  std::string saved_;                     // the lines in the file; under mutex_
+  std::map<std::string, Entry> entries_ GUARDED_BY(mutex_);  // by place
+  std::string saved_ GUARDED_BY(mutex_);                     // the lines in the file
 };
 
 }  // namespace strata::snapshot

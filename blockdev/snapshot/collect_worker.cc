@@ -56,6 +56,7 @@ void CollectWorker::postpone(const Error& error) {
 
 // A failed pass is not a failed step: the crew's back-off would delay the other places too.
 Result<worker::Step> CollectWorker::step() {
+  thread_.check();
   if (!pass_) look_for_work();
   if (!pass_) return worker::Step{.wait = kQueueLook};
   const Result<bool> more = step_pass();

@@ -12,6 +12,7 @@
 #include "blockdev/snapshot/collect_queue.h"
 #include "blockdev/snapshot/repository.h"
 #include "common/base/mutex.h"
+#include "common/base/thread_checker.h"
 #include "common/worker/worker.h"
 
 namespace strata::snapshot {
@@ -37,20 +38,21 @@ class CollectWorker final : public worker::Worker {
   [[nodiscard]] worker::Progress progress() const override;
 
  private:
-  void look_for_work();
-  [[nodiscard]] Result<bool> step_pass();
-  void postpone(const Error& error);
+  void look_for_work() REQUIRES(thread_);
+  [[nodiscard]] Result<bool> step_pass() REQUIRES(thread_);
+  void postpone(const Error& error) REQUIRES(thread_);
 
   CollectQueue& queue_;
   const io::Clock& clock_;
   const Places places_;
   std::atomic<bool> begun_{false};
-  SteadyTime own_due_{};                        // the worker's own
-  std::optional<CollectQueue::Pass> pass_;      // the worker's own
-  std::optional<chunks::Collector> collector_;  // the worker's own
+  ThreadChecker thread_;  // the worker's
+  SteadyTime own_due_ GUARDED_BY(thread_){};
+  std::optional<CollectQueue::Pass> pass_ GUARDED_BY(thread_);
+  std::optional<chunks::Collector> collector_ GUARDED_BY(thread_);
   mutable Mutex mutex_;
-  chunks::Collector::Totals totals_;           // under mutex_
-  std::map<std::string, std::string> errors_;  // of the last pass, by place; under mutex_
+  chunks::Collector::Totals totals_ GUARDED_BY(mutex_);
+  std::map<std::string, std::string> errors_ GUARDED_BY(mutex_);  // of the last pass, by place
 };
 
 }  // namespace strata::snapshot

@@ -24,7 +24,7 @@ class Meeting {
     UniqueLock lock(mutex_);
     if (missing_ > 0) --missing_;
     if (missing_ == 0) news_.notify_all();
-    const auto decided = [this] { return missing_ == 0 || called_off_; };
+    const auto decided = [this]() REQUIRES(mutex_) { return missing_ == 0 || called_off_; };
     if (!news_.wait_until(lock, deadline.when(), decided)) {
       called_off_ = true;
       news_.notify_all();
@@ -42,8 +42,8 @@ class Meeting {
  private:
   Mutex mutex_;
   std::condition_variable news_;
-  size_t missing_;           // under mutex_
-  bool called_off_ = false;  // under mutex_
+  size_t missing_ GUARDED_BY(mutex_);
+  bool called_off_ GUARDED_BY(mutex_) = false;
 };
 
 struct CommonInstant {

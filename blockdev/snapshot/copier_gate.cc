@@ -20,7 +20,7 @@ void CopierGate::Copier::pass() {
   if (gate_.waiting_ == 0 && !gate_.pace_.pause_is_due(gate_.use_())) return;
   ++gate_.waiting_;
   const uint64_t pauses = gate_.pauses_;
-  gate_.changed_.wait(lock, [&] {
+  gate_.changed_.wait(lock, [&]() REQUIRES(gate_.mutex_) {
     return gate_.pauses_ != pauses || (gate_.waiting_ == gate_.copiers_ && !gate_.pausing_);
   });
   if (gate_.pauses_ != pauses) return;

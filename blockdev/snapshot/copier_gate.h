@@ -38,11 +38,11 @@ class CopierGate {
   const std::function<ClientUse()> use_;
   Mutex mutex_;
   std::condition_variable changed_;
-  Pace pace_;  // under mutex_, as all below
-  size_t copiers_ = 0;
-  size_t waiting_ = 0;    // not 0: the gate is closed
-  uint64_t pauses_ = 0;   // that have ended
-  bool pausing_ = false;  // one of those who wait times the pause
+  Pace pace_ GUARDED_BY(mutex_);
+  size_t copiers_ GUARDED_BY(mutex_) = 0;
+  size_t waiting_ GUARDED_BY(mutex_) = 0;    // not 0: the gate is closed
+  uint64_t pauses_ GUARDED_BY(mutex_) = 0;   // that have ended
+  bool pausing_ GUARDED_BY(mutex_) = false;  // one of those who wait times the pause
 };
 
 }  // namespace strata::snapshot

@@ -103,7 +103,6 @@ bool CopySet::none_being_read(ChunkRange range) const {
                       [&](uint64_t chunk) { return chunk >= range.first && chunk < range.end; });
 }
 
-// Under mutex_.
 CopySet::KeptChunk CopySet::take_kept(uint64_t chunk) {
   const auto found = partly_kept_.find(chunk);
   if (found == partly_kept_.end()) return {};
@@ -114,6 +113,15 @@ CopySet::KeptChunk CopySet::take_kept(uint64_t chunk) {
   return kept;
 }
 
+Status CopySet::read_scratch(uint64_t offset, MutableBytes into) {
+  UniqueLock lock(scratch_mutex_);
+  io::File* const scratch = scratch_.get();
+  lock.unlock();
+  TRY_ASSIGN(const size_t got, scratch->read_at(offset, into));
+  if (got != into.size()) return Error(Code::kIo, std::string(kTooShort));
+  return {};
+}
+
 // The kept blocks over the chunk's bytes as they were read from the image.
 Status CopySet::put_over(const KeptChunk& kept, uint64_t chunk, MutableBytes bytes) {
   ByteVector from_scratch;
@@ -122,8 +130,7 @@ Status CopySet::put_over(const KeptChunk& kept, uint64_t chunk, MutableBytes byt
     const std::byte* from = run.piece.get();
     if (from == nullptr) {
       from_scratch.resize(count * kBlockBytes);
-      TRY_ASSIGN(const size_t got, scratch_->read_at(run.offset, from_scratch));
-      if (got != from_scratch.size()) return Error(Code::kIo, std::string(kTooShort));
+      TRY(read_scratch(run.offset, from_scratch));
       from = from_scratch.data();
     }
     for (size_t i = 0; i < count; ++i) {
@@ -155,18 +162,34 @@ Result<std::optional<uint64_t>> CopySet::next(BlockingIo& image, MutableBytes in
   CHECK(pending_ != nullptr);
   std::optional<uint64_t> chunk;
   // One that is being preserved right now is neither pending nor kept yet; it comes.
-  changed_.wait(lock, [&] {
+  changed_.wait(lock, [&]() REQUIRES(mutex_) {
     if (error_ || !in_memory_.empty()) return true;
     chunk = choose();
     return chunk.has_value() || !in_scratch_.empty() || preserving_ == 0;
   });
   if (error_) return *error_;
   if (!chunk && in_memory_.empty() && in_scratch_.empty()) return chunk;
-  if (!chunk) return next_preserved(lock, into);
+  if (!chunk && !in_memory_.empty()) {
+    const Preserved preserved = std::move(in_memory_.front());
+    in_memory_.pop_front();
+    ++taken_;
+    lock.unlock();
+    std::memcpy(into.data(), preserved.bytes.bytes().data(), into.size());
+    return std::optional(preserved.chunk);
+  }
+  if (!chunk) {
+    const InScratch preserved = in_scratch_.front();
+    in_scratch_.pop_front();
+    ++taken_;
+    lock.unlock();
+    TRY(read_scratch(preserved.offset, into));
+    return std::optional(preserved.chunk);
+  }
   pending_->clear(*chunk);
   being_read_.push_back(*chunk);
+  const uint64_t size = size_bytes_;
   lock.unlock();
-  const Status done = image.read_chunk(*chunk, size_bytes_, into);
+  const Status done = image.read_chunk(*chunk, size, into);
   lock.lock();
   std::erase(being_read_, *chunk);
   // From here on nobody keeps blocks of it, so what is kept is all that was overwritten.
@@ -179,23 +202,6 @@ Result<std::optional<uint64_t>> CopySet::next(BlockingIo& image, MutableBytes in
   if (!done.ok()) return done.error();
   TRY(put_over(kept, *chunk, into));
   return chunk;
-}
-
-Result<std::optional<uint64_t>> CopySet::next_preserved(UniqueLock& lock, MutableBytes into) {
-  ++taken_;
-  if (!in_memory_.empty()) {
-    const Preserved preserved = std::move(in_memory_.front());
-    in_memory_.pop_front();
-    lock.unlock();
-    std::memcpy(into.data(), preserved.bytes.bytes().data(), into.size());
-    return std::optional(preserved.chunk);
-  }
-  const InScratch preserved = in_scratch_.front();
-  in_scratch_.pop_front();
-  lock.unlock();
-  TRY_ASSIGN(const size_t got, scratch_->read_at(preserved.offset, into));
-  if (got != into.size()) return Error(Code::kIo, std::string(kTooShort));
-  return std::optional(preserved.chunk);
 }
 
 void CopySet::empty_scratch() {
@@ -211,6 +217,7 @@ void CopySet::end() {
   forget_kept();
   // Who is still reading into a piece of it keeps it.
   room_.reset();
+  const MutexLock scratch_lock(scratch_mutex_);
   if (scratch_ == nullptr) return;
   scratch_.reset();
   (void)files_.remove_file(scratch_path_);

@@ -156,23 +156,23 @@ class CopySet {
     std::vector<KeptRun> runs;
   };
   void leave_out(ChunkRange zeroes);
-  [[nodiscard]] bool needed(uint64_t chunk) const;
-  [[nodiscard]] bool none_being_read(ChunkRange range) const;
-  [[nodiscard]] std::optional<uint64_t> choose();
-  [[nodiscard]] Result<std::optional<uint64_t>> next_preserved(UniqueLock& lock, MutableBytes into);
+  [[nodiscard]] bool needed(uint64_t chunk) const REQUIRES(mutex_);
+  [[nodiscard]] bool none_being_read(ChunkRange range) const REQUIRES(mutex_);
+  [[nodiscard]] std::optional<uint64_t> choose() REQUIRES(mutex_);
   [[nodiscard]] bool has_space_ahead() const;
-  void preserve_pending(uint64_t chunk, UniqueLock& lock, BlockingIo& image,
-                        std::optional<ChunkBuffer>& buffer);
-  [[nodiscard]] Status preserve_one(uint64_t chunk, BlockingIo& image,
+  void preserve_pending(uint64_t chunk, BlockingIo& image, std::optional<ChunkBuffer>& buffer)
+      REQUIRES(mutex_);
+  [[nodiscard]] Status preserve_one(uint64_t chunk, uint64_t size_bytes, BlockingIo& image,
                                     std::optional<ChunkBuffer>& buffer);
   [[nodiscard]] Status read_and_keep(std::span<const BlockRun> runs, BlockingIo& image);
   [[nodiscard]] Result<uint64_t> append_to_scratch(Bytes bytes);
-  void note_kept(const BlockRun& run, KeptRoom::Piece piece, uint64_t offset);
-  [[nodiscard]] KeptChunk take_kept(uint64_t chunk);
+  [[nodiscard]] Status read_scratch(uint64_t offset, MutableBytes into);
+  void note_kept(const BlockRun& run, KeptRoom::Piece piece, uint64_t offset) REQUIRES(mutex_);
+  [[nodiscard]] KeptChunk take_kept(uint64_t chunk) REQUIRES(mutex_);
   [[nodiscard]] Status put_over(const KeptChunk& kept, uint64_t chunk, MutableBytes bytes);
-  [[nodiscard]] uint64_t inside(const BlockRun& run) const noexcept;
-  void forget_kept() noexcept;
-  void fail(const Error& error);
+  [[nodiscard]] uint64_t inside(const BlockRun& run) const noexcept REQUIRES(mutex_);
+  void forget_kept() noexcept REQUIRES(mutex_);
+  void fail(const Error& error) REQUIRES(mutex_);
 
   io::FileSystem& files_;
   const std::string scratch_path_;
@@ -180,27 +180,31 @@ class CopySet {
   MemoryAccount* const memory_;
   mutable Mutex mutex_;
   std::condition_variable changed_;  // a copier has read its chunk, or one has been preserved
-  std::unique_ptr<Bitmap> pending_;  // bits set and cleared under mutex_
-  uint64_t size_bytes_ = 0;
-  uint64_t total_ = 0;
-  uint64_t taken_ = 0;
-  uint64_t cursor_ = 0;
-  uint32_t preserving_ = 0;
-  std::vector<uint64_t> being_read_;
-  std::deque<Preserved> in_memory_;
-  std::deque<InScratch> in_scratch_;
-  std::shared_ptr<KeptRoom> room_;
-  std::unordered_map<uint64_t, KeptChunk> partly_kept_;  // of chunks that are needed
-  std::deque<uint64_t> partly_kept_order_;  // the oldest first; some are copied already
-  size_t runs_ = 0;                         // in partly_kept_
-  std::unique_ptr<Bitmap> has_kept_;        // the chunks of partly_kept_
-  std::deque<uint64_t> written_often_;      // for keep_ahead; some are copied already
-  std::condition_variable ahead_;           // there is one, or it ends
-  bool ahead_ends_ = false;
-  Mutex scratch_mutex_;                // its making and its end; after mutex_, never before
-  std::unique_ptr<io::File> scratch_;  // stays from its making to the end of the snapshot
-  uint64_t scratch_end_ = 0;
-  std::optional<Error> error_;
+  std::unique_ptr<Bitmap> pending_ GUARDED_BY(mutex_);
+  uint64_t size_bytes_ GUARDED_BY(mutex_) = 0;
+  uint64_t total_ GUARDED_BY(mutex_) = 0;
+  uint64_t taken_ GUARDED_BY(mutex_) = 0;
+  uint64_t cursor_ GUARDED_BY(mutex_) = 0;
+  uint32_t preserving_ GUARDED_BY(mutex_) = 0;
+  std::vector<uint64_t> being_read_ GUARDED_BY(mutex_);
+  std::deque<Preserved> in_memory_ GUARDED_BY(mutex_);
+  std::deque<InScratch> in_scratch_ GUARDED_BY(mutex_);
+  std::shared_ptr<KeptRoom> room_ GUARDED_BY(mutex_);
+  // Of chunks that are needed.
+  std::unordered_map<uint64_t, KeptChunk> partly_kept_ GUARDED_BY(mutex_);
+  // The oldest first; some are copied already.
+  std::deque<uint64_t> partly_kept_order_ GUARDED_BY(mutex_);
+  size_t runs_ GUARDED_BY(mutex_) = 0;                   // in partly_kept_
+  std::unique_ptr<Bitmap> has_kept_ GUARDED_BY(mutex_);  // the chunks of partly_kept_
+  // For keep_ahead; some are copied already.
+  std::deque<uint64_t> written_often_ GUARDED_BY(mutex_);
+  std::condition_variable ahead_;  // there is one, or it ends
+  bool ahead_ends_ GUARDED_BY(mutex_) = false;
+  Mutex scratch_mutex_ ACQUIRED_AFTER(mutex_);
+  // Stays from its making to the end of the snapshot, so its I/O needs no mutex.
+  std::unique_ptr<io::File> scratch_ GUARDED_BY(scratch_mutex_);
+  uint64_t scratch_end_ GUARDED_BY(scratch_mutex_) = 0;
+  std::optional<Error> error_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::snapshot

@@ -74,7 +74,6 @@ void CopySet::kept(const BlockRun& run, KeptRoom::Piece piece, const Status& rea
   changed_.notify_all();
 }
 
-// Under mutex_.
 void CopySet::note_kept(const BlockRun& run, KeptRoom::Piece piece, uint64_t offset) {
   // One that was copied in the meantime needs them no more.
   if (pending_ == nullptr || error_ || !needed(run.chunk)) return;
@@ -148,6 +147,7 @@ Status CopySet::read_and_keep(std::span<const BlockRun> runs, BlockingIo& image)
 
 Result<uint64_t> CopySet::append_to_scratch(Bytes bytes) {
   uint64_t offset = 0;
+  io::File* scratch = nullptr;
   {
     const MutexLock lock(scratch_mutex_);
     if (scratch_ == nullptr) {
@@ -155,11 +155,12 @@ Result<uint64_t> CopySet::append_to_scratch(Bytes bytes) {
                  files_.open(scratch_path_, {.write = true, .create = true, .truncate = true}));
       scratch_end_ = 0;
     }
+    scratch = scratch_.get();
     offset = std::exchange(scratch_end_, scratch_end_ + bytes.size());
   }
   for (uint64_t done = 0; done < bytes.size(); done += kScratchWriteBytes) {
     const Bytes piece = bytes.subspan(done, std::min(kScratchWriteBytes, bytes.size() - done));
-    const Status written = scratch_->write_at(offset + done, piece);
+    const Status written = scratch->write_at(offset + done, piece);
     if (!written.ok()) return written.error().with_context(kNoRoom);
   }
   return offset;
@@ -173,11 +174,11 @@ void CopySet::preserve(ChunkRange range, BlockingIo& image) {
   for (;;) {
     // Whoever reads a chunk of the range has it soon. Each time: somebody may have taken a chunk of
     // the range while another one of it was being preserved.
-    changed_.wait(lock, [&] { return none_being_read(inside); });
+    changed_.wait(lock, [&]() REQUIRES(mutex_) { return none_being_read(inside); });
     if (pending_ == nullptr) return;
     const auto chunk = pending_->find(inside, true);
     if (!chunk) return;
-    preserve_pending(*chunk, lock, image, buffer);
+    preserve_pending(*chunk, image, buffer);
   }
 }
 
@@ -185,7 +186,7 @@ void CopySet::keep_ahead(BlockingIo& image) {
   std::optional<ChunkBuffer> buffer;
   UniqueLock lock(mutex_);
   for (;;) {
-    ahead_.wait(lock, [this] { return ahead_ends_ || !written_often_.empty(); });
+    ahead_.wait(lock, [this]() REQUIRES(mutex_) { return ahead_ends_ || !written_often_.empty(); });
     if (ahead_ends_) return;
     const uint64_t chunk = written_often_.front();
     written_often_.pop_front();
@@ -197,7 +198,7 @@ void CopySet::keep_ahead(BlockingIo& image) {
       // Its writers go on block by block.
       if (!has_space || !pending_->test(chunk)) continue;
     }
-    preserve_pending(chunk, lock, image, buffer);
+    preserve_pending(chunk, image, buffer);
   }
 }
 
@@ -212,16 +213,19 @@ bool CopySet::has_space_ahead() const {
   return space.ok() && space->available_bytes > space->capacity_bytes / kAheadSpaceDivisor;
 }
 
-// Under the lock, which is let go meanwhile.
-void CopySet::preserve_pending(uint64_t chunk, UniqueLock& lock, BlockingIo& image,
+// The mutex is let go meanwhile.
+void CopySet::preserve_pending(uint64_t chunk, BlockingIo& image,
                                std::optional<ChunkBuffer>& buffer) {
   pending_->clear(chunk);
   // Small writes to it go on, and keep their blocks.
   being_read_.push_back(chunk);
   ++preserving_;
-  lock.unlock();
-  const Status kept = preserve_one(chunk, image, buffer);
-  lock.lock();
+  const uint64_t size = size_bytes_;
+  Status kept;
+  {
+    const MutexUnlock unlocked(mutex_);
+    kept = preserve_one(chunk, size, image, buffer);
+  }
   std::erase(being_read_, chunk);
   --preserving_;
   if (!kept.ok()) fail(kept.error());
@@ -229,12 +233,12 @@ void CopySet::preserve_pending(uint64_t chunk, UniqueLock& lock, BlockingIo& ima
 }
 
 // The buffer is made if there is none, and taken away if the chunk stays in memory.
-Status CopySet::preserve_one(uint64_t chunk, BlockingIo& image,
+Status CopySet::preserve_one(uint64_t chunk, uint64_t size_bytes, BlockingIo& image,
                              std::optional<ChunkBuffer>& buffer) {
   if (!buffer) {
     TRY_ASSIGN(buffer, ChunkBuffer::create());
   }
-  TRY(image.read_chunk(chunk, size_bytes_, buffer->bytes()));
+  TRY(image.read_chunk(chunk, size_bytes, buffer->bytes()));
   KeptChunk kept;
   {
     const MutexLock lock(mutex_);

@@ -61,8 +61,8 @@ class Hydrator final : public worker::Worker {
     SteadyTime not_before{};
   };
   [[nodiscard]] std::optional<HydrationInfo> choose(Duration& wait);
-  [[nodiscard]] Result<uint64_t> fetch_some(const HydrationInfo& volume);
-  [[nodiscard]] Status hold(const HydrationInfo& volume);
+  [[nodiscard]] Result<uint64_t> fetch_some(const HydrationInfo& volume) REQUIRES(step_mutex_);
+  [[nodiscard]] Status hold(const HydrationInfo& volume) REQUIRES(step_mutex_);
   // Keeps the outcome of a step. True if a volume is left whose last step did not fail.
   [[nodiscard]] bool note_outcome(const std::string& volume_id, const Result<uint64_t>& fetched);
 
@@ -71,13 +71,13 @@ class Hydrator final : public worker::Worker {
   const io::Clock& clock_;
   const std::function<void(const HydrationInfo&)> hydrated_;
 
-  Mutex step_mutex_;      // one piece at a time; taken before mutex_
-  bool stopped_ = false;  // under step_mutex_
-  std::string held_id_;   // under step_mutex_
-  std::unique_ptr<device::ExportLease> held_;
+  Mutex step_mutex_ ACQUIRED_BEFORE(mutex_);  // one piece at a time
+  bool stopped_ GUARDED_BY(step_mutex_) = false;
+  std::string held_id_ GUARDED_BY(step_mutex_);
+  std::unique_ptr<device::ExportLease> held_ GUARDED_BY(step_mutex_);
   mutable Mutex mutex_;
-  std::map<std::string, Entry> entries_;  // by volume id; under mutex_
-  std::string last_;                      // the volume that had its turn; under mutex_
+  std::map<std::string, Entry> entries_ GUARDED_BY(mutex_);  // by volume id
+  std::string last_ GUARDED_BY(mutex_);                      // the volume that had its turn
 };
 
 }  // namespace strata::snapshot

@@ -16,8 +16,9 @@ Jobs::~Jobs() {
 Result<uint64_t> Jobs::begin(std::string what, Work work) {
   const MutexLock lock(mutex_);
   if (stopping_) return Error(Code::kClosed, "the server stops");
-  const auto running = std::count_if(jobs_.begin(), jobs_.end(),
-                                     [](const auto& one) { return !one.second->end.has_value(); });
+  const auto running = std::count_if(
+      jobs_.begin(), jobs_.end(),
+      [](const auto& one) REQUIRES(&Jobs::mutex_) { return !one.second->end.has_value(); });
   if (static_cast<size_t>(running) >= kJobsMax) {
     return Error(Code::kBusy, fmt::format("{} jobs are under way already; wait for one", kJobsMax));
   }

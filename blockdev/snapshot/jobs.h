@@ -56,14 +56,14 @@ class Jobs {
     std::string what;
     JobProgress progress;
     std::thread thread;
-    std::optional<Result<std::string>> end;  // under the jobs' mutex
+    std::optional<Result<std::string>> end GUARDED_BY(&Jobs::mutex_);
   };
-  void forget_old();  // mutex_ held
+  void forget_old() REQUIRES(mutex_);
 
   mutable Mutex mutex_;
-  bool stopping_ = false;
-  uint64_t last_id_ = 0;
-  std::map<uint64_t, std::unique_ptr<Job>> jobs_;
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  uint64_t last_id_ GUARDED_BY(mutex_) = 0;
+  std::map<uint64_t, std::unique_ptr<Job>> jobs_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::snapshot

@@ -27,7 +27,6 @@ KeptRoom::Piece KeptRoom::take(size_t blocks) {
   return {piece, GiveBack{shared_from_this(), size_class}};
 }
 
-// Under mutex_.
 bool KeptRoom::add_slab(size_t size_class) {
   if (slabs_.size() >= slabs_max_) return false;
   // There is another way, the scratch file.

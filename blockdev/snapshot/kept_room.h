@@ -46,14 +46,14 @@ class KeptRoom : public std::enable_shared_from_this<KeptRoom> {
  private:
   static constexpr size_t kSizeClasses = 4;
   KeptRoom(size_t slabs_max, MemoryAccount* memory) : slabs_max_(slabs_max), memory_(memory) {}
-  [[nodiscard]] bool add_slab(size_t size_class);
+  [[nodiscard]] bool add_slab(size_t size_class) REQUIRES(mutex_);
   void give_back(std::byte* piece, size_t size_class) noexcept;
 
   const size_t slabs_max_;
   MemoryAccount* const memory_;
   Mutex mutex_;
-  std::vector<std::byte*> slabs_;                             // under mutex_
-  std::array<std::vector<std::byte*>, kSizeClasses> unused_;  // under mutex_
+  std::vector<std::byte*> slabs_ GUARDED_BY(mutex_);
+  std::array<std::vector<std::byte*>, kSizeClasses> unused_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::snapshot

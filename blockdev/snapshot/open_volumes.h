@@ -31,7 +31,7 @@ class OpenVolumes {
 
  private:
   mutable Mutex mutex_;
-  std::map<std::string, TrackedDevice*> devices_;
+  std::map<std::string, TrackedDevice*> devices_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::snapshot

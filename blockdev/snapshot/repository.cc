@@ -47,7 +47,7 @@ void FetchPool::work() {
     Job job;
     {
       UniqueLock lock(mutex_);
-      news_.wait(lock, [this] { return stopping_ || !jobs_.empty(); });
+      news_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || !jobs_.empty(); });
       if (jobs_.empty()) return;
       job = std::move(jobs_.front());
       jobs_.pop_front();

@@ -43,9 +43,9 @@ class FetchPool final : public ChunkFetcher {
   chunks::ChunkStore& store_;
   Mutex mutex_;
   std::condition_variable news_;
-  std::deque<Job> jobs_;              // under mutex_
-  bool stopping_ = false;             // under mutex_
-  std::vector<std::thread> threads_;  // begun by the first fetch; under mutex_
+  std::deque<Job> jobs_ GUARDED_BY(mutex_);
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::vector<std::thread> threads_ GUARDED_BY(mutex_);  // begun by the first fetch
 };
 
 class Repository {

@@ -220,12 +220,13 @@ class SnapshotService final : public volume::VolumeHooks {
   const std::shared_ptr<chunks::ClaimSet> held_claims_ = std::make_shared<chunks::ClaimSet>();
   CollectQueue queue_;
   Mutex mutex_;
-  bool stopping_ = false;                                            // under mutex_
-  SystemRandom random_;                                              // under mutex_
-  std::map<std::string, std::unique_ptr<Repository>> repositories_;  // under mutex_
-  std::map<std::string, uint32_t> exported_;  // leases by snapshot; under mutex_
-  std::map<std::string, std::weak_ptr<worker::PeerLock>> read_locks_;  // of those; under mutex_
-  std::map<std::string, SnapshotInfo> known_;  // by place and name; under mutex_
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  SystemRandom random_ GUARDED_BY(mutex_);
+  std::map<std::string, std::unique_ptr<Repository>> repositories_ GUARDED_BY(mutex_);
+  std::map<std::string, uint32_t> exported_ GUARDED_BY(mutex_);  // leases by snapshot
+  // Of the exported snapshots.
+  std::map<std::string, std::weak_ptr<worker::PeerLock>> read_locks_ GUARDED_BY(mutex_);
+  std::map<std::string, SnapshotInfo> known_ GUARDED_BY(mutex_);  // by place and name
   Hydrator hydrator_;
   CollectWorker collector_;
   Jobs jobs_;

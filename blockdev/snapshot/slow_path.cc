@@ -25,7 +25,7 @@ SlowPath::SlowPath(TrackedDevice& device, TrackedDevice::Parts& parts)
 SlowPath::~SlowPath() {
   {
     UniqueLock lock(mutex_);
-    news_.wait(lock, [this] { return fetches_under_way_ == 0; });
+    news_.wait(lock, [this]() REQUIRES(mutex_) { return fetches_under_way_ == 0; });
     stopping_ = true;
   }
   news_.notify_all();
@@ -128,6 +128,8 @@ Status SlowPath::run(std::function<Status()> command) {
 void SlowPath::work(std::promise<Status> opened) {
   auto image = BlockingIo::open(*device_.image_);
   if (!image.ok()) return opened.set_value(std::move(image).error());
+  // Only now: after an office that could not begin, another thread is tried.
+  thread_.check();
   image_ = std::move(image).value();
   opened.set_value({});
   for (;;) {
@@ -136,7 +138,7 @@ void SlowPath::work(std::promise<Status> opened) {
     std::vector<Fetched> fetched;
     {
       UniqueLock lock(mutex_);
-      news_.wait(lock, [this] {
+      news_.wait(lock, [this]() REQUIRES(mutex_) {
         return stopping_ || !demands_.empty() || !commands_.empty() || !fetched_.empty();
       });
       demands.swap(demands_);
@@ -242,6 +244,7 @@ void SlowPath::let_go(const std::vector<Demand>& writes) {
 
 Status SlowPath::begin_snapshot(bool whole, CommonInstant* common) {
   return run([this, whole, common]() -> Status {
+    thread_.check();
     TRY(state_->prepare_snapshot());
     Status frozen = freeze(whole, common);
     if (!frozen.ok()) (void)state_->abandon_snapshot();

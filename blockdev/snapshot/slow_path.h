@@ -20,6 +20,7 @@
 #include "blockdev/snapshot/copy_set.h"
 #include "blockdev/snapshot/tracked_device.h"
 #include "common/base/mutex.h"
+#include "common/base/thread_checker.h"
 
 namespace strata::snapshot {
 
@@ -97,43 +98,44 @@ class SlowPath {
   void work(std::promise<Status> opened);
   void post_demand(Demand demand);
   [[nodiscard]] Status run(std::function<Status()> command);
-  void serve(std::vector<Demand> demands);
-  void open_for(const std::vector<Demand>& writes);
+  void serve(std::vector<Demand> demands) REQUIRES(thread_);
+  void open_for(const std::vector<Demand>& writes) REQUIRES(thread_);
   [[nodiscard]] ChunkRange with_neighbours(ChunkRange range) const;
-  [[nodiscard]] Status note_marks(const std::vector<Demand>& writes);
-  void let_go(const std::vector<Demand>& writes);
+  [[nodiscard]] Status note_marks(const std::vector<Demand>& writes) REQUIRES(thread_);
+  void let_go(const std::vector<Demand>& writes) REQUIRES(thread_);
   void grant(const Demand& demand, const Status& status) noexcept;
-  void start_fetches(ChunkRange range);
-  void take_fetched(Fetched fetched);
-  [[nodiscard]] Status store_fetched(uint64_t chunk, MutableBytes bytes);
-  [[nodiscard]] Status note_fetched();
-  [[nodiscard]] Status freeze(bool whole, CommonInstant* common);
+  void start_fetches(ChunkRange range) REQUIRES(thread_);
+  void take_fetched(Fetched fetched) REQUIRES(thread_);
+  [[nodiscard]] Status store_fetched(uint64_t chunk, MutableBytes bytes) REQUIRES(thread_);
+  [[nodiscard]] Status note_fetched() REQUIRES(thread_);
+  [[nodiscard]] Status freeze(bool whole, CommonInstant* common) REQUIRES(thread_);
   [[nodiscard]] bool drained();
-  void close_all() noexcept;
+  void close_all() noexcept REQUIRES(thread_);
   [[nodiscard]] Status start_office();
 
   TrackedDevice& device_;
   const std::unique_ptr<VolumeState> state_;
   ChunkFetcher* const fetcher_;
-  const std::unique_ptr<Recoding> recoding_;  // the office's own
+  const std::unique_ptr<Recoding> recoding_ PT_GUARDED_BY(thread_);
   const std::string name_;
   CopySet copies_;
 
-  Mutex mutex_;
+  Mutex mutex_ ACQUIRED_BEFORE(device_.lanes_mutex_);
   std::condition_variable news_;
-  std::vector<Demand> demands_;                 // under mutex_
-  std::deque<std::function<void()>> commands_;  // under mutex_
-  std::vector<Fetched> fetched_;                // under mutex_
-  size_t fetches_under_way_ = 0;                // under mutex_
-  bool stopping_ = false;                       // under mutex_
-  bool started_ = false;                        // under mutex_
-  std::thread office_;
+  std::vector<Demand> demands_ GUARDED_BY(mutex_);
+  std::deque<std::function<void()>> commands_ GUARDED_BY(mutex_);
+  std::vector<Fetched> fetched_ GUARDED_BY(mutex_);
+  size_t fetches_under_way_ GUARDED_BY(mutex_) = 0;
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  bool started_ GUARDED_BY(mutex_) = false;
+  std::thread office_ GUARDED_BY(mutex_);
 
-  // The office's own.
-  std::unique_ptr<BlockingIo> image_;
-  std::vector<Demand> waiting_;  // for fetches
-  std::set<uint64_t> fetching_;
-  std::vector<ChunkRange> unnoted_;  // fetched and in the image, not yet noted on disk
+  ThreadChecker thread_;  // the office
+  std::unique_ptr<BlockingIo> image_ GUARDED_BY(thread_);
+  std::vector<Demand> waiting_ GUARDED_BY(thread_);  // for fetches
+  std::set<uint64_t> fetching_ GUARDED_BY(thread_);
+  // Fetched and in the image, not yet noted on disk.
+  std::vector<ChunkRange> unnoted_ GUARDED_BY(thread_);
   std::atomic<uint64_t> absent_{0};
   uint64_t origin_chunks_ = 0;
 };

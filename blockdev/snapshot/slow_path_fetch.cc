@@ -73,7 +73,10 @@ Status SlowPath::note_fetched() {
 }
 
 Status SlowPath::note_hydration() {
-  return run([this]() -> Status { return note_fetched(); });
+  return run([this]() -> Status {
+    thread_.check();
+    return note_fetched();
+  });
 }
 
 Status SlowPath::ensure_present(ChunkRange range) {

@@ -102,7 +102,7 @@ class SnapshotQueue final : public device::BlockQueue {
 
 SnapshotDevice::~SnapshotDevice() {
   UniqueLock lock(mutex_);
-  idle_.wait(lock, [this] { return waiting_.empty(); });
+  idle_.wait(lock, [this]() REQUIRES(mutex_) { return waiting_.empty(); });
 }
 
 Result<std::unique_ptr<device::BlockQueue>> SnapshotDevice::open_queue(ring::Ring& ring) {

@@ -42,23 +42,24 @@ class SnapshotDevice final : public device::BlockDevice {
   friend class SnapshotQueue;
   struct Lane {
     UniqueFd signal;
-    device::IoRequest* granted = nullptr;  // by state.next_queued; under the device's mutex
+    // By state.next_queued.
+    device::IoRequest* granted GUARDED_BY(&SnapshotDevice::mutex_) = nullptr;
   };
   void tell_status(device::IoRequest& request) const;
   // True: all of it has been copied. False: it comes back by its lane.
   [[nodiscard]] bool read(device::IoRequest& request, Lane& lane);
   void fetched(uint64_t chunk, Result<ChunkBuffer> bytes);
-  void give(device::IoRequest& request);  // mutex_ held
+  void give(device::IoRequest& request) REQUIRES(mutex_);
   void fill(device::IoRequest& request, uint64_t chunk, Bytes bytes) const;
-  void keep(uint64_t chunk, ChunkBuffer bytes);           // mutex_ held
-  [[nodiscard]] const ChunkBuffer* kept(uint64_t chunk);  // mutex_ held
+  void keep(uint64_t chunk, ChunkBuffer bytes) REQUIRES(mutex_);
+  [[nodiscard]] const ChunkBuffer* kept(uint64_t chunk) REQUIRES(mutex_);
 
   const chunks::Manifest manifest_;
   ChunkFetcher& fetcher_;
   Mutex mutex_;
   std::condition_variable idle_;
-  std::list<std::pair<uint64_t, ChunkBuffer>> kept_;             // last used first; under mutex_
-  std::map<uint64_t, std::vector<device::IoRequest*>> waiting_;  // by chunk; under mutex_
+  std::list<std::pair<uint64_t, ChunkBuffer>> kept_ GUARDED_BY(mutex_);  // last used first
+  std::map<uint64_t, std::vector<device::IoRequest*>> waiting_ GUARDED_BY(mutex_);  // by chunk
 };
 
 }  // namespace strata::snapshot

@@ -84,7 +84,10 @@ Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::str
   TRY(volume.begin_snapshot(base == nullptr, request.common.get()));
   progress_.instant.store(true);
   const int64_t created_ms = clock_.wall_now().time_since_epoch().count();
-  bucket_.set_rate(request.rate, std::chrono::steady_clock::now());
+  {
+    const MutexLock lock(mutex_);
+    bucket_.set_rate(request.rate, std::chrono::steady_clock::now());
+  }
   Status done = leave_out_zeroes();
   progress_.total_bytes.store(volume.copies().total() * chunks::kChunkBytes);
   if (done.ok()) done = copy(base, request, claim, gate ? &*gate : nullptr);

@@ -83,9 +83,9 @@ class Snapshotter {
   JobProgress& progress_;
   std::vector<uint32_t> suspects_;  // of the base, ascending; set before the copiers start
   Mutex mutex_;
-  std::vector<chunks::ManifestEntry> entries_;  // under mutex_
-  uint64_t new_bytes_ = 0;                      // under mutex_
-  worker::TokenBucket bucket_{0};               // under mutex_
+  std::vector<chunks::ManifestEntry> entries_ GUARDED_BY(mutex_);
+  uint64_t new_bytes_ GUARDED_BY(mutex_) = 0;
+  worker::TokenBucket bucket_ GUARDED_BY(mutex_){0};
 };
 
 }  // namespace strata::snapshot

@@ -60,7 +60,7 @@ struct alignas(64) Lane {
   std::atomic<uint64_t> passed{0};       // requests so far; only the owner adds
   std::atomic<uint64_t> held{0};         // writes that found their chunk closed; as passed
   UniqueFd signal;                       // readable when `granted` may hold requests
-  device::IoRequest* granted = nullptr;  // by state.next_queued; under the device's mutex
+  device::IoRequest* granted = nullptr;  // by state.next_queued; under SlowPath::mutex_
 };
 
 class TrackedDevice final : public device::BlockDevice {
@@ -122,7 +122,7 @@ class TrackedDevice final : public device::BlockDevice {
   std::unique_ptr<Bitmap> marked_;   // since the last instant
   std::unique_ptr<Bitmap> present_;  // in the image, for reading; used while hydrating
   Mutex lanes_mutex_;
-  std::vector<Lane*> lanes_;
+  std::vector<Lane*> lanes_ GUARDED_BY(lanes_mutex_);
   std::unique_ptr<SlowPath> slow_path_;
   std::function<void()> on_close_;
 };

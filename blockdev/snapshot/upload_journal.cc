@@ -216,16 +216,19 @@ Status UploadJournal::add(const UploadWish& wish, const UploadedBlocks& blocks) 
 
 Result<UploadedBlocks> UploadJournal::blocks(const UploadWish& wish) {
   TRY_ASSIGN(const std::vector<std::string> pages, keys(upload_key(wish, "blocks-"), kPagesMax));
-  UploadedBlocks out;
-  Mutex mutex;
+  struct {
+    Mutex mutex;
+    UploadedBlocks blocks GUARDED_BY(mutex);
+  } found;
   const ChunkWork read = [&](size_t item, MutableBytes buffer) -> Status {
     TRY_ASSIGN(const size_t length, place_.get_into(pages[item], buffer.first(kPageBytesMax)));
-    const MutexLock lock(mutex);
-    return decode_page(wish, buffer.first(length), out);
+    const MutexLock lock(found.mutex);
+    return decode_page(wish, buffer.first(length), found.blocks);
   };
   TRY(run_chunk_crew(
       pages.size(), [&]() -> Result<ChunkWork> { return read; }, [] { return Status(); }));
-  return out;
+  const MutexLock lock(found.mutex);
+  return std::move(found.blocks);
 }
 
 Status UploadJournal::keep_parent(const UploadWish& wish, const chunks::Manifest& parent) {

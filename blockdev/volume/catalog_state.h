@@ -29,48 +29,61 @@ struct OpenDevice {
   std::unique_ptr<layers::ReadOnlyDevice> read_only;
 };
 
+// The catalogue's mutex, declared ahead of the catalogue so that an Entry can name it.
+struct Tables {
+  mutable Mutex mutex;
+};
+
 // One volume. The catalogue and every lease hold it.
 struct Entry {
   explicit Entry(Metadata from_disk) : metadata(std::move(from_disk)) {}
   explicit Entry(const ClusterVolume& from_cluster)
       : in_cluster(true), metadata(from_cluster.metadata), cluster(from_cluster) {}
   const bool in_cluster = false;
-  // Under the catalogue's mutex.
-  Metadata metadata;
-  ClusterVolume cluster;  // as the cluster last said, if it is there
-  uint32_t clients = 0;
-  uint32_t holds = 0;
-  uint32_t writers = 0;  // leases that may write, all of `writer`
-  std::string writer;    // kept after the last lease, and counts only while there is one
-  std::multiset<std::string> attachments;  // a short token a lease
-  bool changing = false;                   // no new leases: it is being removed or renamed
-  std::optional<Error> fault;              // why it cannot be opened; kNotFound: it is missing
-  std::string open_problem;   // why the last attempt to open it failed; empty: it did not
-  bool flush_failed = false;  // since the start or the last repair
-  [[nodiscard]] Health health() const;
+  Metadata metadata GUARDED_BY(&Tables::mutex);
+  ClusterVolume cluster GUARDED_BY(&Tables::mutex);  // as the cluster last said, if it is there
+  uint32_t clients GUARDED_BY(&Tables::mutex) = 0;
+  uint32_t holds GUARDED_BY(&Tables::mutex) = 0;
+  uint32_t writers GUARDED_BY(&Tables::mutex) = 0;  // leases that may write, all of `writer`
+  // Kept after the last lease, and counts only while there is one.
+  std::string writer GUARDED_BY(&Tables::mutex);
+  std::multiset<std::string> attachments GUARDED_BY(&Tables::mutex);  // a short token a lease
+  // No new leases: it is being removed or renamed.
+  bool changing GUARDED_BY(&Tables::mutex) = false;
+  // Why it cannot be opened; kNotFound: it is missing.
+  std::optional<Error> fault GUARDED_BY(&Tables::mutex);
+  // Why the last attempt to open it failed; empty: it did not.
+  std::string open_problem GUARDED_BY(&Tables::mutex);
+  // Since the start or the last repair.
+  bool flush_failed GUARDED_BY(&Tables::mutex) = false;
+  [[nodiscard]] Health health() const REQUIRES(&Tables::mutex);
   // Held while its files are examined, and while they are changed without `changing`.
-  Mutex files_mutex;
-  std::unique_ptr<ImageLock> image_lock;  // of an image file of the user; under files_mutex
+  Mutex files_mutex ACQUIRED_AFTER(copying);
+  std::unique_ptr<ImageLock> image_lock GUARDED_BY(files_mutex);  // of an image file of the user
   WriteGate gate;
-  TimedMutex copying;  // held by hold_stored(); before files_mutex
-  // Opened by the first client and closed after the last one. Taken before the catalogue's mutex.
-  Mutex device_mutex;
-  uint32_t device_users = 0;
-  uint32_t device_writers = 0;  // counted in a cluster only
-  std::unique_ptr<OpenDevice> device;
-  // What the layers keep while the volume is closed. Under device_mutex; follow_layers sets them.
-  std::shared_ptr<layers::VolatileCache> cache;
-  std::vector<layers::LayerSpec> layers;
-  std::optional<SteadyTime> layers_since;
-  SteadyTime paused_until{};  // under device_mutex
-  // Set by the first client that waits for a killed server's writes. Under device_mutex.
-  std::optional<Deadline> earlier_writer_deadline;
+  TimedMutex copying;  // held by hold_stored()
+  // Opened by the first client and closed after the last one.
+  Mutex device_mutex ACQUIRED_AFTER(files_mutex) ACQUIRED_BEFORE(&Tables::mutex);
+  uint32_t device_users GUARDED_BY(device_mutex) = 0;
+  uint32_t device_writers GUARDED_BY(device_mutex) = 0;  // counted in a cluster only
+  std::unique_ptr<OpenDevice> device GUARDED_BY(device_mutex);
+  // For the holder of a lease. It needs no mutex: `device` does not change while it has users.
+  [[nodiscard]] OpenDevice& leased_device() const noexcept NO_THREAD_SAFETY_ANALYSIS {
+    return *device;
+  }
+  // What the layers keep while the volume is closed. follow_layers sets them.
+  std::shared_ptr<layers::VolatileCache> cache GUARDED_BY(device_mutex);
+  std::vector<layers::LayerSpec> layers GUARDED_BY(device_mutex);
+  std::optional<SteadyTime> layers_since GUARDED_BY(device_mutex);
+  SteadyTime paused_until GUARDED_BY(device_mutex){};
+  // Set by the first client that waits for a killed server's writes.
+  std::optional<Deadline> earlier_writer_deadline GUARDED_BY(device_mutex);
 };
 
 // Two mutexes, so that a client's lease never waits for the disk that a create or remove is busy
 // with: `change` is held during a change with all its file work, `mutex` only to read or write the
-// tables. The order is `change`, a volume's files_mutex, its device_mutex, `mutex`.
-struct Catalog::Impl {
+// tables.
+struct Catalog::Impl : Tables {
   Impl(io::FileSystem& file_system, std::string root, const io::Clock& the_clock,
        RandomSource& the_random, CatalogOptions the_options)
       : files(file_system),
@@ -92,44 +105,47 @@ struct Catalog::Impl {
     bool writes = false;  // a hold that writes
   };
 
-  [[nodiscard]] std::shared_ptr<Entry> find(std::string_view name) const;
-  // The volume, or kNotFound. Under `mutex`.
-  [[nodiscard]] Result<std::shared_ptr<Entry>> get(std::string_view name) const;
+  [[nodiscard]] std::shared_ptr<Entry> find(std::string_view name) const REQUIRES(mutex);
+  // The volume, or kNotFound.
+  [[nodiscard]] Result<std::shared_ptr<Entry>> get(std::string_view name) const REQUIRES(mutex);
   [[nodiscard]] VolumeInfo describe(Entry& entry);
   [[nodiscard]] std::vector<std::shared_ptr<Entry>> entries() const;
-  [[nodiscard]] Metadata metadata_of(const Entry& entry) const;
+  [[nodiscard]] Metadata metadata_of(const Entry& entry) const EXCLUDES(mutex);
   [[nodiscard]] OpenVolume for_hooks(const Metadata& metadata) const;
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> take(std::string_view name,
                                                                   const Wish& wish);
   [[nodiscard]] Result<Use> decide(const Entry& entry, const Wish& wish, bool read_only,
-                                   std::string_view token) const;
-  [[nodiscard]] Result<std::unique_ptr<OpenDevice>> open_device(Entry& entry);
+                                   std::string_view token) const REQUIRES(mutex);
+  [[nodiscard]] Result<std::unique_ptr<OpenDevice>> open_device(Entry& entry)
+      REQUIRES(entry.device_mutex);
   [[nodiscard]] Status open_disk(const Metadata& metadata, OpenDevice& open);
   [[nodiscard]] Result<std::unique_ptr<device::FileDevice>> open_image(const Metadata& metadata);
   void release(Entry& entry, Use use, const std::string& attachment);
   // kAlreadyExists.
   [[nodiscard]] Status check_name_free(std::string_view name) const;
-  // A volume of this metadata, but for the id where the options give none, is there. Under
-  // `change`.
+  // A volume of this metadata, but for the id where the options give none, is there.
   [[nodiscard]] Result<VolumeInfo> add(Metadata metadata, const CreateOptions& options,
-                                       std::unique_ptr<ImageLock> image_lock = nullptr);
-  [[nodiscard]] Result<VolumeInfo> add_on_image(Metadata metadata, const CreateOptions& options);
-  [[nodiscard]] Result<VolumeInfo> add_on_device(Metadata metadata, const CreateOptions& options);
+                                       std::unique_ptr<ImageLock> image_lock = nullptr)
+      REQUIRES(change);
+  [[nodiscard]] Result<VolumeInfo> add_on_image(Metadata metadata, const CreateOptions& options)
+      REQUIRES(change);
+  [[nodiscard]] Result<VolumeInfo> add_on_device(Metadata metadata, const CreateOptions& options)
+      REQUIRES(change);
   // kConflict if a volume has the device or a part of it.
   [[nodiscard]] Status check_device_free(const std::string& identity) const;
   // Whether the volume's device has room for the size.
   [[nodiscard]] Status check_device_room(const Metadata& metadata, uint64_t size_bytes);
-  // Writes the metadata and, once it is durable, makes it the volume's. Under `change` and the
-  // volume's files_mutex.
-  [[nodiscard]] Status store(Entry& entry, Metadata metadata);
-  // Keeps new leases away; kConflict if the volume is used. Under `change`.
+  // Writes the metadata and, once it is durable, makes it the volume's.
+  [[nodiscard]] Status store(Entry& entry, Metadata metadata) REQUIRES(change, entry.files_mutex);
+  // Keeps new leases away; kConflict if the volume is used. Under `change`, or
+  // `cluster_change` for a volume in a cluster.
   [[nodiscard]] Status begin_exclusive(Entry& entry, std::string_view name);
   void end_exclusive(Entry& entry);
   // Gives an open volume the limits that its metadata has now.
   // `restart`: the layers begin anew, though they are the same.
   void apply_limits(Entry& entry, bool restart = false);
-  // Gives the metadata that it went by. Under the volume's device_mutex.
-  Metadata follow_layers(Entry& entry);
+  // Gives the metadata that it went by.
+  Metadata follow_layers(Entry& entry) REQUIRES(entry.device_mutex);
 
   // health.cc.
   enum class Depth {
@@ -141,11 +157,12 @@ struct Catalog::Impl {
   [[nodiscard]] Status load();
   // Sets or clears the volume's fault. One that had a fault is reloaded.
   void examine(Entry& entry, Depth depth);
-  [[nodiscard]] Status find_fault(Entry& entry, Depth depth);
+  [[nodiscard]] Status find_fault(Entry& entry, Depth depth) REQUIRES(entry.files_mutex);
   // Also locks an image file of the user. open: the volume has clients.
-  [[nodiscard]] Status check_disk(Entry& entry, const Metadata& metadata, bool open);
-  // Notes what has happened to an open image. Under the volume's device_mutex.
-  [[nodiscard]] Status check_open_image(Entry& entry);
+  [[nodiscard]] Status check_disk(Entry& entry, const Metadata& metadata, bool open)
+      REQUIRES(entry.files_mutex);
+  // Notes what has happened to an open image.
+  [[nodiscard]] Status check_open_image(Entry& entry) REQUIRES(entry.device_mutex);
   // The volume's fault as the error for its users, which is never kNotFound.
   [[nodiscard]] Status check_usable(const Entry& entry) const;
   // The volume, if it is usable now.
@@ -155,10 +172,12 @@ struct Catalog::Impl {
   [[nodiscard]] Result<FsckReport> fsck(Entry& entry, FsckOptions wanted);
 
   // earlier_writer.cc. Whether the volume is closed and writes of a killed server can still reach
-  // its image. The caller holds no mutex.
-  [[nodiscard]] bool has_earlier_writer(Entry& entry) const;
+  // its image.
+  [[nodiscard]] bool has_earlier_writer(Entry& entry) const
+      EXCLUDES(mutex, entry.files_mutex, entry.device_mutex);
   // kBusy if they do not end in time.
-  [[nodiscard]] Status wait_for_earlier_writer(Entry& entry) const;
+  [[nodiscard]] Status wait_for_earlier_writer(Entry& entry) const
+      EXCLUDES(mutex, entry.files_mutex, entry.device_mutex);
 
   // encrypted.cc. The error names the volume.
   [[nodiscard]] Result<crypto::Secret> open_data_key(const Metadata& metadata) const;
@@ -185,7 +204,8 @@ struct Catalog::Impl {
   // Takes over what the cluster says: the only way for its volumes into the tables and out.
   [[nodiscard]] Status refresh_cluster();
   [[nodiscard]] std::vector<std::shared_ptr<Entry>> merge(const std::vector<ClusterVolume>& all,
-                                                          std::vector<std::string>& evicted);
+                                                          std::vector<std::string>& evicted)
+      REQUIRES(refreshing);
 
   // moving.cc. A turn lives as long as a change does.
   using Turn = std::unique_ptr<std::atomic<uint32_t>, void (*)(std::atomic<uint32_t>*)>;
@@ -200,7 +220,7 @@ struct Catalog::Impl {
   const VolumeFolder folder;
   const KnownVolumes known_volumes;
   const io::Clock& clock;
-  RandomSource& random;  // under change
+  RandomSource& random GUARDED_BY(change);
   const CatalogOptions options;
   layers::SystemTimekeeper system_time;
   layers::Timekeeper& time;
@@ -209,15 +229,15 @@ struct Catalog::Impl {
   std::unique_ptr<io::SpaceShare> space;  // of the images' filesystem; or null
   VolumeHooks* hooks = nullptr;
   ClusterVolumes* cluster = nullptr;
-  Mutex cluster_change;                // one change of a volume there, before `refreshing`
-  Mutex refreshing;                    // before a volume's device_mutex
-  std::set<std::string> names_hidden;  // volumes there whose names this host uses; by refreshing
+  Mutex cluster_change;  // one change of a volume there
+  Mutex refreshing ACQUIRED_AFTER(cluster_change) ACQUIRED_BEFORE(evicting, &Entry::device_mutex);
+  // Volumes there whose names this host uses.
+  std::set<std::string> names_hidden GUARDED_BY(refreshing);
   Mutex evicting;
-  std::function<void(const std::string&)> disconnect;  // under evicting
-  std::unique_ptr<Rounds> catching_up;                 // null without a cluster
-  Mutex change;
-  mutable Mutex mutex;
-  std::map<std::string, std::shared_ptr<Entry>, std::less<>> volumes;  // under mutex
+  std::function<void(const std::string&)> disconnect GUARDED_BY(evicting);
+  std::unique_ptr<Rounds> catching_up;  // null without a cluster
+  Mutex change ACQUIRED_BEFORE(&Entry::files_mutex);
+  std::map<std::string, std::shared_ptr<Entry>, std::less<>> volumes GUARDED_BY(mutex);
 };
 
 }  // namespace strata::volume

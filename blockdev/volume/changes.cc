@@ -93,8 +93,9 @@ Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wa
   TRY(folder.create(metadata, wanted.seeds, wanted.image));
   known_volumes.keep(metadata);
   const auto made = std::make_shared<Entry>(metadata);
-  made->image_lock = std::move(image_lock);
   {
+    const MutexLock alone(made->files_mutex);
+    made->image_lock = std::move(image_lock);
     const MutexLock lock(mutex);
     volumes.emplace(metadata.name, made);
   }
@@ -202,21 +203,22 @@ Status Catalog::remove(std::string_view name, const std::function<Status()>& may
     TRY_ASSIGN(entry, impl_->get(name));
   }
   TRY(impl_->begin_exclusive(*entry, name));
-  Status removed = impl_->known_volumes.forget(entry->metadata.name);
-  if (removed.ok()) removed = impl_->folder.remove(entry->metadata);
+  const Metadata metadata = impl_->metadata_of(*entry);
+  Status removed = impl_->known_volumes.forget(metadata.name);
+  if (removed.ok()) removed = impl_->folder.remove(metadata);
   if (!removed.ok()) {
-    impl_->known_volumes.keep(entry->metadata);
+    impl_->known_volumes.keep(metadata);
     impl_->end_exclusive(*entry);
     return removed;
   }
-  if (impl_->hooks != nullptr) impl_->hooks->removed(entry->metadata.id);
+  if (impl_->hooks != nullptr) impl_->hooks->removed(metadata.id);
   {
     // At once: whoever is listing the volumes may hold the entry for a while.
     const MutexLock alone(entry->files_mutex);
     entry->image_lock.reset();
   }
   const MutexLock lock(impl_->mutex);
-  impl_->volumes.erase(entry->metadata.name);
+  impl_->volumes.erase(metadata.name);
   log::info("volume.removed", {{"volume", name}});
   return {};
 }
@@ -240,9 +242,10 @@ Result<VolumeInfo> Catalog::set(std::string_view name, const ProvisionChange& wa
   const MutexLock change(impl_->change);
   TRY_ASSIGN(const auto entry, impl_->get_usable(name));
   UniqueLock alone(entry->files_mutex);
-  Metadata metadata = entry->metadata;
+  const Metadata before = impl_->metadata_of(*entry);
+  Metadata metadata = before;
   TRY_ASSIGN(metadata.provision, apply_change(metadata.provision, wanted));
-  if (metadata.provision != entry->metadata.provision) {
+  if (metadata.provision != before.provision) {
     TRY(impl_->store(*entry, std::move(metadata)));
     log::info("volume.limits_changed", {{"volume", name}});
   }
@@ -265,10 +268,11 @@ Result<VolumeInfo> Catalog::resize(std::string_view name, uint64_t size_bytes) {
   TRY_ASSIGN(const auto entry, impl_->get_usable(name));
   if (size_bytes == impl_->metadata_of(*entry).size_bytes) return impl_->describe(*entry);
   UniqueLock alone(entry->files_mutex);
-  const uint64_t now = entry->metadata.size_bytes;
+  const Metadata before = impl_->metadata_of(*entry);
+  const uint64_t now = before.size_bytes;
   if (size_bytes <= now) return only_grows(name, now);
-  if (entry->metadata.device) TRY(impl_->check_device_room(entry->metadata, size_bytes));
-  TRY_ASSIGN(Metadata grown, impl_->folder.grow(entry->metadata, size_bytes));
+  if (before.device) TRY(impl_->check_device_room(before, size_bytes));
+  TRY_ASSIGN(Metadata grown, impl_->folder.grow(before, size_bytes));
   impl_->known_volumes.keep(grown);
   {
     const MutexLock opened(entry->device_mutex);
@@ -293,10 +297,11 @@ Result<VolumeInfo> Catalog::rename(std::string_view name, std::string_view new_n
   if (name == new_name) return impl_->describe(*entry);
   TRY(impl_->check_name_free(new_name));
   TRY(impl_->begin_exclusive(*entry, name));
-  const Status forgotten = impl_->known_volumes.forget(entry->metadata.name);
-  const auto renamed = forgotten.ok() ? impl_->folder.rename(entry->metadata, std::string(new_name))
+  const Metadata before = impl_->metadata_of(*entry);
+  const Status forgotten = impl_->known_volumes.forget(before.name);
+  const auto renamed = forgotten.ok() ? impl_->folder.rename(before, std::string(new_name))
                                       : Result<Metadata>(forgotten.error());
-  impl_->known_volumes.keep(renamed.ok() ? *renamed : entry->metadata);
+  impl_->known_volumes.keep(renamed.ok() ? *renamed : before);
   if (renamed.ok()) {
     const MutexLock lock(impl_->mutex);
     impl_->volumes.erase(entry->metadata.name);

@@ -75,10 +75,11 @@ Status Catalog::Impl::load() {
     log::error("volume.folder_unusable", {{"error", on_disk.error().message}});
   }
   for (const std::string& name : names) {
-    if (volumes.contains(name) || is_of_other_store(name)) continue;
+    if (!check_name_free(name).ok() || is_of_other_store(name)) continue;
     const auto copy = known_volumes.read(name);
     const auto entry = std::make_shared<Entry>(copy.ok() ? *copy : stand_in(name));
     examine(*entry, Depth::kReload);
+    const MutexLock lock(mutex);
     if (entry->fault && entry->fault->code == Code::kBusy) return *entry->fault;
     volumes.emplace(name, entry);
   }

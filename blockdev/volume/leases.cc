@@ -62,7 +62,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
   }
   [[nodiscard]] std::string_view name() const noexcept override { return known_as_; }
   [[nodiscard]] device::BlockDevice& device() noexcept override {
-    OpenDevice& open = *entry_->device;
+    OpenDevice& open = entry_->leased_device();
     if (use_ == Use::kHold) return *open.disk;
     if (use_ == Use::kRead) return *open.read_only;
     return *open.stack;
@@ -82,8 +82,8 @@ class Catalog::Impl::Lease final : public device::ExportLease {
   }
 
   // Nobody else writes, on whichever gateway. A host that comes second gets the volume read-only,
-  // as it would here. Under the volume's device_mutex.
-  [[nodiscard]] Status open_in_cluster() {
+  // as it would here.
+  [[nodiscard]] Status open_in_cluster() REQUIRES(entry_->device_mutex) {
     ClusterDisk& disk = *entry_->device->cluster;
     if (disk.lost()) {
       return Error(Code::kConflict, kInUseReason,

@@ -19,7 +19,9 @@ class CopyingLease final : public device::ExportLease {
  public:
   explicit CopyingLease(std::shared_ptr<Entry> entry)
       : entry_(std::move(entry)), copying_(entry_->copying) {}
-  [[nodiscard]] device::BlockDevice& device() noexcept override { return *entry_->device->stored; }
+  [[nodiscard]] device::BlockDevice& device() noexcept override {
+    return *entry_->leased_device().stored;
+  }
   void keep(std::unique_ptr<device::ExportLease> hold) noexcept { hold_ = std::move(hold); }
 
  private:

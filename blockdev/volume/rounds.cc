@@ -24,7 +24,8 @@ std::optional<Status> Rounds::await(Deadline deadline) {
   UniqueLock lock(mutex_);
   const uint64_t round = wanted_ = begun_ + 1;
   changed_.notify_all();
-  if (!changed_.wait_until(lock, deadline.when(), [&] { return ended_ >= round; })) {
+  const auto has_ended = [&]() REQUIRES(mutex_) { return ended_ >= round; };
+  if (!changed_.wait_until(lock, deadline.when(), has_ended)) {
     return std::nullopt;
   }
   return last_;
@@ -33,7 +34,7 @@ std::optional<Status> Rounds::await(Deadline deadline) {
 void Rounds::run() {
   UniqueLock lock(mutex_);
   for (;;) {
-    changed_.wait(lock, [this] { return stopping_ || wanted_ > begun_; });
+    changed_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || wanted_ > begun_; });
     if (stopping_) return;
     ++begun_;
     lock.unlock();

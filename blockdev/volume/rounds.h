@@ -34,11 +34,11 @@ class Rounds {
   const std::function<Status()> work_;
   Mutex mutex_;
   std::condition_variable changed_;
-  uint64_t wanted_ = 0;  // numbers of rounds; under mutex_, as the following
-  uint64_t begun_ = 0;
-  uint64_t ended_ = 0;
-  Status last_;
-  bool stopping_ = false;
+  uint64_t wanted_ GUARDED_BY(mutex_) = 0;  // numbers of rounds
+  uint64_t begun_ GUARDED_BY(mutex_) = 0;
+  uint64_t ended_ GUARDED_BY(mutex_) = 0;
+  Status last_ GUARDED_BY(mutex_);
+  bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

@@ -38,8 +38,8 @@ class WriteGate {
 
   std::atomic<bool> noting_{false};
   mutable Mutex mutex_;
-  RangeSet written_;                                  // under mutex_
-  std::vector<const std::atomic<uint32_t>*> counts_;  // of the queues; under mutex_
+  RangeSet written_ GUARDED_BY(mutex_);
+  std::vector<const std::atomic<uint32_t>*> counts_ GUARDED_BY(mutex_);  // of the queues
 };
 
 }  // namespace strata::volume
