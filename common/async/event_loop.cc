@@ -30,6 +30,7 @@ bool EventLoop::inside_any() noexcept {
 }
 
 Status EventLoop::run() {
+  thread_.check();
   CHECK(current_loop == nullptr, "one loop a thread");
   current_loop = this;
   const FramePool::Scope frames(frames_);
@@ -53,6 +54,7 @@ Status EventLoop::run() {
   take_steps();
   stopping_.store(false, std::memory_order_release);
   current_loop = nullptr;
+  thread_.detach();  // a loop that does not run has no thread
   return outcome;
 }
 
@@ -81,6 +83,7 @@ void EventLoop::enqueue(Posted item) {
 
 void EventLoop::wake_for_posted() noexcept {
   if (current_loop == this) {
+    thread_.check();
     posted_to_itself_ = true;  // no system call for a loop that is awake
   } else {
     ring_->wake();
@@ -104,6 +107,7 @@ void EventLoop::run_posted() {
 }
 
 void EventLoop::set_timer(Timer& timer, Deadline deadline) {
+  thread_.check();
   if (deadline.is_never()) {
     timers_.clear(timer);
   } else {
@@ -112,6 +116,7 @@ void EventLoop::set_timer(Timer& timer, Deadline deadline) {
 }
 
 void EventLoop::clear_timer(Timer& timer) noexcept {
+  thread_.check();
   timers_.clear(timer);
 }
 

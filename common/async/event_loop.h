@@ -19,6 +19,7 @@
 #include "common/base/deadline.h"
 #include "common/base/mutex.h"
 #include "common/base/result.h"
+#include "common/base/thread_checker.h"
 #include "common/ring/ring.h"
 
 namespace strata::async {
@@ -57,20 +58,21 @@ class EventLoop {
     std::function<void()> function;
   };
   void enqueue(Posted item);
-  void run_posted();
+  void run_posted() REQUIRES(thread_);
   void wake_for_posted() noexcept;
-  void run_timers() noexcept;
+  void run_timers() noexcept REQUIRES(thread_);
   std::unique_ptr<ring::Ring> ring_;
-  FramePool frames_;
-  TimerHeap timers_;
-  bool posted_to_itself_ = false;  // since run_posted last began; the loop's thread only
+  ThreadChecker thread_;
+  FramePool frames_ GUARDED_BY(thread_);
+  TimerHeap timers_ GUARDED_BY(thread_);
+  bool posted_to_itself_ GUARDED_BY(thread_) = false;  // since run_posted last began
   std::atomic<bool> stopping_{false};
   // Threads inside post. What one of them posted may let the owner go on and end the loop before
   // that thread has rung the bell.
   std::atomic<uint32_t> posting_{0};
   Mutex posted_mutex_;
   std::vector<Posted> posted_ GUARDED_BY(posted_mutex_);
-  std::vector<Posted> running_;
+  std::vector<Posted> running_ GUARDED_BY(thread_);
 };
 
 // co_await sleep_until(deadline).

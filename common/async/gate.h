@@ -9,6 +9,7 @@
 
 #include "common/async/task.h"
 #include "common/base/check.h"
+#include "common/base/thread_checker.h"
 
 namespace strata::async {
 
@@ -19,16 +20,26 @@ class Gate {
   Gate& operator=(const Gate&) = delete;
   ~Gate() { CHECK(inside_ == 0, "a gate is closed and awaited before it dies"); }
 
-  [[nodiscard]] bool closed() const noexcept { return closed_; }
-  [[nodiscard]] uint64_t inside() const noexcept { return inside_; }
+  [[nodiscard]] bool closed() const noexcept {
+    thread_.check();
+    return closed_;
+  }
+  [[nodiscard]] uint64_t inside() const noexcept {
+    thread_.check();
+    return inside_;
+  }
 
   // Nobody enters from now on.
-  void close() noexcept { closed_ = true; }
+  void close() noexcept {
+    thread_.check();
+    closed_ = true;
+  }
 
   struct Empty {
     Gate& gate;
-    [[nodiscard]] bool await_ready() const noexcept { return gate.inside_ == 0; }
+    [[nodiscard]] bool await_ready() const noexcept { return gate.inside() == 0; }
     void await_suspend(std::coroutine_handle<> waiter) const noexcept {
+      gate.thread_.check();
       CHECK(!gate.waiter_, "one waiter a gate");
       gate.waiter_ = waiter;
     }
@@ -37,16 +48,21 @@ class Gate {
   // co_await gate.empty(): until everybody left. Call close() first.
   [[nodiscard]] Empty empty() noexcept { return Empty{*this}; }
 
-  void enter() noexcept { ++inside_; }
+  void enter() noexcept {
+    thread_.check();
+    ++inside_;
+  }
   void leave() noexcept {
+    thread_.check();
     CHECK(inside_ > 0);
     if (--inside_ == 0 && waiter_) std::exchange(waiter_, {}).resume();
   }
 
  private:
-  uint64_t inside_ = 0;
-  bool closed_ = false;
-  std::coroutine_handle<> waiter_;
+  ThreadChecker thread_;
+  uint64_t inside_ GUARDED_BY(thread_) = 0;
+  bool closed_ GUARDED_BY(thread_) = false;
+  std::coroutine_handle<> waiter_ GUARDED_BY(thread_);
 };
 
 namespace detail {

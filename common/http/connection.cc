@@ -135,6 +135,7 @@ async::Task<bool> Connection::secure() {
 }
 
 async::Task<void> Connection::run() {
+  shard_.thread.check();
   const bool secured = co_await secure();
   if (!secured) co_return;
   bool again = true;
@@ -208,6 +209,7 @@ async::Task<Connection::Heard> Connection::receive_head() {
 }
 
 async::Task<bool> Connection::answer() {
+  shard_.thread.check();
   shard_.ids.next(request_id_);
   RequestExchange exchange(shard_, channel_, head_, request_id_, scratch_);
   const UnderWay until_reported(exchange);
@@ -226,6 +228,7 @@ async::Task<bool> Connection::answer() {
 }
 
 async::Task<void> Connection::refuse() {
+  shard_.thread.check();
   shard_.ids.next(request_id_);
   ResponseHead head;
   head.status = refusal_.status;
@@ -271,12 +274,14 @@ void Connection::report(const Summary& summary, int status) noexcept {
 }
 
 async::Task<void> serve_connection(Shard& shard, UniqueFd socket) {
+  shard.thread.check();
   // A local, so that it is gone before the gate is left; parameters live on with the frame.
   Connection connection(shard, std::move(socket));
   co_await connection.run();
 }
 
 async::Task<void> turn_away(Shard& shard, UniqueFd socket) {
+  shard.thread.check();
   Channel channel(async::Socket(std::move(socket)), shard.blocks);
   std::string request_id;
   shard.ids.next(request_id);

@@ -49,6 +49,7 @@ bool RequestExchange::must_close() const noexcept {
 
 void RequestExchange::begin(const ResponseHead& head, std::optional<uint64_t> length,
                             bool chunked) {
+  shard_.thread.check();
   CHECK(!responded_, "an exchange is answered once");
   responded_ = true;
   status_ = head.status;
@@ -153,6 +154,7 @@ async::Task<Status> RequestExchange::respond_stream(ResponseHead head, uint64_t 
 // The end of the body leaves only after its source has confirmed it: a source that finds its
 // checksum wrong at the end must not have delivered a whole body.
 async::Task<Status> RequestExchange::send_last(Bytes head, Bytes piece, async::ByteSource& body) {
+  shard_.thread.check();
   const size_t held_bytes = std::min(piece.size(), kHeldBytesMax);
   const Bytes front = piece.first(piece.size() - held_bytes);
   if (!front.empty()) {
@@ -206,6 +208,7 @@ async::Task<Status> RequestExchange::end_stream() {
 }
 
 async::Task<bool> RequestExchange::pause(Duration length, bool for_peer) {
+  shard_.thread.check();
   const Deadline end = Deadline::after(length);
   while (!shard_.stopping && !interrupted_) {
     co_await async::sleep_until(end.earlier(Deadline::after(kPauseStep)));

@@ -50,7 +50,7 @@ class RequestExchange final : public Exchange {
                                                                    bool with_head);
   [[nodiscard]] async::Task<Status> send_last(Bytes head, Bytes piece, async::ByteSource& body);
   [[nodiscard]] Error break_off(Error error) noexcept;
-  [[nodiscard]] bool must_close() const noexcept;
+  [[nodiscard]] bool must_close() const noexcept REQUIRES(shard_.thread);
 
   Shard& shard_;
   Channel& channel_;

@@ -108,7 +108,7 @@ struct Server::Impl {
     return may_use(socket.get(),
                    operators ? DescriptorUse::kObjectFile : DescriptorUse::kConnection);
   }
-  void deal(UniqueFd socket);
+  void deal(UniqueFd socket) REQUIRES(first_loop);
   void adopt(Shard& shard, int socket);
   void stop_accepting();
   void stop_shard(size_t number, std::shared_ptr<Countdown> countdown);
@@ -119,16 +119,18 @@ struct Server::Impl {
   std::vector<std::unique_ptr<Shard>> shards;
   std::vector<std::unique_ptr<StallWatch>> watches;  // one for each
   // The rest belongs to the first loop.
+  ThreadChecker first_loop;
   async::Gate accept_gate;
   async::Gate turned_away;
-  size_t next_shard = 0;
-  bool scarce = false;  // the last connection had to wait for descriptors
+  size_t next_shard GUARDED_BY(first_loop) = 0;
+  bool scarce GUARDED_BY(first_loop) = false;  // the last connection had to wait for descriptors
   // These belong to the owner's thread.
   bool started = false;
   bool stopped = false;
 };
 
 async::Task<void> Server::Impl::accept_connections(async::Listener& from) {
+  first_loop.check();
   bool failing = false;
   while (!common.stopping.load(std::memory_order_acquire)) {
     Result<size_t> accepted = co_await from.accept();
@@ -154,6 +156,7 @@ async::Task<void> Server::Impl::accept_connections(async::Listener& from) {
 // Until connections have descriptors again this one waits, and those behind it where the kernel
 // keeps them.
 async::Task<UniqueFd> Server::Impl::hold_back(UniqueFd socket) {
+  first_loop.check();
   if (!std::exchange(scarce, true)) {
     log::warning("http.few_descriptors",
                  {{"limit", descriptors_max()},
@@ -176,6 +179,7 @@ void Server::Impl::close_idle() {
   for (const std::unique_ptr<Shard>& owned : shards) {
     Shard* const shard = owned.get();
     shard->loop.post([shard, before] {
+      shard->thread.check();
       for (Connection* connection : shard->connections) {
         if (connection->idle() && connection->idle_since() < before) connection->break_off();
       }
@@ -210,6 +214,7 @@ void Server::Impl::adopt(Shard& shard, int fd) {
 
 void Server::Impl::stop_shard(size_t number, std::shared_ptr<Countdown> countdown) {
   Shard& shard = *shards[number];
+  shard.thread.check();
   watches[number]->stop();
   shard.stopping = true;
   shard.gate.close();
@@ -274,6 +279,7 @@ void Server::stop(Deadline deadline) {
   for (const std::unique_ptr<Shard>& owned : impl.shards) {
     Shard* const shard = owned.get();
     shard->loop.post([shard] {
+      shard->thread.check();
       for (Connection* connection : shard->connections) connection->break_off();
     });
   }

@@ -10,6 +10,7 @@
 
 #include "common/async/event_loop.h"
 #include "common/async/gate.h"
+#include "common/base/thread_checker.h"
 #include "common/http/read_buffer.h"
 #include "common/http/response_head.h"
 #include "common/http/server.h"
@@ -51,12 +52,14 @@ struct Shard {
 
   async::EventLoop& loop;
   ServerCommon& common;
-  RequestIds ids;
+  ThreadChecker thread;  // the loop's
+  RequestIds ids GUARDED_BY(thread);
   async::Gate gate;  // every connection is inside
-  BlockPool blocks;
-  DateText date;
-  std::unordered_set<Connection*> connections;
-  bool stopping = false;  // exchanges under way end, their connections close after them
+  BlockPool blocks GUARDED_BY(thread);
+  DateText date GUARDED_BY(thread);
+  std::unordered_set<Connection*> connections GUARDED_BY(thread);
+  // Exchanges under way end, and their connections close after them.
+  bool stopping GUARDED_BY(thread) = false;
 };
 
 }  // namespace strata::http

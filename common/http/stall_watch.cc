@@ -23,6 +23,7 @@ void StallWatch::stop() noexcept {
 }
 
 void StallWatch::expired() noexcept {
+  shard_.thread.check();
   const ServerCommon& common = shard_.common;
   const bool is_short = common.limits.memory != nullptr && common.limits.memory->is_short();
   const bool is_full =

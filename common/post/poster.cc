@@ -11,6 +11,7 @@
 #include "common/base/mutex.h"
 #include "common/base/parse.h"
 #include "common/base/thread.h"
+#include "common/base/thread_checker.h"
 #include "common/post/curl_parts.h"
 
 namespace strata::post {
@@ -153,6 +154,7 @@ class Poster::Engine {
   [[nodiscard]] CURLM* multi() const NO_THREAD_SAFETY_ANALYSIS { return multi_; }
 
   void run() {
+    own_thread_.check();
     (void)pthread_setname_np(pthread_self(), "post");
     while (take_new()) {
       int left = 0;
@@ -168,7 +170,7 @@ class Poster::Engine {
   }
 
   // False once it is stopped.
-  bool take_new() {
+  bool take_new() REQUIRES(own_thread_) {
     UniqueLock lock(mutex_);
     const std::vector<Job*> taken = std::exchange(new_, {});
     const bool goes_on = !stopped_;
@@ -182,7 +184,7 @@ class Poster::Engine {
     return goes_on;
   }
 
-  void finish(Job& job, Result<Reply> reply) {
+  void finish(Job& job, Result<Reply> reply) REQUIRES(own_thread_) {
     curl_multi_remove_handle(multi(), job.handle.get());
     job.handle.reset();
     std::erase(running_, &job);
@@ -199,7 +201,8 @@ class Poster::Engine {
   size_t jobs_ GUARDED_BY(mutex_) = 0;
   bool stopped_ GUARDED_BY(mutex_) = false;
   CURLM* multi_ GUARDED_BY(mutex_) = nullptr;
-  std::vector<Job*> running_;  // the thread's
+  ThreadChecker own_thread_;
+  std::vector<Job*> running_ GUARDED_BY(own_thread_);
   std::thread thread_ GUARDED_BY(mutex_);
 };
 

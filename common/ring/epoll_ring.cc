@@ -61,7 +61,7 @@ class EpollRing final : public Ring {
   [[nodiscard]] Job& start(Operation& op, Job::Call call, int fd) noexcept;
   void make_jobs();
   void begin_queued() noexcept;
-  void complete_ended() noexcept;
+  void complete_ended() noexcept REQUIRES(thread_);
 
   bool running_ = false;
   Inbox inbox_;
@@ -273,6 +273,7 @@ void EpollRing::complete_ended() noexcept {
 }
 
 Status EpollRing::run_once(Deadline until) noexcept {
+  thread_.check();
   if (!timers_.empty()) until = until.earlier(Deadline::at(timers_.next_due()));
   running_ = true;
   begin_queued();

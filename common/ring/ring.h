@@ -20,6 +20,7 @@
 #include "common/base/bytes.h"
 #include "common/base/deadline.h"
 #include "common/base/result.h"
+#include "common/base/thread_checker.h"
 #include "common/ring/timer.h"
 
 namespace strata::ring {
@@ -125,6 +126,8 @@ class Ring {
   friend void send_command(Ring& ring, Operation& op, int fd, uint32_t number, Bytes bytes,
                            uint64_t address) noexcept;
 
+  // Only run_once checks it: until its first call the creating thread may queue operations.
+  ThreadChecker thread_;
   TimerList timers_;
   uint32_t in_flight_ = 0;
 };

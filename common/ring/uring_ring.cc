@@ -100,11 +100,11 @@ class UringRing final : public Ring {
   void command(Operation& op, int fd, uint32_t number, Bytes bytes,
                uint64_t address) noexcept override;
   [[nodiscard]] io_uring_sqe* next_entry(Operation& op) noexcept;
-  [[nodiscard]] Status begin() noexcept;
+  [[nodiscard]] Status begin() noexcept REQUIRES(thread_);
   // Hands in what is queued and waits for a completion; the kernel's answer.
-  [[nodiscard]] int enter(Deadline until) noexcept;
-  void arm_wake() noexcept;
-  void run_completions() noexcept;
+  [[nodiscard]] int enter(Deadline until) noexcept REQUIRES(thread_);
+  void arm_wake() noexcept REQUIRES(thread_);
+  void run_completions() noexcept REQUIRES(thread_);
   [[nodiscard]] int buffer_slot(const std::byte* data, size_t bytes) const noexcept;
   [[nodiscard]] int file_slot(int fd) const noexcept;
   // Makes the entry name the file by its slot, if it has one.
@@ -114,10 +114,10 @@ class UringRing final : public Ring {
   bool uring_ready_ = false;
   bool enabled_ = false;
   UniqueFd wake_fd_;
-  uint64_t wake_value_ = 0;
+  uint64_t wake_value_ GUARDED_BY(thread_) = 0;
   std::atomic<bool> wake_pending_{false};
-  Operation wake_op_;
-  bool wake_armed_ = false;
+  Operation wake_op_ GUARDED_BY(thread_);
+  bool wake_armed_ GUARDED_BY(thread_) = false;
   // The kernel's tables, by slot; an empty buffer and a use of 0 are free slots.
   std::array<MutableBytes, kBuffersMax> buffers_{};
   std::array<File, kFilesMax> files_{};
@@ -420,6 +420,7 @@ int UringRing::enter(Deadline until) noexcept {
 }
 
 Status UringRing::run_once(Deadline until) noexcept {
+  thread_.check();
   if (!timers_.empty()) until = until.earlier(Deadline::at(timers_.next_due()));
   if (!enabled_) TRY(begin());
   if (!wake_armed_) arm_wake();
