@@ -139,7 +139,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
 
   // index_open.cc. lenient: tables that cannot be read are no error until they are.
   [[nodiscard]] Status open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& cache,
-                                           const std::optional<LogHead>& head, bool keep_open,
+                                           const std::optional<LogHead>& found, bool keep_open,
                                            bool lenient);
   // index.cc. What RocksDB holds under the key.
   [[nodiscard]] Result<Found> look_up(Table which, std::string_view key, Tier tier) const;
