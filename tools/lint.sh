@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# ./dev lint [--fix | --changed]: clang-format and clang-tidy of one pinned version, and the rules of the house.
+# ./dev lint [--fix | --changed]: clang-format, clang-tidy and the analysis of locks, of one pinned version, and the rules
+# of the house.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 source tools/packages.sh
@@ -36,6 +37,7 @@ else
   # New files are found by their globs.
   cmake build/lint >build/lint.log 2>&1 || { tail -n 20 build/lint.log >&2; exit 1; }
 fi
+python3 tools/check_locks.py build/lint || failed=1
 selection=()
 [ "${1:-}" != --changed ] || selection=(--changed)
 python3 tools/tidy.py build/lint "${selection[@]}" || failed=1

@@ -2,7 +2,7 @@
 """The house rules that a program can check: length of files, a README of at most 40 lines in each
 folder of code, no folder for leftovers, no unfinished business, no sleeping tests, no pairs of
 references, nothing that only makes sense on one machine, one reader for each format, one test for
-the owner."""
+the owner, an annotation for each mutex."""
 
 import pathlib
 import re
@@ -35,6 +35,8 @@ ONE_PLACE = [
      ("bench/common/documents.py",), "read it by bench/common/documents.py, which bounds it first"),
     (("deploy/kubernetes/csi/",), re.compile(r"\b(import|from) xml\b"),
      ("deploy/kubernetes/csi/strata_csi/xml_answer.py",), "read XML by xml_answer.py, which bounds it first"),
+    (PROGRAM, re.compile(r"\bstd::((shared_|timed_|recursive_)*mutex|lock_guard|(unique|shared|scoped)_lock)\b"),
+     ("common/base/mutex.h",), "use the types of common/base/mutex.h, whose use clang checks"),
     # These make principals, evaluate policies, or describe a caller; none grants by the kind alone.
     (PROGRAM, re.compile(r"\bCallerKind::kRoot\b"),
      ("common/access/owner.h", "common/access/caller.cc", "common/access/evaluate.cc",
@@ -42,6 +44,12 @@ ONE_PLACE = [
      "a narrowed session has this kind too: ask access::is_owner"),
 ]
 CODE = (".h", ".cc", ".py", ".sh")
+MUTEX = re.compile(r"^ *(?:mutable )?(?:Shared|Timed)?Mutex (\w+);", re.MULTILINE)
+
+
+def mutexes_without_annotation(text):
+    return [name for name in MUTEX.findall(text) if not re.search(
+        rf"\b(GUARDED_BY|PT_GUARDED_BY|REQUIRES|EXCLUDES|ACQUIRED_BEFORE|ACQUIRED_AFTER)\([^)]*\b{name}\b", text)]
 
 
 def main():
@@ -74,6 +82,8 @@ def main():
                     problems.append(f"{path}:{number}: names a package registry")
         if parts.suffix in (".h", ".cc") and not path.startswith("tests/unit/"):
             folders.add(str(parts.parent))
+        if path.startswith(PROGRAM):
+            problems += [f"{path}: say what {name} guards, by GUARDED_BY" for name in mutexes_without_annotation(text)]
         if parts.suffix == ".h" and "#pragma once" not in text:
             problems.append(f"{path}: has no #pragma once")
     for folder in sorted(folders):
