@@ -37,10 +37,19 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 else()
   # Clang reports std::get_temporary_buffer inside GCC 12's own std::stable_sort.
   target_compile_options(strata_flags INTERFACE -Wno-deprecated-declarations)
+  if(STRATA_CCACHE)  # else a precompiled header from the cache does not fit its files
+    target_compile_options(strata_flags INTERFACE "SHELL:-Xclang -fno-pch-timestamp")
+  endif()
 endif()
 target_link_libraries(strata_flags INTERFACE Threads::Threads)
 
 if(STRATA_SANITIZE)
   target_compile_options(strata_flags INTERFACE -fsanitize=${STRATA_SANITIZE} -fno-sanitize-recover=all)
   target_link_options(strata_flags INTERFACE -fsanitize=${STRATA_SANITIZE})
+  # GCC and clang announce a sanitizer in different ways.
+  if(STRATA_SANITIZE MATCHES "address")
+    target_compile_definitions(strata_flags INTERFACE STRATA_ASAN)
+  elseif(STRATA_SANITIZE MATCHES "thread")
+    target_compile_definitions(strata_flags INTERFACE STRATA_TSAN)
+  endif()
 endif()

@@ -28,6 +28,7 @@ packages_lint=(clang-19 clang-tidy-19 clang-format-19)
 packages_scripts=(flake8 mypy shellcheck)
 packages_page=(nodejs node-typescript)  # types and tests of the web console's page
 packages_fuzz=(clang-19 libclang-rt-19-dev)
+packages_sanitizers=(clang-19 libclang-rt-19-dev llvm-19)  # the last names the functions in a report
 packages_compare=(
   gcc make dpkg-dev libnbd-dev libcurl4-openssl-dev libssl-dev libaio-dev zlib1g-dev
   python3 python3-matplotlib                                   # what measures, and draws

@@ -14,7 +14,7 @@ inline std::atomic<uint64_t> allocations{0};
 }  // namespace strata::testing
 
 // The sanitizers' operators know more than these.
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#if !defined(STRATA_ASAN) && !defined(STRATA_TSAN)
 #define STRATA_COUNTS_ALLOCATIONS 1
 
 namespace strata::testing::detail {

@@ -11,7 +11,7 @@ namespace strata::http::test {
 namespace {
 
 // Sanitizers keep shadow memory and freed blocks, so memory is not judged with them.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#if defined(STRATA_ASAN) || defined(STRATA_TSAN)
 constexpr bool kMemoryIsJudged = false;
 #else
 constexpr bool kMemoryIsJudged = true;

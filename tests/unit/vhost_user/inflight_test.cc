@@ -332,7 +332,7 @@ TEST_F(ChosenCache, that_nobody_noted_counts_as_write_through) {
   EXPECT_TRUE(writes_stably(front));
 }
 
-#if defined(__SANITIZE_THREAD__)
+#if defined(STRATA_TSAN)
 constexpr bool kMayFork = false;
 #else
 constexpr bool kMayFork = true;

@@ -3,7 +3,7 @@
 
 #include "tests/unit/vhost_user/server_fixture.h"
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#if defined(STRATA_ASAN) || defined(STRATA_TSAN)
 #include <sanitizer/common_interface_defs.h>
 #endif
 
@@ -369,7 +369,7 @@ TEST_F(VhostUser, a_bus_error_elsewhere_still_ends_the_process) {
   const pid_t child = fork();
   ASSERT_GE(child, 0);
   if (child == 0) {
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#if defined(STRATA_ASAN) || defined(STRATA_TSAN)
     __sanitizer_set_report_path("stderr");  // it is expected, so not among those of the run
 #endif
     const int fd = memfd_create("gone", MFD_CLOEXEC);
@@ -381,7 +381,7 @@ TEST_F(VhostUser, a_bus_error_elsewhere_still_ends_the_process) {
   }
   int status = 0;
   ASSERT_EQ(waitpid(child, &status, 0), child);
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#if defined(STRATA_ASAN) || defined(STRATA_TSAN)
   EXPECT_FALSE(WIFEXITED(status) && WEXITSTATUS(status) == 5);
 #else
   EXPECT_TRUE(WIFSIGNALED(status) && WTERMSIG(status) == SIGBUS);
