@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Runs clang's thread-safety analysis over the whole program: check_locks.py BUILD [FOLDER...]. BUILD has the compilation
-database of clang. Folders of one namespace are read as one text, since most of the time goes into headers."""
+"""Runs clang's thread-safety analysis over the whole program: check_locks.py BUILD [FOLDER...]. BUILD has
+clang's compilation database. Each top folder is read as one text, since most of the time goes into headers."""
 
 import concurrent.futures
 import itertools

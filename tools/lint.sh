@@ -37,6 +37,7 @@ else
   # New files are found by their globs.
   cmake build/lint >build/lint.log 2>&1 || { tail -n 20 build/lint.log >&2; exit 1; }
 fi
+python3 tests/house/locks_test.py || failed=1
 python3 tools/check_locks.py build/lint || failed=1
 selection=()
 [ "${1:-}" != --changed ] || selection=(--changed)
