@@ -54,7 +54,7 @@ Status EventLoop::run() {
   take_steps();
   stopping_.store(false, std::memory_order_release);
   current_loop = nullptr;
-  thread_.detach();  // a loop that does not run has no thread
+  thread_.detach();  // whoever stopped the loop may clear its timers; the ring keeps its thread
   return outcome;
 }
 

@@ -76,7 +76,7 @@ class BlobWitness {
 
 // A blob being written. Destroying it before a commit owned it removes what was written.
 //
-// What lies in its room() when it is appended is not copied.
+// What lies in its room() when it is appended is not copied. Destroy it on the loop that appended.
 class BlobWriter : public async::PieceRoom {
  public:
   // Before the first append. When finish() has succeeded, the witness has seen all of the blob.
