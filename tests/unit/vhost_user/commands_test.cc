@@ -49,8 +49,8 @@ class RecordingDevice final : public device::BlockDevice {
         owner.seen_.push_back(
             {request.op, request.offset, request.length, request.fua, request.may_punch});
       }
-      if (const int32_t error = owner.error.load(); error != 0) {
-        return request.complete(request, error);
+      if (const int32_t failure = owner.error.load(); failure != 0) {
+        return request.complete(request, failure);
       }
       next->submit(request);
     }
