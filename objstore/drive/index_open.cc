@@ -68,7 +68,8 @@ Status Index::Impl::open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& c
                                         const std::optional<LogHead>& found, bool keep_open,
                                         bool lenient) {
   // Some versions of RocksDB remove files when a database that was opened to read is closed.
-  env = make_rocksdb_env(read_only_files, nullptr, [] { return Status(); }, torn_record_with(found));
+  env =
+      make_rocksdb_env(read_only_files, nullptr, [] { return Status(); }, torn_record_with(found));
   rocksdb::DBOptions options =
       database_options(env.get(), path, Scale{kFullSizeBytes}, merges, [](const Error&) {});
   options.create_if_missing = false;
@@ -94,6 +95,12 @@ Status Index::Impl::open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& c
   database = take_database(made);
   CHECK(handles.size() == numbers.size());
   for (size_t i = 0; i < numbers.size(); ++i) tables[numbers[i]] = handles[i];
+  // What the log of format 1 held is in no segment, so no replay would miss it. The manifest names
+  // its tables before the places, and the places before there is a head.
+  if (found && !lenient && table(Table::kPlaces) == nullptr) {
+    return Error(Code::kCorrupt, kReasonIndexDamaged,
+                 "the manifest in " + path + " has lost its end: it is older than the file head");
+  }
   return {};
 }
 

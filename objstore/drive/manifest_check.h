@@ -21,7 +21,7 @@ inline constexpr std::string_view kManifestPrefix = "MANIFEST-";
 // What CURRENT says, without its line feed; absent if there is no such file.
 [[nodiscard]] Result<std::optional<std::string>> current_manifest(io::FileSystem& files,
                                                                   const std::string& index_path);
-// Before the index is opened: no good record follows a bad one.
+// Before the index is opened: no good record begins behind a bad one.
 [[nodiscard]] Status check_manifest(io::FileSystem& files, const std::string& index_path);
 // Where the last record begins, if a power cut tore it: it is bad, no good one follows, and its
 // part of some sector is all zeros. RocksDB would refuse the whole manifest for it.

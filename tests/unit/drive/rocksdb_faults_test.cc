@@ -8,6 +8,7 @@
 
 #include "objstore/drive/manifest_check.h"
 #include "objstore/drive/rocksdb_env.h"
+#include "tests/support/format1_index.h"
 #include "tests/unit/drive/index_fixture.h"
 
 namespace strata::drive {
@@ -16,6 +17,31 @@ namespace {
 class RocksdbFaults : public IndexFixture {
  protected:
   static constexpr size_t kKeys = 2'000;
+
+  void expect_three_rows_or_a_refusal_wherever_the_manifest_ends() {
+    const tests::FolderContent whole = tests::folder_content(disk_, kFolder);
+    const std::string manifest = tests::paths_with(disk_, kFolder, kManifestPrefix).at(0);
+    size_t refused = 0;
+    for (uint64_t bytes = 0; bytes < whole.at(manifest).size(); bytes += 37) {
+      for (const bool zeroed : {false, true}) {
+        tests::restore_folder(disk_, kFolder, whole);
+        tests::cut_file(disk_, manifest, bytes);
+        if (zeroed) {
+          const ByteVector zeros(whole.at(manifest).size() - bytes);
+          ASSERT_TRUE(disk_.open(manifest, {.write = true}).value()->write_at(bytes, zeros).ok());
+        }
+        const tests::FolderContent before = tests::folder_content(disk_, kFolder);
+        if (open().ok()) {
+          EXPECT_EQ(count(Table::kRows).value(), 3u) << bytes;
+          index_.reset();
+        } else {
+          ASSERT_TRUE(tests::folder_content(disk_, kFolder) == before) << "changed at " << bytes;
+          ++refused;
+        }
+      }
+    }
+    EXPECT_GT(refused, 0u);
+  }
 
   // One level of several files, whose paths it returns.
   std::vector<std::string> fill_level(Table table) {
@@ -81,28 +107,19 @@ TEST_F(RocksdbFaults, a_manifest_whose_end_is_cut_or_zeroed_costs_no_table) {
     ASSERT_TRUE(index_->remove_segment(index_->segments().value().front(), here).ok());
   }
   stop();
-  const tests::FolderContent whole = tests::folder_content(disk_, kFolder);
-  const std::string manifest = tests::paths_with(disk_, kFolder, kManifestPrefix).at(0);
-  size_t refused = 0;
-  for (uint64_t bytes = 0; bytes < whole.at(manifest).size(); bytes += 37) {
-    for (const bool zeroed : {false, true}) {
-      tests::restore_folder(disk_, kFolder, whole);
-      tests::cut_file(disk_, manifest, bytes);
-      if (zeroed) {
-        const ByteVector zeros(whole.at(manifest).size() - bytes);
-        ASSERT_TRUE(disk_.open(manifest, {.write = true}).value()->write_at(bytes, zeros).ok());
-      }
-      const tests::FolderContent before = tests::folder_content(disk_, kFolder);
-      if (open().ok()) {
-        EXPECT_EQ(count(Table::kRows).value(), 3u) << bytes;
-        index_.reset();
-      } else {
-        ASSERT_TRUE(tests::folder_content(disk_, kFolder) == before) << "changed at " << bytes;
-        ++refused;
-      }
-    }
+  expect_three_rows_or_a_refusal_wherever_the_manifest_ends();
+}
+
+TEST_F(RocksdbFaults, a_cut_manifest_does_not_lose_what_the_log_of_format_1_held) {
+  stop();
+  tests::restore_folder(disk_, kFolder, {});
+  {
+    tests::Format1Index old(disk_, kFolder);
+    for (size_t i = 0; i < 3; ++i) old.put(Table::kRows, key(i), "row");
   }
-  EXPECT_GT(refused, 0u);
+  ASSERT_TRUE(open().ok());
+  index_.reset();
+  expect_three_rows_or_a_refusal_wherever_the_manifest_ends();
 }
 
 TEST_F(RocksdbFaults, the_manifest_that_is_in_use_is_never_removed) {

@@ -93,11 +93,13 @@ TEST_F(TornManifest, is_not_one_in_which_another_record_follows) {
 }
 
 TEST_F(TornManifest, is_refused_without_a_head) {
-  for (const ByteVector& record : {record_of_four_sectors(), two_blocks(FragmentType::kLast)}) {
-    append(record, 2);
+  const auto expect_refused = [this](const ByteVector& record, unsigned lost) {
+    append(record, lost);
     ASSERT_TRUE(disk_.remove_file(io::join_path(kFolder, kLogHeadName)).ok());
     expect_damaged();
-  }
+  };
+  expect_refused(record_of_four_sectors(), 2);
+  for (const unsigned lost : {1u, 2u, 3u}) expect_refused(two_blocks(FragmentType::kLast), lost);
 }
 
 TEST_F(TornManifest, is_refused_when_the_head_can_be_read_only_after_it_was_given_up) {
