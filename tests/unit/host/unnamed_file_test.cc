@@ -50,6 +50,7 @@ TEST_P(UnnamedFiles, takes_no_name_that_is_taken_and_leaves_nothing) {
 TEST_P(UnnamedFiles, nothing_is_left_of_a_program_that_a_signal_ends) {
   const pid_t child = fork();
   if (child == 0) {
+    signal(SIGINT, SIG_DFL);  // a shell starts a background job with it ignored
     const auto file = make();
     raise(SIGINT);
     _exit(1);
