@@ -35,14 +35,14 @@ nlohmann::json tricky_answer() {
     one[name] = kTrick;
   }
   one["access_keys"] = one["policies"] = one["trace"] = {kTrick};
-  one["copies"] = {one};
+  one["copies"] = nlohmann::json::array({one});
   nlohmann::json all = one;
   for (const char* name : {"drives", "volumes", "snapshots", "keys", "workers", "accounts", "users",
                            "exports", "objects", "findings", "buckets"}) {
-    all[name] = {one};
+    all[name] = nlohmann::json::array({one});
   }
   all["listeners"] = {{kTrick, kTrick}};
-  all["store"] = {{"drives", {one}}};
+  all["store"] = {{"drives", nlohmann::json::array({one})}};
   all["worker"] = one;
   return all;
 }
