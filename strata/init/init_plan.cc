@@ -79,7 +79,8 @@ Result<std::string> cors_document(const json& cors) {
                      {"AllowedHeaders", {"*"}},
                      {"ExposeHeaders", {"ETag", "x-amz-version-id"}},
                      {"MaxAgeSeconds", 3000}};
-  return codec::aws_json_to_xml("CORSConfiguration", {{"CORSRules", {rule}}});
+  return codec::aws_json_to_xml("CORSConfiguration",
+                                {{"CORSRules", nlohmann::json::array({rule})}});
 }
 
 class BucketCalls {
