@@ -7,6 +7,7 @@ import pathlib
 import re
 import shutil
 import signal
+import socket
 import subprocess
 import tempfile
 import threading
@@ -37,6 +38,17 @@ def wait_for(condition, seconds, what):
         if time.monotonic() > deadline:
             raise TimeoutError(f"waited {seconds} s for {what}")
         threading.Event().wait(0.02)  # between two polls; the condition is what is waited for
+
+
+def nobody_listens(path):
+    """False also where it cannot be told, as for a path that is too long for a socket's address."""
+    with socket.socket(socket.AF_UNIX) as probe:
+        probe.settimeout(5)
+        try:
+            probe.connect(str(path))
+        except OSError as error:
+            return isinstance(error, (FileNotFoundError, ConnectionRefusedError))
+    return False
 
 
 class StrataServer:
@@ -86,6 +98,8 @@ class StrataServer:
     def _ready(self):
         if self.process.poll() is not None:
             raise RuntimeError("the server ended: " + self.log()[-3000:])
+        if nobody_listens(self.data / "control.sock"):  # asking by the program takes CPU from the start
+            return None
         run = self.run_verb("status", "--json", check=False)
         return json.loads(run.stdout) if run.returncode == 0 else None
 
