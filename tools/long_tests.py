@@ -17,6 +17,7 @@ from run_unittest import LEAVE_OUT
 class LongTests:
     cases: set[str] = dataclasses.field(default_factory=set)
     parts: dict[str, list[str]] = dataclasses.field(default_factory=dict)  # patterns, by the path of their file
+    run_with: str = "--full"  # the option of ./dev test that runs them
 
     def ctest_options(self) -> list[str]:
         return ["-E", "^(" + "|".join(map(re.escape, sorted(self.cases))) + ")$"] if self.cases else []
@@ -32,8 +33,9 @@ def python_file(case: Mapping[str, Any]) -> str | None:
 
 def long_tests(file: pathlib.Path, cases: Mapping[str, Mapping[str, Any]]) -> LongTests:
     """cases: what ctest says of each case, by its name."""
-    long = LongTests()
-    for entry in tomllib.loads(file.read_text()).get("long", []):
+    listing = tomllib.loads(file.read_text())
+    long = LongTests(run_with=listing.get("run_with", LongTests.run_with))
+    for entry in listing.get("long", []):
         if not entry.get("reason") or not isinstance(entry.get("tests"), list):
             sys.exit(f"{file}: an entry needs a list of tests and a reason: {entry}")
         for pattern in entry["tests"]:

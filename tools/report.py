@@ -146,7 +146,8 @@ def show_failures(cases: list[tree.Element]) -> None:
 def show_left_out(build: pathlib.Path, selected: dict[str, Any], long: LongTests) -> None:
     left = set(listed(build, [])) - set(selected) - long.cases
     if long.cases or long.parts:
-        print(f"left out: {len(long.cases)} long cases and parts of {len(long.parts)} more, which run with --full")
+        parts = f" and parts of {len(long.parts)} more" if long.parts else ""
+        print(f"left out: {len(long.cases)} long cases{parts}, which run with {long.run_with}")
     for label, option in LONG.items():
         if names := left.intersection(listed(build, ["-L", label])):
             print(f"left out: {len(names)} that run with {option} or --all: {', '.join(sorted(names))}")
@@ -171,7 +172,7 @@ def main() -> int:
     given = options()
     build = given.build.resolve()
     allowed = allowed_skips(given.allowed, given.build.name)
-    long = long_tests(given.leave_out, listed(build, given.selection)) if given.leave_out else LongTests()
+    long = long_tests(given.leave_out, listed(build, [])) if given.leave_out else LongTests()
     selection = given.selection + long.ctest_options()
     selected = listed(build, selection)
     with tempfile.TemporaryDirectory(prefix="strata-reports-") as folder:

@@ -72,6 +72,7 @@ while [ $# -gt 0 ]; do
     --ceph) long=(-L ceph); fuzz_seconds=0 ;;
     --guests) long=(-L guest) ;;
     --packages) packages=1 ;;
+    --sanitizers) exec tools/test_sanitizers.sh "${@:2}" ;;
     --toolchains) exec tools/test_toolchains.sh "${@:2}" ;;
     *)
       cat >&2 <<'TEXT'
@@ -83,6 +84,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
        ./dev test [--asan | --tsan] --ceph
        ./dev test [--asan | --tsan] --guests
        ./dev test [--asan | --tsan] --released [COMMIT [FILE...]]
+       ./dev test --sanitizers [asan] [tsan]
        ./dev test --packages
        ./dev test --toolchains [debian13] [conda]
   a plain run leaves out the tests of tests/long_tests.toml; --full runs them too, as CI does
@@ -105,6 +107,8 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   ten minutes
   --released runs the client tests of each released commit, unedited, against today's program; it needs the
   history in git. A plain run has a quick part of them
+  --sanitizers runs the C++ tests and a short soak under ASan with UBSan and under TSan, as CI does; it builds
+  with clang and leaves out the tests of tests/slow_with_sanitizers.toml. --asan and --tsan run all tests, by GCC
   --packages builds every artefact of deploy/ and uses it (tests/packages); as root, about an hour
   --toolchains builds with Debian 13 in a chroot (as root) and with conda-forge's newest compiler and libraries
   (needs micromamba), and runs the unit tests and the first steps with each; about half an hour
