@@ -204,7 +204,8 @@ class Images(ImageClient):
         listed = self.ec2.describe_fast_snapshot_restores()["FastSnapshotRestores"]
         self.assertEqual([(s["SnapshotId"], s["State"]) for s in listed], [(snapshot, "enabled")])
         volume = self.ec2.create_volume(AvailabilityZone=ZONE, SnapshotId=snapshot)["VolumeId"]
-        self.ec2.get_waiter("volume_available").wait(VolumeIds=[volume])
+        self.ec2.get_waiter("volume_available").wait(VolumeIds=[volume],
+                                                     WaiterConfig={"Delay": 0.1, "MaxAttempts": 1200})
         status = self.ec2.describe_volume_status(VolumeIds=[volume])["VolumeStatuses"][0]
         self.assertEqual(status["InitializationStatusDetails"]["Progress"], 100)
         share = {"SnapshotId": snapshot, "OperationType": "add", "Attribute": "createVolumePermission"}
