@@ -67,6 +67,8 @@ bool all_tables_fit(io::FileSystem& files, const std::string& path) {
 Status Index::Impl::open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& cache,
                                         const std::optional<LogHead>& found, bool keep_open,
                                         bool lenient) {
+  // Listed first: beside a server that upgrades the drive, the manifest is then at least as new.
+  TRY_ASSIGN(const std::vector<uint32_t> segments_before, segments.numbers());
   // Some versions of RocksDB remove files when a database that was opened to read is closed.
   env =
       make_rocksdb_env(read_only_files, nullptr, [] { return Status(); }, torn_record_with(found));
@@ -96,10 +98,10 @@ Status Index::Impl::open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& c
   CHECK(handles.size() == numbers.size());
   for (size_t i = 0; i < numbers.size(); ++i) tables[numbers[i]] = handles[i];
   // What the log of format 1 held is in no segment, so no replay would miss it. The manifest names
-  // its tables before the places, and the places before there is a head.
-  if (found && !lenient && table(Table::kPlaces) == nullptr) {
+  // its tables before the places, and the places before there is a segment or a head.
+  if ((found || !segments_before.empty()) && !lenient && table(Table::kPlaces) == nullptr) {
     return Error(Code::kCorrupt, kReasonIndexDamaged,
-                 "the manifest in " + path + " has lost its end: it is older than the file head");
+                 "the manifest in " + path + " has lost its end: it is older than the segments");
   }
   return {};
 }

@@ -6,6 +6,7 @@
 
 #include "common/base/parse.h"
 #include "objstore/drive/manifest_check.h"
+#include "objstore/drive/segment_format.h"
 #include "objstore/salvage/field_reader.h"
 #include "objstore/salvage/survey.h"
 #include "objstore/salvage/table_file.h"
@@ -41,6 +42,10 @@ Result<std::string> choose_manifest(SurveyJob& job) {
   }
   job.survey.note("index/CURRENT names no manifest that is there");
   return newest;
+}
+
+bool is_segment(const std::string& name) {
+  return drive::segment_number(name).has_value();
 }
 
 // The traces and holes of one file.
@@ -287,6 +292,13 @@ Status survey_tables(SurveyJob& job) {
     TRY_ASSIGN(DamagedFile file, job.open(name));
     job.survey.manifest = read_manifest(file);
     TRY(file.status());
+    // Segments are made only after it names the places. Without those it was cut, perhaps in front
+    // of the tables that an upgrade made of format 1's log.
+    const bool has_places =
+        job.survey.manifest.log_numbers.contains(static_cast<uint64_t>(Table::kPlaces));
+    if (!has_places && std::ranges::any_of(job.names, is_segment)) {
+      job.survey.manifest.whole = false;
+    }
     if (!job.survey.manifest.whole) job.survey.note(fmt::format("index/{} is damaged", name));
   }
   return survey_files(job, name);

@@ -106,9 +106,7 @@ TEST_F(SalvageCase, ATableWithTheContentOfAnotherIsALoss) {
   }
 }
 
-TEST_F(SalvageCase, AManifestThatIsCutBetweenRecordsCostsNothing) {
-  const Disk whole = used_drive(model, seed, Ending::kStopped);
-  merge_all(*whole);
+void expect_no_loss_wherever_the_manifest_is_cut(const Disk& whole) {
   const std::string manifest = content_of(*whole, manifest_of(*whole));
   const uint64_t rows = Outcome(*whole).salvaged->rows;
   for (size_t at = 0; at < manifest.size();) {
@@ -121,6 +119,30 @@ TEST_F(SalvageCase, AManifestThatIsCutBetweenRecordsCostsNothing) {
     at +=
         drive::kFragmentHeaderBytes + drive::valid_fragment(as_bytes(manifest).subspan(at)).value();
   }
+}
+
+TEST_F(SalvageCase, AManifestThatIsCutBetweenRecordsCostsNothing) {
+  const Disk whole = used_drive(model, seed, Ending::kStopped);
+  merge_all(*whole);
+  expect_no_loss_wherever_the_manifest_is_cut(whole);
+}
+
+TEST_F(SalvageCase, ACutManifestDoesNotCostWhatTheLogOfFormat1Held) {
+  constexpr size_t kAllInTheLog = 1'000'000;
+  const Disk whole = small_disk();
+  {
+    SeededRandom random(seed);
+    Served served({whole.get()}, seed);
+    ASSERT_TRUE(served.makes_bucket());
+    change_objects(served, model, random, 10);
+  }
+  tests::rewrite_as_format1(*whole, "/d0", kAllInTheLog, true);
+  // Only the index, since a whole start would merge the tables that are made of the log.
+  drive::Identity identity = drive::read_identity(*whole, "/d0").value();
+  identity.format = 2;
+  ASSERT_TRUE(drive::write_identity(*whole, "/d0", identity).ok());
+  tests::with_index(*whole, "/d0", [](drive::Index&) {});
+  expect_no_loss_wherever_the_manifest_is_cut(whole);
 }
 
 TEST_F(SalvageCase, WithoutAManifestOtherTablesThatLostTheirEndCostNoRows) {

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "objstore/drive/log_head.h"
 #include "objstore/drive/manifest_check.h"
 #include "objstore/drive/rocksdb_env.h"
 #include "tests/support/format1_index.h"
@@ -119,6 +120,11 @@ TEST_F(RocksdbFaults, a_cut_manifest_does_not_lose_what_the_log_of_format_1_held
   }
   ASSERT_TRUE(open().ok());
   index_.reset();
+  tests::FolderContent upgraded = tests::folder_content(disk_, kFolder);
+  expect_three_rows_or_a_refusal_wherever_the_manifest_ends();
+  // As a kill leaves it just before the head is written.
+  ASSERT_EQ(upgraded.erase(io::join_path(kFolder, kLogHeadName)), 1u);
+  tests::restore_folder(disk_, kFolder, upgraded);
   expect_three_rows_or_a_refusal_wherever_the_manifest_ends();
 }
 
