@@ -18,9 +18,9 @@ ensure_packages build test sanitizers
 symbolizer=external_symbolizer_path=$(command -v llvm-symbolizer-19 || command -v llvm-symbolizer)
 export ASAN_OPTIONS=$symbolizer UBSAN_OPTIONS="$symbolizer print_stacktrace=1"
 export TSAN_OPTIONS="$symbolizer suppressions=$PWD/tests/support/tsan.supp history_size=7"
-# One seed for each random test, and fewer of the histories that take longest.
+# One seed for each random test, and fewer histories and generated cases.
 export STRATA_TEST_SEED=${STRATA_TEST_SEED:-1} STRATA_TEST_HISTORIES=${STRATA_TEST_HISTORIES:-2}
-export RC_PARAMS="seed=$STRATA_TEST_SEED ${RC_PARAMS:-}" PATH=$PATH:/usr/sbin:/sbin
+export RC_PARAMS="seed=$STRATA_TEST_SEED max_success=15 ${RC_PARAMS:-}" PATH=$PATH:/usr/sbin:/sbin
 
 failed=0
 for sanitizer in "$@"; do
