@@ -123,10 +123,9 @@ def run_ctest(build: pathlib.Path, selection: list[str], environment: dict[str, 
     """Its exit status, and the cases of its report."""
     report = build / "report.xml"
     report.unlink(missing_ok=True)
-    jobs = len(os.sched_getaffinity(0)) * 3 // 2  # tests wait for a disk or a timer a quarter of their time
     with open(build / "tests.log", "wb") as log:
         ctest = subprocess.Popen(
-            ["ctest", "--output-on-failure", "--no-tests=error", "-j", str(jobs),
+            ["ctest", "--output-on-failure", "--no-tests=error", "-j", str(len(os.sched_getaffinity(0))),
              "--test-output-size-passed", str(OUTPUT_BYTES_MAX), "--test-output-size-failed", str(OUTPUT_BYTES_MAX),
              "--output-junit", str(report), *selection],
             cwd=build, stdout=log, stderr=log, env={**os.environ, **environment, "GTEST_COLOR": "no"})
