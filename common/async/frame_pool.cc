@@ -8,14 +8,8 @@ namespace {
 
 thread_local FramePool* current_pool = nullptr;
 
-#if defined(__SANITIZE_ADDRESS__)
+#if defined(STRATA_ASAN)
 constexpr bool kPlainBlocks = true;
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer)
-constexpr bool kPlainBlocks = true;
-#else
-constexpr bool kPlainBlocks = false;
-#endif
 #else
 constexpr bool kPlainBlocks = false;
 #endif

@@ -18,7 +18,6 @@
 
 // Of a function or lambda: what its caller holds, and does not hold.
 #define REQUIRES(...) THREAD_ANNOTATION(requires_capability(__VA_ARGS__))
-#define REQUIRES_SHARED(...) THREAD_ANNOTATION(requires_shared_capability(__VA_ARGS__))
 #define EXCLUDES(...) THREAD_ANNOTATION(locks_excluded(__VA_ARGS__))
 
 // Of a function that takes, gives back or names a mutex.
