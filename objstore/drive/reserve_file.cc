@@ -53,7 +53,10 @@ void ReserveFile::begin() {
 void ReserveFile::hold() {
   const MutexLock lock(mutex_);
   holds_ = true;
-  if (!is_whole()) start_thread();
+  if (is_whole()) return;
+  // Created now, so that the background finds it: see open_or_create.
+  (void)open_or_create();
+  start_thread();
 }
 
 void ReserveFile::end() {
@@ -135,13 +138,27 @@ bool ReserveFile::should_ask() const noexcept {
   return is_waited_for() && std::chrono::steady_clock::now() - asked_at_ >= kAskEvery;
 }
 
+// If the drive's folder is gone, its path may mean another disk. The folder can go right after it
+// was checked, so only a file that is really missing is opened with `create`.
+Result<std::unique_ptr<io::File>> ReserveFile::open_or_create() const {
+  auto file = wiring_.files.open(wiring_.path, {.write = true});
+  if (file.ok() || file.error().code != Code::kNotFound) return file;
+  TRY(check_folder());
+  return wiring_.files.open(wiring_.path, {.write = true, .create = true});
+}
+
+Status ReserveFile::check_folder() const {
+  const auto identity =
+      wiring_.files.info(io::join_path(io::parent_path(wiring_.path), kIdentityName));
+  if (!identity.ok()) return identity.error();
+  return {};
+}
+
 // Half of what is free at most: what frees space needs some too. And only its part, because a
 // delete needs room on every drive of the filesystem.
 bool ReserveFile::allocate_some() {
-  const std::string folder = io::parent_path(wiring_.path);
-  const auto free = wiring_.files.space(folder);
-  // Where the drive's folder is gone, its path may mean another disk.
-  if (!free.ok() || !wiring_.files.info(io::join_path(folder, kIdentityName)).ok()) return false;
+  const auto free = wiring_.files.space(io::parent_path(wiring_.path));
+  if (!free.ok() || !check_folder().ok()) return false;
   // One piece for deletes goes first: tables would take what is left free.
   const bool first = left_ < kPieceBytesMin;
   const uint64_t usable =
@@ -150,7 +167,7 @@ bool ReserveFile::allocate_some() {
                                    first ? kPieceBytesMin - left_ : kAllocatedBytesMax,
                                    round_down(usable / 2, kDiskBlockBytes)});
   if (bytes == 0) return false;
-  const auto file = wiring_.files.open(wiring_.path, {.write = true, .create = true});
+  const auto file = open_or_create();
   if (!file.ok()) return false;
   if (!(*file)->truncate(left_).ok() || !allocate(**file, bytes).ok()) return false;
   set_left(left_ + bytes);

@@ -119,6 +119,9 @@ class ReserveFile {
   [[nodiscard]] bool make_room(Use use, uint64_t bytes);
   [[nodiscard]] uint64_t kept_from(Use use) const noexcept;
   [[nodiscard]] bool give_up(uint64_t bytes) REQUIRES(mutex_);
+  [[nodiscard]] Result<std::unique_ptr<io::File>> open_or_create() const;
+  // Fails unless the file's folder is a drive's.
+  [[nodiscard]] Status check_folder() const;
   // Whether it got some.
   bool allocate_some() REQUIRES(mutex_);
   [[nodiscard]] bool should_ask() const noexcept REQUIRES(mutex_);

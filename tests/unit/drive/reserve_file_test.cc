@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "objstore/drive/reserve_file.h"
+#include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 
 namespace strata::drive {
@@ -118,6 +119,33 @@ TEST_F(ReserveFileTest, no_write_waits_before_the_drive_is_open_or_when_it_is_cl
   });
   EXPECT_EQ(write(ReserveFile::Use::kLog, 4096).error().code, Code::kNoSpace);
   closing.join();
+}
+
+TEST_F(ReserveFileTest, is_not_created_in_the_mount_point_of_a_disk_that_has_just_gone) {
+  ASSERT_TRUE(disk_.create_directory("/d").ok());
+  ASSERT_TRUE(disk_.open("/d/identity", {.write = true, .create = true}).ok());
+  fault::FaultyFileSystem faulty(disk_);
+  const auto delay = [&](fault::Operation operation) {
+    fault::FaultPlan plan;
+    plan.rules.push_back(
+        {.operation = operation, .effect = fault::Effect::kDelay, .delay = fault::kMaxDelay});
+    ASSERT_TRUE(faulty.set_plan(std::move(plan)).ok());
+  };
+  ReserveFile reserve(
+      {.files = faulty, .path = "/d/reserve", .bytes = kHeld, .share = *share_, .lacking = [] {}});
+  delay(fault::Operation::kSpace);
+  reserve.begin();
+  reserve.hold();
+  while (faulty.injected() < 1) std::this_thread::yield();
+  // The background has seen the drive's folder, and is about to open the file.
+  delay(fault::Operation::kOpen);
+  while (faulty.injected() < 2) std::this_thread::yield();
+  EXPECT_TRUE(disk_.rename("/d", "/away").ok());
+  EXPECT_TRUE(disk_.create_directory("/d").ok());
+  faulty.clear_plan();
+  reserve.end();
+  EXPECT_EQ(disk_.list("/d").value(), std::vector<std::string>());
+  EXPECT_TRUE(disk_.info("/away/reserve").ok());
 }
 
 }  // namespace
