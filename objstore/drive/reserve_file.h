@@ -61,8 +61,8 @@ class ReserveFile {
 
   // The drive serves: from now on writes wait when there is no room.
   void begin();
-  // Allocates what is lacking, in the background. Not before the store has started: that takes
-  // room, too.
+  // Creates the file, which may block, and allocates what is lacking in the background. Not before
+  // the store has started: that takes room, too.
   void hold();
   // The drive is being closed: writes wait no more, those that do fail, and nothing is allocated
   // anew. What is left of the space can still be used.
@@ -120,7 +120,7 @@ class ReserveFile {
   [[nodiscard]] uint64_t kept_from(Use use) const noexcept;
   [[nodiscard]] bool give_up(uint64_t bytes) REQUIRES(mutex_);
   [[nodiscard]] Result<std::unique_ptr<io::File>> open_or_create() const;
-  // Fails unless the file's folder is a drive's.
+  // Fails if the folder has no identity file.
   [[nodiscard]] Status check_folder() const;
   // Whether it got some.
   bool allocate_some() REQUIRES(mutex_);

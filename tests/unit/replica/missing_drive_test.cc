@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/log.h"
+#include "objstore/drive/drive.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/replica_fixture.h"
@@ -110,6 +111,37 @@ TEST_F(MissingDrive, that_a_write_of_a_file_meets_is_missing_and_has_not_failed)
   ASSERT_TRUE(fixture_->resync().ok());
   EXPECT_EQ(fixture_->store().status().drives_in_service(), 3u);
   EXPECT_EQ(fixture_->read_blob("b", ref).value(), content);
+}
+
+// An identity there would pass for an empty drive, and another file for a foreign folder.
+TEST_F(MissingDrive, gets_no_identity_and_no_mark_in_its_empty_mount_point) {
+  using Write = void (*)(drive::Drive&, const drive::Identity&);
+  const std::array<Write, 3> writes = {
+      [](drive::Drive& gone, const drive::Identity&) { EXPECT_FALSE(gone.check_identity().ok()); },
+      [](drive::Drive& gone, const drive::Identity& identity) {
+        EXPECT_FALSE(gone.change_identity(identity).ok());
+      },
+      [](drive::Drive& gone, const drive::Identity&) {
+        gone.note_index_damage(Error(Code::kCorrupt, drive::kReasonIndexDamaged, "no such table"));
+      }};
+  fixture_->stop();
+  drive::IndexCache cache(kMiB);
+  for (size_t i = 0; i < writes.size(); ++i) {
+    const std::string folder = "/d" + std::to_string(i);
+    SCOPED_TRACE(folder);
+    drive::DriveFolder found = drive::look_at_folder(memory_[i], folder).value();
+    const drive::Identity identity = found.identity.value_or(drive::Identity());
+    const auto gone = drive::Drive::open({.files = memory_[i],
+                                          .path = folder,
+                                          .cache = cache,
+                                          .lock = std::move(found.lock),
+                                          .identity = identity})
+                          .value();
+    take_away(i);
+    writes[i](*gone, identity);
+    EXPECT_EQ(memory_[i].list(folder).value(), std::vector<std::string>());
+    EXPECT_TRUE(gone->waits());
+  }
 }
 
 TEST_F(MissingDrive, that_was_away_at_the_start_is_taken_when_its_folder_turns_up) {
