@@ -105,7 +105,10 @@ def sanitizer_results(folder: pathlib.Path, build: pathlib.Path) -> list[Result]
     """One for each different finding. All reports are kept in the build folder."""
     texts = [file.read_text(errors="replace") for file in sorted(folder.iterdir())]
     (build / "sanitizers.log").write_text("\n".join(texts))
-    found = {line for text in texts for line in re.findall(r"SUMMARY: .*|\S+ runtime error: .*", text)}
+    # A server that is killed while it reports leaves the first line and no summary.
+    found = {line for text in texts
+             for line in re.findall(r"SUMMARY: .*|\S+ runtime error: .*", text)
+             or re.findall(r"ERROR: (?:Address|Leak)Sanitizer: .*|WARNING: ThreadSanitizer: .* \(pid=.*", text)}
     return [Result("sanitizers.log", "failed", line) for line in found]
 
 

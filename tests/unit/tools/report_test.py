@@ -88,6 +88,17 @@ class Report(unittest.TestCase):
             report.write("SUMMARY: ThreadSanitizer: data race in here")""")
         self.assertIn("failed: sanitizers.log: SUMMARY: ThreadSanitizer: data race in here", self.expect(1, (2, 1, 1)))
 
+    def test_a_report_that_a_kill_has_cut_fails_the_run(self):
+        lines = ["ERROR: AddressSanitizer: heap-use-after-free", "WARNING: ThreadSanitizer: data race (pid=1)"]
+        self.python("file", MIXED + f"""    def test_server(self):
+        import os
+        for pid, line in enumerate({lines}):
+            with open(os.environ["ASAN_OPTIONS"].split("log_path=")[-1] + f".{{pid}}", "w") as report:
+                report.write("==1==" + line)""")
+        output = self.expect(1, (2, 2, 1))
+        for line in lines:
+            self.assertIn(f"failed: sanitizers.log: {line}", output)
+
     def test_what_did_not_run_fails(self):
         self.case("missing", self.build / "absent")
         self.case("disabled", "true", properties="DISABLED ON")
