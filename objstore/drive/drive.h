@@ -235,7 +235,8 @@ class Drive {
   // Small files of the drive's folder find room on a full disk too.
   template <typename Write>
   [[nodiscard]] Status write_identity_file(Write write) {
-    // The path of a folder that is gone may be an empty mount point. An opening has just seen it.
+    // Write nothing into an empty mount point. While the drive opens (no committer yet), its
+    // identity has just been read, so the check is left out.
     if (committer_ && is_folder_gone()) return Error(Code::kNotFound, "its folder is gone");
     return reserve_->with_room(ReserveFile::Use::kFile, kIdentityBytesMax, write);
   }
