@@ -110,6 +110,8 @@ void Drive::look_for_folder() {
 
 void Drive::note_index_damage(const Error& error) {
   if (error.reason != kReasonIndexDamaged || damage_noted_.exchange(true)) return;
+  // Tables are also missing when the whole folder is gone, which is no damage.
+  if (committer_ && is_folder_gone()) return let_wait("its folder is gone");
   log::error("drive.index_damaged", {{"path", path()}, {"error", error.to_string()}});
   const Status noted = write_identity_file([&] {
     return io::write_file_atomic(setup_.files, io::join_path(path(), kIndexDamagedName),

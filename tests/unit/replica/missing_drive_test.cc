@@ -122,7 +122,12 @@ TEST_F(MissingDrive, gets_no_identity_and_no_mark_in_its_empty_mount_point) {
         EXPECT_FALSE(gone.change_identity(identity).ok());
       },
       [](drive::Drive& gone, const drive::Identity&) {
+        log::start(log::Level::kError, log::Format::kHuman);
+        ::testing::internal::CaptureStderr();
         gone.note_index_damage(Error(Code::kCorrupt, drive::kReasonIndexDamaged, "no such table"));
+        const std::string logged = ::testing::internal::GetCapturedStderr();
+        EXPECT_NE(logged.find("its folder is gone"), std::string::npos) << logged;
+        EXPECT_EQ(logged.find("drive.index_damaged"), std::string::npos) << logged;
       }};
   fixture_->stop();
   drive::IndexCache cache(kMiB);
