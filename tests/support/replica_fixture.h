@@ -12,6 +12,10 @@
 
 namespace strata::tests {
 
+// For a test that waits until a drive's time is up. Healthy drives get no more time either, and a
+// busy machine with a sanitizer can stop a thread for some tenths of a second.
+inline constexpr Duration kShortAnswerMax = std::chrono::seconds(3);
+
 class ReplicaFixture {
  public:
   // One file system a drive; `replicas` copies.

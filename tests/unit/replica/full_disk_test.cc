@@ -154,7 +154,7 @@ TEST_F(FullDisk, opens_drives_that_have_no_reserve_yet) {
 TEST_F(FullDisk, a_change_that_waits_for_room_keeps_nobody_waiting_and_is_made) {
   fixture_.stop();
   fixture_.reserve_file_bytes = 0;
-  fixture_.drive_answer_max = std::chrono::milliseconds(200);
+  fixture_.drive_answer_max = tests::kShortAnswerMax;
   ASSERT_TRUE(fixture_.start().ok());
   ASSERT_TRUE(fixture_.put("a", "before").ok());
   fill();

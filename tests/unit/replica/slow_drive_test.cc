@@ -140,7 +140,7 @@ TEST_F(SlowDrive, one_drive_of_three_that_answers_is_enough) {
 
 TEST_F(SlowDrive, a_read_that_no_drive_answers_ends_with_an_error) {
   fixture_->stop();
-  fixture_->drive_answer_max = std::chrono::milliseconds(300);
+  fixture_->drive_answer_max = tests::kShortAnswerMax;
   ASSERT_TRUE(fixture_->start().ok());
   for (size_t disk = 0; disk < kDrives; ++disk) hang(disk);
   const auto row = fixture_->get(key(0));
