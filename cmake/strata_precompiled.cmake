@@ -4,9 +4,14 @@ option(STRATA_PRECOMPILE "Compile the most used headers once" OFF)
 
 # Gives a target its precompiled headers, and a lower level of optimisation than its preset has. Each level has headers
 # of its own, because GCC applies their level to much of the file. TESTS: with GoogleTest's.
-#   strata_compile(TARGET [TESTS] [OPTIMISE -O1 | -Og])
+# HOT: tests spend much of their time in it, so a build for a sanitizer always optimises it.
+#   strata_compile(TARGET [TESTS] [HOT bool] [OPTIMISE -O1 | -Og])
 function(strata_compile target)
-  cmake_parse_arguments(ARG "TESTS" "OPTIMISE" "" ${ARGN})
+  cmake_parse_arguments(ARG "TESTS" "HOT;OPTIMISE" "" ${ARGN})
+  if(ARG_HOT AND STRATA_SANITIZE AND CMAKE_BUILD_TYPE STREQUAL "Debug")
+    target_compile_options(${target} PRIVATE -O1 -fno-optimize-sibling-calls)
+    return()
+  endif()
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_CXX_FLAGS_RELEASE MATCHES "${ARG_OPTIMISE}( |$)")
     set(ARG_OPTIMISE "")
   endif()

@@ -1,14 +1,14 @@
-# strata_unit(NAME [OPTIMISE option] library ...): one translation unit; see strata_units.cmake. There are none
+# strata_unit(NAME [HOT] [OPTIMISE option] library ...): one translation unit; see strata_units.cmake. There are none
 # without CMAKE_UNITY_BUILD, nor for the fuzz targets, each of which needs only a few libraries.
 function(strata_unit name)
-  cmake_parse_arguments(ARG "" "OPTIMISE" "" ${ARGN})
+  cmake_parse_arguments(ARG "HOT" "OPTIMISE" "" ${ARGN})
   if(NOT CMAKE_UNITY_BUILD OR STRATA_FUZZ)
     return()
   endif()
   add_library(unit_${name} OBJECT)
   set_target_properties(unit_${name} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
   target_link_libraries(unit_${name} PRIVATE strata_flags)
-  strata_compile(unit_${name} OPTIMISE ${ARG_OPTIMISE})
+  strata_compile(unit_${name} HOT ${ARG_HOT} OPTIMISE ${ARG_OPTIMISE})
   if(NOT TARGET strata_units)
     add_library(strata_units STATIC)
   endif()
@@ -21,16 +21,16 @@ endfunction()
 
 # A library: every .cc file of its folder, and the SOURCES that the build makes. If it is part of a unit, its target
 # stands for the archive of all units.
-#   strata_room(NAME [WITHOUT file] [SOURCES file ...] [DEPS library ...])
+#   strata_room(NAME [HOT] [WITHOUT file] [SOURCES file ...] [DEPS library ...])
 function(strata_room name)
-  cmake_parse_arguments(ARG "" "WITHOUT" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "HOT" "WITHOUT" "SOURCES;DEPS" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
   list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/${ARG_WITHOUT})
   get_property(unit GLOBAL PROPERTY unit_of_${name})
   if(NOT unit)
     add_library(${name} STATIC ${sources} ${ARG_SOURCES})
     target_link_libraries(${name} PRIVATE strata_flags ${ARG_DEPS})
-    strata_compile(${name})
+    strata_compile(${name} HOT ${ARG_HOT})
     return()
   endif()
   add_library(${name} INTERFACE)

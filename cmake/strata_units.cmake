@@ -5,7 +5,7 @@
 # Units are linked in this order, and the linker keeps the first copy of a template. So the most optimised come first.
 
 # Reads and writes pass through these.
-strata_unit(runtime common_base common_io common_ring common_async common_worker common_metrics common_crypto
+strata_unit(runtime HOT common_base common_io common_ring common_async common_worker common_metrics common_crypto
   common_digest common_tls common_http)
 strata_unit(drive objstore_drive objstore_replica)
 strata_unit(object common_codec objstore_object objstore_object_records objstore_encryption objstore_rules)

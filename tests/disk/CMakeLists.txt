@@ -1,1 +1,1 @@
-strata_room(test_disk DEPS common_io common_base)
+strata_room(test_disk HOT DEPS common_io common_base)
