@@ -12,6 +12,14 @@ std::string_view without_trailing_slashes(std::string_view path) {
   return path;
 }
 
+// Takes the first name off a path; empty at its end.
+std::string_view take_name(std::string_view& path) {
+  while (path.starts_with('/')) path.remove_prefix(1);
+  const std::string_view name = path.substr(0, path.find('/'));
+  path.remove_prefix(name.size());
+  return name;
+}
+
 // Fills a temporary file and flushes it. The caller removes the file after a failure.
 Status write_new_file(FileSystem& files, const std::string& path, Bytes data) {
   // Truncating instead of demanding a new file: one that a crash left behind is overwritten.
@@ -21,6 +29,10 @@ Status write_new_file(FileSystem& files, const std::string& path, Bytes data) {
 }
 
 }  // namespace
+
+Result<PinnedFolder> FileSystem::pin(const std::string& folder) {
+  return Error(Code::kUnsupported, folder + " cannot be held open here");
+}
 
 std::string join_path(std::string_view directory, std::string_view name) {
   if (directory.empty()) return std::string(name);
@@ -34,6 +46,15 @@ std::string parent_path(std::string_view path) {
   if (slash == std::string_view::npos) return ".";
   const std::string_view parent = without_trailing_slashes(path.substr(0, slash));
   return parent.empty() ? "/" : std::string(parent);
+}
+
+std::optional<std::string> path_within(std::string_view folder, std::string_view path) {
+  if (folder.empty() || folder.starts_with('/') != path.starts_with('/')) return std::nullopt;
+  for (std::string_view name = take_name(folder); !name.empty(); name = take_name(folder)) {
+    if (take_name(path) != name) return std::nullopt;
+  }
+  const size_t rest = path.find_first_not_of('/');
+  return std::string(rest == std::string_view::npos ? "." : path.substr(rest));
 }
 
 Status create_directories(FileSystem& files, const std::string& path) {

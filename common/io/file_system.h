@@ -73,6 +73,7 @@ struct FileInfo {
   bool is_directory = false;
   int64_t modified_ms = 0;  // milliseconds since 1970, wall time
   uint64_t inode = 0;
+  uint64_t device = 0;  // with the inode, it tells one file from all others
 };
 
 struct Space {
@@ -80,6 +81,17 @@ struct Space {
   uint64_t available_bytes = 0;           // to this process
   uint64_t available_files = UINT64_MAX;  // that can be made; UINT64_MAX where there is no limit
   uint64_t filesystem = 0;                // the same number for all folders of one filesystem
+};
+
+class FileSystem;
+
+// A folder that is held open, so that its path keeps meaning this folder after a rename or an
+// unmount.
+struct PinnedFolder {
+  // Takes the same paths as the FileSystem that made it, and must not outlive that one.
+  std::unique_ptr<FileSystem> files;
+  // Reset it to close the folder, also while `files` is in use: paths in the folder then give kIo.
+  std::shared_ptr<const void> handle;
 };
 
 // Paths are absolute or relative to the working directory, separated by '/'.
@@ -109,6 +121,8 @@ class FileSystem {
   // missing and leaves it there.
   [[nodiscard]] virtual Result<std::unique_ptr<FileLock>> lock(const std::string& path) = 0;
   [[nodiscard]] virtual Result<Space> space(const std::string& path) = 0;
+  // kUnsupported in the layers that only read.
+  [[nodiscard]] virtual Result<PinnedFolder> pin(const std::string& folder);
 };
 
 // Names that one list() returns at most; kTooLarge beyond.
@@ -123,6 +137,9 @@ inline constexpr std::string_view kTemporarySuffix = ".tmp";
 [[nodiscard]] std::string join_path(std::string_view directory, std::string_view name);
 // "a" from "a/b"; "." for a bare name; "/" for "/a".
 [[nodiscard]] std::string parent_path(std::string_view path);
+// "b/c" from "a" and "a/b/c"; "." for the folder itself; nullopt for a path outside. By text alone.
+[[nodiscard]] std::optional<std::string> path_within(std::string_view folder,
+                                                     std::string_view path);
 
 // Creates the directory and its missing parents, flushing each new entry.
 [[nodiscard]] Status create_directories(FileSystem& files, const std::string& path);

@@ -6,205 +6,26 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <atomic>
 #include <cerrno>
 #include <cstdio>
 
 #include "common/base/log.h"
-#include "common/base/unique_fd.h"
-#include "common/io/cached_pages.h"
-#include "common/io/filesystem_traits.h"
+#include "common/io/posix_file.h"
 
 namespace strata::io {
 namespace {
 
+using posix::done_or_error;
+using posix::is_unsupported;
+using posix::path_error;
+using posix::uninterrupted;
+
 constexpr mode_t kFileMode = 0600;
 constexpr mode_t kDirectoryMode = 0700;
-// The smallest unit of direct I/O: a shorter piece can only be the end of the file.
-constexpr size_t kDirectUnit = 512;
-constexpr uint64_t kFileOffsetMax = INT64_MAX;
 constexpr uint64_t kStatBlock = 512;  // the unit of st_blocks, whatever the filesystem's own is
-
-// Calls until the call was not interrupted by a signal.
-template <typename Call>
-auto uninterrupted(Call call) {
-  auto result = call();
-  while (result < 0 && errno == EINTR) result = call();
-  return result;
-}
-
-// What a filesystem answers that does not know the call or the flag.
-bool is_unsupported(int error_number) {
-  return error_number == EOPNOTSUPP || error_number == ENOSYS;
-}
-
-Error path_error(int error_number, std::string_view action, std::string_view path) {
-  Error error = errno_error(error_number, fmt::format("cannot {} {}", action, path));
-  switch (error_number) {
-    case ENOTEMPTY:
-    case EBUSY:  // a block device that somebody has claimed
-      error.code = Code::kConflict;
-      break;
-    case ENOTDIR:
-    case EISDIR:
-    case ELOOP:
-    case ENAMETOOLONG:
-      error.code = Code::kInvalidArgument;
-      break;
-    case EROFS:
-      error.code = Code::kPermissionDenied;
-      break;
-    case EFBIG:
-      error.code = Code::kTooLarge;
-      break;
-    default:
-      break;
-  }
-  return error;
-}
-
-Status done_or_error(int result, std::string_view action, std::string_view path) {
-  if (result == 0) return {};
-  return path_error(errno, action, path);
-}
-
-Status check_file_range(uint64_t offset, uint64_t length, const std::string& path) {
-  if (offset <= kFileOffsetMax && length <= kFileOffsetMax - offset) return {};
-  return Error(Code::kOutOfRange, fmt::format("{}: the range {}+{} is past what a file can hold",
-                                              path, offset, length));
-}
-
-class PosixFile final : public File {
- public:
-  PosixFile(UniqueFd fd, std::string path, bool direct)
-      : fd_(std::move(fd)), path_(std::move(path)), direct_(direct) {}
-
-  Result<size_t> read_at(uint64_t offset, MutableBytes out) override {
-    TRY(check_file_range(offset, out.size(), path_));
-    size_t done = 0;
-    while (done < out.size()) {
-      const ssize_t got = uninterrupted([&] {
-        return ::pread(fd_.get(), out.data() + done, out.size() - done,
-                       static_cast<off_t>(offset + done));
-      });
-      if (got < 0 && errno == EINVAL && direct_ && make_indirect()) continue;
-      if (got < 0) return path_error(errno, "read", path_);
-      done += static_cast<size_t>(got);
-      // Asking again from within a sector would be refused by a direct file.
-      if (got == 0 || (direct_ && done % kDirectUnit != 0)) break;
-    }
-    return done;
-  }
-
-  Result<std::optional<size_t>> read_cached(uint64_t offset, MutableBytes out) override {
-    TRY(check_file_range(offset, out.size(), path_));
-    if (direct_) return std::optional<size_t>();
-    size_t done = 0;
-    while (done < out.size()) {
-      const iovec part{out.data() + done, out.size() - done};
-      const ssize_t got = uninterrupted([&] {
-        return ::preadv2(fd_.get(), &part, 1, static_cast<off_t>(offset + done), RWF_NOWAIT);
-      });
-      if (got < 0 && errno == EOPNOTSUPP) return read_if_resident(offset, out);
-      if (got < 0) return std::optional<size_t>();
-      if (got == 0) break;
-      done += static_cast<size_t>(got);
-    }
-    return std::optional<size_t>(done);
-  }
-
-  Status write_at(uint64_t offset, Bytes data) override { return write_all(offset, data, 0); }
-  Status write_stable_at(uint64_t offset, Bytes data) override {
-    if (flag_ == Flag::kUnknown) {
-      flag_ = flushes_flagged_writes(fd_.get()) ? Flag::kFlushes : Flag::kDoesNot;
-    }
-    if (flag_ == Flag::kFlushes) {
-      int error = 0;
-      Status written = write_all(offset, data, RWF_DSYNC, &error);
-      if (written.ok() || !is_unsupported(error)) return written;
-      flag_ = Flag::kDoesNot;
-    }
-    TRY(write_all(offset, data, 0));
-    return sync_data();
-  }
-
-  Status sync_data() override {
-    return done_or_error(uninterrupted([&] { return ::fdatasync(fd_.get()); }), "flush", path_);
-  }
-  Status sync() override {
-    return done_or_error(uninterrupted([&] { return ::fsync(fd_.get()); }), "flush", path_);
-  }
-  Status truncate(uint64_t size_bytes) override {
-    TRY(check_file_range(size_bytes, 0, path_));
-    const auto call = [&] { return ::ftruncate(fd_.get(), static_cast<off_t>(size_bytes)); };
-    return done_or_error(uninterrupted(call), "resize", path_);
-  }
-  Status allocate(uint64_t offset, uint64_t length) override {
-    TRY(check_file_range(offset, length, path_));
-    if (length == 0) return {};
-    const auto call = [&] {
-      return ::fallocate(fd_.get(), 0, static_cast<off_t>(offset), static_cast<off_t>(length));
-    };
-    if (uninterrupted(call) == 0) return {};
-    if (!is_unsupported(errno)) return path_error(errno, "reserve space for", path_);
-    // A filesystem that reserves nothing may be full later, and then says so.
-    TRY_ASSIGN(const uint64_t there, size());
-    return there >= offset + length ? Status() : truncate(offset + length);
-  }
-  Result<uint64_t> size() override {
-    struct stat status{};
-    if (::fstat(fd_.get(), &status) != 0) return path_error(errno, "examine", path_);
-    return static_cast<uint64_t>(status.st_size);
-  }
-  [[nodiscard]] int descriptor() const noexcept override { return fd_.get(); }
-
- private:
-  enum class Flag : uint8_t { kUnknown, kFlushes, kDoesNot };
-
-  // For a filesystem that has no reads without waiting, as a container's overlay and tmpfs.
-  Result<std::optional<size_t>> read_if_resident(uint64_t offset, MutableBytes out) {
-    if (out.size() > CachedPages::kBytesMax) return std::optional<size_t>();
-    CachedPages pages(*this, offset + out.size());
-    TRY_ASSIGN(const bool resident, pages.look_at(offset, out.size(), [](Bytes) { return true; }));
-    if (!resident) return std::optional<size_t>();
-    TRY_ASSIGN(const size_t got, read_at(offset, out));
-    return std::optional<size_t>(got);
-  }
-
-  // The filesystem took O_DIRECT, and then no direct transfer.
-  bool make_indirect() {
-    const int flags = ::fcntl(fd_.get(), F_GETFL);
-    if (flags < 0 || ::fcntl(fd_.get(), F_SETFL, flags & ~O_DIRECT) != 0) return false;
-    direct_ = false;
-    return true;
-  }
-
-  Status write_all(uint64_t offset, Bytes data, int flags, int* error_number = nullptr) {
-    TRY(check_file_range(offset, data.size(), path_));
-    while (!data.empty()) {
-      const iovec part{const_cast<std::byte*>(data.data()), data.size()};
-      const ssize_t put = uninterrupted(
-          [&] { return ::pwritev2(fd_.get(), &part, 1, static_cast<off_t>(offset), flags); });
-      if (put < 0 && errno == EINVAL && direct_ && make_indirect()) continue;
-      if (put < 0 && error_number != nullptr) *error_number = errno;
-      if (put < 0) return path_error(errno, "write", path_);
-      if (put == 0) return path_error(EIO, "write", path_);
-      offset += static_cast<uint64_t>(put);
-      data = data.subspan(static_cast<size_t>(put));
-    }
-    return {};
-  }
-
-  UniqueFd fd_;
-  std::string path_;
-  std::atomic<bool> direct_;
-  std::atomic<Flag> flag_{Flag::kUnknown};  // RWF_DSYNC
-};
 
 class PosixLock final : public FileLock {
  public:
@@ -213,33 +34,6 @@ class PosixLock final : public FileLock {
  private:
   UniqueFd fd_;  // closing it releases the lock
 };
-
-// Whether a direct read works. It asks for bytes past the end, for which no disk is asked.
-bool reads_directly(int fd, uint64_t size_bytes) {
-  constexpr size_t kBlock = 4096;
-  alignas(kBlock) std::array<std::byte, kBlock> nothing;
-  const auto past_end = static_cast<off_t>(round_up(size_bytes, kBlock));
-  return uninterrupted([&] { return ::pread(fd, nothing.data(), kBlock, past_end); }) >= 0 ||
-         errno != EINVAL;
-}
-
-// Whether the filesystem took O_DIRECT. It is set after the open, because an open that creates a
-// file and is then refused for O_DIRECT leaves the file behind.
-Result<bool> make_direct(int fd, const struct stat& status, const std::string& path) {
-  const int flags = ::fcntl(fd, F_GETFL);
-  if (flags < 0) return path_error(errno, "open", path);
-  if (::fcntl(fd, F_SETFL, flags | O_DIRECT) != 0) {
-    if (errno == EINVAL || is_unsupported(errno)) return false;
-    return path_error(errno, "open", path);
-  }
-  // An overlay takes the flag without asking the filesystem below, which then refuses each
-  // transfer.
-  if (!S_ISREG(status.st_mode) || reads_directly(fd, static_cast<uint64_t>(status.st_size))) {
-    return true;
-  }
-  if (::fcntl(fd, F_SETFL, flags) != 0) return path_error(errno, "open", path);
-  return false;
-}
 
 // The lock of a filesystem without flock; where there is none either, the start goes on: it is
 // said, and nothing worse follows unless two servers are given one folder.
@@ -257,47 +51,90 @@ Status lock_otherwise(int fd, const std::string& path) {
 
 }  // namespace
 
+// The two arguments that name a file in openat(2) and its relatives.
+struct PosixFileSystem::Location {
+  std::shared_ptr<const UniqueFd> pinned;  // stays open during the call; null outside the folder
+  std::string name;
+
+  [[nodiscard]] int folder() const noexcept { return pinned ? pinned->get() : AT_FDCWD; }
+  [[nodiscard]] UniqueFd open(int flags) const {
+    return UniqueFd(uninterrupted(
+        [&] { return ::openat(folder(), name.c_str(), flags | O_CLOEXEC, kFileMode); }));
+  }
+};
+
+Result<PosixFileSystem::Location> PosixFileSystem::locate(const std::string& path) const {
+  std::optional<std::string> within = path_within(pinned_path_, path);
+  if (!within) return Location{.pinned = nullptr, .name = path};
+  std::shared_ptr<const UniqueFd> pinned = pinned_.lock();
+  if (!pinned) return Error(Code::kIo, fmt::format("the folder {} is closed", pinned_path_));
+  return Location{.pinned = std::move(pinned), .name = std::move(*within)};
+}
+
+Result<PinnedFolder> PosixFileSystem::pin(const std::string& folder) {
+  TRY_ASSIGN(const Location at, locate(folder));
+  UniqueFd fd = at.open(O_RDONLY | O_DIRECTORY);
+  if (!fd.valid()) return path_error(errno, "open the folder", folder);
+  auto handle = std::make_shared<const UniqueFd>(std::move(fd));
+  auto files = std::make_unique<PosixFileSystem>();
+  files->pinned_path_ = folder;
+  files->pinned_ = handle;
+  return PinnedFolder{.files = std::move(files), .handle = std::move(handle)};
+}
+
 Result<std::unique_ptr<File>> PosixFileSystem::open(const std::string& path, OpenOptions options) {
   CHECK(options.write || (!options.create && !options.truncate), "creating needs write");
-  int flags = O_CLOEXEC | (options.write ? O_RDWR : O_RDONLY);
+  int flags = options.write ? O_RDWR : O_RDONLY;
   if (options.create) flags |= O_CREAT;
   if (options.exclusive) flags |= O_EXCL;
   if (options.truncate) flags |= O_TRUNC;
-  UniqueFd fd(uninterrupted([&] { return ::open(path.c_str(), flags, kFileMode); }));
+  TRY_ASSIGN(const Location at, locate(path));
+  UniqueFd fd = at.open(flags);
   if (!fd.valid()) return path_error(errno, "open", path);
-  struct stat status{};
-  if (::fstat(fd.get(), &status) != 0) return path_error(errno, "examine", path);
-  if (S_ISDIR(status.st_mode)) return path_error(EISDIR, "open", path);
-  bool direct = false;
-  if (options.direct) {
-    TRY_ASSIGN(direct, make_direct(fd.get(), status, path));
-  }
-  return std::unique_ptr<File>(std::make_unique<PosixFile>(std::move(fd), path, direct));
+  return posix::make_file(std::move(fd), path, options.direct);
 }
 
 Status PosixFileSystem::rename(const std::string& from, const std::string& to) {
-  return done_or_error(::rename(from.c_str(), to.c_str()), "rename", from);
+  TRY_ASSIGN(const Location source, locate(from));
+  TRY_ASSIGN(const Location target, locate(to));
+  const int renamed =
+      ::renameat(source.folder(), source.name.c_str(), target.folder(), target.name.c_str());
+  return done_or_error(renamed, "rename", from);
 }
 
 Status PosixFileSystem::link(const std::string& from, const std::string& to) {
-  return done_or_error(::link(from.c_str(), to.c_str()), "link", fmt::format("{} as {}", from, to));
+  TRY_ASSIGN(const Location source, locate(from));
+  TRY_ASSIGN(const Location target, locate(to));
+  const std::string both = fmt::format("{} as {}", from, to);
+  const int linked =
+      ::linkat(source.folder(), source.name.c_str(), target.folder(), target.name.c_str(), 0);
+  return done_or_error(linked, "link", both);
 }
 
 Status PosixFileSystem::remove_file(const std::string& path) {
-  return done_or_error(::unlink(path.c_str()), "remove", path);
+  TRY_ASSIGN(const Location at, locate(path));
+  return done_or_error(::unlinkat(at.folder(), at.name.c_str(), 0), "remove", path);
 }
 
 Status PosixFileSystem::create_directory(const std::string& path) {
-  return done_or_error(::mkdir(path.c_str(), kDirectoryMode), "create the folder", path);
+  TRY_ASSIGN(const Location at, locate(path));
+  return done_or_error(::mkdirat(at.folder(), at.name.c_str(), kDirectoryMode), "create the folder",
+                       path);
 }
 
 Status PosixFileSystem::remove_directory(const std::string& path) {
-  return done_or_error(::rmdir(path.c_str()), "remove the folder", path);
+  TRY_ASSIGN(const Location at, locate(path));
+  return done_or_error(::unlinkat(at.folder(), at.name.c_str(), AT_REMOVEDIR), "remove the folder",
+                       path);
 }
 
 Result<std::vector<std::string>> PosixFileSystem::list(const std::string& path) {
-  const std::unique_ptr<DIR, int (*)(DIR*)> directory(::opendir(path.c_str()), &::closedir);
+  TRY_ASSIGN(const Location at, locate(path));
+  UniqueFd fd = at.open(O_RDONLY | O_DIRECTORY);
+  if (!fd.valid()) return path_error(errno, "list", path);
+  const std::unique_ptr<DIR, int (*)(DIR*)> directory(::fdopendir(fd.get()), &::closedir);
   if (directory == nullptr) return path_error(errno, "list", path);
+  (void)fd.release();  // closedir closes it
   std::vector<std::string> names;
   for (;;) {
     errno = 0;
@@ -318,20 +155,24 @@ Result<std::vector<std::string>> PosixFileSystem::list(const std::string& path) 
 }
 
 Result<FileInfo> PosixFileSystem::info(const std::string& path) {
+  TRY_ASSIGN(const Location at, locate(path));
   struct stat status{};
-  if (::stat(path.c_str(), &status) != 0) return path_error(errno, "examine", path);
+  if (::fstatat(at.folder(), at.name.c_str(), &status, 0) != 0) {
+    return path_error(errno, "examine", path);
+  }
   FileInfo info;
   info.size_bytes = static_cast<uint64_t>(status.st_size);
   info.allocated_bytes = static_cast<uint64_t>(status.st_blocks) * kStatBlock;
   info.is_directory = S_ISDIR(status.st_mode);
   info.modified_ms = status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1'000'000;
   info.inode = status.st_ino;
+  info.device = status.st_dev;
   return info;
 }
 
 Status PosixFileSystem::sync_directory(const std::string& path) {
-  const UniqueFd fd(
-      uninterrupted([&] { return ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC); }));
+  TRY_ASSIGN(const Location at, locate(path));
+  const UniqueFd fd = at.open(O_RDONLY | O_DIRECTORY);
   if (!fd.valid()) return path_error(errno, "open the folder", path);
   const int flushed = uninterrupted([&] { return ::fsync(fd.get()); });
   // A filesystem that cannot flush folders: missing_promises has said so.
@@ -340,8 +181,8 @@ Status PosixFileSystem::sync_directory(const std::string& path) {
 }
 
 Result<std::unique_ptr<FileLock>> PosixFileSystem::lock(const std::string& path) {
-  UniqueFd fd(
-      uninterrupted([&] { return ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, kFileMode); }));
+  TRY_ASSIGN(const Location at, locate(path));
+  UniqueFd fd = at.open(O_RDWR | O_CREAT);
   if (!fd.valid()) return path_error(errno, "open", path);
   if (uninterrupted([&] { return ::flock(fd.get(), LOCK_EX | LOCK_NB); }) != 0) {
     if (is_unsupported(errno) || errno == ENOLCK) {
@@ -360,18 +201,23 @@ Result<std::unique_ptr<FileLock>> PosixFileSystem::lock(const std::string& path)
 }
 
 Result<Space> PosixFileSystem::space(const std::string& path) {
+  TRY_ASSIGN(const Location at, locate(path));
+  TRY_ASSIGN(const FileInfo found, info(path));
+  // There is no statvfsat, and opening the path would fail when descriptors have run out.
+  struct stat pinned{};
+  const bool on_pinned =
+      at.pinned && ::fstat(at.folder(), &pinned) == 0 && pinned.st_dev == found.device;
   struct statvfs status{};
-  if (uninterrupted([&] { return ::statvfs(path.c_str(), &status); }) != 0) {
-    return path_error(errno, "examine", path);
-  }
+  const auto ask = [&] {
+    return on_pinned ? ::fstatvfs(at.folder(), &status) : ::statvfs(path.c_str(), &status);
+  };
+  if (uninterrupted(ask) != 0) return path_error(errno, "examine", path);
   Space space;
   space.capacity_bytes = static_cast<uint64_t>(status.f_blocks) * status.f_frsize;
   space.available_bytes = static_cast<uint64_t>(status.f_bavail) * status.f_frsize;
   // Filesystems that make inodes as they need them have none in all.
   if (status.f_files > 0) space.available_files = status.f_favail;
-  struct stat folder{};
-  if (::stat(path.c_str(), &folder) != 0) return path_error(errno, "examine", path);
-  space.filesystem = folder.st_dev;
+  space.filesystem = found.device;
   return space;
 }
 

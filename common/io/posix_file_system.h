@@ -6,11 +6,12 @@
 // kernel drops them when the process dies.
 #pragma once
 
+#include "common/base/unique_fd.h"
 #include "common/io/file_system.h"
 
 namespace strata::io {
 
-// Stateless; any thread.
+// Any thread.
 class PosixFileSystem final : public FileSystem {
  public:
   [[nodiscard]] Result<std::unique_ptr<File>> open(const std::string& path,
@@ -25,6 +26,15 @@ class PosixFileSystem final : public FileSystem {
   [[nodiscard]] Status sync_directory(const std::string& path) override;
   [[nodiscard]] Result<std::unique_ptr<FileLock>> lock(const std::string& path) override;
   [[nodiscard]] Result<Space> space(const std::string& path) override;
+  [[nodiscard]] Result<PinnedFolder> pin(const std::string& folder) override;
+
+ private:
+  struct Location;
+  [[nodiscard]] Result<Location> locate(const std::string& path) const;
+
+  // Both are empty unless pin() made this object.
+  std::string pinned_path_;
+  std::weak_ptr<const UniqueFd> pinned_;
 };
 
 }  // namespace strata::io

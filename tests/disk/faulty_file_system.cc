@@ -176,4 +176,14 @@ Result<io::Space> FaultyFileSystem::space(const std::string& path) {
   return below_.space(path);
 }
 
+Result<io::PinnedFolder> FaultyFileSystem::pin(const std::string& folder) {
+  TRY(engine_->pass(Operation::kOpen, folder));
+  TRY_ASSIGN(io::PinnedFolder pinned, below_.pin(folder));
+  auto files = std::make_unique<FaultyFileSystem>(*pinned.files);
+  files->engine_ = engine_;
+  files->pinned_below_ = std::exchange(pinned.files, nullptr);
+  pinned.files = std::move(files);
+  return pinned;
+}
+
 }  // namespace strata::fault

@@ -46,10 +46,13 @@ class FaultyFileSystem final : public io::FileSystem {
   [[nodiscard]] Status sync_directory(const std::string& path) override;
   [[nodiscard]] Result<std::unique_ptr<io::FileLock>> lock(const std::string& path) override;
   [[nodiscard]] Result<io::Space> space(const std::string& path) override;
+  // Follows this object's plan, in which it counts as an open.
+  [[nodiscard]] Result<io::PinnedFolder> pin(const std::string& folder) override;
 
  private:
   io::FileSystem& below_;
   std::shared_ptr<FaultEngine> engine_;
+  std::unique_ptr<io::FileSystem> pinned_below_;  // owns below_ if pin() made this object
 };
 
 }  // namespace strata::fault

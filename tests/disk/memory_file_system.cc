@@ -24,7 +24,7 @@ Result<std::unique_ptr<File>> MemoryFileSystem::open(const std::string& path, Op
   CHECK(options.write || (!options.create && !options.truncate), "creating needs write");
   CHECK(options.create || !options.exclusive, "exclusive needs create");
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(Place place, state_->find(path, "open"));
+  TRY_ASSIGN(Place place, state_->find(pin_.get(), path, "open"));
   if (place.inode == nullptr) {
     if (!options.create) return not_found("open", path);
     state_->count_mutation();
@@ -46,8 +46,8 @@ Result<std::unique_ptr<File>> MemoryFileSystem::open(const std::string& path, Op
 
 Status MemoryFileSystem::rename(const std::string& from, const std::string& to) {
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(const Place source, state_->find(from, "rename"));
-  TRY_ASSIGN(const Place target, state_->find(to, "rename"));
+  TRY_ASSIGN(const Place source, state_->find(pin_.get(), from, "rename"));
+  TRY_ASSIGN(const Place target, state_->find(pin_.get(), to, "rename"));
   if (source.inode == nullptr) return not_found("rename", from);
   if (source.inode == target.inode) return {};
   TRY_ASSIGN(const std::vector<std::string> from_parts, split(from));
@@ -72,8 +72,8 @@ Status MemoryFileSystem::rename(const std::string& from, const std::string& to) 
 
 Status MemoryFileSystem::link(const std::string& from, const std::string& to) {
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(const InodePtr inode, state_->find_existing(from, "link"));
-  TRY_ASSIGN(const Place target, state_->find(to, "link"));
+  TRY_ASSIGN(const InodePtr inode, state_->find_existing(pin_.get(), from, "link"));
+  TRY_ASSIGN(const Place target, state_->find(pin_.get(), to, "link"));
   if (target.inode != nullptr) return refuse(Code::kAlreadyExists, "link", to, "it exists");
   if (inode->is_directory) return refuse(Code::kPermissionDenied, "link", from, "it is a folder");
   state_->count_mutation();
@@ -83,7 +83,7 @@ Status MemoryFileSystem::link(const std::string& from, const std::string& to) {
 
 Status MemoryFileSystem::remove_file(const std::string& path) {
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(const Place place, state_->find(path, "remove"));
+  TRY_ASSIGN(const Place place, state_->find(pin_.get(), path, "remove"));
   if (place.inode == nullptr) return not_found("remove", path);
   if (place.inode->is_directory) {
     return refuse(Code::kInvalidArgument, "remove", path, "it is a folder");
@@ -95,7 +95,7 @@ Status MemoryFileSystem::remove_file(const std::string& path) {
 
 Status MemoryFileSystem::create_directory(const std::string& path) {
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(const Place place, state_->find(path, "create the folder"));
+  TRY_ASSIGN(const Place place, state_->find(pin_.get(), path, "create the folder"));
   if (place.inode != nullptr) {
     return refuse(Code::kAlreadyExists, "create the folder", path, "it exists");
   }
@@ -106,7 +106,7 @@ Status MemoryFileSystem::create_directory(const std::string& path) {
 
 Status MemoryFileSystem::remove_directory(const std::string& path) {
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(const Place place, state_->find(path, "remove the folder"));
+  TRY_ASSIGN(const Place place, state_->find(pin_.get(), path, "remove the folder"));
   if (place.inode == nullptr) return not_found("remove the folder", path);
   if (!place.inode->is_directory || place.directory == nullptr) {
     return refuse(Code::kInvalidArgument, "remove the folder", path, "it is not a folder");
@@ -121,7 +121,7 @@ Status MemoryFileSystem::remove_directory(const std::string& path) {
 
 Result<std::vector<std::string>> MemoryFileSystem::list(const std::string& path) {
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(const InodePtr directory, state_->find_directory(path, "list"));
+  TRY_ASSIGN(const InodePtr directory, state_->find_directory(pin_.get(), path, "list"));
   std::vector<std::string> names;
   names.reserve(directory->live.size());
   for (const auto& [name, inode] : directory->live) names.push_back(name);
@@ -130,19 +130,21 @@ Result<std::vector<std::string>> MemoryFileSystem::list(const std::string& path)
 
 Result<FileInfo> MemoryFileSystem::info(const std::string& path) {
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(const InodePtr inode, state_->find_existing(path, "examine"));
+  TRY_ASSIGN(const InodePtr inode, state_->find_existing(pin_.get(), path, "examine"));
   FileInfo info;
   info.size_bytes = inode->data.live().size();
   info.allocated_bytes = inode->data.live().allocated_bytes();
   info.is_directory = inode->is_directory;
   info.modified_ms = inode->modified_ms;
   info.inode = inode->number;
+  info.device = state_->number;
   return info;
 }
 
 Status MemoryFileSystem::sync_directory(const std::string& path) {
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(const InodePtr directory, state_->find_directory(path, "flush the folder"));
+  TRY_ASSIGN(const InodePtr directory,
+             state_->find_directory(pin_.get(), path, "flush the folder"));
   state_->count_mutation();
   memory::flush_entries(directory, state_->next_change);
   return {};
@@ -150,7 +152,7 @@ Status MemoryFileSystem::sync_directory(const std::string& path) {
 
 Result<std::unique_ptr<FileLock>> MemoryFileSystem::lock(const std::string& path) {
   const std::lock_guard lock(state_->mutex);
-  TRY_ASSIGN(Place place, state_->find(path, "lock"));
+  TRY_ASSIGN(Place place, state_->find(pin_.get(), path, "lock"));
   if (place.inode == nullptr) {
     state_->count_mutation();
     place.inode = state_->make_inode(false);
@@ -167,10 +169,20 @@ Result<std::unique_ptr<FileLock>> MemoryFileSystem::lock(const std::string& path
 
 Result<Space> MemoryFileSystem::space(const std::string& path) {
   const std::lock_guard lock(state_->mutex);
-  TRY(state_->find_existing(path, "examine"));
+  TRY(state_->find_existing(pin_.get(), path, "examine"));
   return Space{.capacity_bytes = state_->options.capacity_bytes,
                .available_bytes = state_->available(),
                .filesystem = state_->number};
+}
+
+Result<PinnedFolder> MemoryFileSystem::pin(const std::string& folder) {
+  const std::lock_guard lock(state_->mutex);
+  TRY_ASSIGN(const InodePtr inode, state_->find_directory(pin_.get(), folder, "open the folder"));
+  auto handle = std::make_shared<const InodePtr>(inode);
+  auto files = std::make_unique<MemoryFileSystem>(*this);
+  files->pin_ = std::make_shared<const memory::Pin>(memory::Pin{
+      .path = folder, .folder = inode, .generation = state_->generation, .handle = handle});
+  return PinnedFolder{.files = std::move(files), .handle = std::move(handle)};
 }
 
 uint64_t MemoryFileSystem::mutations() const {

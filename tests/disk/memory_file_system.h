@@ -30,6 +30,7 @@ namespace strata::io {
 
 namespace memory {
 class State;
+struct Pin;
 }  // namespace memory
 
 // What a power cut leaves of the changes that were not flushed.
@@ -73,6 +74,7 @@ class MemoryFileSystem final : public FileSystem {
   [[nodiscard]] Status sync_directory(const std::string& path) override;
   [[nodiscard]] Result<std::unique_ptr<FileLock>> lock(const std::string& path) override;
   [[nodiscard]] Result<Space> space(const std::string& path) override;
+  [[nodiscard]] Result<PinnedFolder> pin(const std::string& folder) override;
 
   // Operations since the disk was made that change it or flush it: a test runs once, reads this,
   // and then runs again with a cut after each count from 0 to it.
@@ -94,6 +96,7 @@ class MemoryFileSystem final : public FileSystem {
 
  private:
   std::shared_ptr<memory::State> state_;
+  std::shared_ptr<const memory::Pin> pin_;  // null unless pin() made this object
 };
 
 }  // namespace strata::io

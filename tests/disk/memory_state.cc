@@ -66,10 +66,16 @@ void State::count_mutation() {
   if (mutations_left.has_value() && --*mutations_left == 0) on = false;
 }
 
-Result<Place> State::find(const std::string& path, std::string_view action) const {
+Result<Place> State::find(const Pin* pin, const std::string& path, std::string_view action) const {
   TRY(check_power());
-  TRY_ASSIGN(const std::vector<std::string> parts, split(path));
-  Place place{nullptr, "", root};
+  const auto within = pin != nullptr ? path_within(pin->path, path) : std::nullopt;
+  if (within) {
+    TRY(check_handle(pin->generation));
+    if (pin->handle.expired()) return refuse(Code::kIo, action, path, "its folder is closed");
+    if (pin->folder->links == 0) return not_found(action, path);
+  }
+  TRY_ASSIGN(const std::vector<std::string> parts, split(within.value_or(path)));
+  Place place{nullptr, "", within ? pin->folder : root};
   for (const std::string& part : parts) {
     if (place.inode == nullptr) return not_found(action, path);
     if (!place.inode->is_directory) {
@@ -82,14 +88,16 @@ Result<Place> State::find(const std::string& path, std::string_view action) cons
   return place;
 }
 
-Result<InodePtr> State::find_existing(const std::string& path, std::string_view action) const {
-  TRY_ASSIGN(Place place, find(path, action));
+Result<InodePtr> State::find_existing(const Pin* pin, const std::string& path,
+                                      std::string_view action) const {
+  TRY_ASSIGN(Place place, find(pin, path, action));
   if (place.inode == nullptr) return not_found(action, path);
   return std::move(place.inode);
 }
 
-Result<InodePtr> State::find_directory(const std::string& path, std::string_view action) const {
-  TRY_ASSIGN(InodePtr inode, find_existing(path, action));
+Result<InodePtr> State::find_directory(const Pin* pin, const std::string& path,
+                                       std::string_view action) const {
+  TRY_ASSIGN(InodePtr inode, find_existing(pin, path, action));
   if (!inode->is_directory) {
     return refuse(Code::kInvalidArgument, action, path, "it is not a folder");
   }

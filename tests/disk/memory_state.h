@@ -31,6 +31,14 @@ struct Place {
   InodePtr inode;
 };
 
+// A folder that is held open: paths within it start at its inode.
+struct Pin {
+  std::string path;
+  InodePtr folder;
+  uint64_t generation = 0;
+  std::weak_ptr<const void> handle;
+};
+
 // Every method wants `mutex` held by the caller.
 class State {
  public:
@@ -42,10 +50,11 @@ class State {
   // Counts an operation that is about to happen; the cut comes after the last that is allowed.
   void count_mutation();
 
-  [[nodiscard]] Result<Place> find(const std::string& path, std::string_view action) const;
-  [[nodiscard]] Result<InodePtr> find_existing(const std::string& path,
+  [[nodiscard]] Result<Place> find(const Pin* pin, const std::string& path,
+                                   std::string_view action) const;
+  [[nodiscard]] Result<InodePtr> find_existing(const Pin* pin, const std::string& path,
                                                std::string_view action) const;
-  [[nodiscard]] Result<InodePtr> find_directory(const std::string& path,
+  [[nodiscard]] Result<InodePtr> find_directory(const Pin* pin, const std::string& path,
                                                 std::string_view action) const;
 
   [[nodiscard]] InodePtr make_inode(bool is_directory);

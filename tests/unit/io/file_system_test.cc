@@ -264,6 +264,59 @@ TEST_P(AnyFileSystem, write_file_atomic_replaces_and_leaves_nothing_behind) {
   EXPECT_EQ(files_->list(root_).value(), (std::vector<std::string>{"a", "d"}));
 }
 
+TEST_P(AnyFileSystem, a_pinned_folder_is_used_whatever_its_path_comes_to_mean) {
+  ASSERT_TRUE(files_->create_directory(at("d")).ok());
+  create("d/old", "1");
+  const PinnedFolder pinned = files_->pin(at("d/")).value();
+  ASSERT_TRUE(files_->rename(at("d"), at("away")).ok());
+  ASSERT_TRUE(files_->create_directory(at("d")).ok());
+
+  FileSystem& files = *pinned.files;
+  EXPECT_TRUE(create_directories(files, at("d/sub/empty")).ok());
+  EXPECT_TRUE(files.remove_directory(at("d/sub/empty")).ok());
+  EXPECT_TRUE(write_file_atomic(files, at("d/sub/new"), as_bytes("2")).ok());
+  EXPECT_TRUE(files.link(at("d/old"), at("d/linked")).ok());
+  EXPECT_TRUE(files.remove_file(at("d/old")).ok());
+  EXPECT_TRUE(files.lock(at("d/lock")).ok());
+  EXPECT_EQ(files.list(at("d")).value(), (std::vector<std::string>{"linked", "lock", "sub"}));
+  EXPECT_EQ(files.info(at("d")).value().inode, files_->info(at("away")).value().inode);
+  EXPECT_EQ(files.space(at("d/sub")).value().filesystem, files_->info(root_).value().device);
+  EXPECT_EQ(files.list(root_).value(), (std::vector<std::string>{"away", "d"}));
+
+  EXPECT_EQ(files_->list(at("d")).value(), std::vector<std::string>());
+  EXPECT_EQ(content("away/linked"), "1");
+  EXPECT_EQ(content("away/sub/new"), "2");
+}
+
+TEST_P(AnyFileSystem, a_pinned_folder_that_was_removed_or_closed_takes_no_file) {
+  ASSERT_TRUE(files_->create_directory(at("d")).ok());
+  PinnedFolder pinned = files_->pin(at("d")).value();
+  ASSERT_TRUE(files_->remove_directory(at("d")).ok());
+  ASSERT_TRUE(files_->create_directory(at("d")).ok());
+  EXPECT_EQ(write_file_atomic(*pinned.files, at("d/a"), {}).error().code, Code::kNotFound);
+  pinned.handle.reset();
+  EXPECT_EQ(write_file_atomic(*pinned.files, at("d/a"), {}).error().code, Code::kIo);
+  EXPECT_EQ(files_->list(at("d")).value(), std::vector<std::string>());
+}
+
+TEST_P(AnyFileSystem, only_a_folder_can_be_pinned) {
+  create("a", "1");
+  EXPECT_EQ(files_->pin(at("a")).error().code, Code::kInvalidArgument);
+  EXPECT_EQ(files_->pin(at("missing")).error().code, Code::kNotFound);
+}
+
+TEST(Paths, lie_within_a_folder_by_whole_names) {
+  EXPECT_EQ(path_within("/a", "/a/b/c"), "b/c");
+  EXPECT_EQ(path_within("/a//b/", "/a/b//c"), "c");
+  EXPECT_EQ(path_within("/a/", "/a"), ".");
+  EXPECT_EQ(path_within(".", "./b"), "b");
+  EXPECT_EQ(path_within("/", "/b"), "b");
+  EXPECT_EQ(path_within("/a", "/ab/c"), std::nullopt);
+  EXPECT_EQ(path_within("/a/b", "/a"), std::nullopt);
+  EXPECT_EQ(path_within("a", "/a/b"), std::nullopt);
+  EXPECT_EQ(path_within("", "a"), std::nullopt);
+}
+
 TEST(Paths, are_joined_and_taken_apart) {
   EXPECT_EQ(join_path("a", "b"), "a/b");
   EXPECT_EQ(join_path("a/", "b"), "a/b");
