@@ -38,16 +38,16 @@ Result<std::unique_ptr<Drive>> Drive::open(Setup setup) {
 }
 
 Status Drive::finish_open() {
-  TRY(check_index_is_there(setup_.files, path()));
+  TRY(check_index_is_there(files(), path()));
   TRY(open_space());
   // Before the first segment is written, which an older program would pass over.
   setup_.identity.format = kDriveFormat;
   TRY_ASSIGN(repaired_at_open_, check_identity());
   const std::string blobs = io::join_path(path(), kBlobsFolder);
-  TRY(io::create_directories(setup_.files, blobs));
+  TRY(io::create_directories(files(), blobs));
   const std::string index_path = io::join_path(path(), kIndexFolder);
   const auto failed = [this](const Error& error) { index_failed(error); };
-  TRY_ASSIGN(index_, Index::open(setup_.files, index_path, setup_.cache, failed, reserve_.get()));
+  TRY_ASSIGN(index_, Index::open(files(), index_path, setup_.cache, failed, reserve_.get()));
   note_damage_at_open();
   TRY(free_leftovers());
   TRY(sweep());
@@ -96,25 +96,42 @@ void Drive::leave(const std::string& reason, bool waits) {
   log::error("drive.out", {{"path", path()}, {"reason", reason}});
 }
 
+bool Drive::has_moved() const {
+  const auto there = unpinned_files().info(path());
+  if (!there.ok()) {
+    return there.error().code == Code::kNotFound || there.error().code == Code::kInvalidArgument;
+  }
+  const auto own = files().info(path());
+  if (!own.ok()) return own.error().code == Code::kNotFound;
+  return own->device != there->device || own->inode != there->inode;
+}
+
 bool Drive::is_folder_gone() const {
-  const auto identity = read_identity(setup_.files, path());
-  if (identity.ok()) return false;
-  if (identity.error().code == Code::kNotFound) return true;
-  const auto there = setup_.files.info(path());
-  return there.ok() && !there->is_directory;  // a file is in its place
+  if (has_moved()) return true;
+  const auto identity = read_identity(files(), path());
+  return !identity.ok() && identity.error().code == Code::kNotFound;
+}
+
+Error Drive::wait_for_folder() {
+  Error gone(Code::kNotFound, "its folder is gone");
+  let_wait(gone.message);
+  return gone;
 }
 
 void Drive::look_for_folder() {
-  if (in_service() && is_folder_gone()) let_wait("its folder is gone");
+  if (in_service() && is_folder_gone()) (void)wait_for_folder();
 }
 
 void Drive::note_index_damage(const Error& error) {
   if (error.reason != kReasonIndexDamaged || damage_noted_.exchange(true)) return;
   // Tables are also missing when the whole folder is gone, which is no damage.
-  if (committer_ && is_folder_gone()) return let_wait("its folder is gone");
+  if (is_folder_gone()) {
+    (void)wait_for_folder();
+    return;
+  }
   log::error("drive.index_damaged", {{"path", path()}, {"error", error.to_string()}});
   const Status noted = write_identity_file([&] {
-    return io::write_file_atomic(setup_.files, io::join_path(path(), kIndexDamagedName),
+    return io::write_file_atomic(files(), io::join_path(path(), kIndexDamagedName),
                                  as_bytes(std::string_view(error.message)));
   });
   if (!noted.ok()) (void)write_failed(noted.error());
@@ -274,7 +291,7 @@ Result<uint32_t> Drive::check_identity() {
   const MutexLock lock(identity_mutex_);
   uint32_t repaired = 0;
   const Status done = write_identity_file([&]() -> Status {
-    TRY_ASSIGN(repaired, repair_identity(setup_.files, path(), setup_.identity));
+    TRY_ASSIGN(repaired, repair_identity(files(), path(), setup_.identity));
     return {};
   });
   if (!done.ok()) return write_failed(done.error());
@@ -284,12 +301,11 @@ Result<uint32_t> Drive::check_identity() {
 Status Drive::change_identity(const Identity& identity) {
   TRY(health());
   const MutexLock lock(identity_mutex_);
-  Status written =
-      write_identity_file([&] { return write_identity(setup_.files, path(), identity); });
+  Status written = write_identity_file([&] { return write_identity(files(), path(), identity); });
   if (!written.ok()) {
     index_failed(Error(written.error().code,
                        "its identity could not be written: " + written.error().message));
-    return written;
+    return written.error().with_context("drive " + path());
   }
   setup_.identity = identity;
   return {};
@@ -300,7 +316,7 @@ Status Drive::close(const std::string& reason, Deadline deadline) {
   reserve_->end();
   TRY(committer_->stop_by(deadline));
   TRY(index_->close(deadline));
-  setup_.lock.reset();
+  setup_.lock.release();
   return {};
 }
 
@@ -310,14 +326,14 @@ std::string Drive::blob_path(const Id128& id) const {
 }
 
 Status Drive::make_blob_folder(const Id128& id) {
+  if (has_moved()) return wait_for_folder();
   const std::string folder = io::parent_path(blob_path(id));
   const MutexLock lock(mutex_);
   if (folders_.contains(folder)) return {};
-  // This one only: where those above it are gone, the drive is gone (a disk that was unmounted),
-  // and nothing is written to what its path means now.
-  Status made = setup_.files.create_directory(folder);
+  // This one only: where those above it are gone, the drive is gone.
+  Status made = files().create_directory(folder);
   if (!made.ok() && made.error().code != Code::kAlreadyExists) return made;
-  TRY(setup_.files.sync_directory(io::parent_path(folder)));
+  TRY(files().sync_directory(io::parent_path(folder)));
   folders_.insert(folder);
   return {};
 }
@@ -326,19 +342,19 @@ Result<BlobFileWriter> Drive::create_blob(const Id128& id) {
   TRY(health());
   const Status folder = make_blob_folder(id);
   if (!folder.ok()) return write_failed(folder.error());
-  auto writer = BlobFileWriter::create(setup_.files, blob_path(id), seed_, id, std::nullopt);
+  auto writer = BlobFileWriter::create(files(), blob_path(id), seed_, id, std::nullopt);
   if (!writer.ok()) return write_failed(writer.error());
   return writer;
 }
 
 Result<BlobFileReader> Drive::open_blob(const BlobName& blob) const {
   TRY(health());
-  return BlobFileReader::open(setup_.files, blob_path(blob.id), seed_, blob.id, blob.size_bytes);
+  return BlobFileReader::open(files(), blob_path(blob.id), seed_, blob.id, blob.size_bytes);
 }
 
 void Drive::remove_blob_file(const Id128& id) {
   if (!in_service()) return;  // swept when the drive is next opened
-  const Status removed = setup_.files.remove_file(blob_path(id));
+  const Status removed = files().remove_file(blob_path(id));
   if (!removed.ok() && removed.error().code != Code::kNotFound) {
     log::warning("drive.remove", {{"path", blob_path(id)}, {"error", removed.error().to_string()}});
   }
@@ -350,9 +366,9 @@ Result<BlobCopy> Drive::begin_copy(const BlobName& blob) {
   if (!folder.ok()) return write_failed(folder.error());
   const std::string target = blob_path(blob.id);
   const std::string fresh = target + std::string(kRewriteSuffix);
-  auto writer = BlobFileWriter::create(setup_.files, fresh, seed_, blob.id, blob.size_bytes);
+  auto writer = BlobFileWriter::create(files(), fresh, seed_, blob.id, blob.size_bytes);
   if (!writer.ok()) {
-    (void)setup_.files.remove_file(fresh);  // it may have got a part of its space
+    (void)files().remove_file(fresh);  // it may have got a part of its space
     return write_failed(writer.error());
   }
   return BlobCopy(*this, blob, target, fresh, std::move(writer).value());

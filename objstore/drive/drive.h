@@ -8,6 +8,7 @@
 //   3. What the log holds is a prefix of the changes meant for this drive, and its rows and blobs
 //      are what these changes made.
 //   4. Once it is open only its committer writes to the index: all others get a const Index.
+//   5. It uses the folder that was locked, whatever its path comes to mean (FolderLock).
 //
 // Thread rule: every method from any thread, except where it says otherwise. Calls may block unless
 // they say that they do not.
@@ -42,15 +43,29 @@ inline constexpr Duration kDriveAnswerMax = std::chrono::seconds(30);
 // Why it went: for take_out.
 [[nodiscard]] std::string unanswered(Duration waited);
 
+// A drive's folder, locked and held open. All that is read or written there goes through files():
+// the disk can be unmounted at any moment, and the bare path then means the empty mount point.
+struct FolderLock {
+  io::PinnedFolder folder;
+  std::unique_ptr<io::FileLock> file;
+
+  [[nodiscard]] io::FileSystem& files() const noexcept { return *folder.files; }
+  // files() stays valid, and fails from now on.
+  void release() {
+    folder.handle.reset();
+    file.reset();
+  }
+};
+
 // What a directory holds, before it is opened.
 struct DriveFolder {
-  std::unique_ptr<io::FileLock> lock;
+  FolderLock lock;
   std::optional<Identity> identity;  // absent: the folder is empty
 };
 // Makes the folder if it is missing and locks it. kConflict when somebody has it open; kUnsupported
 // or kCorrupt for an identity that this program must not touch; kInvalidArgument with
 // kReasonForeignFolder for a folder with other things in it.
-[[nodiscard]] Result<DriveFolder> look_at_folder(io::FileSystem& files, const std::string& path);
+[[nodiscard]] Result<DriveFolder> look_at_folder(io::FileSystem& unpinned, const std::string& path);
 inline constexpr std::string_view kReasonForeignFolder = "foreign_folder";
 // kCorrupt with kReasonIndexDamaged if the drive has been in use and has no index. A new, empty one
 // would make everything read as absent, and every blob file would be swept.
@@ -72,11 +87,11 @@ inline constexpr std::string_view kIndexDamagedName = "index.damaged";
 class Drive {
  public:
   struct Setup {
-    io::FileSystem& files;
+    io::FileSystem& files;  // only to see what the path means now
     std::string path;
     IndexCache& cache;
     size_t tag = 0;  // its number, given back in PendingChange::ended
-    std::unique_ptr<io::FileLock> lock;
+    FolderLock lock;
     Identity identity;
     Durability durability = Durability::kStrict;
     // Shared by all who write to the same filesystems; null: the drive is alone on its own.
@@ -95,7 +110,9 @@ class Drive {
   [[nodiscard]] const Identity& identity() const noexcept { return setup_.identity; }
   [[nodiscard]] const std::string& path() const noexcept { return setup_.path; }
   [[nodiscard]] RecordSeed seed() const noexcept { return seed_; }
-  [[nodiscard]] io::FileSystem& files() const noexcept { return setup_.files; }
+  [[nodiscard]] io::FileSystem& files() const noexcept { return setup_.lock.files(); }
+  // For whatever is at the drive's path now.
+  [[nodiscard]] io::FileSystem& unpinned_files() const noexcept { return setup_.files; }
 
   // Health: never blocks.
   [[nodiscard]] bool in_service() const noexcept { return !out_.load(std::memory_order_acquire); }
@@ -235,13 +252,17 @@ class Drive {
   // Small files of the drive's folder find room on a full disk too.
   template <typename Write>
   [[nodiscard]] Status write_identity_file(Write write) {
-    // Write nothing into an empty mount point. While the drive opens (no committer yet), its
-    // identity has just been read, so the check is left out.
-    if (committer_ && is_folder_gone()) return Error(Code::kNotFound, "its folder is gone");
+    // In a folder that was emptied, an identity would pass for a drive that holds nothing.
+    if (is_folder_gone()) return wait_for_folder();
     return reserve_->with_room(ReserveFile::Use::kFile, kIdentityBytesMax, write);
   }
   void leave(const std::string& reason, bool waits);
+  // Whether its path no longer leads to its folder.
+  [[nodiscard]] bool has_moved() const;
+  // The same, or the folder has been emptied.
   [[nodiscard]] bool is_folder_gone() const;
+  // let_wait for a folder that is gone; returns that as an error.
+  Error wait_for_folder();
   [[nodiscard]] Result<uint64_t> repair_log_start();
   void note_damage_at_open();
   // Whether two different reads of the index agree that the blob has no record.

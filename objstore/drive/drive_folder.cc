@@ -33,9 +33,13 @@ bool is_index_good(io::FileSystem& files, const std::string& index_path) {
 }
 }  // namespace
 
-Result<DriveFolder> look_at_folder(io::FileSystem& files, const std::string& path) {
-  TRY(io::create_directories(files, path));
+Result<DriveFolder> look_at_folder(io::FileSystem& unpinned, const std::string& path) {
+  TRY(io::create_directories(unpinned, path));
+  auto pinned = unpinned.pin(path);
+  if (!pinned.ok()) return pinned.error().with_context("drive " + path);
   DriveFolder folder;
+  folder.lock.folder = std::move(pinned).value();
+  io::FileSystem& files = folder.lock.files();
   auto lock = files.lock(io::join_path(path, kLockName));
   if (!lock.ok()) {
     if (lock.error().code != Code::kConflict) return lock.error().with_context("drive " + path);
@@ -44,7 +48,7 @@ Result<DriveFolder> look_at_folder(io::FileSystem& files, const std::string& pat
                              "one with another data folder",
                              path));
   }
-  folder.lock = std::move(lock).value();
+  folder.lock.file = std::move(lock).value();
   auto identity = read_identity(files, path);
   if (identity.ok()) {
     folder.identity = std::move(identity).value();

@@ -32,9 +32,9 @@ uint64_t held_bytes(const std::string& path, uint64_t capacity_bytes) {
 Status Drive::open_space() {
   io::SpaceLedger own;
   io::SpaceLedger& ledger = setup_.ledger != nullptr ? *setup_.ledger : own;
-  TRY_ASSIGN(share_, ledger.join(setup_.files, path(), io::SpaceLedger::User::kDrive));
+  TRY_ASSIGN(share_, ledger.join(files(), path(), io::SpaceLedger::User::kDrive));
   reserve_ = std::make_unique<ReserveFile>(
-      ReserveFile::Wiring{.files = setup_.files,
+      ReserveFile::Wiring{.files = files(),
                           .path = io::join_path(path(), kReserveFileName),
                           .bytes = std::min(setup_.reserve_file_bytes_max,
                                             held_bytes(path(), share_->space().capacity_bytes)),

@@ -55,13 +55,13 @@ Status Drive::free_leftovers() {
 }
 
 Status Drive::sweep() {
-  if (is_index_damaged(setup_.files, path())) return {};
+  if (is_index_damaged(files(), path())) return {};
   const std::string blobs = io::join_path(path(), kBlobsFolder);
-  TRY_ASSIGN(const std::vector<std::string> folders, setup_.files.list(blobs));
+  TRY_ASSIGN(const std::vector<std::string> folders, files().list(blobs));
   uint64_t removed = 0;
   for (const std::string& folder : folders) {
     const std::string folder_path = io::join_path(blobs, folder);
-    TRY_ASSIGN(const std::vector<std::string> names, setup_.files.list(folder_path));
+    TRY_ASSIGN(const std::vector<std::string> names, files().list(folder_path));
     for (const std::string& name : names) {
       const auto id = Id128::from_hex(name);
       if (id) {
@@ -70,7 +70,7 @@ Status Drive::sweep() {
       } else if (!name.ends_with(kRewriteSuffix)) {
         continue;  // not ours
       }
-      TRY(setup_.files.remove_file(io::join_path(folder_path, name)));
+      TRY(files().remove_file(io::join_path(folder_path, name)));
       ++removed;
     }
   }

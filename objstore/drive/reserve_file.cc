@@ -138,8 +138,8 @@ bool ReserveFile::should_ask() const noexcept {
   return is_waited_for() && std::chrono::steady_clock::now() - asked_at_ >= kAskEvery;
 }
 
-// If the drive's folder is gone, its path may mean another disk. The folder can go right after it
-// was checked, so only a file that is really missing is opened with `create`.
+// A folder that was emptied must stay so. That can happen right after it was checked, so only a
+// file that is really missing is opened with `create`.
 Result<std::unique_ptr<io::File>> ReserveFile::open_or_create() const {
   auto file = wiring_.files.open(wiring_.path, {.write = true});
   if (file.ok() || file.error().code != Code::kNotFound) return file;

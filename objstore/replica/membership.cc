@@ -216,7 +216,7 @@ Status fill_place(Members& members, Member& member, size_t number, Folder& folde
     ++members.layout;
   }
   const drive::Identity identity = members.identity_of(member.record.drive);
-  TRY(drive::write_identity(*folder.option->files, folder.option->path, identity));
+  TRY(drive::write_identity(folder.found.lock.files(), folder.option->path, identity));
   open_member(member, folder, identity, number, cache);
   // Until it has been filled it must not speak for the cluster.
   if (member.drive && !unborn) TRY(member.drive->set_mark(drive::kFillingName, true));

@@ -32,8 +32,10 @@ Status reopen(const ReplicaSetOptions& options, Member& member, size_t tag,
   io::FileSystem& files = *files_of(options, member);
   member.drive.reset();
   TRY_ASSIGN(drive::DriveFolder folder, drive::look_at_folder(files, member.path));
-  if (!folder.identity) return Error(Code::kCorrupt, "its identity is gone");
-  TRY(change(files));
+  if (!folder.identity || folder.identity->drive != member.record.drive) {
+    return Error(Code::kNotFound, "its folder is gone");
+  }
+  TRY(change(folder.lock.files()));
   TRY_ASSIGN(member.drive, drive::Drive::open(drive::Drive::Setup{
                                .files = files,
                                .path = member.path,

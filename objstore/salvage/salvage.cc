@@ -83,12 +83,12 @@ Status remove_flat_folder(io::FileSystem& files, const std::string& path) {
 }
 
 Result<Salvaged> copy_all(const SalvageRequest& request, io::FileSystem& old_files,
-                          const drive::Identity& identity) {
+                          io::FileSystem& new_files, const drive::Identity& identity) {
   const std::string folder = io::join_path(request.old_path, drive::kIndexFolder);
   auto names = old_files.list(folder);
   if (!names.ok() && !is_damage(names.error())) return names.error();
-  TRY_ASSIGN(auto sorted, IndexWriter::create(request.new_files,
-                                              io::join_path(request.new_path, kTracesFolder)));
+  TRY_ASSIGN(auto sorted,
+             IndexWriter::create(new_files, io::join_path(request.new_path, kTracesFolder)));
   Traces traces(std::move(sorted));
   const std::vector<drive::FlippedBit> flipped = drive::find_flipped_bits(old_files, folder);
   drive::CorrectedFileSystem corrected(old_files, flipped);
@@ -104,7 +104,7 @@ Result<Salvaged> copy_all(const SalvageRequest& request, io::FileSystem& old_fil
   }
   TRY(run_survey(job));
   return copy_drive({.from = {old_files, request.old_path},
-                     .to = {request.new_files, request.new_path},
+                     .to = {new_files, request.new_path},
                      .identity = identity,
                      .survey = job.survey,
                      .traces = traces,
@@ -124,9 +124,10 @@ Result<Salvaged> salvage_drive(const SalvageRequest& request) {
   TRY_ASSIGN(const drive::Identity identity, old_identity(old_files, request.old_path));
   TRY_ASSIGN(const OldLock old_lock, lock_old_drive(request.old_files, request.old_path));
   TRY(check_new_folder(request));
-  io::FileSystem& files = request.new_files;
-  TRY_ASSIGN(const drive::DriveFolder locked, drive::look_at_folder(files, request.new_path));
-  Result<Salvaged> salvaged = copy_all(request, old_files, identity);
+  TRY_ASSIGN(const drive::DriveFolder locked,
+             drive::look_at_folder(request.new_files, request.new_path));
+  io::FileSystem& files = locked.lock.files();
+  Result<Salvaged> salvaged = copy_all(request, old_files, files, identity);
   Status done = remove_flat_folder(files, io::join_path(request.new_path, kTracesFolder));
   if (!salvaged.ok()) done = salvaged.error();
   if (done.ok()) done = files.sync_directory(request.new_path);

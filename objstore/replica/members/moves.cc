@@ -124,7 +124,7 @@ Result<std::unique_ptr<drive::Drive>> Moves::open_drive(const DriveFolderOption&
 Status Moves::open_new(const DriveFolderOption& folder, drive::DriveFolder found, View& move,
                        const drive::MemberRecord& record) {
   const drive::Identity identity = identity_of(core_, move, record.drive);
-  TRY(drive::write_identity(*folder.files, folder.path, identity));
+  TRY(drive::write_identity(found.lock.files(), folder.path, identity));
   TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
   TRY(opened->set_mark(drive::kFillingName, true));
   core_.add_seat({folder.path, {}, std::move(opened)});

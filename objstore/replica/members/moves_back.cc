@@ -20,16 +20,24 @@ bool sound_drives_know_all(Core& core) {
   });
 }
 
+Error empty_folder_error(const std::string& path) {
+  return Error(Code::kNotFound,
+               fmt::format("{0} is empty: mount the drive, or, if this is a new one, `strata "
+                           "drive replace OLD {0}`",
+                           path));
+}
+
+// Asked first, because locking a folder creates it, and a file in it.
+bool is_missing_or_empty(const DriveFolderOption& folder) {
+  const auto names = folder.files->list(folder.path);
+  return names.ok() ? names->empty() : names.error().code == Code::kNotFound;
+}
+
 }  // namespace
 
 Result<Place> Moves::place_of_returned(const DriveFolderOption& folder,
                                        const drive::DriveFolder& found) const {
-  if (!found.identity) {
-    return Error(Code::kNotFound,
-                 fmt::format("{0} is empty: mount the drive, or, if this is a new one, `strata "
-                             "drive replace OLD {0}`",
-                             folder.path));
-  }
+  if (!found.identity) return empty_folder_error(folder.path);
   if (found.identity->cluster != core_.cluster) {
     return Error(Code::kConflict, fmt::format("{} is a drive of another cluster", folder.path));
   }
@@ -79,18 +87,19 @@ Status Moves::bring_back(const DriveFolderOption& folder) {
                            folder.path));
   if (!can_be_filled && core_.replicas > 1) return cannot;
   if (named.ok()) TRY(let_go(*named));
+  if (is_missing_or_empty(folder)) return empty_folder_error(folder.path);
   TRY_ASSIGN(drive::DriveFolder found, drive::look_at_folder(*folder.files, folder.path));
   TRY_ASSIGN(const Place place, place_of_returned(folder, found));
   const View& now = core_.view();
   const bool only_copy = core_.replicas == 1 && now.current.place_of(place.seat) != nullptr;
   if (!can_be_filled && !only_copy) return cannot;
-  if (drive::is_index_damaged(*folder.files, folder.path)) {
-    TRY(drive::repair_index(*folder.files, folder.path));
+  io::FileSystem& files = found.lock.files();
+  if (drive::is_index_damaged(files, folder.path)) {
+    TRY(drive::repair_index(files, folder.path));
   }
   // What its index held is not needed: it is filled from the others.
-  if (!only_copy && drive::is_index_damaged(*folder.files, folder.path) &&
-      sound_drives_know_all(core_)) {
-    TRY(drive::discard_index(*folder.files, folder.path));
+  if (!only_copy && drive::is_index_damaged(files, folder.path) && sound_drives_know_all(core_)) {
+    TRY(drive::discard_index(files, folder.path));
   }
   const size_t number = core_.next_seat();
   const drive::Identity identity = *found.identity;

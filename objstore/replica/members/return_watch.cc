@@ -45,7 +45,7 @@ ReturnWatch::Missing ReturnWatch::look_at_drives() const {
       used.push_back(seat.path);
     } else if (seat.waits() && !place.member.is_lost()) {
       missing.drives.push_back(place.member.drive);
-      if (seat.drive) missing.folders.push_back({&seat.drive->files(), seat.path});
+      if (seat.drive) missing.folders.push_back({&seat.drive->unpinned_files(), seat.path});
     }
   }
   std::erase_if(missing.folders, [&](const DriveFolderOption& folder) {
