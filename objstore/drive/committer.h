@@ -117,6 +117,8 @@ class Committer {
   [[nodiscard]] size_t waiting_weight() const;
 
   [[nodiscard]] uint64_t groups() const noexcept { return groups_; }
+  // Of the last change that it has written, markers aside; 0 before the first.
+  [[nodiscard]] uint64_t last_sequence() const noexcept { return last_sequence_; }
   [[nodiscard]] uint64_t log_start() const noexcept { return log_start_; }
 
  private:
@@ -150,6 +152,7 @@ class Committer {
   Wiring wiring_;
   std::atomic<uint64_t> log_start_;
   std::atomic<uint64_t> groups_{0};
+  std::atomic<uint64_t> last_sequence_{0};
   mutable Mutex mutex_;
   std::condition_variable available_;
   std::deque<std::shared_ptr<PendingChange>> changes_ GUARDED_BY(mutex_);
@@ -178,8 +181,9 @@ class Committer {
   bool remembers_gone_ = false;
   Group group_;  // batch_ refers to its bytes
   std::vector<BlobName> freeing_;
-  uint64_t trim_to_ = 0;  // 0: the batch does not trim the log
-  Batch batch_;           // its memory is used again
+  uint64_t batch_sequence_ = 0;  // becomes last_sequence_ when the batch is written
+  uint64_t trim_to_ = 0;         // 0: the batch does not trim the log
+  Batch batch_;                  // its memory is used again
   std::thread thread_;
   std::atomic<std::thread::id> thread_id_{};
 };

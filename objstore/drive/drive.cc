@@ -52,6 +52,7 @@ Status Drive::finish_open() {
   TRY(free_leftovers());
   TRY(sweep());
   TRY_ASSIGN(const uint64_t log_start, repair_log_start());
+  if (const Result<Position> at = position(); at.ok()) sequence_at_open_ = at->sequence;
   committer_ = std::make_unique<Committer>(
       Committer::Wiring{.index = *index_,
                         .seed = seed_,
@@ -101,9 +102,11 @@ bool Drive::has_moved() const {
   if (!there.ok()) {
     return there.error().code == Code::kNotFound || there.error().code == Code::kInvalidArgument;
   }
-  const auto own = files().info(path());
-  if (!own.ok()) return own.error().code == Code::kNotFound;
-  return own->device != there->device || own->inode != there->inode;
+  // Some filesystems renumber a folder, so it is asked again. A dead disk cannot answer.
+  const auto now = files().info(path());
+  if (!now.ok() && now.error().code == Code::kNotFound) return true;
+  const io::FileInfo& own = now.ok() ? *now : setup_.lock.when_locked;
+  return own.device != there->device || own.inode != there->inode;
 }
 
 bool Drive::is_folder_gone() const {

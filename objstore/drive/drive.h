@@ -14,6 +14,7 @@
 // they say that they do not.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <memory>
@@ -43,11 +44,12 @@ inline constexpr Duration kDriveAnswerMax = std::chrono::seconds(30);
 // Why it went: for take_out.
 [[nodiscard]] std::string unanswered(Duration waited);
 
-// A drive's folder, locked and held open. All that is read or written there goes through files():
-// the disk can be unmounted at any moment, and the bare path then means the empty mount point.
+// A drive's folder, locked and held open. The drive uses it through files() alone: the disk can be
+// unmounted at any moment, and the bare path then means the empty mount point.
 struct FolderLock {
   io::PinnedFolder folder;
   std::unique_ptr<io::FileLock> file;
+  io::FileInfo when_locked;  // of the folder
 
   [[nodiscard]] io::FileSystem& files() const noexcept { return *folder.files; }
   // files() stays valid, and fails from now on.
@@ -210,6 +212,10 @@ class Drive {
     uint64_t agreed = 0;
   };
   [[nodiscard]] Result<Position> position() const;
+  // A copy of its folder with an earlier position is out of date. Never blocks; also after close.
+  [[nodiscard]] uint64_t last_sequence() const noexcept {
+    return std::max(sequence_at_open_, committer_->last_sequence());
+  }
   // Entries after `after`, in order; stops early when the function returns an error.
   [[nodiscard]] Status read_log(uint64_t after,
                                 const std::function<Status(const LogRecord&)>& each) const;
@@ -282,6 +288,7 @@ class Drive {
   // Held while the files of the identity are written, and while setup_.identity changes.
   Mutex identity_mutex_ ACQUIRED_BEFORE(mutex_);
   uint32_t repaired_at_open_ = 0;
+  uint64_t sequence_at_open_ = 0;  // 0 too if the log could not be read
   RecordSeed seed_;
   std::unique_ptr<io::SpaceShare> share_;
   std::unique_ptr<ReserveFile> reserve_;

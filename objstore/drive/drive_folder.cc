@@ -49,6 +49,7 @@ Result<DriveFolder> look_at_folder(io::FileSystem& unpinned, const std::string& 
                              path));
   }
   folder.lock.file = std::move(lock).value();
+  TRY_ASSIGN(folder.lock.when_locked, files.info(path));
   auto identity = read_identity(files, path);
   if (identity.ok()) {
     folder.identity = std::move(identity).value();

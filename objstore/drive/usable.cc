@@ -33,9 +33,11 @@ bool may_pass(const Error& error, io::FileSystem& files, const std::string& path
                                    Code::kInvalidArgument,  Code::kNoSpace,  Code::kBusy};
   if (std::ranges::find(kPassing, error.code) != kPassing.end()) return true;
   if (error.code != Code::kIo) return false;
+  const Result<io::PinnedFolder> pinned = files.pin(path);
+  if (!pinned.ok()) return pinned.error().code != Code::kIo;
   const std::string trial = io::join_path(path, kTrialName);
-  const Status written = io::write_file_atomic(files, trial, as_bytes(kTrialText));
-  (void)files.remove_file(trial);
+  const Status written = io::write_file_atomic(*pinned->files, trial, as_bytes(kTrialText));
+  (void)pinned->files->remove_file(trial);
   return written.ok() || written.error().code != Code::kIo;
 }
 

@@ -58,6 +58,7 @@ class Inspector {
                                                              const BlobRef& blob,
                                                              const Sink& data) = 0;
   // Keys in [from, to) of which any drive has a copy, good or bad, in order; at most `most`.
+  // kIo when a key could be missed because its drives are out of service.
   [[nodiscard]] virtual Result<std::vector<std::string>> keys(const std::string& from,
                                                               const std::string& to,
                                                               size_t most) = 0;

@@ -45,12 +45,14 @@ Result<OldLock> lock_old_drive(io::FileSystem& files, const std::string& drive) 
   return held;
 }
 
+Error not_a_drive(const std::string& path) {
+  return Error(Code::kInvalidArgument, fmt::format("{} is not the folder of a drive", path));
+}
+
 Result<drive::Identity> old_identity(io::FileSystem& files, const std::string& path) {
   auto identity = drive::read_identity(files, path);
   if (identity.ok() || !is_damage(identity.error())) return identity;
-  if (!files.info(io::join_path(path, drive::kIndexFolder)).ok()) {
-    return Error(Code::kInvalidArgument, fmt::format("{} is not the folder of a drive", path));
-  }
+  if (!files.info(io::join_path(path, drive::kIndexFolder)).ok()) return not_a_drive(path);
   return Error(Code::kCorrupt,
                fmt::format("neither identity nor identity.copy of {} can be read ({}); without one "
                            "no record can be verified: restore one from a backup",
@@ -120,9 +122,14 @@ std::string_view kind_name(Loss::Kind kind) {
 }
 
 Result<Salvaged> salvage_drive(const SalvageRequest& request) {
-  io::ReadOnlyFileSystem old_files(request.old_files);
+  // Pinned, or its files would pass for lost if its disk were unmounted meanwhile.
+  const Result<io::PinnedFolder> old_folder = request.old_files.pin(request.old_path);
+  if (!old_folder.ok()) {
+    return is_damage(old_folder.error()) ? not_a_drive(request.old_path) : old_folder.error();
+  }
+  io::ReadOnlyFileSystem old_files(*old_folder->files);
   TRY_ASSIGN(const drive::Identity identity, old_identity(old_files, request.old_path));
-  TRY_ASSIGN(const OldLock old_lock, lock_old_drive(request.old_files, request.old_path));
+  TRY_ASSIGN(const OldLock old_lock, lock_old_drive(*old_folder->files, request.old_path));
   TRY(check_new_folder(request));
   TRY_ASSIGN(const drive::DriveFolder locked,
              drive::look_at_folder(request.new_files, request.new_path));

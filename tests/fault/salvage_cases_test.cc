@@ -6,6 +6,7 @@
 #include "objstore/salvage/table_file.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/fault/salvage_outcome.h"
+#include "tests/support/before_call.h"
 
 namespace strata::salvage {
 namespace {
@@ -231,6 +232,15 @@ TEST_F(SalvageCase, AReadErrorThatIsNoDamageEndsIt) {
     EXPECT_FALSE(outcome.salvaged.ok()) << part;
     EXPECT_TRUE(outcome.losses.empty()) << part;
   }
+}
+
+TEST_F(SalvageCase, AnUnmountOfTheOldDriveIsNoLoss) {
+  const Disk disk = used_drive(model, seed, Ending::kStopped);
+  fault::FaultyFileSystem faulty(*disk);
+  Outcome outcome;
+  const auto unmount = [&] { EXPECT_TRUE(disk->rename("/d0", "/away").ok()); };
+  EXPECT_TRUE(tests::before_call(faulty, 20, [&] { outcome.run(faulty); }, unmount));
+  expect_no_loss(outcome, model);
 }
 
 TEST_F(SalvageCase, ALostCurrentVersionSaysThatItHidesTheOlderOnes) {

@@ -121,14 +121,17 @@ Result<std::unique_ptr<drive::Drive>> Moves::open_drive(const DriveFolderOption&
                              .reserve_file_bytes_max = core_.reserve_file_bytes_max});
 }
 
-Status Moves::open_new(const DriveFolderOption& folder, drive::DriveFolder found, View& move,
-                       const drive::MemberRecord& record) {
-  const drive::Identity identity = identity_of(core_, move, record.drive);
+Status Moves::begin_move_to(const DriveFolderOption& folder, drive::DriveFolder found,
+                            std::unique_ptr<View> move, const drive::MemberRecord& record) {
+  const drive::Identity identity = identity_of(core_, *move, record.drive);
   TRY(drive::write_identity(found.lock.files(), folder.path, identity));
   TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
   TRY(opened->set_mark(drive::kFillingName, true));
+  const Place place{.member = record, .seat = core_.next_seat(), .role = Role::kJoining};
   core_.add_seat({folder.path, {}, std::move(opened)});
-  return {};
+  Status begun = begin_move(std::move(move));
+  if (!begun.ok()) (void)let_go(place);  // so that its disk can be unmounted, or emptied and added
+  return begun;
 }
 
 Status Moves::begin_move(std::unique_ptr<View> move) {
@@ -158,8 +161,7 @@ Status Moves::add(DriveFolderOption folder) {
   ++move->layout;
   move->next.emplace(std::move(places), core_.replicas);
   move->strays = true;
-  TRY(open_new(folder, std::move(found), *move, record));
-  TRY(begin_move(std::move(move)));
+  TRY(begin_move_to(folder, std::move(found), std::move(move), record));
   log::info("drive.add", {{"path", folder.path}, {"id", record.drive.to_hex()}});
   return {};
 }
@@ -182,8 +184,7 @@ Status Moves::replace(const std::string& which, DriveFolderOption folder) {
   ++move->layout;
   move->next.emplace(std::move(places), core_.replicas);
   move->strays = true;
-  TRY(open_new(folder, std::move(found), *move, record));
-  TRY(begin_move(std::move(move)));
+  TRY(begin_move_to(folder, std::move(found), std::move(move), record));
   log::info("drive.replace", {{"old", core_.seat(old.seat).path}, {"path", folder.path}});
   return {};
 }

@@ -23,7 +23,9 @@ class Moves {
   [[nodiscard]] Status add(DriveFolderOption folder);
   [[nodiscard]] Status drain(const std::string& which);
   [[nodiscard]] Status replace(const std::string& which, DriveFolderOption folder);
-  [[nodiscard]] Status bring_back(const DriveFolderOption& folder);
+  // What to do with an out-of-date copy of a drive's folder, when no other drive has what it lacks.
+  enum class OlderCopy : uint8_t { kRefuse, kAccept };
+  [[nodiscard]] Status bring_back(const DriveFolderOption& folder, OlderCopy older_copy);
   [[nodiscard]] Status accept_loss(const std::string& which);
 
  private:
@@ -37,13 +39,13 @@ class Moves {
   // An empty folder, locked.
   [[nodiscard]] Result<drive::DriveFolder> look_at_new(const DriveFolderOption& folder)
       REQUIRES(resync_.members_mutex());
-  // Makes a new drive in the folder, which is to be a member of the move's `next`, and its seat.
   [[nodiscard]] Result<std::unique_ptr<drive::Drive>> open_drive(const DriveFolderOption& folder,
                                                                  drive::DriveFolder found,
                                                                  const drive::Identity& identity)
       REQUIRES(resync_.members_mutex());
-  [[nodiscard]] Status open_new(const DriveFolderOption& folder, drive::DriveFolder found,
-                                View& move, const drive::MemberRecord& record)
+  // Makes a new drive in the folder, which is a member of the move's `next`, and begins the move.
+  [[nodiscard]] Status begin_move_to(const DriveFolderOption& folder, drive::DriveFolder found,
+                                     std::unique_ptr<View> move, const drive::MemberRecord& record)
       REQUIRES(resync_.members_mutex());
   // Puts the move into force: marks, identities, view.
   [[nodiscard]] Status begin_move(std::unique_ptr<View> move) REQUIRES(resync_.members_mutex());
@@ -52,6 +54,8 @@ class Moves {
   // A drive that is out of service closes its files and unlocks its folder, so that what is there
   // is read anew. kBusy when something under way does not end.
   [[nodiscard]] Status let_go(const Place& place) REQUIRES(resync_.members_mutex());
+  // The same for the drive that was at this path, and for the one whose identity is there now.
+  [[nodiscard]] Status let_go_of(const DriveFolderOption& folder) REQUIRES(resync_.members_mutex());
   // Whether the folder of a drive that comes back may be used, and for whom.
   [[nodiscard]] Result<Place> place_of_returned(const DriveFolderOption& folder,
                                                 const drive::DriveFolder& found) const;

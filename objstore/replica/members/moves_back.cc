@@ -28,9 +28,26 @@ Error empty_folder_error(const std::string& path) {
 }
 
 // Asked first, because locking a folder creates it, and a file in it.
-bool is_missing_or_empty(const DriveFolderOption& folder) {
+Status check_not_empty(const DriveFolderOption& folder) {
   const auto names = folder.files->list(folder.path);
-  return names.ok() ? names->empty() : names.error().code == Code::kNotFound;
+  if (names.ok() && names->empty()) return empty_folder_error(folder.path);
+  if (names.ok() || names.error().code != Code::kNotFound) return {};
+  return Error(
+      Code::kNotFound,
+      fmt::format("there is no folder {}: mount the drive, or give the path where it is now",
+                  folder.path));
+}
+
+Status older_copy_found(const std::string& path, Moves::OlderCopy older_copy) {
+  if (older_copy == Moves::OlderCopy::kAccept) {
+    log::warning("drive.older_copy", {{"path", path}, {"effect", "later changes are lost"}});
+    return {};
+  }
+  return Error(
+      Code::kConflict,
+      fmt::format("{0} is an older copy of its drive; put the newest folder there, or give "
+                  "up the later changes with `strata drive return {0}`",
+                  path));
 }
 
 }  // namespace
@@ -67,7 +84,16 @@ Status Moves::let_go(const Place& place) {
       called(place) + " does not let go of its folder; try again, or restart strata");
 }
 
-Status Moves::bring_back(const DriveFolderOption& folder) {
+Status Moves::let_go_of(const DriveFolderOption& folder) {
+  if (const Result<Place> named = find(folder.path); named.ok()) TRY(let_go(*named));
+  const auto identity = drive::read_identity(*folder.files, folder.path);
+  if (!identity.ok()) return {};
+  const Result<Place> moved = find(identity->drive.to_hex());
+  if (!moved.ok() || core_.seat(moved->seat).in_service()) return {};
+  return let_go(*moved);
+}
+
+Status Moves::bring_back(const DriveFolderOption& folder, OlderCopy older_copy) {
   const MutexLock lock(resync_.members_mutex());
   const Result<Place> named = find(folder.path);
   if (named.ok() && core_.seat(named->seat).in_service()) {
@@ -86,8 +112,8 @@ Status Moves::bring_back(const DriveFolderOption& folder) {
                            "restart strata, which compares all of them",
                            folder.path));
   if (!can_be_filled && core_.replicas > 1) return cannot;
-  if (named.ok()) TRY(let_go(*named));
-  if (is_missing_or_empty(folder)) return empty_folder_error(folder.path);
+  TRY(let_go_of(folder));
+  TRY(check_not_empty(folder));
   TRY_ASSIGN(drive::DriveFolder found, drive::look_at_folder(*folder.files, folder.path));
   TRY_ASSIGN(const Place place, place_of_returned(folder, found));
   const View& now = core_.view();
@@ -110,6 +136,10 @@ Status Moves::bring_back(const DriveFolderOption& folder) {
                  fmt::format("{} has changes that the others have not seen; restart strata, which "
                              "compares them",
                              folder.path));
+  }
+  const auto& earlier = core_.seat(place.seat).drive;
+  if (only_copy && earlier && position.sequence < earlier->last_sequence()) {
+    TRY(older_copy_found(folder.path, older_copy));
   }
   TRY_ASSIGN(const bool was_filling, opened->filling());
   if (!only_copy) TRY(opened->set_mark(drive::kFillingName, true));

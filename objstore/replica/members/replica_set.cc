@@ -250,7 +250,7 @@ Status ReplicaSet::replace_drive(const std::string& which, DriveFolderOption fol
   return moves_->replace(which, std::move(folder));
 }
 Status ReplicaSet::return_drive(const DriveFolderOption& folder) {
-  return moves_->bring_back(folder);
+  return moves_->bring_back(folder, Moves::OlderCopy::kAccept);
 }
 Status ReplicaSet::accept_drive_loss(const std::string& which) {
   return moves_->accept_loss(which);

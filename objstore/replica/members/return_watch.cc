@@ -59,14 +59,16 @@ ReturnWatch::Missing ReturnWatch::look_at_drives() const {
 
 bool ReturnWatch::is_back(const DriveFolderOption& folder,
                           const std::vector<drive::Id128>& missing) {
-  const auto identity = drive::read_identity(*folder.files, folder.path);
+  const Result<io::PinnedFolder> pinned = folder.files->pin(folder.path);
+  const Result<drive::Identity> identity =
+      pinned.ok() ? drive::read_identity(*pinned->files, folder.path) : pinned.error();
   if (!identity.ok() || identity->cluster != core_.cluster ||
       std::ranges::find(missing, identity->drive) == missing.end()) {
     seen_.erase(folder.path);
     return false;
   }
   // The folder is a drive's: a small file may be written there.
-  const Status usable = drive::check_usable(*folder.files, folder.path);
+  const Status usable = drive::check_usable(*pinned->files, folder.path);
   if (!usable.ok()) {
     seen_.erase(folder.path);
     return false;
@@ -85,7 +87,7 @@ Result<worker::Step> ReturnWatch::step() {
     if (missing.drives.empty()) break;
     if (!is_back(folder, missing.drives)) continue;
     seen_.erase(folder.path);
-    const Status back = moves_.bring_back(folder);
+    const Status back = moves_.bring_back(folder, Moves::OlderCopy::kRefuse);
     if (back.ok()) {
       ++returned;
       log::info("drive.found_again", {{"path", folder.path}});

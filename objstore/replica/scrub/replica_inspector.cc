@@ -1,5 +1,7 @@
 #include "objstore/replica/scrub/replica_inspector.h"
 
+#include <algorithm>
+
 #include "common/digest/checksum.h"
 #include "objstore/replica/scrub/scrub_marks.h"
 #include "objstore/replica/scrub/union_walk.h"
@@ -181,6 +183,13 @@ Result<std::vector<std::string>> ReplicaInspector::keys(const std::string& from,
     if (!key || (!to.empty() && *key >= to)) break;
     (void)walk.take(*key);
     found.push_back(std::move(*key));
+  }
+  const auto stayed = static_cast<size_t>(
+      std::ranges::count_if(drives, [&](size_t seat) { return core_.seat(seat).in_service(); }));
+  if (!core_.view().current.knows_all(stayed)) {
+    return Error(
+        Code::kIo,
+        "too many drives are out of service to list all keys; `strata drive list` shows them");
   }
   return found;
 }

@@ -1,12 +1,11 @@
-// A disk is unmounted at the worst moment: while its drive opens, comes back or is scrubbed.
+// A drive's disk is unmounted, or its folder replaced, at the worst moment.
 #include <gtest/gtest.h>
-
-#include <future>
 
 #include "common/base/log.h"
 #include "objstore/replica/scrub/scrub.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
+#include "tests/support/before_call.h"
 #include "tests/support/replica_fixture.h"
 
 namespace strata::replica {
@@ -20,7 +19,6 @@ class Unmount : public ::testing::Test {
 
   void SetUp() override {
     log::start(log::Level::kOff, log::Format::kHuman);
-    fixture_.small_blob_bytes_max = 4 * kKiB;
     ASSERT_TRUE(fixture_.start().ok());
     for (size_t i = 0; i < kBlobs; ++i) {
       refs_.push_back(fixture_.put_blob(std::to_string(i), content(i)).value());
@@ -29,7 +27,7 @@ class Unmount : public ::testing::Test {
   }
   void TearDown() override { log::start(log::Level::kWarning, log::Format::kHuman); }
 
-  static std::string content(size_t i) { return tests::random_text(i, i % 4 == 0 ? 100 : 5000); }
+  static std::string content(size_t i) { return tests::random_text(i, i % 2 == 0 ? 100 : 140'000); }
 
   void unmount() {
     ASSERT_TRUE(disk_.rename("/d1", "/away").ok());
@@ -41,21 +39,8 @@ class Unmount : public ::testing::Test {
     ASSERT_EQ(disk_.list("/d1").value(), std::vector<std::string>());
     ASSERT_TRUE(disk_.rename("/away", "/d1").ok());
   }
-  // Runs `work` and unmounts the disk before the call to it that has this number. False: `work`
-  // made fewer calls, and the disk is unmounted afterwards.
   bool unmount_at_call(uint64_t number, const std::function<void()>& work) {
-    const fault::FaultRule held{
-        .effect = fault::Effect::kDelay, .skip = number, .times = 1, .delay = fault::kMaxDelay};
-    EXPECT_TRUE(faulty_.set_plan({.rules = {held}}).ok());
-    const auto done = std::async(std::launch::async, work);
-    while (done.wait_for(std::chrono::milliseconds(1)) != std::future_status::ready) {
-      if (faulty_.rule_hits().front() > 0) break;
-    }
-    const bool reached = faulty_.rule_hits().front() > 0;
-    unmount();
-    faulty_.clear_plan();
-    done.wait();
-    return reached;
+    return tests::before_call(faulty_, number, work, [this] { unmount(); });
   }
   // Every call at first, where the drive decides what it is; then more and more are passed over.
   static uint64_t next_call(uint64_t number) { return number + 1 + number / 6; }
@@ -153,6 +138,127 @@ TEST_F(Unmount, and_a_return_that_comes_too_early_create_nothing) {
   ASSERT_TRUE(disk_.remove_directory("/d1").ok()) << "the mount point is not empty";
   EXPECT_EQ(return_drive().error().code, Code::kNotFound);
   EXPECT_FALSE(disk_.info("/d1").ok());
+}
+
+TEST_F(Unmount, of_a_disk_that_no_longer_answers_is_noticed) {
+  // A new drive has no merge in the background that could meet the fault first.
+  const drive::Identity identity = drive::read_identity(disk_, "/d1").value();
+  fixture_.stop();
+  drive::DriveFolder found = drive::look_at_folder(faulty_, "/new").value();
+  ASSERT_TRUE(drive::write_identity(disk_, "/new", identity).ok());
+  drive::IndexCache cache(kMiB);
+  const auto dead = drive::Drive::open({.files = disk_,
+                                        .path = "/new",
+                                        .cache = cache,
+                                        .lock = std::move(found.lock),
+                                        .identity = identity})
+                        .value();
+  const fault::FaultRule no_answer{.operation = fault::Operation::kInfo};
+  ASSERT_TRUE(faulty_.set_plan({.rules = {no_answer}}).ok());
+  dead->look_for_folder();
+  EXPECT_TRUE(dead->in_service());
+  ASSERT_TRUE(disk_.rename("/new", "/away").ok());
+  ASSERT_TRUE(disk_.create_directory("/new").ok());
+  dead->look_for_folder();
+  EXPECT_TRUE(dead->waits());
+}
+
+TEST_F(Unmount, while_the_returned_folder_is_tried_leaves_no_file_in_the_mount_point) {
+  bool reached = true;
+  for (uint64_t call = 0; reached && !HasFailure(); ++call) {
+    SCOPED_TRACE(call);
+    ASSERT_LT(call, kStepsMax);
+    unmount();
+    look_for_drives();
+    ASSERT_NO_FATAL_FAILURE(mount());
+    reached = unmount_at_call(call, [&] { look_for_drives(); });
+    ASSERT_NO_FATAL_FAILURE(mount());
+  }
+}
+
+TEST_F(Unmount, and_a_mount_at_another_path_let_the_drive_return_there) {
+  unmount();
+  look_for_drives();
+  const Status returned = fixture_.store().return_drive({&faulty_, "/away"});
+  ASSERT_TRUE(returned.ok()) << returned.error().to_string();
+  expect_all_is_there();
+}
+
+TEST_F(Unmount, makes_a_check_of_all_keys_fail_and_not_miss_some) {
+  Inspector& inspector = fixture_.store().inspector();
+  EXPECT_EQ(inspector.keys("", "", 2 * kBlobs).value().size(), kBlobs);
+  unmount();
+  look_for_drives();
+  const auto keys = inspector.keys("", "", 2 * kBlobs);
+  ASSERT_FALSE(keys.ok());
+  EXPECT_EQ(keys.error().code, Code::kIo);
+}
+
+TEST_F(Unmount, that_fails_an_add_leaves_the_new_folder_unlocked) {
+  unmount();
+  ASSERT_TRUE(other_disk_.rename("/d0", "/away").ok());
+  io::MemoryFileSystem new_disk({.capacity_bytes = 256 * kMiB});
+  EXPECT_FALSE(fixture_.store().add_drive({&new_disk, "/new"}).ok());
+  EXPECT_TRUE(new_disk.info("/new/identity").ok()) << "it failed too early for this test";
+  EXPECT_TRUE(new_disk.lock("/new/lock").ok());
+  fixture_.stop();
+}
+
+class OlderCopy : public Unmount, public ::testing::WithParamInterface<bool> {
+ protected:
+  void copy_folder(const std::string& from, const std::string& to) {
+    ASSERT_TRUE(disk_.create_directory(to).ok());
+    const std::vector<std::string> names = disk_.list(from).value();
+    for (const std::string& name : names) {
+      const std::string source = io::join_path(from, name);
+      const std::string target = io::join_path(to, name);
+      if (disk_.info(source).value().is_directory) {
+        copy_folder(source, target);
+        continue;
+      }
+      const ByteVector bytes = io::read_file(disk_, source, 64 * kMiB).value();
+      ASSERT_TRUE(io::write_file_atomic(disk_, target, bytes).ok());
+    }
+  }
+  void swap_in(const std::string& folder, const std::string& aside) {
+    ASSERT_TRUE(disk_.rename("/d1", aside).ok());
+    ASSERT_TRUE(disk_.rename(folder, "/d1").ok());
+  }
+};
+
+// The parameter: whether the drive is opened anew between the later changes and the swap.
+INSTANTIATE_TEST_SUITE_P(Reopened, OlderCopy, ::testing::Bool());
+
+TEST_P(OlderCopy, of_the_only_drive_of_some_rows_rejoins_only_on_command) {
+  fixture_.stop();
+  copy_folder("/d1", "/copy");
+  ASSERT_TRUE(fixture_.start().ok());
+  for (size_t i = 0; i < kBlobs; ++i) ASSERT_TRUE(fixture_.put(std::to_string(i), "later").ok());
+  if (GetParam()) {
+    unmount();
+    look_for_drives();
+    ASSERT_NO_FATAL_FAILURE(mount());
+    ASSERT_TRUE(return_drive().ok());
+  }
+  swap_in("/copy", "/newest");
+  look_for_drives();
+  const auto step = fixture_.store().return_watch().step();
+  ASSERT_FALSE(step.ok());
+  EXPECT_NE(step.error().message.find("older copy"), std::string::npos) << step.error().message;
+  EXPECT_FALSE(status().in_service);
+
+  swap_in("/newest", "/copy");
+  look_for_drives();
+  look_for_drives();
+  for (size_t i = 0; i < kBlobs; ++i) {
+    const auto row = fixture_.get(std::to_string(i));
+    EXPECT_TRUE(row.ok() && *row && (*row)->value == "later") << i;
+  }
+
+  swap_in("/copy", "/newest");
+  look_for_drives();
+  EXPECT_TRUE(return_drive().ok());
+  EXPECT_TRUE(status().in_service);
 }
 
 }  // namespace
