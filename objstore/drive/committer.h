@@ -117,7 +117,8 @@ class Committer {
   [[nodiscard]] size_t waiting_weight() const;
 
   [[nodiscard]] uint64_t groups() const noexcept { return groups_; }
-  // Of the last change that it has written, markers aside; 0 before the first.
+  // Of the last change that it has written; 0 before the first. Markers count: what a move copies
+  // here has no sequence of its own, but a marker follows it.
   [[nodiscard]] uint64_t last_sequence() const noexcept { return last_sequence_; }
   [[nodiscard]] uint64_t log_start() const noexcept { return log_start_; }
 

@@ -61,7 +61,7 @@ void Committer::fill_batch() {
   for (const auto& pending : group_) {
     add_change(batch_, wiring_, pending->change(), remembers_gone_);
     trim_to_ = std::max(trim_to_, pending->change().trim_to);
-    if (!pending->change().marker) batch_sequence_ = pending->change().sequence;
+    batch_sequence_ = pending->change().sequence;
   }
   if (trim_to_ < log_start_ + kTrimStride) {
     trim_to_ = 0;

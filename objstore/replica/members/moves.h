@@ -14,6 +14,8 @@
 
 namespace strata::replica {
 
+inline constexpr std::string_view kReasonOlderCopy = "older_copy";
+
 class Moves {
  public:
   Moves(Core& core, Resync& resync, drive::IndexCache& cache)
@@ -24,6 +26,7 @@ class Moves {
   [[nodiscard]] Status drain(const std::string& which);
   [[nodiscard]] Status replace(const std::string& which, DriveFolderOption folder);
   // What to do with an out-of-date copy of a drive's folder, when no other drive has what it lacks.
+  // A refusal has kReasonOlderCopy.
   enum class OlderCopy : uint8_t { kRefuse, kAccept };
   [[nodiscard]] Status bring_back(const DriveFolderOption& folder, OlderCopy older_copy);
   [[nodiscard]] Status accept_loss(const std::string& which);

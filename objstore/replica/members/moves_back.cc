@@ -44,7 +44,7 @@ Status older_copy_found(const std::string& path, Moves::OlderCopy older_copy) {
     return {};
   }
   return Error(
-      Code::kConflict,
+      Code::kConflict, kReasonOlderCopy,
       fmt::format("{0} is an older copy of its drive; put the newest folder there, or give "
                   "up the later changes with `strata drive return {0}`",
                   path));

@@ -83,14 +83,25 @@ Result<worker::Step> ReturnWatch::step() {
   const Missing missing = look_at_drives();
   uint64_t returned = 0;
   Status refused;
+  std::string note = "waits until drives can be used";
   for (const DriveFolderOption& folder : missing.folders) {
     if (missing.drives.empty()) break;
     if (!is_back(folder, missing.drives)) continue;
+    const auto older = older_copies_.find(folder.path);
+    if (older != older_copies_.end() && older->second.looks == seen_[folder.path]) {
+      note = older->second.message;
+      continue;
+    }
     seen_.erase(folder.path);
     const Status back = moves_.bring_back(folder, Moves::OlderCopy::kRefuse);
     if (back.ok()) {
       ++returned;
       log::info("drive.found_again", {{"path", folder.path}});
+    } else if (back.error().reason == kReasonOlderCopy) {
+      note = back.error().message;
+      log::error("drive.not_returned", {{"path", folder.path}, {"reason", note}});
+      seen_[folder.path] = looks_of_index(*folder.files, folder.path);
+      older_copies_[folder.path] = {.looks = seen_[folder.path], .message = note};
     } else if (refused.ok()) {
       refused = back.error();
     }
@@ -100,7 +111,7 @@ Result<worker::Step> ReturnWatch::step() {
     shown_.done = missing.drives.size() - std::min<size_t>(returned, missing.drives.size());
     shown_.total = shown_.done;
     shown_.findings += returned;
-    shown_.note = shown_.done == 0 ? "no drive is missing" : "waits until drives can be used";
+    shown_.note = shown_.done == 0 ? "no drive is missing" : note;
   }
   TRY(refused);
   return worker::Step{.bytes = 0, .more = false, .wait = kReturnLookEvery};

@@ -59,6 +59,12 @@ class ReturnWatch final : public worker::Worker {
   Moves& moves_;
   const std::vector<DriveFolderOption> folders_;
   std::map<std::string, std::string> seen_;  // of each folder, what its index was like
+  // A folder that was refused as an older copy is not opened again until its index looks different.
+  struct Refusal {
+    std::string looks;
+    std::string message;
+  };
+  std::map<std::string, Refusal> older_copies_;
 
   mutable Mutex mutex_;
   worker::Progress shown_ GUARDED_BY(mutex_);

@@ -90,8 +90,13 @@ Result<std::vector<CopyReport>> ReplicaInspector::row(const std::string& placeme
   if (!core_.order.wait_until_agreed(core_.order.last(), Deadline::after(kAgreedWait))) {
     return Error(Code::kTimeout, "the changes under way do not end; try again");
   }
+  std::vector<Target> holders = targets(placement);
+  if (std::ranges::none_of(holders, &Target::in_service) &&
+      !core_.view().current.is_lost(Placement::hash(placement))) {
+    return Error(Code::kIo, "no drive that could have it is in service; see `strata drive list`");
+  }
   std::vector<CopyReport> reports;
-  for (Target& target : targets(placement)) {
+  for (Target& target : holders) {
     if (target.in_service) look_at_row(target, key);
     reports.push_back(std::move(target.report));
   }

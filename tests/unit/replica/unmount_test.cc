@@ -1,6 +1,8 @@
 // A drive's disk is unmounted, or its folder replaced, at the worst moment.
 #include <gtest/gtest.h>
 
+#include <array>
+
 #include "common/base/log.h"
 #include "objstore/replica/scrub/scrub.h"
 #include "tests/disk/faulty_file_system.h"
@@ -60,10 +62,10 @@ class Unmount : public ::testing::Test {
   }
   void look_for_drives() { ASSERT_TRUE(fixture_.store().return_watch().step().ok()); }
   Status return_drive() { return fixture_.store().return_drive({&faulty_, "/d1"}); }
-  DriveStatus status() { return fixture_.store().status().drives[1]; }
+  DriveStatus status() { return fixture_.store().status().drives.back(); }
 
-  io::MemoryFileSystem other_disk_{{.capacity_bytes = 256 * kMiB}};
-  io::MemoryFileSystem disk_{{.capacity_bytes = 256 * kMiB}};
+  io::MemoryFileSystem other_disk_{{.capacity_bytes = 2 * kGiB}};
+  io::MemoryFileSystem disk_{{.capacity_bytes = 2 * kGiB}};
   fault::FaultyFileSystem faulty_{disk_};
   tests::ReplicaFixture fixture_{{&other_disk_, &faulty_}, 1};
   std::vector<BlobRef> refs_;
@@ -184,7 +186,7 @@ TEST_F(Unmount, and_a_mount_at_another_path_let_the_drive_return_there) {
   expect_all_is_there();
 }
 
-TEST_F(Unmount, makes_a_check_of_all_keys_fail_and_not_miss_some) {
+TEST_F(Unmount, makes_an_inspection_fail_and_not_miss_keys) {
   Inspector& inspector = fixture_.store().inspector();
   EXPECT_EQ(inspector.keys("", "", 2 * kBlobs).value().size(), kBlobs);
   unmount();
@@ -192,19 +194,26 @@ TEST_F(Unmount, makes_a_check_of_all_keys_fail_and_not_miss_some) {
   const auto keys = inspector.keys("", "", 2 * kBlobs);
   ASSERT_FALSE(keys.ok());
   EXPECT_EQ(keys.error().code, Code::kIo);
+  for (size_t i = 0; i < kBlobs; ++i) {
+    const std::string key = std::to_string(i);
+    EXPECT_EQ(inspector.row("p/" + key, key).ok(), fixture_.get(key).ok()) << key;
+  }
 }
 
 TEST_F(Unmount, that_fails_an_add_leaves_the_new_folder_unlocked) {
   unmount();
   ASSERT_TRUE(other_disk_.rename("/d0", "/away").ok());
-  io::MemoryFileSystem new_disk({.capacity_bytes = 256 * kMiB});
+  io::MemoryFileSystem new_disk({.capacity_bytes = 2 * kGiB});
   EXPECT_FALSE(fixture_.store().add_drive({&new_disk, "/new"}).ok());
   EXPECT_TRUE(new_disk.info("/new/identity").ok()) << "it failed too early for this test";
   EXPECT_TRUE(new_disk.lock("/new/lock").ok());
   fixture_.stop();
 }
 
-class OlderCopy : public Unmount, public ::testing::WithParamInterface<bool> {
+// What happens to the drive after its folder was copied.
+enum class Later { kWrites, kWritesAndAReturn, kADrainOfTheOther };
+
+class OlderCopy : public Unmount, public ::testing::WithParamInterface<Later> {
  protected:
   void copy_folder(const std::string& from, const std::string& to) {
     ASSERT_TRUE(disk_.create_directory(to).ok());
@@ -226,34 +235,54 @@ class OlderCopy : public Unmount, public ::testing::WithParamInterface<bool> {
   }
 };
 
-// The parameter: whether the drive is opened anew between the later changes and the swap.
-INSTANTIATE_TEST_SUITE_P(Reopened, OlderCopy, ::testing::Bool());
+std::string name_of_later(const ::testing::TestParamInfo<Later>& later) {
+  constexpr std::array kLaterNames = {"writes", "return", "drain"};
+  return kLaterNames.at(later.index);
+}
+
+INSTANTIATE_TEST_SUITE_P(After, OlderCopy,
+                         ::testing::Values(Later::kWrites, Later::kWritesAndAReturn,
+                                           Later::kADrainOfTheOther),
+                         name_of_later);
 
 TEST_P(OlderCopy, of_the_only_drive_of_some_rows_rejoins_only_on_command) {
-  fixture_.stop();
-  copy_folder("/d1", "/copy");
-  ASSERT_TRUE(fixture_.start().ok());
-  for (size_t i = 0; i < kBlobs; ++i) ASSERT_TRUE(fixture_.put(std::to_string(i), "later").ok());
-  if (GetParam()) {
+  // A drive that is out of service and closed changes no file while it is copied.
+  unmount();
+  look_for_drives();
+  ASSERT_FALSE(return_drive().ok());
+  copy_folder("/away", "/copy");
+  ASSERT_NO_FATAL_FAILURE(mount());
+  ASSERT_TRUE(return_drive().ok());
+  if (GetParam() == Later::kADrainOfTheOther) {
+    ASSERT_TRUE(fixture_.store().drain_drive("/d0").ok());
+    ASSERT_TRUE(fixture_.resync().ok());
+  } else {
+    for (size_t i = 0; i < kBlobs; ++i)
+      ASSERT_TRUE(fixture_.put("new" + std::to_string(i), "v").ok());
+  }
+  if (GetParam() == Later::kWritesAndAReturn) {
     unmount();
     look_for_drives();
     ASSERT_NO_FATAL_FAILURE(mount());
     ASSERT_TRUE(return_drive().ok());
   }
+  const size_t rows = fixture_.scan().value().size();
+
   swap_in("/copy", "/newest");
   look_for_drives();
-  const auto step = fixture_.store().return_watch().step();
-  ASSERT_FALSE(step.ok());
-  EXPECT_NE(step.error().message.find("older copy"), std::string::npos) << step.error().message;
-  EXPECT_FALSE(status().in_service);
+  for (int look = 0; look < 3; ++look) {
+    look_for_drives();
+    const std::string note = fixture_.store().return_watch().progress().note;
+    EXPECT_NE(note.find("older copy"), std::string::npos) << note;
+    EXPECT_FALSE(status().in_service);
+  }
 
   swap_in("/newest", "/copy");
   look_for_drives();
   look_for_drives();
-  for (size_t i = 0; i < kBlobs; ++i) {
-    const auto row = fixture_.get(std::to_string(i));
-    EXPECT_TRUE(row.ok() && *row && (*row)->value == "later") << i;
-  }
+  ASSERT_TRUE(status().in_service);
+  EXPECT_EQ(fixture_.scan().value().size(), rows);
+  expect_all_is_there();
 
   swap_in("/copy", "/newest");
   look_for_drives();
