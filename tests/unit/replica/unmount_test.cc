@@ -165,7 +165,7 @@ TEST_F(Unmount, of_a_disk_that_no_longer_answers_is_noticed) {
   EXPECT_TRUE(dead->waits());
 }
 
-TEST_F(Unmount, while_the_returned_folder_is_tried_leaves_no_file_in_the_mount_point) {
+TEST_F(Unmount, while_the_returned_folder_is_tried_leaves_no_file) {
   bool reached = true;
   for (uint64_t call = 0; reached && !HasFailure(); ++call) {
     SCOPED_TRACE(call);
@@ -175,6 +175,7 @@ TEST_F(Unmount, while_the_returned_folder_is_tried_leaves_no_file_in_the_mount_p
     ASSERT_NO_FATAL_FAILURE(mount());
     reached = unmount_at_call(call, [&] { look_for_drives(); });
     ASSERT_NO_FATAL_FAILURE(mount());
+    EXPECT_FALSE(disk_.info("/d1/identity.trial").ok()) << "it was removed from the wrong folder";
   }
 }
 
