@@ -4,6 +4,7 @@
 #include <array>
 
 #include "common/base/log.h"
+#include "objstore/replica/inspector.h"
 #include "objstore/replica/scrub/scrub.h"
 #include "tests/disk/faulty_file_system.h"
 #include "tests/disk/memory_file_system.h"
