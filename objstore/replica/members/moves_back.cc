@@ -22,20 +22,17 @@ bool sound_drives_know_all(Core& core) {
 
 Error empty_folder_error(const std::string& path) {
   return Error(Code::kNotFound,
-               fmt::format("{0} is empty: mount the drive, or, if this is a new one, `strata "
-                           "drive replace OLD {0}`",
+               fmt::format("{0} is empty or missing: mount the drive, or, if this is a new one, "
+                           "`strata drive replace OLD {0}`",
                            path));
 }
 
 // Asked first, because locking a folder creates it, and a file in it.
 Status check_not_empty(const DriveFolderOption& folder) {
   const auto names = folder.files->list(folder.path);
-  if (names.ok() && names->empty()) return empty_folder_error(folder.path);
-  if (names.ok() || names.error().code != Code::kNotFound) return {};
-  return Error(
-      Code::kNotFound,
-      fmt::format("there is no folder {}: mount the drive, or give the path where it is now",
-                  folder.path));
+  const bool empty = names.ok() ? names->empty() : names.error().code == Code::kNotFound;
+  if (empty) return empty_folder_error(folder.path);
+  return {};
 }
 
 Status older_copy_found(const std::string& path, Moves::OlderCopy older_copy) {
