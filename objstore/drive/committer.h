@@ -182,9 +182,8 @@ class Committer {
   bool remembers_gone_ = false;
   Group group_;  // batch_ refers to its bytes
   std::vector<BlobName> freeing_;
-  uint64_t batch_sequence_ = 0;  // becomes last_sequence_ when the batch is written
-  uint64_t trim_to_ = 0;         // 0: the batch does not trim the log
-  Batch batch_;                  // its memory is used again
+  uint64_t trim_to_ = 0;  // 0: the batch does not trim the log
+  Batch batch_;           // its memory is used again
   std::thread thread_;
   std::atomic<std::thread::id> thread_id_{};
 };

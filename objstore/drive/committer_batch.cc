@@ -61,7 +61,6 @@ void Committer::fill_batch() {
   for (const auto& pending : group_) {
     add_change(batch_, wiring_, pending->change(), remembers_gone_);
     trim_to_ = std::max(trim_to_, pending->change().trim_to);
-    batch_sequence_ = pending->change().sequence;
   }
   if (trim_to_ < log_start_ + kTrimStride) {
     trim_to_ = 0;
@@ -77,7 +76,7 @@ Status Committer::note_outcome(Status written, bool synced) {
     wiring_.failed(written.error());
     return written;
   }
-  last_sequence_ = batch_sequence_;
+  if (!group_.empty()) last_sequence_ = group_.back()->change().sequence;
   if (trim_to_ > 0) log_start_ = trim_to_;
   uint64_t bytes = 0;
   for (const BlobName& blob : freeing_) bytes += blob.in_index ? blob.size_bytes : 0;
