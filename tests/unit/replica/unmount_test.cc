@@ -288,7 +288,11 @@ TEST_P(OlderCopy, of_the_only_drive_of_some_rows_rejoins_only_on_command) {
 
   swap_in("/copy", "/newest");
   look_for_drives();
+  log::start(log::Level::kWarning, log::Format::kHuman);
+  ::testing::internal::CaptureStderr();
   EXPECT_TRUE(return_drive().ok());
+  const std::string logged = ::testing::internal::GetCapturedStderr();
+  EXPECT_NE(logged.find("later changes are lost"), std::string::npos) << logged;
   EXPECT_TRUE(status().in_service);
 }
 
