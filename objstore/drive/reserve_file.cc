@@ -138,8 +138,8 @@ bool ReserveFile::should_ask() const noexcept {
   return is_waited_for() && std::chrono::steady_clock::now() - asked_at_ >= kAskEvery;
 }
 
-// A folder that was emptied must stay so. That can happen right after it was checked, so only a
-// file that is really missing is opened with `create`.
+// Creates no file in a folder that was emptied. The folder can be emptied right after the check, so
+// only a file that is really missing is opened with `create`.
 Result<std::unique_ptr<io::File>> ReserveFile::open_or_create() const {
   auto file = wiring_.files.open(wiring_.path, {.write = true});
   if (file.ok() || file.error().code != Code::kNotFound) return file;

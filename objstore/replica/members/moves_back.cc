@@ -27,7 +27,7 @@ Error empty_folder_error(const std::string& path) {
                            path));
 }
 
-// Asked first, because locking a folder creates it, and a file in it.
+// Call it before look_at_folder, which would create the folder and a lock file in it.
 Status check_not_empty(const DriveFolderOption& folder) {
   const auto names = folder.files->list(folder.path);
   const bool empty = names.ok() ? names->empty() : names.error().code == Code::kNotFound;
