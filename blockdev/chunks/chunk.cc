@@ -29,10 +29,4 @@ std::optional<ChunkId> parse_chunk_id(std::string_view text) {
   return id;
 }
 
-bool is_zero(Bytes bytes) noexcept {
-  // A range that begins with a zero and equals itself moved by one is all zeroes.
-  return bytes.empty() || (bytes.front() == std::byte{0} &&
-                           std::memcmp(bytes.data(), bytes.data() + 1, bytes.size() - 1) == 0);
-}
-
 }  // namespace strata::chunks

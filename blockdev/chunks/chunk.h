@@ -29,7 +29,6 @@ struct ChunkId {
 [[nodiscard]] ChunkId chunk_id(Bytes bytes);
 // 64 lower-case hexadecimal digits; nullopt for anything else.
 [[nodiscard]] std::optional<ChunkId> parse_chunk_id(std::string_view text);
-[[nodiscard]] bool is_zero(Bytes bytes) noexcept;
 
 // Chunks of a volume of that size, the last one cut short by its end included.
 [[nodiscard]] constexpr uint64_t chunks_of(uint64_t size_bytes) noexcept {

@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "common/base/check.h"
+#include "common/base/zeros.h"
 #include "common/digest/checksum.h"
 
 namespace strata::cipher {
@@ -14,12 +15,6 @@ crypto::Secret derived(const crypto::Secret& data_key, std::string_view label) {
   const crypto::Secret out(as_bytes(raw));
   crypto::wipe(std::as_writable_bytes(std::span(raw)));
   return out;
-}
-
-bool is_zero(Bytes bytes) noexcept {
-  // Each byte is compared with the one before it; the first one is zero.
-  return bytes[0] == std::byte{0} &&
-         std::memcmp(bytes.data(), bytes.data() + 1, bytes.size() - 1) == 0;
 }
 
 // Calls step(unit, where it begins in its unit, the part of the range) for every unit of a range.

@@ -4,6 +4,8 @@
 
 #include <cerrno>
 
+#include "common/base/zeros.h"
+
 namespace strata::crash {
 namespace {
 
@@ -17,11 +19,6 @@ class LogQueue final : public device::BlockQueue {
  private:
   LogDevice& disk_;
 };
-
-bool only_zeroes(Bytes bytes) {
-  return bytes.front() == std::byte{0} &&
-         std::memcmp(bytes.data(), bytes.data() + 1, bytes.size() - 1) == 0;
-}
 
 }  // namespace
 
@@ -49,7 +46,7 @@ Status LogDevice::record(const device::IoRequest& request) {
     TRY(writer_.append({.kind = EntryKind::kFlush}));
     return {};
   }
-  const bool has_data = request.op == device::Op::kWrite && !only_zeroes(request.buffer);
+  const bool has_data = request.op == device::Op::kWrite && !is_zero(request.buffer);
   Entry entry{.kind = has_data ? EntryKind::kWrite : EntryKind::kZero,
               .fua = request.fua,
               .offset = request.offset,

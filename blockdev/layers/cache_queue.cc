@@ -1,21 +1,12 @@
 #include "blockdev/layers/cache_queue.h"
 
 #include <cerrno>
-#include <cstring>
 #include <utility>
 
 #include "blockdev/layers/layer.h"
+#include "common/base/zeros.h"
 
 namespace strata::layers {
-namespace {
-
-bool holds_zeroes(Bytes bytes) noexcept {
-  return bytes.front() == std::byte{0} &&
-         std::memcmp(bytes.data(), bytes.data() + 1, bytes.size() - 1) == 0;
-}
-
-}  // namespace
-
 CacheQueue::CacheQueue(device::BlockQueue& next, ring::Ring& ring, VolatileCache& cache,
                        Timekeeper& time)
     : next_(next),
@@ -73,7 +64,7 @@ void CacheQueue::read_before(Job& job) noexcept {
     auto& done = static_cast<Job&>(self);
     // What cannot be read may still be written, but not taken back.
     if (error != 0) done.ticket.write.range.durable = true;
-    if (error != 0 || holds_zeroes(done.buffer)) done.ticket.write.before.reset();
+    if (error != 0 || is_zero(done.buffer)) done.ticket.write.before.reset();
     done.owner->forward(done);
   };
   next_.submit(job);

@@ -7,6 +7,7 @@
 
 #include "common/base/check.h"
 #include "common/base/log.h"
+#include "common/base/zeros.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
 
@@ -149,7 +150,7 @@ Status BitmapFile::load_page(uint64_t page, Bytes copies) {
   const uint32_t count = copies_of(identity_.kind);
   for (uint32_t copy = 0; copy < count; ++copy) {
     const Bytes one = copies.subspan(copy * kBitmapPageBytes, kBitmapPageBytes);
-    if (chunks::is_zero(one)) {
+    if (is_zero(one)) {
       ++never_written;
     } else if (decode_bitmap_page(one, identity_, page, *bits_)) {
       ++good;

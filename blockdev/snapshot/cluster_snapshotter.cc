@@ -6,6 +6,7 @@
 
 #include "blockdev/snapshot/chunk_crew.h"
 #include "common/base/log.h"
+#include "common/base/zeros.h"
 
 namespace strata::snapshot {
 namespace {
@@ -191,7 +192,7 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
 
 Status ClusterSnapshotter::copy_chunk(uint32_t chunk, Bytes bytes,
                                       const std::optional<Base>& base) {
-  if (chunks::is_zero(bytes)) return {};
+  if (is_zero(bytes)) return {};
   const chunks::ChunkId id = chunks::chunk_id(bytes);
   const chunks::ChunkId* const before = base ? base->manifest.find(chunk) : nullptr;
   bool stored = false;

@@ -10,6 +10,7 @@
 #include "common/base/check.h"
 #include "common/base/log.h"
 #include "common/base/thread.h"
+#include "common/base/zeros.h"
 
 namespace strata::snapshot {
 namespace {
@@ -195,7 +196,7 @@ Status Snapshotter::copy_chunk(const Manifest* base, BlockingIo& image, CopierGa
   TRY_ASSIGN(const auto chunk, device_.slow_path().copies().next(image, buffer));
   CHECK(chunk.has_value(), "a snapshot has as many chunks to copy as were counted");
   std::optional<chunks::ChunkId> id;
-  if (!chunks::is_zero(buffer)) id = chunks::chunk_id(buffer);
+  if (!is_zero(buffer)) id = chunks::chunk_id(buffer);
   if (copier != nullptr) copier->pass();
   const chunks::ChunkId* before = base == nullptr ? nullptr : base->find(*chunk);
   bool stored = false;

@@ -4,6 +4,7 @@
 #include "blockdev/volume/catalog_state.h"
 #include "common/base/log.h"
 #include "common/base/random.h"
+#include "common/base/zeros.h"
 
 namespace strata::volume {
 namespace {
@@ -19,17 +20,13 @@ std::string random_volume_id() {
   return text;
 }
 
-bool only_zeroes(Bytes bytes) {
-  return std::all_of(bytes.begin(), bytes.end(), [](std::byte one) { return one == std::byte{}; });
-}
-
 Status copy_image(io::File& from, uint64_t size_bytes, ClusterWriter& into) {
   ByteVector buffer(kFillBytes);
   for (uint64_t at = 0; at < size_bytes; at += kFillBytes) {
     const MutableBytes piece = MutableBytes(buffer).first(std::min(kFillBytes, size_bytes - at));
     TRY_ASSIGN(const size_t read, from.read_at(at, piece));
     const Bytes data = Bytes(piece).first(read);
-    if (!only_zeroes(data)) TRY(into.write(at, data));
+    if (!is_zero(data)) TRY(into.write(at, data));
   }
   return {};
 }

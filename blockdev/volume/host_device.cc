@@ -16,6 +16,7 @@
 
 #include "blockdev/volume/record_text.h"
 #include "common/base/unique_fd.h"
+#include "common/base/zeros.h"
 
 namespace strata::volume {
 namespace {
@@ -111,9 +112,8 @@ Status check_zeroes(io::File& device, const std::string& path, MutableBytes buff
     TRY_ASSIGN(const size_t got, device.read_at(from, part));
     if (got == 0) return unusable(Code::kIo, path, "ends before its end");
     const auto read = part.first(got);
-    const auto data =
-        std::find_if(read.begin(), read.end(), [](std::byte b) { return b != std::byte{0}; });
-    if (data != read.end()) {
+    if (!is_zero(read)) {
+      const auto data = std::ranges::find_if(read, [](std::byte b) { return b != std::byte{0}; });
       const auto at = from + static_cast<uint64_t>(data - read.begin());
       return unusable(
           Code::kConflict, path,

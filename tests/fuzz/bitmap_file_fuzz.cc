@@ -13,6 +13,7 @@
 #include "blockdev/snapshot/bitmap_file.h"
 #include "common/base/check.h"
 #include "common/base/log.h"
+#include "common/base/zeros.h"
 #include "common/digest/checksum.h"
 #include "tests/disk/memory_file_system.h"
 
@@ -104,7 +105,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     } else {
       bool zeroed = false;
       for (size_t at = 0; at < bytes.size(); at += snapshot::kBitmapPageBytes) {
-        zeroed |= chunks::is_zero(Bytes(bytes).subspan(at, snapshot::kBitmapPageBytes));
+        zeroed |= is_zero(Bytes(bytes).subspan(at, snapshot::kBitmapPageBytes));
       }
       CHECK(zeroed || covers(bits, made->bits()), "a change was forgotten");
     }

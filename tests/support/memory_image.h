@@ -5,6 +5,7 @@
 
 #include "blockdev/image/disk_image.h"
 #include "common/base/check.h"
+#include "common/base/zeros.h"
 
 namespace strata::testing {
 
@@ -26,9 +27,7 @@ class MemoryContent final : public image::DiskContent {
  public:
   explicit MemoryContent(ByteVector disk) : disk_(std::move(disk)) {}
   [[nodiscard]] uint64_t disk_bytes() const override { return disk_.size(); }
-  [[nodiscard]] bool has(uint64_t piece) const override {
-    return std::ranges::any_of(part(piece), [](std::byte b) { return b != std::byte{0}; });
-  }
+  [[nodiscard]] bool has(uint64_t piece) const override { return !is_zero(part(piece)); }
   [[nodiscard]] Status read(uint64_t piece, MutableBytes to) override {
     const Bytes from = part(piece);
     std::ranges::copy(from, to.begin());

@@ -7,6 +7,7 @@
 #include "blockdev/cloud/disks/volume_types.h"
 #include "blockdev/cloud/images/image_tasks.h"
 #include "common/base/log.h"
+#include "common/base/zeros.h"
 
 namespace strata::cloud {
 namespace {
@@ -36,10 +37,6 @@ class SnapshotContent final : public image::DiskContent {
   snapshot::JobProgress& progress_;
 };
 static_assert(image::kPieceBytes == chunks::kChunkBytes);
-
-bool is_zero(Bytes bytes) {
-  return std::ranges::all_of(bytes, [](std::byte one) { return one == std::byte{0}; });
-}
 
 }  // namespace
 

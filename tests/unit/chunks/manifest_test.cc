@@ -1,4 +1,5 @@
 #include "blockdev/chunks/manifest.h"
+#include "common/base/zeros.h"
 
 #include <gtest/gtest.h>
 

@@ -13,6 +13,7 @@
 
 #include "blockdev/device/file_device.h"
 #include "blockdev/device/memory_device.h"
+#include "common/base/zeros.h"
 #include "common/io/posix_file_system.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/block_io.h"
@@ -249,7 +250,7 @@ TEST_F(CopySetTest, what_memory_has_no_room_for_goes_to_the_scratch_file_and_roo
   EXPECT_EQ(kept_by_office_, 8);
   size_t count = 1;
   for (;; ++count) {
-    EXPECT_TRUE(chunks::is_zero(room_.bytes()));
+    EXPECT_TRUE(is_zero(room_.bytes()));
     const auto next = small.next(*image_, room_.bytes());
     ASSERT_TRUE(next.ok());
     if (!*next) break;
