@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "common/base/zeros.h"
 #include "common/digest/crc32c.h"
 #include "objstore/drive/index.h"
 
@@ -13,6 +14,23 @@ namespace strata::drive {
 namespace {
 
 constexpr uint64_t kReplayPieceBytes = 128 * kKiB;
+
+// The highest `flushed` of the headers in a piece that was read at `begin`. 0 if it has none.
+uint32_t latest_flushed(Bytes piece, SegmentPoint begin) {
+  uint32_t flushed = 0;
+  for (size_t block = 0; block < piece.size(); block += kSegmentBlockBytes) {
+    // Most of a segment's rest is zeros. A header may reach into the next block.
+    const Bytes rest = piece.subspan(block);
+    if (is_zero(rest.first(std::min(rest.size(), kSegmentBlockBytes + kRecordHeaderBytes))))
+      continue;
+    for (size_t i = 0; i < std::min(rest.size(), kSegmentBlockBytes); i += kRecordAlignment) {
+      const SegmentPoint at{begin.segment, static_cast<uint32_t>(begin.offset + block + i)};
+      const std::optional<RecordHeader> header = decode_header(rest.subspan(i), at);
+      if (header) flushed = std::max(flushed, header->flushed);
+    }
+  }
+  return flushed;
+}
 
 Error damaged_segment(const std::string& path, std::string_view how) {
   return Error(Code::kCorrupt, kReasonIndexDamaged, fmt::format("the segment {} {}", path, how));
@@ -133,14 +151,9 @@ class SegmentWalk {
     uint32_t flushed = 0;
     for (uint64_t from = at_.offset; from < size_ && flushed <= at_.offset;
          from += kReplayPieceBytes) {
-      SegmentPoint point{at_.segment, static_cast<uint32_t>(from)};
+      const SegmentPoint point{at_.segment, static_cast<uint32_t>(from)};
       TRY_ASSIGN(const Bytes piece, reader_.read(point, kReplayPieceBytes + kRecordHeaderBytes));
-      for (size_t i = 0; i < std::min<size_t>(piece.size(), kReplayPieceBytes);
-           i += kRecordAlignment) {
-        point.offset = static_cast<uint32_t>(from + i);
-        const std::optional<RecordHeader> later = decode_header(piece.subspan(i), point);
-        if (later) flushed = std::max(flushed, later->flushed);
-      }
+      flushed = std::max(flushed, latest_flushed(piece, point));
     }
     if (flushed <= at_.offset) return hand_over(flushed);
     // Another process may have written both since the first look.

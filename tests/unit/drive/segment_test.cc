@@ -76,6 +76,22 @@ TEST_F(Segments, a_changed_byte_of_a_flushed_header_or_operation_is_damage) {
   EXPECT_EQ(keys(*index_), "abc");
 }
 
+TEST_F(Segments, zeros_in_front_of_a_flushed_record_are_damage_however_many_they_are) {
+  for (const size_t bytes : {100u, 4'000u, 9'000u, 131'000u, 300'000u}) {
+    index_.reset();
+    tests::restore_folder(disk_, "/index", {});
+    ASSERT_TRUE(open().ok());
+    const uint64_t begin = write("a", 100);
+    const uint64_t end = write("b", bytes);
+    write("c", 0);
+    index_.reset();
+    ASSERT_TRUE(file(1)->write_at(begin, ByteVector(end - begin)).ok());
+    ASSERT_TRUE(disk_.remove_file("/index/head").ok());  // it would tell of the loss too
+    SCOPED_TRACE(bytes);
+    expect_damaged();
+  }
+}
+
 TEST_F(Segments, a_changed_byte_of_a_flushed_value_costs_that_value_only) {
   const uint64_t end = write("a", 100);
   write("b", 100);
