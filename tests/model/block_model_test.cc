@@ -217,7 +217,7 @@ TEST(BlockModelNbd, a_flush_on_one_connection_covers_what_all_connections_were_a
   }
   ByteVector model(kSize);     // what every connection must see
   ByteVector promised(kSize);  // what must be stable, where `is_promised`
-  std::vector<bool> is_promised(kSize, true);
+  std::string is_promised(kSize, 'y');
   for (int step = 0; step < 600; ++step) {
     NbdClient& client = *clients[random.below(clients.size())];
     const uint64_t length = some_length(random);
@@ -244,17 +244,19 @@ TEST(BlockModelNbd, a_flush_on_one_connection_covers_what_all_connections_were_a
     } else {
       ASSERT_EQ(client.call(nbd::Command::kFlush, 0, 0), 0U);
       promised = model;
-      is_promised.assign(kSize, true);
-      ASSERT_TRUE(device.stable() == promised) << "step " << step;
+      is_promised.assign(kSize, 'y');
+      ASSERT_TRUE(as_text(device.stable()) == as_text(promised)) << "step " << step;
       continue;
     }
     const bool stable_now = flags != 0;
-    for (uint64_t at = offset; at < offset + length; ++at) is_promised[at] = stable_now;
+    is_promised.replace(offset, length, length, stable_now ? 'y' : 'n');
     if (stable_now) std::memcpy(range(promised).data(), range(model).data(), length);
     const ByteVector stable = device.stable();
-    for (uint64_t at = 0; at < kSize; at += stable_now ? 1 : 97) {
-      ASSERT_TRUE(!is_promised[at] || stable[at] == promised[at])
-          << "step " << step << " at " << at;
+    for (size_t from = is_promised.find('y'); from < kSize;) {
+      const size_t to = std::min<size_t>(is_promised.find('n', from), kSize);
+      ASSERT_EQ(std::memcmp(&stable[from], &promised[from], to - from), 0)
+          << "step " << step << ", bytes " << from << " to " << to;
+      from = is_promised.find('y', to);
     }
   }
 }

@@ -104,12 +104,10 @@ class NbdSession : public NbdClient {
   Answer answer(uint64_t offset = 0, size_t read_bytes = 0) {
     Answer out;
     out.data.resize(read_bytes, std::byte{0xcc});
-    std::vector<bool> covered(read_bytes);
+    std::string covered(read_bytes, 'n');  // for each byte: y once a chunk has brought it
     while (take_chunk(out, offset, covered)) {
     }
-    if (out.ok && out.error == 0 &&
-        std::find(covered.begin(), covered.end(), false) != covered.end())
-      out.ok = false;
+    if (out.error == 0 && covered.find('n') != std::string::npos) out.ok = false;
     return out;
   }
   Answer ask_for(nbd::Command command, uint64_t offset, uint64_t length, uint16_t flags = 0) {
@@ -127,7 +125,7 @@ class NbdSession : public NbdClient {
 
  private:
   // False after the last chunk, or after an error of form.
-  bool take_chunk(Answer& out, uint64_t base, std::vector<bool>& covered) {
+  bool take_chunk(Answer& out, uint64_t base, std::string& covered) {
     ByteVector header(4);
     if (!receive_all(header)) return false;
     const auto magic = load_big<uint32_t>(header.data());
@@ -139,7 +137,7 @@ class NbdSession : public NbdClient {
       // A structured session never gets a simple reply to a read.
       if (!covered.empty() && form_ != Form::kSimple) return false;
       if (out.error == 0 && !receive_all(out.data)) return false;
-      covered.assign(covered.size(), true);
+      covered.assign(covered.size(), 'y');
       out.ok = true;
       return false;
     }
@@ -162,13 +160,12 @@ class NbdSession : public NbdClient {
     return false;
   }
   static bool understand(nbd::Chunk type, Bytes payload, Answer& out, uint64_t base,
-                         std::vector<bool>& covered) {
+                         std::string& covered) {
     const auto cover = [&](uint64_t from, uint64_t bytes) {
       if (from < base || bytes == 0 || from - base + bytes > covered.size()) return false;
-      for (uint64_t at = from - base; at < from - base + bytes; ++at) {
-        if (covered[at]) return false;
-        covered[at] = true;
-      }
+      const std::string_view range = std::string_view(covered).substr(from - base, bytes);
+      if (range.find('y') != std::string_view::npos) return false;
+      covered.replace(from - base, bytes, bytes, 'y');
       return true;
     };
     switch (type) {
