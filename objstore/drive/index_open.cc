@@ -157,6 +157,8 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
   std::copy(handles.begin(), handles.end(), impl->tables.begin());
   impl->last_old_key = last_key_of(*impl->iterator(Table::kData, rocksdb::ReadOptions()));
   TRY(impl->replay(head));
+  // The index works without it, and the next opening tries again.
+  if (reserve == nullptr || !reserve->is_scarce()) (void)reserve_room_to_open(files, path);
   return std::unique_ptr<Index>(new Index(std::move(impl)));
 }
 

@@ -13,6 +13,8 @@ namespace {
 
 // What an opening may write beside what its logs hold.
 constexpr uint64_t kOpeningBytes = 4 * kMiB;
+// For a manifest, a head and a few small tables.
+constexpr uint64_t kOpeningReserveBytes = 80 * kKiB;
 constexpr uint64_t kLookedAtBytes = 64 * kKiB;
 
 struct Logs {
@@ -94,10 +96,23 @@ Result<bool> make_room_to_open(io::FileSystem& files, const std::string& index_p
   if (room >= 2 * logs.bytes + kOpeningBytes) return false;
   reserve.set_scarce();
   for (const std::string& name : *names) {
-    if (name.starts_with("OPTIONS-")) TRY(files.remove_file(io::join_path(index_path, name)));
+    // Earlier releases left RocksDB's options there, which nothing reads.
+    if (name == kReserveFileName || name.starts_with("OPTIONS-")) {
+      TRY(files.remove_file(io::join_path(index_path, name)));
+    }
   }
   if (!logs.newest.empty()) TRY(cut_zeros(files, logs.newest));
   return true;
+}
+
+Status reserve_room_to_open(io::FileSystem& files, const std::string& index_path) {
+  const std::string path = io::join_path(index_path, kReserveFileName);
+  const auto there = files.info(path);
+  if (there.ok() && there->size_bytes == kOpeningReserveBytes) return {};
+  TRY_ASSIGN(const auto file, files.open(path, {.write = true, .create = true, .truncate = true}));
+  TRY(file->write_at(0, ByteVector(kOpeningReserveBytes)));
+  TRY(file->sync_data());
+  return files.sync_directory(index_path);
 }
 
 }  // namespace strata::drive

@@ -436,7 +436,7 @@ std::unique_ptr<rocksdb::Env> make_rocksdb_env(io::FileSystem& files, ReserveFil
                                                std::function<Status()> before_manifest,
                                                TornRecord torn) {
   auto env = rocksdb::NewCompositeEnv(std::make_shared<WithoutOptionsFile>(
-      std::make_shared<SeamFileSystem>(files, reserve, std::move(before_manifest), torn), reserve));
+      std::make_shared<SeamFileSystem>(files, reserve, std::move(before_manifest), torn)));
   return std::make_unique<WithoutRestAfterFailure>(std::move(env));
 }
 

@@ -1,32 +1,31 @@
-// Keeps RocksDB's OPTIONS file off a full disk.
+// Keeps RocksDB's OPTIONS file off the disk.
 //
-// At each opening RocksDB writes its options to a file, reads them back and renames the file, and
-// from version 9 on does not open if that fails. Nothing reads the file later, and it is larger
-// than all else that a start writes.
+// At each opening, and for each new column family, RocksDB writes its options to a file, parses it
+// and renames it. Nothing reads the file later. It is larger than all else that a start writes, and
+// takes most of the time of opening a small index. Version 7 does without the file if it is
+// refused. Later versions may fail to open then, so they get one in memory.
 //
 // Only .cc files of this room include it: RocksDB stays behind the room's wall.
 #pragma once
 
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
+#include <rocksdb/version.h>
 
 #include <memory>
 #include <string>
-
-#include "objstore/drive/reserve_file.h"
 
 namespace strata::drive {
 
 class WithoutOptionsFile final : public rocksdb::FileSystemWrapper {
  public:
-  // reserve: knows whether the disk is full; may be null, and outlives this.
-  WithoutOptionsFile(const std::shared_ptr<rocksdb::FileSystem>& disk, const ReserveFile* reserve)
-      : FileSystemWrapper(disk), reserve_(reserve) {}
+  using FileSystemWrapper::FileSystemWrapper;
   [[nodiscard]] const char* Name() const override { return "strata.WithoutOptionsFile"; }
 
   rocksdb::IOStatus NewWritableFile(const std::string& path, const rocksdb::FileOptions& options,
                                     std::unique_ptr<rocksdb::FSWritableFile>* file,
                                     rocksdb::IODebugContext* debug) override {
+    if (ROCKSDB_MAJOR == 7 && is_options_file(path)) return rocksdb::IOStatus::NotSupported(path);
     return place_of(path).NewWritableFile(path, options, file, debug);
   }
   rocksdb::IOStatus NewSequentialFile(const std::string& path, const rocksdb::FileOptions& options,
@@ -45,13 +44,13 @@ class WithoutOptionsFile final : public rocksdb::FileSystemWrapper {
   }
 
  private:
+  [[nodiscard]] static bool is_options_file(const std::string& path) {
+    return path.substr(path.rfind('/') + 1).starts_with("OPTIONS-");
+  }
   [[nodiscard]] rocksdb::FileSystem& place_of(const std::string& path) const {
-    if (reserve_ == nullptr || !reserve_->is_scarce()) return *target();
-    const bool options = path.substr(path.rfind('/') + 1).starts_with("OPTIONS-");
-    return options ? *memory_->GetFileSystem() : *target();
+    return is_options_file(path) ? *memory_->GetFileSystem() : *target();
   }
 
-  const ReserveFile* const reserve_;
   const std::unique_ptr<rocksdb::Env> memory_{rocksdb::NewMemEnv(rocksdb::Env::Default())};
 };
 

@@ -30,8 +30,8 @@ void flip(io::FileSystem& disk, const std::string& path, uint64_t at, std::byte 
 
 // Files of RocksDB that are written and never read back.
 bool is_read_by_nobody(const std::string& path) {
-  return path.find("/index/OPTIONS-") != std::string::npos || path.ends_with("/index/IDENTITY") ||
-         path.ends_with("/lock") || path.ends_with("/LOCK") || path.ends_with("/reserve");
+  return path.ends_with("/index/IDENTITY") || path.ends_with("/lock") || path.ends_with("/LOCK") ||
+         path.ends_with("/reserve");
 }
 
 // Where what was written to a file ends: behind the records of a segment there are zeros.

@@ -52,7 +52,7 @@ TEST_F(OnlyDrive, starts_with_one_flipped_bit_and_has_everything_after_the_next_
   const auto base = after_a_kill();
   for (auto [path, bytes] : tests::folder_content(*base, kIndex)) {
     while (!bytes.empty() && bytes.back() == std::byte{0}) bytes.pop_back();
-    if (bytes.empty() || path.find("OPTIONS") != std::string::npos) continue;
+    if (bytes.empty()) continue;
     for (size_t trial = 0; trial < (exhaustive() ? 500 : 6); ++trial) {
       const uint64_t at = random_.below(bytes.size());
       SCOPED_TRACE(path + " byte " + std::to_string(at) +

@@ -65,7 +65,7 @@ void harm_every_file(const io::MemoryFileSystem& whole, const Model& model, uint
   for (const std::string& path : replica::files_below(*listed, "/d0")) {
     const std::string content = to_string(io::read_file(*listed, path, kGiB).value());
     const size_t last = content.find_last_not_of('\0');
-    if (last == std::string::npos || path.find("OPTIONS") != std::string::npos) continue;
+    if (last == std::string::npos) continue;
     for (const Harm harm :
          {Harm::kFlipBit, Harm::kFlipByte, Harm::kZeroPage, Harm::kCut, Harm::kRemove}) {
       const uint64_t at = random.next_u64() % (last + 1);

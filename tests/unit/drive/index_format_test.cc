@@ -67,6 +67,11 @@ TEST_F(IndexFormat, has_tables_of_version_5) {
   EXPECT_EQ(load_little<uint32_t>(version.data()), 5u);
 }
 
+TEST_F(IndexFormat, has_no_file_of_options) {
+  EXPECT_FALSE(files_with("MANIFEST").empty());
+  EXPECT_TRUE(files_with("OPTIONS").empty());
+}
+
 TEST_F(IndexFormat, newer_tables_are_not_damage) {
   for (const auto& table : files_with(".sst")) set_version_99(*table);
   expect_refused_as_newer();

@@ -150,6 +150,26 @@ TEST_F(FullDisk, opens_drives_that_have_no_reserve_yet) {
   ASSERT_TRUE(fixture_.drop_blob("a", ref).ok());
 }
 
+TEST_F(FullDisk, opens_without_a_reserve_each_time_that_there_was_room_at_the_start_before) {
+  fixture_.stop();
+  fixture_.reserve_file_bytes = 0;
+  for (const char* value : {"first", "second", "third"}) {
+    ASSERT_TRUE(fixture_.start().ok());
+    ASSERT_TRUE(fixture_.put("a", value).ok());
+    fixture_.stop();
+    for (size_t i = 0; i < kDrivesOnDisk; ++i) {
+      (void)disk_.remove_file("/d" + std::to_string(i) + "/reserve");
+    }
+    fill();
+    const Status started = fixture_.start();
+    ASSERT_TRUE(started.ok()) << value << ": " << started.error().to_string();
+    expect_all_in_service();
+    EXPECT_EQ(fixture_.get("a").value()->value, value);
+    fixture_.stop();
+    free_again();
+  }
+}
+
 // Nothing is held here, so the write of the index finds no room at all.
 TEST_F(FullDisk, a_change_that_waits_for_room_keeps_nobody_waiting_and_is_made) {
   fixture_.stop();
