@@ -37,7 +37,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 else()
   # Clang reports std::get_temporary_buffer inside GCC 12's own std::stable_sort.
   target_compile_options(strata_flags INTERFACE -Wno-deprecated-declarations)
-  if(STRATA_CCACHE)  # else a precompiled header from the cache does not fit its files
+  if(STRATA_CCACHE)  # else ccache passes over whatever uses a precompiled header
     target_compile_options(strata_flags INTERFACE "SHELL:-Xclang -fno-pch-timestamp")
   endif()
 endif()
@@ -46,6 +46,8 @@ target_link_libraries(strata_flags INTERFACE Threads::Threads)
 if(STRATA_SANITIZE)
   target_compile_options(strata_flags INTERFACE -fsanitize=${STRATA_SANITIZE} -fno-sanitize-recover=all)
   target_link_options(strata_flags INTERFACE -fsanitize=${STRATA_SANITIZE})
+  # Else the debug information names the build folder, and checkouts share no objects through ccache.
+  target_compile_options(strata_flags INTERFACE -fdebug-prefix-map=${CMAKE_BINARY_DIR}=.)
   # GCC and clang announce a sanitizer in different ways.
   if(STRATA_SANITIZE MATCHES "address")
     target_compile_definitions(strata_flags INTERFACE STRATA_ASAN)

@@ -2,6 +2,18 @@
 # missing #include shows there.
 option(STRATA_PRECOMPILE "Compile the most used headers once" OFF)
 
+# Clang's precompiled header names the folder that it was made in, so no other checkout can use it. ccache hashes its
+# preprocessed text in its place (pch_external_checksum), and checkouts then share the objects.
+function(strata_add_header_sum headers)
+  set(header ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${headers}.dir/cmake_pch.hxx)
+  set(includes "$<TARGET_PROPERTY:${headers},INCLUDE_DIRECTORIES>")
+  set_target_properties(${headers} PROPERTIES CXX_COMPILER_LAUNCHER "")
+  add_custom_command(OUTPUT ${header}.pch.sum DEPENDS $<TARGET_OBJECTS:${headers}> COMMAND_EXPAND_LISTS VERBATIM
+    COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -x c++ -w -E -P -dD "-I$<JOIN:${includes},;-I>" ${header}
+            -o ${header}.pch.sum)
+  add_custom_target(${headers}_sum DEPENDS ${header}.pch.sum)
+endfunction()
+
 # Gives a target its precompiled headers, and a lower level of optimisation than its preset has. Each level has headers
 # of its own, because GCC applies their level to much of the file. TESTS: with GoogleTest's.
 # HOT: tests spend much of their time in it, so a build for a sanitizer always optimises it.
@@ -37,6 +49,12 @@ function(strata_compile target)
       <algorithm> <atomic> <charconv> <chrono> <condition_variable> <coroutine> <deque> <functional> <map>
       <memory> <mutex> <optional> <ranges> <set> <span> <string> <thread> <unordered_map> <variant> <vector>
       <fmt/format.h> <nlohmann/json.hpp> ${more})
+    if(STRATA_CCACHE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+      strata_add_header_sum(${headers})
+    endif()
+  endif()
+  if(TARGET ${headers}_sum)
+    add_dependencies(${target} ${headers}_sum)
   endif()
   target_link_libraries(${target} PRIVATE ${libraries})  # for their definitions, which the headers were read with
   target_precompile_headers(${target} REUSE_FROM ${headers})

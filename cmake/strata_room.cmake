@@ -57,6 +57,7 @@ function(strata_tests name)
   add_executable(${name} ${sources})
   target_link_libraries(${name} PRIVATE strata_flags test_support test_disk ${ARG_DEPS} GTest::gtest GTest::gtest_main)
   strata_compile(${name} TESTS OPTIMISE -Og)
+  add_dependencies(test_programs ${name})
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST
     PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT 300)
   if(ARG_BOTH_ENGINES)

@@ -25,8 +25,12 @@ export RC_PARAMS="seed=$STRATA_TEST_SEED max_success=15 ${RC_PARAMS:-}" PATH=$PA
 failed=0
 for sanitizer in "$@"; do
   labels='unit|model|crash|fault|soak'
-  [ "$sanitizer" = tsan ] || labels+='|fuzz'  # the parsers have no threads
-  build_preset "clang_$sanitizer" all
+  targets=(strata test_programs)
+  if [ "$sanitizer" = asan ]; then  # the parsers have no threads
+    labels+='|fuzz'
+    targets+=(quick_fuzz)
+  fi
+  build_preset "clang_$sanitizer" "${targets[@]}"
   /usr/bin/python3 tools/report.py --leave-out tests/slow_with_sanitizers.toml "build/clang_$sanitizer" \
     -L "^($labels)\$" || failed=1
 done
