@@ -25,8 +25,9 @@ class WithoutOptionsFile final : public rocksdb::FileSystemWrapper {
   rocksdb::IOStatus NewWritableFile(const std::string& path, const rocksdb::FileOptions& options,
                                     std::unique_ptr<rocksdb::FSWritableFile>* file,
                                     rocksdb::IODebugContext* debug) override {
-    if (ROCKSDB_MAJOR == 7 && is_options_file(path)) return rocksdb::IOStatus::NotSupported(path);
-    return place_of(path).NewWritableFile(path, options, file, debug);
+    if (!is_options_file(path)) return target()->NewWritableFile(path, options, file, debug);
+    if (ROCKSDB_MAJOR == 7) return rocksdb::IOStatus::NotSupported(path);
+    return memory_->GetFileSystem()->NewWritableFile(path, options, file, debug);
   }
   rocksdb::IOStatus NewSequentialFile(const std::string& path, const rocksdb::FileOptions& options,
                                       std::unique_ptr<rocksdb::FSSequentialFile>* file,
@@ -47,8 +48,10 @@ class WithoutOptionsFile final : public rocksdb::FileSystemWrapper {
   [[nodiscard]] static bool is_options_file(const std::string& path) {
     return path.substr(path.rfind('/') + 1).starts_with("OPTIONS-");
   }
+  // Those that an earlier release wrote are on the disk, and an opening asks for their size.
   [[nodiscard]] rocksdb::FileSystem& place_of(const std::string& path) const {
-    return is_options_file(path) ? *memory_->GetFileSystem() : *target();
+    const bool in_memory = is_options_file(path) && memory_->FileExists(path).ok();
+    return in_memory ? *memory_->GetFileSystem() : *target();
   }
 
   const std::unique_ptr<rocksdb::Env> memory_{rocksdb::NewMemEnv(rocksdb::Env::Default())};

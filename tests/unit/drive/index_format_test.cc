@@ -72,6 +72,14 @@ TEST_F(IndexFormat, has_no_file_of_options) {
   EXPECT_TRUE(files_with("OPTIONS").empty());
 }
 
+TEST_F(IndexFormat, may_have_an_earlier_releases_file_of_options) {
+  ASSERT_TRUE(io::write_file_atomic(disk_, "/d1/index/OPTIONS-000007", as_bytes("[Version]")).ok());
+  ASSERT_TRUE(fixture_.start().ok());
+  const replica::DriveStatus drive = fixture_.store().status().drives.at(1);
+  EXPECT_TRUE(drive.in_service) << drive.state;
+  EXPECT_EQ(files_with("OPTIONS").size(), 1u);  // the index was not rebuilt
+}
+
 TEST_F(IndexFormat, newer_tables_are_not_damage) {
   for (const auto& table : files_with(".sst")) set_version_99(*table);
   expect_refused_as_newer();
