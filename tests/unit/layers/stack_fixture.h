@@ -66,9 +66,11 @@ class StackTest : public ::testing::Test {
     io_.start(request);
     return request;
   }
-  int done() const {
-    return static_cast<int>(std::count_if(pending_.begin(), pending_.end(),
-                                          [](const Pending& one) { return one.done; }));
+  int done() {
+    while (done_in_front_ < std::ssize(pending_) && pending_[done_in_front_].done) ++done_in_front_;
+    const auto later = std::count_if(pending_.begin() + done_in_front_, pending_.end(),
+                                     [](const Pending& one) { return one.done; });
+    return done_in_front_ + static_cast<int>(later);
   }
 
   std::unique_ptr<device::MemoryDevice> memory_ = device::MemoryDevice::create(kSize).value();
@@ -79,6 +81,7 @@ class StackTest : public ::testing::Test {
   testing::BlockIo io_{stack_};
   ByteVector buffer_ = ByteVector(kSize);
   std::deque<Pending> pending_;
+  int done_in_front_ = 0;  // of pending_; so that done() need not count these again
 };
 
 }  // namespace strata::layers
