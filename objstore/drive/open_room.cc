@@ -98,7 +98,7 @@ Result<bool> make_room_to_open(io::FileSystem& files, const std::string& index_p
   for (const std::string& name : *names) {
     // Earlier releases left RocksDB's options there, which nothing reads.
     if (name == kReserveFileName || name.starts_with("OPTIONS-")) {
-      TRY(files.remove_file(io::join_path(index_path, name)));
+      (void)files.remove_file(io::join_path(index_path, name));  // there may be room without it
     }
   }
   if (!logs.newest.empty()) TRY(cut_zeros(files, logs.newest));
@@ -108,7 +108,10 @@ Result<bool> make_room_to_open(io::FileSystem& files, const std::string& index_p
 Status reserve_room_to_open(io::FileSystem& files, const std::string& index_path) {
   const std::string path = io::join_path(index_path, kReserveFileName);
   const auto there = files.info(path);
-  if (there.ok() && there->size_bytes == kOpeningReserveBytes) return {};
+  // One that was copied without its blocks holds nothing.
+  const bool whole = there.ok() && there->size_bytes == kOpeningReserveBytes &&
+                     there->allocated_bytes >= kOpeningReserveBytes;
+  if (whole) return {};
   TRY_ASSIGN(const auto file, files.open(path, {.write = true, .create = true, .truncate = true}));
   TRY(file->write_at(0, ByteVector(kOpeningReserveBytes)));
   TRY(file->sync_data());

@@ -24,7 +24,7 @@ inline constexpr uint64_t kLeftFreeBytes = 512 * kKiB;
                                              ReserveFile& reserve);
 
 // Keeps a small file of zeros in the index's folder, which only make_room_to_open gives up. So a
-// drive whose reserve is used up still opens on a full disk.
+// drive whose reserve is used up has room for one more opening on a full disk.
 [[nodiscard]] Status reserve_room_to_open(io::FileSystem& files, const std::string& index_path);
 
 }  // namespace strata::drive

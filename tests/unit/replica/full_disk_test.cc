@@ -170,6 +170,35 @@ TEST_F(FullDisk, opens_without_a_reserve_each_time_that_there_was_room_at_the_st
   }
 }
 
+TEST_F(FullDisk, opens_without_a_reserve_after_a_sparse_copy_has_had_one_start) {
+  fixture_.stop();
+  fixture_.reserve_file_bytes = 0;
+  for (size_t i = 0; i < kDrivesOnDisk; ++i) {
+    const std::string drive = "/d" + std::to_string(i);
+    (void)disk_.remove_file(drive + "/reserve");
+    const auto file = disk_.open(drive + "/index/reserve", {.write = true}).value();
+    const uint64_t bytes = file->size().value();
+    ASSERT_TRUE(file->truncate(0).ok());
+    ASSERT_TRUE(file->truncate(bytes).ok());
+  }
+  ASSERT_TRUE(fixture_.start().ok());
+  fixture_.stop();
+  fill();
+  const Status started = fixture_.start();
+  ASSERT_TRUE(started.ok()) << started.error().to_string();
+  expect_all_in_service();
+}
+
+TEST_F(FullDisk, opens_a_drive_whose_index_reserve_cannot_be_removed) {
+  fixture_.stop();
+  ASSERT_TRUE(disk_.remove_file("/d0/index/reserve").ok());
+  ASSERT_TRUE(io::create_directories(disk_, "/d0/index/reserve").ok());
+  ASSERT_TRUE(disk_.open("/d0/reserve", {.write = true}).value()->truncate(kMiB).ok());
+  fill();
+  ASSERT_TRUE(fixture_.start().ok());
+  expect_all_in_service();
+}
+
 // Nothing is held here, so the write of the index finds no room at all.
 TEST_F(FullDisk, a_change_that_waits_for_room_keeps_nobody_waiting_and_is_made) {
   fixture_.stop();
