@@ -1,7 +1,8 @@
 #include "blockdev/chunks/manifest.h"
-#include "common/base/zeros.h"
 
 #include <gtest/gtest.h>
+
+#include "common/base/zeros.h"
 
 namespace strata::chunks {
 namespace {
