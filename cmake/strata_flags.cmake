@@ -37,9 +37,6 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 else()
   # Clang reports std::get_temporary_buffer inside GCC 12's own std::stable_sort.
   target_compile_options(strata_flags INTERFACE -Wno-deprecated-declarations)
-  if(STRATA_CCACHE)  # else ccache passes over whatever uses a precompiled header
-    target_compile_options(strata_flags INTERFACE "SHELL:-Xclang -fno-pch-timestamp")
-  endif()
 endif()
 target_link_libraries(strata_flags INTERFACE Threads::Threads)
 
