@@ -87,7 +87,7 @@ Result<bool> make_room_to_open(io::FileSystem& files, const std::string& index_p
   if (!names.ok()) return false;  // a new index
   for (const std::string& name : *names) {
     // Zeros that a program of format 1 kept for its next logs.
-    if (name.starts_with("spare-")) TRY(files.remove_file(io::join_path(index_path, name)));
+    if (name.starts_with("spare-")) (void)files.remove_file(io::join_path(index_path, name));
   }
   leave_some_free(files, index_path, reserve);
   TRY_ASSIGN(const Logs logs, look_at_logs(files, index_path, *names));
@@ -112,7 +112,10 @@ Status reserve_room_to_open(io::FileSystem& files, const std::string& index_path
   const bool whole = there.ok() && there->size_bytes == kOpeningReserveBytes &&
                      there->allocated_bytes >= kOpeningReserveBytes;
   if (whole) return {};
-  TRY_ASSIGN(const auto file, files.open(path, {.write = true, .create = true, .truncate = true}));
+  // Always a new file: through a link, the zeros would replace another file's bytes.
+  (void)files.remove_file(path);
+  const io::OpenOptions how{.write = true, .create = true, .exclusive = true};
+  TRY_ASSIGN(const auto file, files.open(path, how));
   TRY(file->write_at(0, ByteVector(kOpeningReserveBytes)));
   TRY(file->sync_data());
   return files.sync_directory(index_path);

@@ -199,6 +199,23 @@ TEST_F(FullDisk, opens_a_drive_whose_index_reserve_cannot_be_removed) {
   expect_all_in_service();
 }
 
+TEST_F(FullDisk, a_file_that_index_reserve_is_a_link_to_keeps_its_bytes) {
+  fixture_.stop();
+  ASSERT_TRUE(disk_.open("/mine", {.write = true, .create = true}).value()->truncate(5).ok());
+  ASSERT_TRUE(disk_.remove_file("/d0/index/reserve").ok());
+  ASSERT_TRUE(disk_.link("/mine", "/d0/index/reserve").ok());
+  ASSERT_TRUE(fixture_.start().ok());
+  EXPECT_EQ(disk_.info("/mine").value().size_bytes, 5U);
+  EXPECT_EQ(disk_.info("/d0/index/reserve").value().allocated_bytes, 80 * kKiB);
+}
+
+TEST_F(FullDisk, opens_a_drive_with_a_spare_log_that_cannot_be_removed) {
+  fixture_.stop();
+  ASSERT_TRUE(io::create_directories(disk_, "/d0/index/spare-1").ok());
+  ASSERT_TRUE(fixture_.start().ok());
+  expect_all_in_service();
+}
+
 // Nothing is held here, so the write of the index finds no room at all.
 TEST_F(FullDisk, a_change_that_waits_for_room_keeps_nobody_waiting_and_is_made) {
   fixture_.stop();
