@@ -137,7 +137,8 @@ class ConsoleTest(unittest.TestCase):
         self.browser.run("document.querySelector('[aria-label=\"Choose all that are loaded\"]').click()")
         self.browser.click("Download as zip")
         archive = self.browser.downloads / "many.zip"
-        wait_for(archive.exists, 30, "the download")
+        # Chromium makes an empty file of that name, and then renames the finished download over it.
+        wait_for(lambda: archive.exists() and archive.stat().st_size > 0, 30, "the download")
         with zipfile.ZipFile(io.BytesIO(archive.read_bytes())) as files:
             self.assertIsNone(files.testzip())
             self.assertEqual(files.read("docs/deep/b.txt"), b"docs/deep/b.txt")
