@@ -14,6 +14,22 @@ function(strata_add_header_sum headers)
   add_custom_target(${headers}_sum DEPENDS ${header}.pch.sum)
 endfunction()
 
+# GCC's passes that cost the first build more than they save at run time, as measured on x86-64. Packages keep them.
+# -O2 needs thread-jumps: without it an NBD read takes 15 % more instructions.
+function(strata_passes_left_out level result)
+  set(passes "")
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64"
+     AND CMAKE_CXX_FLAGS_RELEASE STREQUAL "-O2" AND NOT CMAKE_INTERPROCEDURAL_OPTIMIZATION)
+    if(level STREQUAL "")
+      set(passes schedule-insns2 ipa-icf gcse rerun-cse-after-loop)
+    elseif(level STREQUAL "-O1")
+      set(passes thread-jumps tree-dominator-opts ipa-modref tree-pta dse forward-propagate)
+    endif()
+  endif()
+  list(TRANSFORM passes PREPEND -fno-)
+  set(${result} ${passes} PARENT_SCOPE)
+endfunction()
+
 # Gives a target its precompiled headers, and a lower level of optimisation than its preset has. Each level has headers
 # of its own, because GCC applies their level to much of the file. TESTS: with GoogleTest's.
 # HOT: tests spend much of their time in it, so a build for a sanitizer always optimises it.
@@ -27,7 +43,8 @@ function(strata_compile target)
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_CXX_FLAGS_RELEASE MATCHES "${ARG_OPTIMISE}( |$)")
     set(ARG_OPTIMISE "")
   endif()
-  target_compile_options(${target} PRIVATE ${ARG_OPTIMISE})
+  strata_passes_left_out("${ARG_OPTIMISE}" left_out)
+  target_compile_options(${target} PRIVATE ${ARG_OPTIMISE} ${left_out})
   if(NOT STRATA_PRECOMPILE)
     return()
   endif()
@@ -44,7 +61,7 @@ function(strata_compile target)
     add_library(${headers} OBJECT ${CMAKE_CURRENT_BINARY_DIR}/precompiled.cc)
     set_target_properties(${headers} PROPERTIES UNITY_BUILD OFF)
     target_link_libraries(${headers} PRIVATE strata_flags ${libraries})
-    target_compile_options(${headers} PRIVATE ${ARG_OPTIMISE})
+    target_compile_options(${headers} PRIVATE ${ARG_OPTIMISE} ${left_out})
     target_precompile_headers(${headers} PRIVATE
       <algorithm> <atomic> <charconv> <chrono> <condition_variable> <coroutine> <deque> <functional> <map>
       <memory> <mutex> <optional> <ranges> <set> <span> <string> <thread> <unordered_map> <variant> <vector>
