@@ -21,8 +21,17 @@ constexpr size_t kValueBytesMax = 12'000;
 constexpr int kBatchesMax = 1'500;
 constexpr uint64_t kMutationsMax = 2'000;
 
+// A value is one letter, repeated. The model keeps many states, and so does not spell values out.
+struct RepeatedLetter {
+  size_t count = 0;
+  char letter = 0;
+  bool operator==(const RepeatedLetter&) const = default;
+  [[nodiscard]] std::string text() const { return std::string().assign(count, letter); }
+};
+using IndexContent = std::map<std::string, RepeatedLetter>;
+
 struct Batched {
-  std::map<std::string, std::string> rows;  // empty value: removed
+  IndexContent rows;  // count 0: removed
 };
 
 class SegmentCrash : public ::testing::Test {
@@ -37,7 +46,8 @@ class SegmentCrash : public ::testing::Test {
       const std::string key =
           (random_.below(2) == 0 ? "r" : "d") + std::to_string(random_.below(kKeys));
       const bool removed = random_.below(5) == 0;
-      out.rows[key] = removed ? "" : std::string(1 + random_.below(kValueBytesMax), letter());
+      out.rows[key] =
+          removed ? RepeatedLetter{} : RepeatedLetter{1 + random_.below(kValueBytesMax), letter()};
     }
     return out;
   }
@@ -47,23 +57,26 @@ class SegmentCrash : public ::testing::Test {
     Batch batch = index.batch();
     for (const auto& [key, value] : drawn.rows) {
       const Table table = key.starts_with('r') ? Table::kRows : Table::kData;
-      if (value.empty()) batch.remove(table, key);
-      if (!value.empty()) batch.put(table, key, value);
+      if (value.count == 0) batch.remove(table, key);
+      if (value.count != 0) batch.put(table, key, value.text());
     }
     return index.write(batch, synced);
   }
-  static void apply(std::map<std::string, std::string>& to, const Batched& drawn) {
+  static void apply(IndexContent& to, const Batched& drawn) {
     for (const auto& [key, value] : drawn.rows) {
-      if (value.empty()) to.erase(key);
-      if (!value.empty()) to[key] = value;
+      if (value.count == 0) to.erase(key);
+      if (value.count != 0) to[key] = value;
     }
   }
-  static std::map<std::string, std::string> content(const Index& index) {
-    std::map<std::string, std::string> out;
+  static IndexContent content(const Index& index) {
+    IndexContent out;
     for (const Table table : {Table::kRows, Table::kData}) {
       Cursor cursor = index.cursor(table);
       for (cursor.seek(""); cursor.valid(); cursor.next()) {
-        out.emplace(cursor.key(), cursor.value());
+        const std::string_view text = cursor.value();
+        const RepeatedLetter value{text.size(), text.empty() ? '\0' : text[0]};
+        EXPECT_TRUE(text == value.text()) << "the value of " << cursor.key() << " is mixed";
+        out.emplace(cursor.key(), value);
       }
       EXPECT_TRUE(cursor.status().ok());
     }
@@ -81,10 +94,10 @@ void SegmentCrash::live_and_die(uint64_t synced_of_8) {
   SCOPED_TRACE("STRATA_TEST_SEED=" + std::to_string(seed_));
   io::MemoryFileSystem disk({.capacity_bytes = kSmallDisk});
   ASSERT_TRUE(io::create_directories(disk, "/index").ok());
-  std::map<std::string, std::string> acknowledged;
+  IndexContent acknowledged;
   int cleanings = 0;
   for (int life = 0; life < kLives; ++life) {
-    std::vector<std::map<std::string, std::string>> possible = {acknowledged};
+    std::vector<IndexContent> possible = {acknowledged};
     {
       auto opened = Index::open(disk, "/index", cache_, [](const Error&) {});
       ASSERT_TRUE(opened.ok()) << "life " << life << ": " << opened.error().to_string();

@@ -103,6 +103,8 @@ class NbdSession : public NbdClient {
   // The reply to a request: for a read, of `read_bytes` from `offset`.
   Answer answer(uint64_t offset = 0, size_t read_bytes = 0) {
     Answer out;
+    // A longer read must be refused, so its reply needs no buffer of that size.
+    read_bytes = std::min<size_t>(read_bytes, nbd::kPayloadBytesMax);
     out.data.resize(read_bytes, std::byte{0xcc});
     std::string covered(read_bytes, 'n');  // for each byte: y once a chunk has brought it
     while (take_chunk(out, offset, covered)) {
