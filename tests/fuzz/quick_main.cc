@@ -6,10 +6,10 @@
 //
 // The build gives each target's function the target's name, and lists them in STRATA_FUZZ_TARGETS.
 #include <algorithm>
-#include <chrono>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -34,6 +34,7 @@ constexpr Target kTargets[] = {STRATA_FUZZ_TARGETS};
 
 constexpr size_t kInputBytesMax = 4096;
 constexpr size_t kPoolMax = 2000;
+constexpr uint64_t kRunsPerClockRead = 16;  // reading it is a system call
 
 using Random = std::mt19937_64;
 
@@ -95,8 +96,9 @@ int main(int count, char** arguments) {
   for (const std::string& input : pool) run(input);
   Random random(1);
   uint64_t runs = pool.size();
-  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(seconds);
-  while (std::chrono::steady_clock::now() < end) {
+  // CPU time, so that a busy machine tries as many inputs as an idle one.
+  const std::clock_t end = std::clock() + seconds * CLOCKS_PER_SEC;
+  while (runs % kRunsPerClockRead != 0 || std::clock() < end) {
     std::string next =
         changed(random, pool[below(random, pool.size())], pool[below(random, pool.size())]);
     run(next);

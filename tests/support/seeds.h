@@ -7,10 +7,10 @@
 
 #include <gtest/gtest.h>
 
-#include <chrono>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <ctime>
 #include <string>
 
 #include "common/base/parse.h"
@@ -34,19 +34,20 @@ inline constexpr uint64_t kFixedSeed = 1;
 }
 
 // Calls run(seed) for one seed after the other until the time is over or a check has failed, and
-// prints the last. Returns how many runs there were.
+// prints the last. The time is CPU time, so that a busy machine tries as many seeds as an idle one.
+// Returns how many runs there were.
 template <typename Run>
 int for_seeds(uint64_t seconds, Run run) {
   const bool once = std::getenv("STRATA_TEST_SEED") != nullptr;
-  const auto end = std::chrono::steady_clock::now() +
-                   std::chrono::seconds(number_from("STRATA_TEST_SECONDS", seconds));
+  const auto budget = static_cast<std::clock_t>(number_from("STRATA_TEST_SECONDS", seconds));
+  const std::clock_t end = std::clock() + budget * CLOCKS_PER_SEC;
   uint64_t seed = test_seed();
   int runs = 0;
   for (;; ++seed) {
     SCOPED_TRACE("STRATA_TEST_SEED=" + std::to_string(seed));
     run(seed);
     ++runs;
-    if (::testing::Test::HasFailure() || once || std::chrono::steady_clock::now() >= end) break;
+    if (::testing::Test::HasFailure() || once || std::clock() >= end) break;
   }
   std::printf("%d runs, up to STRATA_TEST_SEED=%llu\n", runs,
               static_cast<unsigned long long>(seed));
