@@ -45,28 +45,6 @@ function(strata_room name)
   endforeach()
 endfunction()
 
-# One test program from every *_test.cc of the current folder; each test is one ctest case.
-#   strata_tests(NAME [BOTH_ENGINES] LABELS label ... DEPS room ...)
-# BOTH_ENGINES: all of them run once more, as one case, without io_uring.
-function(strata_tests name)
-  cmake_parse_arguments(ARG "BOTH_ENGINES" "" "DEPS;LABELS" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cc)
-  if(NOT sources)
-    return()
-  endif()
-  add_executable(${name} ${sources})
-  target_link_libraries(${name} PRIVATE strata_flags test_support test_disk ${ARG_DEPS} GTest::gtest GTest::gtest_main)
-  strata_compile(${name} TESTS OPTIMISE -Og)
-  add_dependencies(test_programs ${name})
-  gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST
-    PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT 300)
-  if(ARG_BOTH_ENGINES)
-    add_test(NAME ${name}.threads COMMAND ${name})
-    set_tests_properties(${name}.threads PROPERTIES LABELS "${ARG_LABELS}" TIMEOUT 600
-      ENVIRONMENT STRATA_IO=threads)
-  endif()
-endfunction()
-
 # A libFuzzer target from one file.
 #   strata_fuzz(NAME SOURCE DEPS room ...)
 function(strata_fuzz name source)

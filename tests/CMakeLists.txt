@@ -1,12 +1,16 @@
-# Test programs, one a folder; each folder's CMakeLists.txt says what it needs and its labels.
+# Each folder's CMakeLists.txt gives the libraries and the labels of its tests.
 find_package(GTest REQUIRED)
 find_package(rapidcheck REQUIRED)
 include(GoogleTest)
-# Fifty programs each link most of the product.
+include(strata_tests)
+# Each program links most of the product.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=mold STRATA_HAS_MOLD)
 if(STRATA_HAS_MOLD)
   add_link_options(-fuse-ld=mold)
+  if(STRATA_SANITIZE)
+    target_link_options(strata PRIVATE -fuse-ld=mold)
+  endif()
 endif()
 unset(STRATA_HAS_MOLD CACHE)  # the next configuration looks again
 add_custom_target(test_programs)  # those of GoogleTest

@@ -7,12 +7,12 @@ source tools/build.sh
 ensure_packages build unit_tests
 "${CXX:-c++}" --version | sed -n 1p
 build_preset test strata
-mapfile -t programs < <(ninja -C build/release -t targets all | sed -n 's|^\(tests/unit/[a-z_0-9]*/test_[a-z_0-9]*\): CXX_EXE.*|\1|p')
+mapfile -t programs < <(ninja -C build/release -t targets all | sed -En 's|^(tests/(unit/\w+/)?test_\w+): CXX_EXE.*|\1|p')
 build_preset test "${programs[@]}"
 failed=0
 for program in "${programs[@]}"; do
-  (cd "build/release/${program%/*}" && timeout 900 "./${program##*/}" >output.log 2>&1) || {
-    echo "$program failed; see $PWD/build/release/${program%/*}/output.log"
+  (cd "build/release/${program%/*}" && timeout 900 "./${program##*/}" >"${program##*/}.log" 2>&1) || {
+    echo "$program failed; see $PWD/build/release/$program.log"
     failed=1
   }
 done

@@ -7,6 +7,7 @@
 
 #include "objstore/azure/operation_table.h"
 #include "objstore/azure/request/errors.h"
+#include "tests/support/source_path.h"
 
 namespace strata::azure {
 namespace {
@@ -42,7 +43,7 @@ TEST(AzureRoute, finds_operations_and_names) {
 
 TEST(AzureRoute, the_page_says_what_the_table_says) {
   std::map<std::string, std::string> documented;
-  std::ifstream page(STRATA_DOCS "/reference/azure.md");
+  std::ifstream page(tests::source_path("docs/reference/azure.md"));
   ASSERT_TRUE(page.good());
   for (std::string line; std::getline(page, line);) {
     for (const char* here : {"served", "refused"}) {

@@ -10,6 +10,7 @@
 #include "blockdev/cloud/ebs/ebs_tokens.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
 #include "common/codec/text.h"
+#include "tests/support/source_path.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
 namespace strata::cloud {
@@ -223,7 +224,7 @@ TEST(EbsTokens, are_those_of_one_block_and_one_listing) {
 
 TEST(CloudDocumentation, the_page_says_what_the_tables_say) {
   std::map<std::string, std::string> documented;
-  std::ifstream page(STRATA_DOCS "/reference/ec2.md");
+  std::ifstream page(tests::source_path("docs/reference/ec2.md"));
   ASSERT_TRUE(page.good());
   for (std::string line; std::getline(page, line);) {
     for (const char* here : {"served", "refused"}) {

@@ -9,6 +9,7 @@
 #include "blockdev/cloud/gce/gce_filter.h"
 #include "blockdev/cloud/gce/gce_methods.h"
 #include "blockdev/cloud/gce/gce_names.h"
+#include "tests/support/source_path.h"
 #include "tests/unit/disks/cloud_fixture.h"
 
 namespace strata::cloud {
@@ -281,7 +282,7 @@ TEST(GoogleNames, are_read_in_every_form) {
 
 TEST(GoogleDocumentation, the_page_says_what_the_table_says) {
   std::map<std::string, std::string> documented;
-  std::ifstream page(STRATA_DOCS "/reference/gce.md");
+  std::ifstream page(tests::source_path("docs/reference/gce.md"));
   ASSERT_TRUE(page.good());
   for (std::string line; std::getline(page, line);) {
     for (const char* here : {"served", "refused"}) {

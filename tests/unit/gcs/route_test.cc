@@ -10,6 +10,7 @@
 #include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/operation_table.h"
 #include "objstore/gcs/request/errors.h"
+#include "tests/support/source_path.h"
 
 namespace strata::gcs {
 namespace {
@@ -51,7 +52,7 @@ TEST(GcsRoute, what_is_asked_of_a_part_never_happens_to_the_whole) {
 
 TEST(GcsRoute, the_page_says_what_the_table_says) {
   std::map<std::string, std::string> documented;
-  std::ifstream page(STRATA_DOCS "/reference/gcs.md");
+  std::ifstream page(tests::source_path("docs/reference/gcs.md"));
   ASSERT_TRUE(page.good());
   for (std::string line; std::getline(page, line);) {
     for (const char* here : {"served", "refused"}) {

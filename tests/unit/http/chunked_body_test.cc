@@ -67,7 +67,7 @@ std::string repeated(const std::string& text, size_t count) {
   return out;
 }
 
-class RefusedChunks : public testing::TestWithParam<Attack> {};
+class RefusedChunks : public ::testing::TestWithParam<Attack> {};
 TEST_P(RefusedChunks, whole_and_byte_by_byte) {
   for (const size_t piece : {size_t{1}, GetParam().bytes.size()}) {
     const Decoded out = decode(GetParam().bytes, piece);
@@ -120,7 +120,7 @@ const Attack kAttacks[] = {
     {"trailer_content_type", "0\r\nContent-Type: a/b\r\n\r\n"},
     {"trailer_trailer", "0\r\nTrailer: a\r\n\r\n"},
 };
-INSTANTIATE_TEST_SUITE_P(ChunkedBody, RefusedChunks, testing::ValuesIn(kAttacks),
+INSTANTIATE_TEST_SUITE_P(ChunkedBody, RefusedChunks, ::testing::ValuesIn(kAttacks),
                          [](const auto& attack) { return std::string(attack.param.name); });
 
 }  // namespace

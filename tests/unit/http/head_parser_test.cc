@@ -62,7 +62,7 @@ std::string many_fields(size_t count) {
   return fields;
 }
 
-class RefusedHead : public testing::TestWithParam<HeadAttack> {};
+class RefusedHead : public ::testing::TestWithParam<HeadAttack> {};
 
 TEST_P(RefusedHead, whole_and_byte_by_byte) {
   const HeadAttack& attack = GetParam();
@@ -173,7 +173,7 @@ const HeadAttack kHeadAttacks[] = {
     {"name_bomb", with_fields(std::string(kBytesMax, 'b')), 431},
     {"target_bomb", "GET /" + std::string(kBytesMax, 'b'), 414},
 };
-INSTANTIATE_TEST_SUITE_P(HeadParser, RefusedHead, testing::ValuesIn(kHeadAttacks),
+INSTANTIATE_TEST_SUITE_P(HeadParser, RefusedHead, ::testing::ValuesIn(kHeadAttacks),
                          [](const auto& attack) { return std::string(attack.param.name); });
 
 TEST(HeadParser, a_usual_request_is_taken_apart) {

@@ -270,7 +270,7 @@ TEST(Server, every_exchange_is_told_with_its_bytes) {
 }
 
 TEST(Server, listens_on_unix_sockets_too) {
-  const std::string path = testing::TempDir() + "/strata_http_test.sock";
+  const std::string path = ::testing::TempDir() + "/strata_http_test.sock";
   TestServer server({}, path);
   const ClientResponse echoed =
       request_over_unix(path, "PUT", "/echo", std::string(300'000, 'u'), 30s).value();

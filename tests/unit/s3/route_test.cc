@@ -11,6 +11,7 @@
 #include "objstore/s3/request/copy_source.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/s3/request/limits.h"
+#include "tests/support/source_path.h"
 
 namespace strata::s3 {
 namespace {
@@ -69,7 +70,7 @@ TEST(Route, every_row_names_an_action_and_every_unset_row_an_error) {
 
 TEST(Route, the_compatibility_page_says_what_the_table_says) {
   std::map<std::string, std::string> documented;
-  std::ifstream page(STRATA_DOCS "/reference/s3-compatibility.md");
+  std::ifstream page(tests::source_path("docs/reference/s3-compatibility.md"));
   ASSERT_TRUE(page.good());
   for (std::string line; std::getline(page, line);) {
     const size_t second = line.find(" | ");
@@ -90,7 +91,7 @@ TEST(Route, the_compatibility_page_says_what_the_table_says) {
 }
 
 TEST(AmzFields, the_compatibility_page_says_what_the_table_says) {
-  std::ifstream page(STRATA_DOCS "/reference/s3-compatibility.md");
+  std::ifstream page(tests::source_path("docs/reference/s3-compatibility.md"));
   const std::map<std::string, FieldUse> uses = {{"| done | ", FieldUse::kServed},
                                                 {"| no effect | ", FieldUse::kWithoutEffect},
                                                 {"| not done | ", FieldUse::kRefused}};

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "strata/options/options.h"
+#include "tests/support/source_path.h"
 
 namespace strata::roof {
 namespace {
@@ -18,16 +19,14 @@ std::string read_text(const std::string& path) {
 }
 
 TEST(Documentation, the_table_in_configuration_md_is_the_table_in_the_code) {
-  const std::string text =
-      read_text(std::string(STRATA_SOURCE_DIR) + "/docs/reference/configuration.md");
+  const std::string text = read_text(tests::source_path("docs/reference/configuration.md"));
   EXPECT_NE(text.find(options_markdown()), std::string::npos)
       << "docs/reference/configuration.md must hold exactly this:\n\n"
       << options_markdown();
 }
 
 TEST(Documentation, the_defaults_of_other_servers_are_those_in_the_code) {
-  const std::string text =
-      read_text(std::string(STRATA_SOURCE_DIR) + "/docs/reference/configuration.md");
+  const std::string text = read_text(tests::source_path("docs/reference/configuration.md"));
   EXPECT_NE(text.find(like_markdown()), std::string::npos)
       << "docs/reference/configuration.md must hold exactly this:\n\n"
       << like_markdown();

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "strata/command_line.h"
+#include "tests/support/source_path.h"
 
 namespace strata::roof {
 namespace {
@@ -26,7 +27,7 @@ std::pair<ExitCode, std::string> output_of(const std::string& command) {
 }
 
 TEST(DurabilityDocument, every_output_in_it_is_what_the_command_prints) {
-  std::ifstream file(std::string(STRATA_SOURCE_DIR) + "/docs/reference/durability.md");
+  std::ifstream file(tests::source_path("docs/reference/durability.md"));
   ASSERT_TRUE(file.good());
   int commands = 0;
   std::string line;

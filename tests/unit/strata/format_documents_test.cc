@@ -18,12 +18,13 @@
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
 #include "tests/disk/memory_file_system.h"
+#include "tests/support/source_path.h"
 
 namespace strata::roof {
 namespace {
 
 std::string read_document(const std::string& name) {
-  std::ifstream file(std::string(STRATA_SOURCE_DIR) + "/docs/internals/" + name);
+  std::ifstream file(tests::source_path("docs/internals/" + name));
   EXPECT_TRUE(file.good()) << name;
   std::ostringstream text;
   text << file.rdbuf();
