@@ -6,8 +6,10 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+from batches import tests_of
+
 # Before a first run: the usual seconds of one GoogleTest, of a case that holds many tests, and of one that runs alone.
-ONE_TEST_SECONDS, MANY_TESTS_SECONDS, ALONE_SECONDS = 0.5, 12.0, 200.0
+ONE_TEST_SECONDS, MANY_TESTS_SECONDS, ALONE_SECONDS = 0.25, 22.0, 150.0
 ENDED = re.compile(r"^ *\d+/\d+ +Test +#\d+: (.*?) \.*(?: +|\*\*\*)(Passed|Skipped|Failed|Timeout|Exception|Not Run)\b",
                    re.MULTILINE)
 
@@ -19,8 +21,7 @@ def runs_alone(case: Mapping[str, Any]) -> bool:
 def guessed_seconds(case: Mapping[str, Any]) -> float:
     if runs_alone(case):
         return ALONE_SECONDS
-    is_one_test = any(word.startswith("--gtest_filter") for word in case.get("command", []))
-    return ONE_TEST_SECONDS if is_one_test else MANY_TESTS_SECONDS
+    return ONE_TEST_SECONDS * len(tests_of(case)) or MANY_TESTS_SECONDS
 
 
 def expected_seconds(build: pathlib.Path, cases: Mapping[str, Mapping[str, Any]]) -> dict[str, float]:

@@ -18,6 +18,7 @@ import xml.etree.ElementTree as tree
 from collections.abc import Iterator
 from typing import Any, Literal
 
+from batches import tests_of, write_batches
 from long_tests import LongTests, long_tests
 from progress import Progress, expected_seconds
 
@@ -26,6 +27,7 @@ ALLOWED = pathlib.Path(__file__).resolve().parents[1] / "tests/allowed_skips.tom
 LONG = {"guest": "--guests", "ceph_long": "--ceph"}
 OUTPUT_BYTES_MAX = 1 << 28  # by default ctest keeps 1 KiB of a case that passed
 SHOWN_CASES_MAX, SHOWN_LINES_MAX = 10, 80
+EXTRA_JOBS = 2  # beyond one a core: tests spend a third of their time waiting for flushes, starts and timers
 BEGIN = "[ RUN      ] "
 
 
@@ -36,9 +38,9 @@ class Result:
     reason: str = ""
 
 
-def tests_in(case: str, output: str) -> Iterator[Result]:
-    # A GoogleTest that is a case of its own needs no second name.
-    prefix = "" if "Note: Google Test filter" in output and output.count(BEGIN) == 1 else case + "/"
+def tests_in(case: str, output: str, in_batch: bool = False) -> Iterator[Result]:
+    # A GoogleTest that is a case of its own, or part of a batch, needs no second name.
+    prefix = "" if "Note: Google Test filter" in output and (in_batch or output.count(BEGIN) == 1) else case + "/"
     for part in output.split(BEGIN)[1:]:
         name = part.partition("\n")[0]
         end = re.search(rf"\[ +(OK|SKIPPED|FAILED) +\] {re.escape(name)}\b", part)
@@ -50,10 +52,13 @@ def tests_in(case: str, output: str) -> Iterator[Result]:
             yield Result(prefix + name, "passed" if end[1] == "OK" else "failed")
 
 
-def results_of(name: str, case: tree.Element) -> list[Result]:
-    """Of a case's tests, and of the case itself where they do not explain how it ended."""
+def results_of(name: str, case: tree.Element, batch: list[str]) -> list[Result]:
+    """Of a case's tests, and of the case itself where they do not explain how it ended. batch: its tests, if it is
+    one."""
     output = case.findtext("system-out") or ""
-    results = list(tests_in(name, output))
+    results = list(tests_in(name, output, bool(batch)))
+    results += [Result(test, "failed", f"not run: {name} did not reach it")
+                for test in set(batch) - {one.name for one in results}]
     states = {one.state for one in results}
     status = case.get("status")
     message = next((part.attrib["message"] for part in case if part.get("message")), "")
@@ -124,11 +129,12 @@ def wait_for(ctest: subprocess.Popen[bytes], log: pathlib.Path, progress: Progre
 def run_ctest(build: pathlib.Path, selection: list[str], environment: dict[str, str], progress: Progress,
               every_seconds: float) -> tuple[int, list[tree.Element]]:
     """Its exit status, and the cases of its report."""
+    jobs = os.environ.get("CTEST_PARALLEL_LEVEL") or str(len(os.sched_getaffinity(0)) + EXTRA_JOBS)
     report = build / "report.xml"
     report.unlink(missing_ok=True)
     with open(build / "tests.log", "wb") as log:
         ctest = subprocess.Popen(
-            ["ctest", "--output-on-failure", "--no-tests=error", "-j", str(len(os.sched_getaffinity(0))),
+            ["ctest", "--output-on-failure", "--no-tests=error", "-j", jobs,
              "--test-output-size-passed", str(OUTPUT_BYTES_MAX), "--test-output-size-failed", str(OUTPUT_BYTES_MAX),
              "--output-junit", str(report), *selection],
             cwd=build, stdout=log, stderr=log, env={**os.environ, **environment, "GTEST_COLOR": "no"})
@@ -163,6 +169,7 @@ def options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--allowed", type=pathlib.Path, default=ALLOWED, help="the skips that pass when CI is set")
     parser.add_argument("--leave-out", type=pathlib.Path, metavar="FILE", help="a list of long tests, for a quick run")
+    parser.add_argument("--batch", type=int, metavar="N", help="run up to N GoogleTests in one process")
     parser.add_argument("--step", nargs=2, action="append", default=[], metavar=("NAME", "STATUS"),
                         help="count a step outside ctest, with its exit status")
     parser.add_argument("--progress", type=float, default=30, metavar="SECONDS", help="how often to say how far it is")
@@ -177,15 +184,22 @@ def main() -> int:
     allowed = allowed_skips(given.allowed, given.build.name)
     long = long_tests(given.leave_out, listed(build, [])) if given.leave_out else LongTests()
     selection = given.selection + long.ctest_options()
-    selected = listed(build, selection)
+    selected = planned = listed(build, selection)
+    ctest_folder, batches = build, {}
+    if given.batch:
+        ctest_folder = build / "batches"
+        write_batches(ctest_folder, list(selected.values()), given.batch)
+        selection, planned = ["--test-dir", str(ctest_folder)], listed(ctest_folder, [])
+        batches = {name: tests_of(case) for name, case in planned.items()}
     with tempfile.TemporaryDirectory(prefix="strata-reports-") as folder:
         status, cases = run_ctest(build, selection, sanitizer_options(pathlib.Path(folder)) | long.environment(),
-                                  Progress(expected_seconds(build, selected)), given.progress)
+                                  Progress(expected_seconds(ctest_folder, planned)), given.progress)
         results = sanitizer_results(pathlib.Path(folder), build)
-    results += [one for case in cases for one in results_of(case.attrib["name"], case)]
-    if len(cases) < len(selected):  # by number first: XML may spell a name with odd characters differently
+    for case in cases:
+        results += results_of(case.attrib["name"], case, batches.get(case.attrib["name"], []))
+    if len(cases) < len(planned):  # by number first: XML may spell a name with odd characters differently
         results += [Result(name, "failed", "not run: ctest has no result")
-                    for name in set(selected) - {case.attrib["name"] for case in cases}]
+                    for name in set(planned) - {case.attrib["name"] for case in cases}]
     if status != 0 and all(one.state != "failed" for one in results):
         results.append(Result("ctest", "failed", f"status {status}; see {build / 'tests.log'}"))
     results += [Result(name, "passed" if code == "0" else "failed") for name, code in given.step]

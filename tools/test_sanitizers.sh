@@ -31,7 +31,7 @@ for sanitizer in "$@"; do
     targets+=(quick_fuzz)
   fi
   build_preset "clang_$sanitizer" "${targets[@]}"
-  /usr/bin/python3 tools/report.py --leave-out tests/slow_with_sanitizers.toml "build/clang_$sanitizer" \
+  /usr/bin/python3 tools/report.py --batch 30 --leave-out tests/slow_with_sanitizers.toml "build/clang_$sanitizer" \
     -L "^($labels)\$" || failed=1
 done
 exit $failed

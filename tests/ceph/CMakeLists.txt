@@ -9,10 +9,12 @@ foreach(script ${scripts})
   string(REGEX REPLACE "_test$" "" name ${name})
   add_test(NAME ceph.${name} COMMAND ${client_python} ${run_unittest} ${script})
   set(labels ceph)
+  set(jobs 1)
   if(NOT name STREQUAL "short")
+    set(jobs 4)  # all that two cores run: these tests have deadlines for takeovers
     list(APPEND labels ceph_long)
   endif()
-  set_tests_properties(ceph.${name} PROPERTIES LABELS "${labels}" TIMEOUT 900 PROCESSORS 2
+  set_tests_properties(ceph.${name} PROPERTIES LABELS "${labels}" TIMEOUT 900 PROCESSORS ${jobs}
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
     ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata;STRATA_CEPH_DIVISION=${CMAKE_CURRENT_BINARY_DIR}/ceph_division;PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/clients")
 endforeach()

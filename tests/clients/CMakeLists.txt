@@ -16,10 +16,12 @@ foreach(script ${scripts})
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
     ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 endforeach()
-# These keep both cores busy, or measure: alone.
-set_tests_properties(client.compare client.compare_page client.console client.console_compare client.kill client.volumes client.postgres PROPERTIES RUN_SERIAL ON)
-# A machine of two processors, in software.
-set_tests_properties(client.vhost_guest client.nbd_guest client.ublk_guest client.csi_guest PROPERTIES PROCESSORS 2
+# These measure, so they run alone. A disturbed comparison gives no verdict, and its tests would prove nothing.
+set_tests_properties(client.compare client.volumes PROPERTIES RUN_SERIAL ON)
+# These keep more than one core busy. COST starts them first; later, two jobs are seldom free at once.
+set_tests_properties(client.console client.console_compare client.kill client.postgres PROPERTIES PROCESSORS 2 COST 1000)
+# A machine of two processors, in software. Two cores run four jobs (tools/report.py).
+set_tests_properties(client.vhost_guest client.nbd_guest client.ublk_guest client.csi_guest PROPERTIES PROCESSORS 4
   LABELS "client;guest")
 # 6 GiB and 100,000 objects.
 set_tests_properties(client.console PROPERTIES TIMEOUT 1300)

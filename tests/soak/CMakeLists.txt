@@ -2,7 +2,7 @@
 function(soak_round name seed)
   list(TRANSFORM ARGN PREPEND --set=)
   add_test(NAME soak.${name} COMMAND /usr/bin/python3 -m tests.soak 0 --seed ${seed} --phases 3 ${ARGN})
-  set_tests_properties(soak.${name} PROPERTIES LABELS soak TIMEOUT 900 PROCESSORS 2
+  set_tests_properties(soak.${name} PROPERTIES LABELS soak TIMEOUT 900 PROCESSORS 2 COST 1000
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 endfunction()
 soak_round(full_disk 12 store=three-drives place=own limits=gp3 engine=auto cache=direct tls=off encryption=off)

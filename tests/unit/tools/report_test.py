@@ -22,6 +22,20 @@ no direct I/O
 [  SKIPPED ] 1 test, listed below:
 [  SKIPPED ] Suite.two/cached
 """
+# Stands in for a GoogleTest program: a test does what its name says, and each start is logged.
+PROGRAM = """
+import os, sys
+names = sys.argv[1].removeprefix("--gtest_filter=")
+print(names, os.environ.get("ENGINE"), file=open("starts", "a"), flush=True)
+print("Note: Google Test filter =", names)
+for name in names.split(":"):
+    if name == "S.exits":
+        sys.exit(0)
+    print("[ RUN      ]", name)
+    ends = {"S.skips": "a.cc:7: Skipped\\nno tool\\n[  SKIPPED ]", "S.fails": "[  FAILED  ]"}
+    print(ends.get(name, "[       OK ]"), name)
+sys.exit("S.fails" in names or "S.leaks" in names)
+"""
 
 
 class Report(unittest.TestCase):
@@ -160,6 +174,31 @@ class Report(unittest.TestCase):
             self.assertRegex(line or "", r"^Testing: 2 of 3 cases, 1 failed, about \d+ min left")
             (self.build / "go").write_text("")
             self.assertEqual(run.stdout.read().splitlines()[-1], "2 passed, 1 failed, 0 skipped")
+
+    def google_tests(self, *names, properties="TIMEOUT 60 SKIP_REGULAR_EXPRESSION SKIPPED"):
+        (self.build / "program.py").write_text(PROGRAM)
+        for name in names:
+            self.case(name, sys.executable, "program.py", f"--gtest_filter={name}", properties=properties)
+
+    def test_batches_run_each_selected_test_once_with_its_own_settings(self):
+        self.google_tests("S.a", "S.b", "S.c", "S.skips", "S.unwanted")
+        self.google_tests("S.other", properties='ENVIRONMENT "A=1;ENGINE=threads" RUN_SERIAL ON')
+        self.python("file", MIXED)
+        said = self.expect(0, (5, 0, 2), "-E", "unwanted", options=("--batch", "3"))
+        self.assertIn("skipped: S.skips: no tool\n", said)
+        self.assertCountEqual((self.build / "starts").read_text().splitlines(),
+                              ["S.a:S.c None", "S.b:S.skips None", "S.other threads"])
+
+    def test_a_batch_names_the_tests_that_failed_or_were_not_reached(self):
+        self.google_tests("S.a", "S.fails", "S.exits", "S.b")
+        self.case("missing", self.build / "absent")
+        said = self.expect(8, (1, 4, 0), options=("--batch", "9"))
+        for line in ("failed: S.fails\n", "failed: S.b: not run", "failed: missing: not run"):
+            self.assertIn(line, said)
+
+    def test_a_skip_does_not_hide_that_its_batch_ended_badly(self):
+        self.google_tests("S.skips", "S.leaks")
+        self.expect(8, (1, 1, 1), options=("--batch", "9"))
 
     def test_steps_outside_ctest_count(self):
         self.case("good", "true")
