@@ -107,7 +107,7 @@ usage: ./dev test [--asan | --tsan] [--full | --all] [--new-seeds] [--label LABE
   ten minutes
   --released runs the client tests of each released commit, unedited, against today's program; it needs the
   history in git. A plain run has a quick part of them
-  --sanitizers runs the C++ tests and a short soak under ASan with UBSan and under TSan (CI: tsan); it builds
+  --sanitizers runs the C++ tests and a short soak under ASan with UBSan and under TSan, as CI does; it builds
   with clang and leaves out the tests of tests/slow_with_sanitizers.toml. --asan and --tsan run all tests, by GCC
   --packages builds every artefact of deploy/ and uses it (tests/packages); as root, about an hour
   --toolchains builds with Debian 13 in a chroot (as root) and with conda-forge's newest compiler and libraries
