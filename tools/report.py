@@ -96,7 +96,12 @@ def judged(result: Result, allowed: list[str]) -> Result:
 def listed(build: pathlib.Path, selection: list[str]) -> dict[str, Any]:
     """What ctest says of each case, by its name."""
     text = subprocess.check_output(["ctest", "--show-only=json-v1", *selection], cwd=build)
-    return {test["name"]: test for test in json.loads(text)["tests"]}
+    cases = {}
+    for case in json.loads(text)["tests"]:
+        if case["name"] in cases:
+            sys.exit(f"two tests have the name {case['name']}: rename one")
+        cases[case["name"]] = case
+    return cases
 
 
 def sanitizer_options(folder: pathlib.Path) -> dict[str, str]:

@@ -196,6 +196,21 @@ class Report(unittest.TestCase):
         for line in ("failed: S.fails\n", "failed: S.b: not run", "failed: missing: not run"):
             self.assertIn(line, said)
 
+    def test_each_program_has_batches_of_its_own(self):
+        self.google_tests("S.a", properties="TIMEOUT 60")
+        self.case("S.b", "false", "--gtest_filter=S.b")
+        self.expect(8, (1, 1, 0), options=("--batch", "9"))
+
+    def test_a_batch_that_hangs_is_ended(self):
+        self.case("S.a", sys.executable, "-c", "import signal; signal.alarm(60); signal.pause()", "--gtest_filter=S.a",
+                  properties="TIMEOUT 0.1")
+        self.expect(8, (0, 1, 0), options=("--batch", "9"))
+        self.assertIn("Timeout", (self.build / "tests.log").read_text())
+
+    def test_two_tests_of_one_name_are_refused(self):
+        self.google_tests("S.a", "S.a")
+        self.assertIn("two tests have the name S.a", self.expect(1, None, options=("--batch", "9")))
+
     def test_a_skip_does_not_hide_that_its_batch_ended_badly(self):
         self.google_tests("S.skips", "S.leaks")
         self.expect(8, (1, 1, 1), options=("--batch", "9"))
