@@ -16,10 +16,10 @@ foreach(script ${scripts})
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}
     ENVIRONMENT "STRATA_BINARY=${CMAKE_BINARY_DIR}/strata")
 endforeach()
-# These measure, so they run alone. A disturbed comparison gives no verdict, and its tests would prove nothing.
-set_tests_properties(client.compare client.volumes PROPERTIES RUN_SERIAL ON)
+# These measure, or count the work of a fixed time, so they run alone. A disturbed comparison gives no verdict.
+set_tests_properties(client.compare client.console_compare client.kill client.volumes PROPERTIES RUN_SERIAL ON)
 # These keep more than one core busy. COST starts them first; later, two jobs are seldom free at once.
-set_tests_properties(client.console client.console_compare client.kill client.postgres PROPERTIES PROCESSORS 2 COST 1000)
+set_tests_properties(client.console client.postgres PROPERTIES PROCESSORS 2 COST 1000)
 # A machine of two processors, in software. Two cores run four jobs (tools/report.py).
 set_tests_properties(client.vhost_guest client.nbd_guest client.ublk_guest client.csi_guest PROPERTIES PROCESSORS 4
   LABELS "client;guest")

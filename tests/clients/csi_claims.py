@@ -1,6 +1,5 @@
 """What Kubernetes does with claims and pods, for the tests of the CSI driver."""
 
-import fcntl
 import os
 import pathlib
 import re
@@ -11,9 +10,8 @@ import tempfile
 import unittest
 
 import csi_driver
+from loop_device import own_loop_device
 from strata_server import StrataServer, wait_for
-
-LOOP_CTL_ADD, LOOP_CTL_REMOVE = 0x4C80, 0x4C81
 
 
 def policy():
@@ -50,13 +48,10 @@ class Claims(unittest.TestCase):
         program.chmod(0o755)
 
     def own_loop_device(self):
-        """A new device that the driver takes for the first free one. Its number is high, so other tests get others."""
-        number = 2000 + os.getpid() % 100_000
-        control = self.enterClassContext(open("/dev/loop-control"))
-        fcntl.ioctl(control, LOOP_CTL_ADD, number)
-        self.addClassCleanup(fcntl.ioctl, control, LOOP_CTL_REMOVE, number)
-        self.replace_program("losetup", f'exec {shutil.which("losetup")} "${{@/#--find//dev/loop{number}}}"')
-        return f"/dev/loop{number}"
+        """A new device that the driver takes for the first free one."""
+        device = self.enterClassContext(own_loop_device())
+        self.replace_program("losetup", f'exec {shutil.which("losetup")} "${{@/#--find/{device}}}"')
+        return device
 
     def clean_up(self):
         left = self.left_over()

@@ -9,6 +9,7 @@ import tempfile
 import unittest
 
 from attached_volume import why_not
+from loop_device import own_loop_device
 from strata_server import StrataServer
 
 MIB = 1024 * 1024
@@ -25,7 +26,8 @@ class DeviceVolumes(unittest.TestCase):
         self.backing = self.folder / "disk"
         self.backing.write_bytes(b"")
         os.truncate(self.backing, DISK_BYTES)
-        self.device = self.run_tool("losetup", "--find", "--show", self.backing)
+        self.device = self.enterContext(own_loop_device())
+        self.run_tool("losetup", self.device, self.backing)
         self.addCleanup(self.release, self.device)
         self.server = StrataServer(folder=self.folder / "server")
         self.server.start()

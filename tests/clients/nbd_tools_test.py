@@ -143,7 +143,7 @@ class Filesystem(unittest.TestCase):
 
     def detach(self, point, fuse, device):
         self.run_tool("losetup", "--detach", device)
-        wait_for(lambda: device not in self.run_tool("losetup", "--list", "--noheadings", "-O", "NAME"),
+        wait_for(lambda: str(point) not in self.run_tool("losetup", "--list", "--noheadings", "-O", "BACK-FILE"),
                  20, "the loop device to go")
         self.run_tool("fusermount3", "-u", str(point))
         fuse.wait(20)

@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "tests/support/temp_folder.h"
 #include "tests/unit/http/test_server.h"
 
 namespace strata::http::test {
@@ -270,7 +271,8 @@ TEST(Server, every_exchange_is_told_with_its_bytes) {
 }
 
 TEST(Server, listens_on_unix_sockets_too) {
-  const std::string path = ::testing::TempDir() + "/strata_http_test.sock";
+  const testing::TempFolder folder;
+  const std::string path = folder / "http.sock";
   TestServer server({}, path);
   const ClientResponse echoed =
       request_over_unix(path, "PUT", "/echo", std::string(300'000, 'u'), 30s).value();
