@@ -144,7 +144,6 @@ TEST_F(Unmount, and_a_return_that_comes_too_early_create_nothing) {
 }
 
 TEST_F(Unmount, of_a_disk_that_no_longer_answers_is_noticed) {
-  // A new drive has no merge in the background that could meet the fault first.
   const drive::Identity identity = drive::read_identity(disk_, "/d1").value();
   fixture_.stop();
   drive::DriveFolder found = drive::look_at_folder(faulty_, "/new").value();
@@ -156,6 +155,7 @@ TEST_F(Unmount, of_a_disk_that_no_longer_answers_is_noticed) {
                                         .lock = std::move(found.lock),
                                         .identity = identity})
                         .value();
+  dead->index().wait_for_merges();  // else one could meet the fault first
   const fault::FaultRule no_answer{.operation = fault::Operation::kInfo};
   ASSERT_TRUE(faulty_.set_plan({.rules = {no_answer}}).ok());
   dead->look_for_folder();
