@@ -9,7 +9,10 @@ from typing import Any
 from batches import tests_of
 
 # Before a first run: the usual seconds of one GoogleTest, of a case that holds many tests, and of one that runs alone.
-ONE_TEST_SECONDS, MANY_TESTS_SECONDS, ALONE_SECONDS = 0.25, 22.0, 150.0
+ONE_TEST_SECONDS, MANY_TESTS_SECONDS, ALONE_SECONDS = 0.3, 16.0, 50.0
+# The longest cases start first and end late, so the pace so far says little at first. It is averaged with this many
+# seconds at the expected pace.
+PRIOR_SECONDS = 600.0
 ENDED = re.compile(r"^ *\d+/\d+ +Test +#\d+: (.*?) \.*(?: +|\*\*\*)(Passed|Skipped|Failed|Timeout|Exception|Not Run)\b",
                    re.MULTILINE)
 
@@ -24,12 +27,13 @@ def guessed_seconds(case: Mapping[str, Any]) -> float:
     return ONE_TEST_SECONDS * len(tests_of(case)) or MANY_TESTS_SECONDS
 
 
-def expected_seconds(build: pathlib.Path, cases: Mapping[str, Mapping[str, Any]]) -> dict[str, float]:
-    """Of each case that ctest lists, by its name: what it remembers of earlier runs, else a guess."""
+def expected_seconds(build: pathlib.Path, cases: Mapping[str, Mapping[str, Any]], jobs: int) -> dict[str, float]:
+    """What each case adds to the run's time, by its name: from what ctest remembers of earlier runs, else a guess."""
     costs = build / "Testing/Temporary/CTestCostData.txt"
     lines = costs.read_text(errors="replace") if costs.exists() else ""
     known = {name: float(seconds) for name, seconds in re.findall(r"^(.+) [1-9]\d* ([\d.]+)$", lines, re.MULTILINE)}
-    return {name: known.get(name) or guessed_seconds(case) for name, case in cases.items()}
+    return {name: (known.get(name) or guessed_seconds(case)) / (1 if runs_alone(case) else jobs)
+            for name, case in cases.items()}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,7 +45,7 @@ class Progress:
         text = f"Testing: {len(ended)} of {len(self.expected)} cases"
         if failed := sum(state not in ("Passed", "Skipped") for state in ended.values()):
             text += f", {failed} failed"
-        if done := sum(self.expected.get(name, ONE_TEST_SECONDS) for name in ended):
-            left = sum(seconds for name, seconds in self.expected.items() if name not in ended)
-            text += f", about {int(spent_seconds * left / done) // 60 + 1} min left"
-        return text
+        done = sum(self.expected.get(name, 0) for name in ended)
+        left = sum(seconds for name, seconds in self.expected.items() if name not in ended)
+        slowdown = (spent_seconds + PRIOR_SECONDS) / (done + PRIOR_SECONDS)
+        return f"{text}, about {int(left * slowdown) // 60 + 1} min left"

@@ -122,6 +122,10 @@ def sanitizer_results(folder: pathlib.Path, build: pathlib.Path) -> list[Result]
     return [Result("sanitizers.log", "failed", line) for line in found]
 
 
+def jobs() -> int:
+    return int(os.environ.get("CTEST_PARALLEL_LEVEL") or 0) or len(os.sched_getaffinity(0)) + EXTRA_JOBS
+
+
 def wait_for(ctest: subprocess.Popen[bytes], log: pathlib.Path, progress: Progress, every_seconds: float) -> int:
     began = time.monotonic()
     while True:
@@ -134,12 +138,11 @@ def wait_for(ctest: subprocess.Popen[bytes], log: pathlib.Path, progress: Progre
 def run_ctest(build: pathlib.Path, selection: list[str], environment: dict[str, str], progress: Progress,
               every_seconds: float) -> tuple[int, list[tree.Element]]:
     """Its exit status, and the cases of its report."""
-    jobs = os.environ.get("CTEST_PARALLEL_LEVEL") or str(len(os.sched_getaffinity(0)) + EXTRA_JOBS)
     report = build / "report.xml"
     report.unlink(missing_ok=True)
     with open(build / "tests.log", "wb") as log:
         ctest = subprocess.Popen(
-            ["ctest", "--output-on-failure", "--no-tests=error", "-j", jobs,
+            ["ctest", "--output-on-failure", "--no-tests=error", "-j", str(jobs()),
              "--test-output-size-passed", str(OUTPUT_BYTES_MAX), "--test-output-size-failed", str(OUTPUT_BYTES_MAX),
              "--output-junit", str(report), *selection],
             cwd=build, stdout=log, stderr=log, env={**os.environ, **environment, "GTEST_COLOR": "no"})
@@ -198,7 +201,7 @@ def main() -> int:
         batches = {name: tests_of(case) for name, case in planned.items()}
     with tempfile.TemporaryDirectory(prefix="strata-reports-") as folder:
         status, cases = run_ctest(build, selection, sanitizer_options(pathlib.Path(folder)) | long.environment(),
-                                  Progress(expected_seconds(ctest_folder, planned)), given.progress)
+                                  Progress(expected_seconds(ctest_folder, planned, jobs())), given.progress)
         results = sanitizer_results(pathlib.Path(folder), build)
     for case in cases:
         results += results_of(case.attrib["name"], case, batches.get(case.attrib["name"], []))
