@@ -27,7 +27,7 @@ ALLOWED = pathlib.Path(__file__).resolve().parents[1] / "tests/allowed_skips.tom
 LONG = {"guest": "--guests", "ceph_long": "--ceph"}
 OUTPUT_BYTES_MAX = 1 << 28  # by default ctest keeps 1 KiB of a case that passed
 SHOWN_CASES_MAX, SHOWN_LINES_MAX = 10, 80
-EXTRA_JOBS = 2  # beyond one a core: tests spend a third of their time waiting for flushes, starts and timers
+EXTRA_JOBS = 2  # added to the number of cores, since tests often wait for flushes, starts and timers
 BEGIN = "[ RUN      ] "
 
 
