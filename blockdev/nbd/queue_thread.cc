@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/base/check.h"
+#include "common/base/descriptor_shortage.h"
 #include "common/base/descriptors.h"
 #include "common/base/log.h"
 #include "common/base/thread.h"
@@ -225,6 +226,7 @@ void QueueThread::arm_accepts() {
 }
 
 void QueueThread::pause_accepts() {
+  report_descriptor_shortage();
   retry_accept_ = std::chrono::steady_clock::now() + kAcceptPause;
   next_due_ = std::min(next_due_, retry_accept_);
 }

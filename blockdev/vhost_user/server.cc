@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "blockdev/vhost_user/session.h"
+#include "common/base/descriptor_shortage.h"
 #include "common/base/log.h"
 #include "common/base/mutex.h"
 #include "common/base/thread.h"
@@ -172,6 +173,7 @@ void Server::Loop::accepted(int32_t result) noexcept {
     arrive(UniqueFd(result));
   } else if (result == -EMFILE || result == -ENFILE || result == -ENOMEM || result == -ENOBUFS) {
     log::warning("vhost_user.accept_failed", {{"error", errno_error(-result, "accept").message}});
+    report_descriptor_shortage();
     retry_accept_ = std::chrono::steady_clock::now() + kAcceptPause;
     return;
   } else if (result == -EBADF || result == -EINVAL || result == -ENOTSOCK) {

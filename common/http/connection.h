@@ -26,8 +26,6 @@ class Connection {
 
   // Whether no request is being answered, so that nothing is lost by breaking it off.
   [[nodiscard]] bool idle() const noexcept { return idle_; }
-  // Since when it waits for a request; while it is idle.
-  [[nodiscard]] SteadyTime idle_since() const noexcept { return began_; }
   // Whether it has waited for the beginning of a request for long (limits.short_patience).
   [[nodiscard]] bool rests(SteadyTime now) const noexcept;
   // Whether its client has neither sent nor read anything for as long, though it should. To be

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/check.h"
+#include "common/base/descriptor_shortage.h"
 #include "common/base/descriptors.h"
 #include "common/base/log.h"
 #include "common/base/mutex.h"
@@ -24,9 +25,6 @@ using namespace std::chrono_literals;
 constexpr uint64_t kTurnedAwayMax = 64;
 // The pause after a failed accept, which mostly means that no descriptors are left.
 constexpr Duration kAcceptPause = 20ms;
-// Who has been idle for so long goes when new connections wait for descriptors; looked at so often.
-constexpr Duration kIdleWhenScarce = 5s;
-constexpr Duration kScarceLookEvery = 1s;
 // A server for so few connections is one for those who look after the others: it gets descriptors
 // when these have to wait.
 constexpr size_t kOperatorsMax = 256;
@@ -102,7 +100,6 @@ struct Server::Impl {
 
   [[nodiscard]] async::Task<void> accept_connections(async::Listener& from);
   [[nodiscard]] async::Task<UniqueFd> hold_back(UniqueFd socket);
-  void close_idle();
   [[nodiscard]] bool has_room_for(const UniqueFd& socket) const noexcept {
     const bool operators = common.limits.connections_max <= kOperatorsMax;
     return may_use(socket.get(),
@@ -149,6 +146,7 @@ async::Task<void> Server::Impl::accept_connections(async::Listener& from) {
     if (!std::exchange(failing, true)) {
       log::error("http.accept_failed", {{"error", accepted.error().to_string()}});
     }
+    if (accepted.error().code == Code::kBusy) report_descriptor_shortage();
     co_await async::sleep_until(Deadline::after(kAcceptPause));
   }
 }
@@ -162,29 +160,13 @@ async::Task<UniqueFd> Server::Impl::hold_back(UniqueFd socket) {
                  {{"limit", descriptors_max()},
                   {"note", "new connections wait for others to end; raise ulimit -n for more"}});
   }
-  Deadline look = Deadline::after(kScarceLookEvery);
   while (!has_room_for(socket)) {
     if (common.stopping.load(std::memory_order_acquire)) break;
+    report_descriptor_shortage();
     co_await async::sleep_until(Deadline::after(kAcceptPause));
     socket = moved_down(std::move(socket));
-    if (!look.passed(std::chrono::steady_clock::now())) continue;
-    look = Deadline::after(kScarceLookEvery);
-    close_idle();
   }
   co_return std::move(socket);
-}
-
-void Server::Impl::close_idle() {
-  const SteadyTime before = std::chrono::steady_clock::now() - kIdleWhenScarce;
-  for (const std::unique_ptr<Shard>& owned : shards) {
-    Shard* const shard = owned.get();
-    shard->loop.post([shard, before] {
-      shard->thread.check();
-      for (Connection* connection : shard->connections) {
-        if (connection->idle() && connection->idle_since() < before) connection->break_off();
-      }
-    });
-  }
 }
 
 void Server::Impl::deal(UniqueFd socket) {

@@ -1,6 +1,7 @@
 #include "common/http/stall_watch.h"
 
-#include <algorithm>
+#include <string_view>
+#include <utility>
 
 #include "common/base/log.h"
 #include "common/http/connection.h"
@@ -10,6 +11,10 @@ namespace {
 
 // How often it looks, for each time that a client may stand still.
 constexpr int kLooksPerPatience = 5;
+
+void log_closed_clients(size_t count, std::string_view reason) {
+  if (count > 0) log::warning("http.stalled_clients", {{"closed", count}, {"reason", reason}});
+}
 
 }  // namespace
 
@@ -28,24 +33,24 @@ void StallWatch::expired() noexcept {
   const bool is_short = common.limits.memory != nullptr && common.limits.memory->is_short();
   const bool is_full =
       common.connections.load(std::memory_order_relaxed) >= common.limits.connections_max;
+  const uint64_t reports = descriptor_shortage_reports();
+  const bool lacks_descriptors = std::exchange(shortage_reports_seen_, reports) != reports;
   const SteadyTime now = std::chrono::steady_clock::now();
   if (is_short) shard_.blocks.trim();
-  size_t ended = 0;
+  size_t idle = 0;
+  size_t stalled = 0;
   for (Connection* connection : shard_.connections) {
     if (connection->idle()) {
-      if (!is_full || !connection->rests(now)) continue;
+      if (!(is_full || lacks_descriptors) || !connection->rests(now)) continue;
       connection->break_off();
-    } else {
-      if (!is_short || !connection->stands_still(now)) continue;
+      ++idle;
+    } else if (is_short && connection->stands_still(now)) {
       connection->abandon();
+      ++stalled;
     }
-    ++ended;
   }
-  if (ended > 0) {
-    log::warning("http.stalled_clients",
-                 {{"closed", ended},
-                  {"reason", is_short ? "others wait for memory" : "the server is full"}});
-  }
+  log_closed_clients(idle, is_full ? "the server is full" : "others wait for file descriptors");
+  log_closed_clients(stalled, "others wait for memory");
   start();
 }
 

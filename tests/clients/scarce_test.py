@@ -1,8 +1,10 @@
 """Few file descriptors and no threads: the server starts with less or says at once what it needs, new
 connections wait before anything else goes without, and nothing is taken for damage."""
 
+import http.client
 import os
 import re
+import resource
 import shutil
 import socket
 import subprocess
@@ -45,6 +47,49 @@ class Scarce(unittest.TestCase):
 
     def limit_threads(self, server, count):
         subprocess.run([*AS_OTHER_USER, "prlimit", "--pid", str(server.process.pid), f"--nproc={count}:"], check=True)
+
+    def full_of_idle_connections(self, address_of, limit_percent=120, **environment):
+        """A server whose connections have more than their share of the descriptors, though none has had to wait."""
+        server = StrataServer(environment={"STRATA_VOLUMES": "disk:16M", **environment})
+        self.addCleanup(server.__exit__)
+        server.start()
+        for _ in range(100):
+            idle = http.client.HTTPConnection(address_of(server), timeout=30)
+            self.addCleanup(idle.close)
+            idle.request("HEAD", "/")
+            idle.getresponse().read()
+        limit = len(os.listdir(f"/proc/{server.process.pid}/fd")) * limit_percent // 100
+        resource.prlimit(server.process.pid, resource.RLIMIT_NOFILE, (limit, limit))
+        return server
+
+    def newcomers(self, address):
+        """Enough connections to use up the descriptors that the store may have closed meanwhile."""
+        host, port = address.rsplit(":", 1)
+        return [self.enterContext(socket.create_connection((host, int(port)), timeout=25)) for _ in range(20)]
+
+    def expect_answers_on_new_connections(self, server):
+        for connection in self.newcomers(server.s3_address):
+            connection.sendall(b"HEAD / HTTP/1.1\r\nHost: localhost\r\n\r\n")
+            self.assertEqual(connection.recv(8), b"HTTP/1.1")
+
+    def test_idle_http_connections_make_room_for_nbd(self):
+        server = self.full_of_idle_connections(lambda server: server.s3_address)
+        for connection in self.newcomers(server.nbd_address):
+            self.assertEqual(connection.recv(8), b"NBDMAGIC")
+        self.assertIn("nbd.few_descriptors", server.log())
+        self.assertEqual(server.stop(), 0)
+        self.assertIn("others wait for file descriptors", server.log())
+
+    def test_idle_http_connections_make_room_on_another_port(self):
+        server = self.full_of_idle_connections(lambda server: server.admin.removeprefix("http://"))
+        self.expect_answers_on_new_connections(server)
+        self.assertIn("http.few_descriptors", server.log())
+        self.assertEqual(server.stop(), 0)
+
+    def test_idle_http_connections_make_room_when_accept_fails(self):
+        # With io_uring, an accept that has begun keeps the earlier limit.
+        server = self.full_of_idle_connections(lambda server: server.s3_address, 95, STRATA_IO="threads")
+        self.expect_answers_on_new_connections(server)
 
     def test_a_start_names_the_limit_that_is_enough(self):
         server = LimitedServer(64, environment={"STRATA_BUCKETS": "box", "STRATA_VOLUMES": "disk:16M"})

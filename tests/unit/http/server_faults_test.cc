@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "common/base/descriptor_shortage.h"
 #include "common/http/server.h"
 #include "tests/unit/http/test_server.h"
 
@@ -423,6 +424,26 @@ TEST(ServerFaults, connections_that_rest_make_room_when_the_server_is_full) {
     status = next.read_answer().status;
   }
   EXPECT_EQ(status, 200);
+}
+
+TEST(ServerFaults, idle_connections_are_closed_only_while_a_listener_lacks_descriptors) {
+  TestServer server({.short_patience = 100ms});
+  RawClient idle(server.port());
+  idle.send(get_of("/"));
+  EXPECT_EQ(idle.read_answer().status, 200);
+  pollfd closed{idle.fd(), POLLRDHUP, 0};
+  for (int attempt = 0; attempt < 3000 && ::poll(&closed, 1, 10) != 1; ++attempt) {
+    report_descriptor_shortage();
+  }
+  EXPECT_NE(closed.revents & POLLRDHUP, 0);
+  // Each of the two loops may act on the last report once more.
+  bool stayed = false;
+  for (int attempt = 0; attempt < 3 && !stayed; ++attempt) {
+    const RawClient later(server.port());
+    closed.fd = later.fd();
+    stayed = ::poll(&closed, 1, 300) == 0;
+  }
+  EXPECT_TRUE(stayed);
 }
 
 }  // namespace
