@@ -34,6 +34,9 @@ apt_options=(
   -o "Dir::State::Lists=$work/lists" -o "Dir::Cache::pkgcache=" -o "Dir::Cache::srcpkgcache="
   -o APT::Sandbox::User=root
 )
+compiler=${CC:-gcc}
+if command -v ccache >/dev/null; then compiler="ccache $compiler"; fi
+export CCACHE_NOHASHDIR=1  # so that checkouts share the objects
 # Packages ship it, so it is not made for this processor, and links nothing that the comparison does not use.
 {
   apt-get "${apt_options[@]}" update -q &&
@@ -41,7 +44,7 @@ apt_options=(
     cd "$work"/fio-*/ &&
     ./configure --enable-libnbd --extra-cflags=-Wno-error --disable-native --disable-rados --disable-rbd \
       --disable-rdma --disable-gfapi --disable-pmem --disable-numa --disable-tcmalloc &&
-    make -j"$(nproc)" fio
+    make -j"$(nproc)" CC="$compiler" fio
 } >"$log" 2>&1 || {
   tail -n 20 "$log" >&2
   echo "fio could not be built; the whole output is in $log" >&2

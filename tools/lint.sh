@@ -17,6 +17,10 @@ if [ "${1:-}" = --fix ]; then
 fi
 failed=0
 mkdir -p build
+# Each of the first checks uses one core, so they run side by side.
+background=()
+tools/lint_scripts.sh & background+=($!)
+tsc -p console & background+=($!)
 if ! clang-format-19 --dry-run -Werror "${sources[@]}" >build/format.log 2>&1; then
   failed=1
   grep -E 'error:' build/format.log | head -n 20 || tail -n 5 build/format.log
@@ -28,8 +32,7 @@ python3 tests/house/links_test.py || failed=1
 python3 tests/house/names_test.py || failed=1
 python3 tests/house/rules_test.py || failed=1
 for script in dev .ci/run $(git ls-files -- '*.sh'); do bash -n "$script" || failed=1; done
-tools/lint_scripts.sh || failed=1
-tsc -p console || failed=1
+for job in "${background[@]}"; do wait "$job" || failed=1; done
 
 if [ ! -f build/lint/compile_commands.json ] || [ -n "$(find . -name CMakeLists.txt -newer build/lint/compile_commands.json -not -path './build/*' -print -quit)" ]; then
   cmake --preset lint >build/lint.log 2>&1 || { tail -n 20 build/lint.log >&2; exit 1; }

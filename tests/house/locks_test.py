@@ -50,11 +50,13 @@ def check(bodies):
         source = pathlib.Path(folder).resolve() / "common/subject.cc"
         source.parent.mkdir()
         source.write_text(HEAD + "".join(f"void use{i}() {{ {body} }}\n" for i, body in enumerate(bodies)) + "};\n")
-        pathlib.Path(folder, "compile_commands.json").write_text(json.dumps(
+        build = pathlib.Path(folder, "build/lint")
+        build.mkdir(parents=True)
+        (build / "compile_commands.json").write_text(json.dumps(
             [{"directory": folder, "file": str(source), "command": f"clang++-19 -std=c++20 '-I{ROOT}' -o out"}]))
-        run = subprocess.run([sys.executable, ROOT / "tools/check_locks.py", folder], cwd=folder, text=True,
+        run = subprocess.run([sys.executable, ROOT / "tools/check_locks.py", build], cwd=folder, text=True,
                              capture_output=True, timeout=120)
-    lines = re.findall(r"subject\.cc:(\d+):\d+: error: .*-Wthread-safety", run.stdout)
+    lines = re.findall(r"(?m)^common/subject\.cc:(\d+):\d+: error: .*-Wthread-safety", run.stdout)
     return run.returncode, {bodies[int(line) - HEAD.count("\n") - 1] for line in lines}
 
 
