@@ -6,6 +6,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import unittest.mock
 
 TOOLS = pathlib.Path(__file__).resolve().parents[3] / "tools"
 MIXED = """
@@ -214,6 +215,14 @@ class Report(unittest.TestCase):
     def test_a_skip_does_not_hide_that_its_batch_ended_badly(self):
         self.google_tests("S.skips", "S.leaks")
         self.expect(8, (1, 1, 1), options=("--batch", "9"))
+
+    def test_the_number_of_jobs_can_be_set(self):
+        for name in "ab":
+            self.case(name, "true")
+        for jobs, order in (("1", "(?s)Start.*Passed.*Start"), ("", "(?s)Start.*Start.*Passed.*Passed")):
+            with unittest.mock.patch.dict(os.environ, CTEST_PARALLEL_LEVEL=jobs):
+                self.expect(0, (2, 0, 0))
+            self.assertRegex((self.build / "tests.log").read_text(), order)
 
     def test_steps_outside_ctest_count(self):
         self.case("good", "true")
