@@ -398,9 +398,10 @@ def drives_are_in(server):
         raise Lost(f"kill -9 made copies that are corrupt: {server.status()['store']}")
 
 
-def run(kills_wanted, seed, load_s=(0.05, 0.45), report=None, durability="strict", seconds_max=None):
+def run(kills_wanted, seed, load_s=(0.05, 0.45), report=None, durability="strict", seconds_max=None,
+        more_operations_than=0):
     """Kills the server at least that often, checking after each. Returns the totals. Relaxed durability is held to the
-    same: what the kernel was given outlives the program."""
+    same: what the kernel was given outlives the program. On a busy machine the operations take further rounds."""
     deadline = time.monotonic() + (seconds_max or max(120, kills_wanted * SECONDS_A_KILL_MAX))
     chance = random.Random(seed)
     totals = {"kills": 0, "in recovery": 0, "operations": 0, "refused": 0, "reads checked": 0, "drive away": 0}
@@ -408,9 +409,9 @@ def run(kills_wanted, seed, load_s=(0.05, 0.45), report=None, durability="strict
         state = State(server)
         state.write_seeds()
         try:
-            while totals["kills"] < kills_wanted:
+            while totals["kills"] < kills_wanted or totals["operations"] <= more_operations_than:
                 if time.monotonic() > deadline:
-                    raise TooSlow(f"only {totals['kills']} of {kills_wanted} kills when the time was up")
+                    raise TooSlow(f"the time was up after {summary(totals)}; {kills_wanted} kills were wanted")
                 done, refused = load(state, chance.random(), chance.uniform(*load_s), dies=True)
                 totals["kills"] += 1
                 if chance.random() < 0.1:

@@ -59,13 +59,13 @@ class WhatALedgerAllows(unittest.TestCase):
 class KillObjects(unittest.TestCase):
     def test_acknowledged_objects_survive(self):
         print(f"STRATA_KILL_SEED={SEED}", file=sys.stderr)
-        totals = kill_load.run(KILLS, SEED, load_s=(0.05, 0.35))
+        totals = kill_load.run(KILLS, SEED, load_s=(0.05, 0.35), more_operations_than=100)
         print(kill_load.summary(totals), file=sys.stderr)
         self.assertGreaterEqual(totals["kills"], KILLS)
         self.assertGreater(totals["operations"], 100)
 
     def test_relaxed_durability_loses_nothing_by_a_program_that_dies(self):
-        totals = kill_load.run(2, SEED, load_s=(0.05, 0.35), durability="relaxed")
+        totals = kill_load.run(2, SEED, load_s=(0.05, 0.35), durability="relaxed", more_operations_than=20)
         self.assertGreater(totals["operations"], 20)
 
     def test_a_run_does_as_many_kills_as_were_wanted_or_fails(self):
