@@ -18,6 +18,7 @@
 
 #include "common/base/parse.h"
 #include "common/base/unique_fd.h"
+#include "common/base/wait_until.h"
 
 namespace strata::host {
 namespace {
@@ -27,6 +28,8 @@ namespace fs = std::filesystem;
 constexpr const char* kBlockDevices = "/sys/class/block";
 // Partitions and what stands on them, of one device.
 constexpr size_t kFamilyMax = 1024;
+// losetup, blkid and LVM's scans open other programs' devices for a moment.
+constexpr std::chrono::seconds kProbeTime{2};
 
 std::string first_line(const fs::path& file) {
   std::ifstream in(file);
@@ -210,6 +213,24 @@ Status check_nothing_made(const std::vector<Member>& family) {
   return {};
 }
 
+Status check_not_open(const std::string& device, const std::vector<Member>& family, bool claim) {
+  const auto holders = processes_with([&](const std::string& open) {
+    return open.starts_with("/dev/") && is_member(family, number_of_node(open));
+  });
+  if (!holders.empty()) {
+    return Error(Code::kConflict, fmt::format("{} is open in {}; the volume stays attached", device,
+                                              joined(holders)));
+  }
+  if (!claim) return {};
+  const UniqueFd own(open(device.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
+  if (own.valid() || errno != EBUSY) return {};
+  return Error(
+      Code::kConflict,
+      fmt::format("{} is in use, but not by anything that is seen from here, as a mount in "
+                  "a container; the volume stays attached",
+                  device));
+}
+
 }  // namespace
 
 std::vector<std::string> loops_over(const std::string& file) {
@@ -275,21 +296,13 @@ Status check_unused(const std::string& device, bool claim) {
   }
   TRY(check_not_swap(family));
   TRY(check_nothing_made(family));
-  const auto holders = processes_with([&](const std::string& open) {
-    return open.starts_with("/dev/") && is_member(family, number_of_node(open));
-  });
-  if (!holders.empty()) {
-    return Error(Code::kConflict, fmt::format("{} is open in {}; the volume stays attached", device,
-                                              joined(holders)));
-  }
-  if (!claim) return {};
-  const UniqueFd own(open(device.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
-  if (own.valid() || errno != EBUSY) return {};
-  return Error(
-      Code::kConflict,
-      fmt::format("{} is in use, but not by anything that is seen from here, as a mount in "
-                  "a container; the volume stays attached",
-                  device));
+  Status closed;
+  const auto is_closed = [&] {
+    closed = check_not_open(device, family, claim);
+    return closed.ok();
+  };
+  wait_until(is_closed, claim ? kProbeTime : std::chrono::seconds(0));
+  return closed;
 }
 
 std::string joined(const std::vector<std::string>& words) {

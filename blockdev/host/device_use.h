@@ -34,7 +34,7 @@ inline constexpr size_t kHoldersMax = 10;
 // kConflict, saying by what and how to end it, if the device or what stands on it is used: mounted,
 // swap, part of LVM or RAID, or open. `claim`: the kernel is asked as well, by opening the device
 // for oneself alone, which also finds mounts of other containers; not for a device that nobody
-// serves, for that would wait.
+// serves, for that would wait. With `claim`, a program has two seconds to close the device.
 [[nodiscard]] Status check_unused(const std::string& device, bool claim);
 
 // "a, b"

@@ -10,7 +10,8 @@ import subprocess
 import threading
 import unittest
 
-from attached_volume import AttachedVolumes
+from attached_volume import BINARY, AttachedVolumes
+from strata_server import wait_for
 
 MIB = 1024 * 1024
 
@@ -77,6 +78,20 @@ class Attach(AttachedVolumes):
         with open(device, "rb"):
             self.assertIn(f"{os.getpid()} (", self.refused("detach", "db"))
         self.verb("detach", "db")
+
+    def test_detach_waits_for_a_program_that_only_probes_the_device(self):
+        def has_ended_or_pauses():
+            # Between two looks it calls poll() without descriptors.
+            call = pathlib.Path(f"/proc/{detach.pid}/syscall")
+            return detach.poll() is not None or call.read_text().split()[1:3] == ["0x0", "0x0"]
+
+        self.verb("create", "db", "64M")
+        with open(self.attach("db")["device"], "rb"):
+            command = [BINARY, "volume", "detach", "db", "--data", self.server.data]
+            detach = self.enterContext(subprocess.Popen(command, stdout=subprocess.DEVNULL))
+            wait_for(has_ended_or_pauses, 60, "detach to find the device open")
+        self.assertEqual(detach.wait(60), 0)
+        self.assertEqual(self.left_over(), "")
 
     def test_there_is_one_writer(self):
         self.verb("create", "db", "64M")
