@@ -116,6 +116,7 @@ class FileSystem {
   [[nodiscard]] virtual Result<std::vector<std::string>> list(const std::string& path) = 0;
   [[nodiscard]] virtual Result<FileInfo> info(const std::string& path) = 0;
   // Flushes the directory itself: entries created, renamed or removed before are durable after.
+  // After kBusy no flush has been tried, so the call may be repeated.
   [[nodiscard]] virtual Status sync_directory(const std::string& path) = 0;
   // Exclusive; kConflict if somebody, in this process or another, holds it. Makes the file if it is
   // missing and leaves it there.

@@ -177,7 +177,10 @@ Status PosixFileSystem::sync_directory(const std::string& path) {
   const int flushed = uninterrupted([&] { return ::fsync(fd.get()); });
   // A filesystem that cannot flush folders: missing_promises has said so.
   if (flushed != 0 && (errno == EINVAL || is_unsupported(errno))) return {};
-  return done_or_error(flushed, "flush the folder", path);
+  Status done = done_or_error(flushed, "flush the folder", path);
+  // Callers try again after kBusy, and a flush that follows a failed one proves nothing.
+  if (!done.ok() && done.error().code == Code::kBusy) return Error(Code::kIo, done.error().message);
+  return done;
 }
 
 Result<std::unique_ptr<FileLock>> PosixFileSystem::lock(const std::string& path) {

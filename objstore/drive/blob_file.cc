@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "common/base/buffer_pool.h"
+#include "common/base/descriptor_shortage.h"
 #include "common/base/descriptors.h"
 
 namespace strata::drive {
@@ -43,8 +44,11 @@ class AlignedCopy {
 
 Result<std::unique_ptr<io::File>> open_blob_file(io::FileSystem& files, const std::string& path,
                                                  io::OpenOptions how) {
-  TRY_ASSIGN(auto file, files.open(path, how));
+  auto opened = files.open(path, how);
+  if (!opened.ok() && opened.error().code == Code::kBusy) report_descriptor_shortage();
+  TRY_ASSIGN(auto file, std::move(opened));
   if (may_use(file->descriptor(), DescriptorUse::kObjectFile)) return file;
+  report_descriptor_shortage();
   file.reset();
   if (how.create) (void)files.remove_file(path);
   return Error(Code::kBusy,

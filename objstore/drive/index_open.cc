@@ -155,6 +155,7 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
   impl->database = take_database(database);
   CHECK(handles.size() == kFamilies);
   std::copy(handles.begin(), handles.end(), impl->tables.begin());
+  TRY(limit_open_tables(*impl->database, options));
   impl->last_old_key = last_key_of(*impl->iterator(Table::kData, rocksdb::ReadOptions()));
   TRY(impl->replay(head));
   // The index works without it, and the next opening tries again.

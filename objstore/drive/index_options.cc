@@ -1,12 +1,14 @@
 #include "objstore/drive/index_options.h"
 
 #include <rocksdb/cache.h>
+#include <rocksdb/db.h>
 #include <rocksdb/env.h>
 #include <rocksdb/listener.h>
 #include <rocksdb/table.h>
 #include <rocksdb/version.h>
 
 #include <atomic>
+#include <bit>
 #include <cstdarg>
 #include <cstdio>
 #include <cstring>
@@ -39,15 +41,20 @@ constexpr size_t kArenaBlockBytes = 128 * kKiB;
 constexpr double kNewestFilterShare = 0.02;
 // Files that stay open: beyond, a lookup may have to open one, which reads its ends. A segment
 // holds some thousands of small objects, so this is about ten million of them. A drive takes this
-// share of the files that the process may have open; where these are few, more of them, and never
-// fewer than RocksDB can do with. RocksDB gets a quarter of them, and the segments the rest.
+// share of the files that the process may have open; where these are few, a larger share. Tables
+// get half of them up to kOpenTablesFew, and at least a quarter. The segments get the rest.
 constexpr uint64_t kOpenFilesMax = 4096;
 constexpr uint64_t kOpenFilesShare = 32;
 constexpr uint64_t kOpenFilesFew = 256;
 constexpr uint64_t kOpenFilesShareOfFew = 16;
-constexpr uint64_t kOpenFilesMin = 20;
+constexpr uint64_t kOpenFilesMin = 6;
 constexpr uint64_t kOpenTablesDivisor = 4;
-constexpr uint64_t kOpenSegmentsMin = 4;
+constexpr uint64_t kOpenTablesFew = 64;
+// RocksDB keeps max_open_files less this many tables open.
+constexpr int kRocksdbOtherFiles = 10;
+// Each shard of the table cache rounds its share up, so the default of 64 shards keeps 64 tables
+// open under any limit.
+constexpr uint64_t kOpenTablesPerShard = 16;
 constexpr size_t kTableBlockBytes = 8 * kKiB;
 // A lookup of a value wants one key of a block.
 constexpr size_t kValueTableBlockBytes = 4 * kKiB;
@@ -140,13 +147,26 @@ uint64_t open_files_max() {
 }
 
 uint64_t open_tables_max() {
-  return std::max(kOpenFilesMin, open_files_max() / kOpenTablesDivisor);
+  const uint64_t files = open_files_max();
+  return std::max(files / kOpenTablesDivisor, std::min(files / 2, kOpenTablesFew));
+}
+
+int table_cache_shard_bits() {
+  const uint64_t shards = std::max<uint64_t>(1, open_tables_max() / kOpenTablesPerShard);
+  return std::countr_zero(std::bit_floor(shards));
 }
 
 }  // namespace
 
 size_t open_segments_max() {
-  return std::max(kOpenSegmentsMin, open_files_max() - open_tables_max());
+  return open_files_max() - open_tables_max();
+}
+
+Status limit_open_tables(rocksdb::DB& database, const rocksdb::DBOptions& options) {
+  if (database.GetDBOptions().max_open_files <= options.max_open_files) return {};
+  const rocksdb::Status set =
+      database.SetDBOptions({{"max_open_files", std::to_string(options.max_open_files)}});
+  return set.ok() ? Status() : to_error(set, "limiting the open files of the index");
 }
 
 uint64_t merge_bytes_max(Scale scale) {
@@ -205,7 +225,8 @@ rocksdb::DBOptions database_options(rocksdb::Env* env, const std::string& path, 
   options.allow_concurrent_memtable_write = false;
   options.avoid_flush_during_shutdown = true;  // it may leave families out: Index::seal does it
   options.max_manifest_file_size = scale(kManifestBytesMax);
-  options.max_open_files = static_cast<int>(open_tables_max());
+  options.max_open_files = static_cast<int>(open_tables_max()) + kRocksdbOtherFiles;
+  options.table_cache_numshardbits = table_cache_shard_bits();
   options.max_file_opening_threads = 1;
   options.max_background_jobs = 2;
   options.max_subcompactions = 1;

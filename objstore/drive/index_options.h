@@ -62,5 +62,7 @@ struct MergeState {
 [[nodiscard]] rocksdb::DBOptions database_options(rocksdb::Env* env, const std::string& path,
                                                   Scale scale, MergeState& merges,
                                                   std::function<void(const Error&)> failed);
+// An opening raises max_open_files to 20. This lowers it again to the value in `options`.
+[[nodiscard]] Status limit_open_tables(rocksdb::DB& database, const rocksdb::DBOptions& options);
 
 }  // namespace strata::drive

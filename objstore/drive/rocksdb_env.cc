@@ -188,7 +188,7 @@ class Directory final : public rocksdb::FSDirectory {
  public:
   Directory(io::FileSystem& files, std::string path) : files_(files), path_(std::move(path)) {}
   IOStatus Fsync(const IOOptions&, IODebugContext*) override {
-    return to_io_status(files_.sync_directory(path_));
+    return to_io_status(with_descriptor([&] { return files_.sync_directory(path_); }));
   }
 
  private:
@@ -269,7 +269,7 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   }
   IOStatus GetChildren(const std::string& path, const IOOptions&, std::vector<std::string>* names,
                        IODebugContext*) override {
-    auto listed = files_.list(path);
+    auto listed = with_descriptor([&] { return files_.list(path); });
     if (!listed.ok()) return to_io_status(listed.error());
     *names = std::move(listed).value();
     return IOStatus::OK();
@@ -282,7 +282,7 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   }
   IOStatus Truncate(const std::string& path, size_t size, const IOOptions&,
                     IODebugContext*) override {
-    auto file = files_.open(path, io::OpenOptions{.write = true});
+    auto file = open_patiently(path, io::OpenOptions{.write = true});
     return file.ok() ? to_io_status((*file)->truncate(size)) : to_io_status(file.error());
   }
   IOStatus CreateDir(const std::string& path, const IOOptions&, IODebugContext*) override {

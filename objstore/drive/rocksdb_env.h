@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "common/base/deadline.h"
+#include "common/base/descriptor_shortage.h"
 #include "common/base/result.h"
 #include "common/io/file_system.h"
 
@@ -32,7 +33,8 @@ enum class TornRecord { kShown, kHidden };
     io::FileSystem& files, ReserveFile* reserve, std::function<Status()> before_manifest,
     TornRecord torn = TornRecord::kShown);
 
-// Calls open() again while it ends with kBusy, for some seconds: there may be a descriptor by then.
+// Calls open() again while it ends with kBusy, for some seconds. Meanwhile idle connections are
+// closed, which frees descriptors.
 template <typename Open>
 [[nodiscard]] auto with_descriptor(Open open) {
   const Deadline end = Deadline::after(std::chrono::seconds(10));
@@ -40,6 +42,7 @@ template <typename Open>
     auto file = open();
     if (file.ok() || file.error().code != Code::kBusy) return file;
     if (end.passed(std::chrono::steady_clock::now())) return file;
+    report_descriptor_shortage();
     std::this_thread::sleep_for(std::chrono::milliseconds(10));
   }
 }
