@@ -213,6 +213,16 @@ Status check_nothing_made(const std::vector<Member>& family) {
   return {};
 }
 
+Status check_no_kernel_use(const std::string& device, const std::vector<Member>& family) {
+  const auto points = mounts_of(family);
+  if (!points.empty()) {
+    return Error(Code::kConflict,
+                 fmt::format("{} is mounted on {}; unmount it first", device, joined(points)));
+  }
+  TRY(check_not_swap(family));
+  return check_nothing_made(family);
+}
+
 Status check_not_open(const std::string& device, const std::vector<Member>& family, bool claim) {
   const auto holders = processes_with([&](const std::string& open) {
     return open.starts_with("/dev/") && is_member(family, number_of_node(open));
@@ -289,19 +299,14 @@ std::vector<std::string> holders_of(const std::string& folder) {
 
 Status check_unused(const std::string& device, bool claim) {
   const std::vector<Member> family = family_of(device);
-  const auto points = mounts_of(family);
-  if (!points.empty()) {
-    return Error(Code::kConflict,
-                 fmt::format("{} is mounted on {}; unmount it first", device, joined(points)));
-  }
-  TRY(check_not_swap(family));
-  TRY(check_nothing_made(family));
+  TRY(check_no_kernel_use(device, family));
   Status closed;
   const auto is_closed = [&] {
     closed = check_not_open(device, family, claim);
     return closed.ok();
   };
   wait_until(is_closed, claim ? kProbeTime : std::chrono::seconds(0));
+  if (!closed.ok()) TRY(check_no_kernel_use(device, family_of(device)));  // mounted meanwhile
   return closed;
 }
 
