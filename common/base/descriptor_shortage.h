@@ -1,5 +1,6 @@
-// All ports and drives of the process draw on the same descriptors (descriptors.h). Code that
-// cannot get one reports it here, and the servers that have idle connections close them.
+// All ports and drives of the process draw on the same descriptors (descriptors.h). A listener,
+// an index or a request that cannot get one reports it here, and the servers that have idle
+// connections close them.
 //
 // Thread rule: any thread; nothing blocks.
 #pragma once

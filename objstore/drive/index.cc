@@ -65,6 +65,8 @@ Result<Index::Found> Index::Impl::look_up(Table which, std::string_view key, Tie
     got = both->status();
     if (got.ok()) found.value = both->value().ToString();
   } else if (tier == Tier::kMemory) {
+    if (an_index_awaits_a_descriptor())
+      return Found{.state = Found::State::kWouldBlock, .value = {}};
     const CachedReadsOnly cached;
     got = database->Get(options, table(which), key, &found.value);
   } else {

@@ -205,6 +205,7 @@ class HeldLock final : public rocksdb::FileLock {
 };
 
 std::atomic<int> open_indexes{0};
+std::atomic<int> opens_awaiting_descriptor{0};
 
 class SeamFileSystem final : public rocksdb::FileSystem {
  public:
@@ -364,7 +365,12 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   Result<std::unique_ptr<io::File>> open_patiently(const std::string& path,
                                                    io::OpenOptions options) {
     const auto open = [&] { return files_.open(path, options); };
-    return cached_reads_only ? open() : with_descriptor(open);
+    auto file = open();
+    if (file.ok() || file.error().code != Code::kBusy || cached_reads_only) return file;
+    ++opens_awaiting_descriptor;
+    file = with_descriptor(open);
+    --opens_awaiting_descriptor;
+    return file;
   }
   template <typename Wrapper, typename Base>
   IOStatus open_as(const std::string& path, io::OpenOptions options,
@@ -423,6 +429,10 @@ Result<rocksdb::Status> with_threads(std::unique_ptr<rocksdb::Env>& env,
     [[maybe_unused]] const rocksdb::Env* const used_yet = env.release();
     return thread_refused("an index", refusal);
   }
+}
+
+bool an_index_awaits_a_descriptor() noexcept {
+  return opens_awaiting_descriptor > 0;
 }
 
 CachedReadsOnly::CachedReadsOnly() noexcept {

@@ -60,7 +60,7 @@ template <typename Open>
                                                    const std::function<rocksdb::Status()>& open);
 
 // While one lives, reads on this thread of files made by make_rocksdb_env end with Busy
-// instead of asking a device: what is in the page cache is found, and nothing blocks.
+// instead of asking a device: what is in the page cache is found.
 class CachedReadsOnly {
  public:
   CachedReadsOnly() noexcept;
@@ -68,6 +68,10 @@ class CachedReadsOnly {
   CachedReadsOnly(const CachedReadsOnly&) = delete;
   CachedReadsOnly& operator=(const CachedReadsOnly&) = delete;
 };
+
+// Whether a thread waits for a descriptor to open a file of any index. It may hold a lock of
+// RocksDB's table cache meanwhile, on which even a read under CachedReadsOnly would block.
+[[nodiscard]] bool an_index_awaits_a_descriptor() noexcept;
 
 // Whether the job that this thread of RocksDB began last is a flush, not a merge. On a full disk a
 // flush waits for room, and a merge fails. The index's listener sets it.

@@ -3,7 +3,9 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
+#include <thread>
 
 #include "common/base/descriptor_shortage.h"
 #include "common/base/unique_fd.h"
@@ -15,6 +17,9 @@
 
 namespace strata::drive {
 namespace {
+
+constexpr std::array kSomeTables = {Table::kRows, Table::kBlobs, Table::kDropped, Table::kLog,
+                                    Table::kGone};
 
 template <typename Call>
 auto under_file_limit(rlim_t limit, Call call) {
@@ -36,12 +41,11 @@ class IndexDescriptors : public IndexFixture {
     auto opened = under_file_limit(
         limit, [&] { return Index::open(files, folder.path(), *cache_, [](const Error&) {}); });
     index_ = std::move(opened).value();
-    const auto tables = {Table::kRows, Table::kBlobs, Table::kDropped, Table::kLog, Table::kGone};
     for (size_t i = 0; i < 2; ++i) {
-      for (const Table table : tables) put(table, key(i), "value");
+      for (const Table table : kSomeTables) put(table, key(i), "value");
       EXPECT_TRUE(index_->checkpoint(here).ok());
     }
-    for (const Table table : tables) EXPECT_EQ(count(table).value(), 2u);
+    for (const Table table : kSomeTables) EXPECT_EQ(count(table).value(), 2u);
     // A merge has further files open until it ends.
     EXPECT_TRUE(wait_until([&] { return open_tables() <= share; }, std::chrono::seconds(20)))
         << open_tables() << " under a limit of " << limit;
@@ -81,6 +85,26 @@ TEST_F(IndexDescriptors, a_checkpoint_waits_for_a_descriptor_and_survives_a_powe
     ASSERT_TRUE(open().ok());
     EXPECT_EQ(count(Table::kRows).value(), rows);
   }
+}
+
+// The event loops read from memory, and it is they who close idle connections.
+TEST_F(IndexDescriptors, a_read_from_memory_does_not_wait_behind_one_that_lacks_a_descriptor) {
+  for (const Table table : kSomeTables) put(table, "key", "value");
+  stop();
+  ASSERT_TRUE(under_file_limit(110, [&] { return open(); }).ok());
+  const fault::FaultRule shortage{.operation = fault::Operation::kOpen, .code = Code::kBusy};
+  ASSERT_TRUE(faulty_.set_plan({.rules = {shortage}}).ok());
+  const uint64_t reports = descriptor_shortage_reports();
+  const std::jthread waiter([&] {
+    for (const Table table : kSomeTables) EXPECT_EQ(get(table, "key"), "value");
+  });
+  const auto waits = [&] { return descriptor_shortage_reports() > reports; };
+  EXPECT_TRUE(wait_until(waits, std::chrono::seconds(20)));
+  for (const Table table : kSomeTables) {
+    EXPECT_EQ(index_->get(table, "key", Tier::kMemory).value().state,
+              Index::Found::State::kWouldBlock);
+  }
+  faulty_.clear_plan();
 }
 
 TEST(BlobDescriptors, a_refused_file_reports_the_shortage) {
