@@ -1,3 +1,4 @@
+// CipherDevice: its geometry and capabilities, and the opening of queues.
 #include "blockdev/cipher/cipher_device.h"
 
 #include "blockdev/cipher/cipher_queue.h"
@@ -10,7 +11,7 @@ device::Geometry CipherDevice::geometry() const noexcept {
 
 device::Capabilities CipherDevice::capabilities() const noexcept {
   device::Capabilities out = stored_->capabilities();
-  // What is in buffers that only the kernel reaches cannot be encrypted here.
+  // Registered buffers cannot be encrypted: only the kernel can access them.
   out.registered_alignment = 0;
   return out;
 }

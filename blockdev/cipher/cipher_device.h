@@ -1,9 +1,8 @@
-// CipherDevice: the plain bytes of a disk that holds encrypted ones (sector_cipher.h).
+// CipherDevice: a BlockDevice that transparently encrypts an underlying disk (sector_cipher.h).
 //
-// Requests of whole sectors go on as they are, but that a write's bytes are encrypted into buffers
-// of the queue's: the client's own are never changed. Of a request that begins or ends inside a
-// sector the rest of that is read, and written back, apart from every other writer (RangeGuard).
-// Flush, cache and block status are passed on: what is stored as zeroes reads as zeroes.
+// Whole-sector requests are forwarded. Writes are encrypted into the queue's buffers, so the
+// client's are never modified. A partial sector is read, modified and written back under a
+// RangeGuard. Flush, cache and block status pass through: stored zeroes read as zeroes.
 //
 // Thread rule: as every BlockDevice.
 #pragma once

@@ -1,3 +1,4 @@
+// CipherQueue: splits requests into pieces, with read-modify-write for partial sectors.
 #include "blockdev/cipher/cipher_queue.h"
 
 #include <poll.h>
@@ -63,7 +64,7 @@ void CipherQueue::submit(IoRequest& request) noexcept {
   request.state = device::DeviceState{};
   request.length = length_of(request);
   if (request.registered.exists()) return request.complete(request, -EINVAL);
-  request.state.piece = 1;  // given back when all of it is under way
+  request.state.piece = 1;  // given back when all of it is in flight
   if (!changes(request)) return advance(request, false);
   const uint64_t end = request.offset + request.length;
   // Parts of sectors would be written before the disk has said whether it refuses the rest.
@@ -184,7 +185,7 @@ void CipherQueue::read_sectors(Piece& piece) noexcept {
   send(piece);
 }
 
-// What the piece's request changes, into its memory; the rest of its sectors is there.
+// Applies the request's bytes to the piece's buffer, which holds the rest of its sectors.
 void CipherQueue::write_changed(Piece& piece) noexcept {
   const IoRequest& request = *piece.outer;
   const uint64_t sectors = round_down(piece.from, kSectorBytes);

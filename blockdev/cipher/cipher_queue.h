@@ -1,8 +1,8 @@
-// CipherQueue: the requests of one ring to a CipherDevice.
+// CipherQueue: the per-ring queue of a CipherDevice, which encrypts writes and decrypts reads.
 //
-// A request is cut into pieces, of which several are under way at once:
+// A request is cut into pieces, of which several are in flight at once:
 //
-//   read    into the client's buffer, decrypted there; what is no whole sectors into a piece's own
+//   read    into the client's buffer, decrypted there; partial sectors into a piece's buffer
 //   write   encrypted into a piece's buffer, written from there; of parts of sectors the piece is
 //           read first
 //   zeroes  whole sectors in one piece, passed on; parts of sectors as for a write
@@ -32,9 +32,9 @@ class CipherQueue final : public device::BlockQueue {
 
  private:
   static constexpr size_t kPieces = 128;
-  // Of one piece's buffer. A page of it is memory once it was used.
+  // Size of a piece's buffer. Its pages take memory only once they are touched.
   static constexpr uint64_t kPieceBytes = 64 * kKiB;
-  // Of a read into the client's buffer: small enough that decrypting one holds nobody up.
+  // Size of a read into the client's buffer: small enough that decrypting it stalls nothing else.
   static constexpr uint64_t kReadBytes = 256 * kKiB;
 
   struct Piece : device::IoRequest {

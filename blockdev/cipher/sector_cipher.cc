@@ -1,3 +1,4 @@
+// SectorCipher: key derivation, and AES-XTS over whole and partial units.
 #include "blockdev/cipher/sector_cipher.h"
 
 #include <algorithm>

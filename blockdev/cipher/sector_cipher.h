@@ -1,4 +1,4 @@
-// SectorCipher: the bytes of an encrypted volume, as it stores them and as its clients see them.
+// SectorCipher: encrypts and decrypts the sectors of a volume.
 //
 // AES-256-XTS over units of 4096 bytes; the tweak is the unit's number in the volume. A sector of
 // 512 bytes that is stored as zeroes reads as zeroes, so holes, trim and sparse copies work as
@@ -41,8 +41,8 @@ class SectorCipher {
   std::array<std::byte, kUnitBytes> unit_{};  // of which a request has a part
 };
 
-// Changes bytes that are stored under one key to what another one stores; null: in the clear. Whole
-// units from the offset on (CHECK); those of zeroes stay so.
+// Re-encrypts bytes in place from one key to another; a null cipher means plaintext. Takes whole
+// units from `offset` on (CHECK); all-zero units stay zero.
 void recode(uint64_t offset, MutableBytes bytes, SectorCipher* from, SectorCipher* to) noexcept;
 
 }  // namespace strata::cipher

@@ -1,3 +1,4 @@
+// The phases of a crash test: set up, record the workload, then build and check each crash state.
 #include "blockdev/crash/crash_test.h"
 
 #include <fcntl.h>
@@ -91,7 +92,7 @@ class CrashTest {
   // The recording has a filesystem that this process cannot mount.
   [[nodiscard]] bool lacks_mount() const { return recording_.volume.has_filesystem() && !mounts_; }
 
-  // No cut touches a plain folder, so what a checker says of it is no verdict.
+  // Power cuts do not affect a plain folder, so a checker's result there proves nothing.
   [[nodiscard]] Status require_checker_on_disk() const {
     if (checker_used_disk_ || !(lacks_mount() || left_files_off_disk_)) return {};
     return Error(Code::kInvalidArgument,

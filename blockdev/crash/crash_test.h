@@ -1,4 +1,5 @@
-// `strata crash-test`; docs/reference/crash-test.md says what it does.
+// The entry point of `strata crash-test`, which records a workload's writes and checks the disk
+// states that a power cut could leave. See docs/reference/crash-test.md.
 #pragma once
 
 #include <cstdint>

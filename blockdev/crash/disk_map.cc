@@ -1,3 +1,4 @@
+// DiskMap: splitting and replacing extents, and reading through the map.
 #include "blockdev/crash/disk_map.h"
 
 #include <algorithm>

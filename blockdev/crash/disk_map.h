@@ -1,4 +1,4 @@
-// DiskMap: a disk's content as pieces of files. What no piece covers reads as zeroes.
+// DiskMap: an extent map from disk offsets to ranges of files. Unmapped ranges read as zeroes.
 //
 // Thread rule: one thread at a time.
 #pragma once

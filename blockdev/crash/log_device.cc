@@ -1,3 +1,4 @@
+// LogDevice: records requests and marks in order, and serves reads from the recording.
 #include "blockdev/crash/log_device.h"
 
 #include <sys/prctl.h>

@@ -1,7 +1,7 @@
 // LogDevice: a disk that appends every write and flush to a recording, and reads from there.
 //
-// A request is recorded and applied in one step before it is answered, so the recording's order is
-// the order of the answers on all connections. Nothing is synced: a flush is only noted.
+// A request is recorded and applied in one step before it completes, so the recording has the
+// completion order across all connections. Nothing is synced: a flush is only recorded.
 //
 // Thread rule: any thread.
 #pragma once

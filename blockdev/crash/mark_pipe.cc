@@ -1,3 +1,4 @@
+// MarkPipe: creates the FIFO, and reads lines from it without blocking.
 #include "blockdev/crash/mark_pipe.h"
 
 #include <fcntl.h>

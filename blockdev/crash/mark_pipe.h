@@ -1,4 +1,4 @@
-// MarkPipe: a named pipe to which the workload writes its marks, one a line.
+// MarkPipe: a named pipe to which a crash test's workload writes progress marks, one per line.
 //
 // Thread rule: one thread at a time; descriptor() from any.
 #pragma once

@@ -1,3 +1,4 @@
+// Forks the crash test's worker, handles signals, and runs user commands with a timeout.
 #include "blockdev/crash/processes.h"
 
 #include <fmt/format.h>

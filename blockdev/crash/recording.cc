@@ -1,3 +1,4 @@
+// Encoding, checksums and verification of the entries of a recording.
 #include "blockdev/crash/recording.h"
 
 #include <fcntl.h>

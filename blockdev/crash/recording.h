@@ -1,4 +1,4 @@
-// A recording: every write, flush and mark in the order in which the disk took them.
+// Writes and reads a crash test's recording: the log of every write, flush and mark, in disk order.
 // The format is in docs/internals/recording-format.md.
 #pragma once
 

@@ -1,3 +1,4 @@
+// Formats a crash test's report as text and as JSON.
 #include "blockdev/crash/report.h"
 
 #include <fmt/format.h>

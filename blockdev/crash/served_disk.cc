@@ -1,3 +1,5 @@
+// ServedDisk and WorkFolder: sets up and tears down the NBD server, FUSE file, loop device and
+// mount.
 #include "blockdev/crash/served_disk.h"
 
 #include <fcntl.h>

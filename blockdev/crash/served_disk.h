@@ -3,7 +3,7 @@
 //   filesystem -> loop device (direct I/O) -> FUSE file (direct I/O) -> NBD -> the disk
 //
 // Nothing below the filesystem caches. A loop device has no FUA, so the kernel sends a write and
-// then a flush in its place.
+// then a flush instead.
 //
 // Thread rule: one thread.
 #pragma once
@@ -24,8 +24,8 @@ namespace strata::crash {
 // The temporary folder of one run, and what is in it.
 struct WorkFolder {
   [[nodiscard]] static Result<WorkFolder> create();
-  // Where nothing is mounted: a plain folder in the place of the mount, so that a command that
-  // changes into it does not go on in the user's own folder.
+  // Where nothing is mounted: a plain folder at the mount point, so that a command that changes
+  // into it does not go on in the user's own folder.
   [[nodiscard]] Status make_plain_folder() const;
   // Unmounts and detaches whatever the kernel has below it.
   void release_mounts() const;

@@ -1,3 +1,4 @@
+// Parses and validates the arguments of `strata crash-test`.
 #include "blockdev/crash/settings.h"
 
 #include <fmt/format.h>

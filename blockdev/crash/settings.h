@@ -1,4 +1,4 @@
-// The options of a crash test, checked.
+// The parsed and validated options of a crash test.
 #pragma once
 
 #include <chrono>

@@ -1,3 +1,4 @@
+// Crash states: their names, their contents, and StatePicker's heuristics.
 #include "blockdev/crash/states.h"
 
 #include <fmt/format.h>

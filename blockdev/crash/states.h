@@ -1,5 +1,5 @@
-// Crash states of a recording: what each holds, and which are worth trying.
-// All of it follows from the recording and the seed alone.
+// Builds the disk states that a power cut could leave during a recording, and picks which to test.
+// Both depend only on the recording and the seed.
 #pragma once
 
 #include <optional>

@@ -1,3 +1,4 @@
+// is_allocated(), using FIEMAP and falling back to a search for holes.
 #include "blockdev/device/allocated.h"
 
 #include <linux/fiemap.h>
@@ -15,8 +16,7 @@ namespace {
 
 constexpr uint32_t kExtentsAskedFor = 16;
 
-// By data and holes, where there is no map of extents. What is allocated and was never written
-// counts as a hole.
+// Fallback for filesystems without an extent map. Allocated but unwritten blocks count as a hole.
 bool has_data(int fd, uint64_t offset, uint64_t end) noexcept {
   const off_t data = ::lseek(fd, static_cast<off_t>(offset), SEEK_DATA);
   if (data < 0 || static_cast<uint64_t>(data) != offset) return false;

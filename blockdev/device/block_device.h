@@ -1,5 +1,6 @@
-// BlockDevice: a disk as the wires see it. Requests live in slots that the wire owns; the data path
-// allocates nothing, takes no lock and stays on its ring's thread.
+// BlockDevice: the asynchronous disk interface that the protocol servers (NBD, ublk, vhost-user)
+// and the layers use. Requests live in slots that the protocol server owns; the data path allocates
+// nothing, takes no lock and stays on its ring's thread.
 //
 // A BlockDevice is shared; each queue thread opens its own BlockQueue on its own ring.
 // Thread rule: BlockDevice methods from any thread; a BlockQueue on its ring's thread only.
@@ -9,8 +10,8 @@
 //   2. When a flush completes, every write that completed before it was submitted, on any queue, is
 //      on stable media. A write with fua is on stable media when it completes.
 //   3. Ranges never written, or discarded, read as zeroes.
-//   4. A device may grow while it is in use and never shrinks then: what a geometry said once stays
-//      reachable. A wire that is asked for more than it knows of asks geometry() again.
+//   4. A device may grow while it is in use and never shrinks then: a size once reported stays
+//      valid. A protocol server calls geometry() again when a request ends past the size it knows.
 #pragma once
 
 #include <cstdint>
@@ -45,25 +46,25 @@ struct Capabilities {
   uint32_t registered_alignment = 0;
 };
 
-// kCache brings a range nearer: into memory or the disk's own cache, from a snapshot to the volume.
-// kBlockStatus tells what of a range is allocated. What the capabilities do not offer is answered
-// with -EOPNOTSUPP.
+// kCache prefetches a range: into memory or the disk's own cache, or from a snapshot into the
+// volume. kBlockStatus reports which parts of a range are allocated. An operation that Capabilities
+// does not offer fails with -EOPNOTSUPP.
 enum class Op : uint8_t { kRead, kWrite, kFlush, kTrim, kWriteZeroes, kCache, kBlockStatus };
 inline constexpr size_t kOps = 7;
 
-// A stretch of a device whose blocks are alike.
+// A range of a device whose blocks have the same allocation state.
 struct Extent {
   uint64_t length = 0;  // bytes, at least 1
-  bool hole = false;    // takes no room
+  bool hole = false;    // not allocated
   bool zero = false;    // reads as zeroes
 };
 
-// Data that is not in this process' memory: a buffer that a driver of the kernel's has put into the
-// ring's table. Operations of that ring reach its bytes, and nobody else.
+// A buffer that a kernel driver has registered in the ring's buffer table. Its data is not in this
+// process's memory: only operations on that ring can access it.
 struct RegisteredBuffer {
   static constexpr uint32_t kNone = UINT32_MAX;
   uint32_t index = kNone;
-  uint64_t start = 0;  // what its first byte is called: 0, or the address of memory of one's own
+  uint64_t start = 0;  // address of its first byte: 0, unless it is this process's memory
   [[nodiscard]] bool exists() const noexcept { return index != kNone; }
 };
 
@@ -74,7 +75,7 @@ struct RequestOperation : ring::Operation {
   IoRequest* request = nullptr;
 };
 
-// What the device that handles a request keeps in it; the wire does not touch it.
+// Per-request scratch state of the device. The protocol server does not touch it.
 struct DeviceState {
   RequestOperation operation;
   void* queue = nullptr;
@@ -86,9 +87,9 @@ struct DeviceState {
   uint64_t first = 0;  // the range held against other writers: [first, last)
   uint64_t last = 0;
   uint64_t progress = 0;  // bytes done from the request's start
-  uint64_t piece = 0;     // bytes of the step under way
+  uint64_t piece = 0;     // bytes of the current step
   uint32_t attempts = 0;  // steps in a row that moved nothing
-  int32_t error = 0;      // what another thread found
+  int32_t error = 0;      // result from another thread
   uint8_t step = 0;
   uint8_t guard = 0;
   bool exclusive = false;
@@ -105,14 +106,15 @@ struct IoRequest {
   uint64_t offset = 0;
   uint64_t length = 0;  // bytes; a read's or write's is its buffer's, if it has one
   MutableBytes buffer;  // read into, or written from
-  // In its place, for a read or write of a device that takes such. What does not fit the disk after
-  // all, because of how it lies in the pages, ends with -EINVAL: then it takes a buffer.
+  // Replaces `buffer` in a read or write, if the device supports it (registered_alignment). If its
+  // page layout does not suit the disk, the request fails with -EINVAL and must be retried with
+  // `buffer`.
   RegisteredBuffer registered;
-  // Block status: filled by the device from the first on, beginning at `offset`, neighbours
-  // different. At least one; together at most `length`, and less when there is no more room.
+  // Block status: the device fills in consecutive extents from `offset` on; adjacent ones differ.
+  // There is at least one. They cover at most `length` bytes, and fewer if the span is full.
   std::span<Extent> extents;
   size_t extent_count = 0;
-  // After an error of a read or write: where it was, if the device knows better than `offset`.
+  // Offset at which a read or write failed, if the device knows it more exactly than `offset`.
   uint64_t error_offset = 0;
   // Rate limits and delays hold the request no longer than this. Never earlier than that of the
   // request before it on the same queue.
@@ -122,7 +124,7 @@ struct IoRequest {
   DeviceState state;
 };
 
-// Bytes that a request is about.
+// Length of the request's range in bytes.
 [[nodiscard]] inline uint64_t length_of(const IoRequest& request) noexcept {
   const bool moves = request.op == Op::kRead || request.op == Op::kWrite;
   return moves && !request.registered.exists() ? request.buffer.size() : request.length;
@@ -131,19 +133,20 @@ struct IoRequest {
 class BlockQueue {
  public:
   virtual ~BlockQueue() = default;
-  // The range lies inside the device, and is not empty but for a flush: the wire has checked. The
-  // request and its buffer live until its completion. The caller drains all requests before it
-  // destroys the queue.
+  // The caller has checked that the range lies inside the device and, except for a flush, is not
+  // empty. The request and its buffer must live until completion. The caller drains all requests
+  // before it destroys the queue.
   virtual void submit(IoRequest& request) noexcept = 0;
-  // The queue's client is leaving: rate limits and delays hold none of its requests from now on.
-  // Requests may complete inside the call. Not to be called from a completion.
+  // Exempts this queue's waiting and future requests from rate limits and delays, because its
+  // client is disconnecting. Requests may complete inside the call. Must not be called from a
+  // completion.
   virtual void hurry() noexcept {}
 };
 
 class BlockDevice {
  public:
   virtual ~BlockDevice() = default;
-  // Everything but the size stays as it is.
+  // Only the size can change.
   [[nodiscard]] virtual Geometry geometry() const noexcept = 0;
   [[nodiscard]] virtual Capabilities capabilities() const noexcept = 0;
   [[nodiscard]] virtual Result<std::unique_ptr<BlockQueue>> open_queue(ring::Ring& ring) = 0;

@@ -1,4 +1,4 @@
-// Locks on single bytes of an image, by which its users tell each other what they do with it.
+// Single-byte fcntl locks, by which the users of an image file announce how they use it.
 #pragma once
 
 #include <fcntl.h>

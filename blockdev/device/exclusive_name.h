@@ -1,9 +1,10 @@
-// The ending of an export's name by which an NBD client asks to be the only writer.
+// Parses the export name suffix by which an NBD client asks to be the only writer.
 //
 //   db:exclusive       a client with one connection
 //   db:exclusive-ID    all connections that name this ID are one client
 //
-// Export tables lease what stands before it. The NBD server does the rest (nbd/write_order.h).
+// Export tables lease the name without the suffix. The NBD server does the rest
+// (nbd/write_order.h).
 #pragma once
 
 #include <algorithm>
@@ -13,7 +14,7 @@ namespace strata::device {
 
 inline constexpr size_t kClientIdBytesMax = 64;  // letters, digits, '.', '_' and '-'
 
-// The texts are parts of the name that was split.
+// The views point into the name that was split.
 struct ExclusiveName {
   std::string_view plain;
   bool exclusive = false;

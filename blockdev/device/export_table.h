@@ -1,4 +1,5 @@
-// What a wire may serve: devices by name. The volume catalogue implements it; wires only see this.
+// ExportTable: the named devices that protocol servers may serve. The volume catalogue implements
+// it; protocol servers see only this interface.
 #pragma once
 
 #include <memory>
@@ -16,7 +17,7 @@ struct ExportInfo {
   std::string description;
 };
 
-// What a client on the server's own host is called, over whatever socket it came.
+// The client name of every connection from the server's own host, over any kind of socket.
 inline constexpr std::string_view kThisMachine = "this machine";
 
 // A client's hold on a device. While one lives the device is neither deleted nor shrunk.
@@ -24,8 +25,8 @@ class ExportLease {
  public:
   virtual ~ExportLease() = default;
   [[nodiscard]] virtual BlockDevice& device() noexcept = 0;
-  // What the wires count its uses under, however it was asked for; empty: under the name that was
-  // asked for.
+  // The canonical name under which protocol servers count the export's connections. Empty: the name
+  // that the client requested.
   [[nodiscard]] virtual std::string_view name() const noexcept { return {}; }
 };
 
@@ -42,8 +43,8 @@ class ExportTable {
       std::string_view name, std::string_view /*client*/) {
     return lease(name);
   }
-  // Whether leasing the device, or giving it back, may wait for others than this host, as for a
-  // cluster: threads that serve other clients, too, leave that to another one.
+  // Whether acquiring or releasing the lease may block on another host, such as a cluster. If so, a
+  // thread that serves other clients too must offload the call.
   [[nodiscard]] virtual bool may_wait(std::string_view /*name*/) const { return false; }
 };
 

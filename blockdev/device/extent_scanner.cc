@@ -1,3 +1,4 @@
+// ExtentScanner: the worker thread, and the scan with SEEK_DATA, SEEK_HOLE and FIEMAP.
 #include "blockdev/device/extent_scanner.h"
 
 #include <linux/fiemap.h>
@@ -18,11 +19,11 @@ namespace {
 
 constexpr uint32_t kExtentsPerQuestion = 32;
 
-// What has been found so far: like neighbours become one.
+// Collects extents, merging adjacent ones of the same kind.
 class Found {
  public:
   explicit Found(IoRequest& request) noexcept : request_(request) { request.extent_count = 0; }
-  // False: no more room, and `length` bytes are not in.
+  // False if the list is full and the extent was not added.
   [[nodiscard]] bool add(uint64_t length, bool hole, bool zero) noexcept {
     if (length == 0) return true;
     const size_t count = request_.extent_count;

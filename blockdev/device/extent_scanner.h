@@ -1,11 +1,11 @@
-// ExtentScanner: tells what of a file is allocated, away from the queue threads. A filesystem may
-// have to read its extents from the disk, and io_uring has no operation that asks for them.
+// ExtentScanner: serves block status requests for a file on a background thread. A filesystem may
+// have to read its extents from disk, and io_uring has no operation that queries them.
 //
-// What reads as zeroes comes from SEEK_DATA and SEEK_HOLE, which know of data that is still in the
-// page cache; whether zeroes take room comes from FIEMAP, where the filesystem has it. A filesystem
-// that knows neither has nothing but data.
+// SEEK_DATA and SEEK_HOLE find the ranges that read as zeroes; they also see data that is still in
+// the page cache. FIEMAP, where supported, tells whether those ranges are allocated. Without
+// either, the whole file is reported as data.
 //
-// Thread rule: ask() from any thread. Its answer is handed over on the scanner's own.
+// Thread rule: submit() from any thread. The callback runs on the scanner's thread.
 #pragma once
 
 #include <condition_variable>
@@ -18,16 +18,16 @@ namespace strata::device {
 
 class ExtentScanner {
  public:
-  // Called on the scanner's thread, or inside ask, with the extents and state.error set.
+  // Called on the scanner's thread, or inside submit(), with the extents and state.error set.
   using Answer = void (*)(IoRequest& request) noexcept;
 
   ExtentScanner(int fd, Answer answer) noexcept : fd_(fd), answer_(answer) {}
-  // Every request has been answered.
+  // All requests must have completed.
   ~ExtentScanner();
   ExtentScanner(const ExtentScanner&) = delete;
   ExtentScanner& operator=(const ExtentScanner&) = delete;
 
-  // The first one starts the thread, or, where the system has none, does the work itself. In order.
+  // Requests are served in order. The first call starts the thread; if that fails, it scans inline.
   void ask(IoRequest& request) noexcept;
 
   // 0 or -errno. Fills request.extents and extent_count. May block.

@@ -1,3 +1,4 @@
+// FileDevice: probes alignment and features at open, and tracks the file's size and health.
 #include "blockdev/device/file_device.h"
 
 #include <fcntl.h>
@@ -22,7 +23,7 @@ namespace strata::device {
 namespace {
 
 constexpr uint32_t kSectorBytes = 512;
-// Serves every disk and filesystem in use when the kernel does not tell what it needs.
+// Safe on all common disks and filesystems; used when the kernel reports no alignment.
 constexpr uint32_t kSafeBlockBytes = 4096;
 constexpr uint32_t kBlockBytesMax = 64 * 1024;
 
@@ -54,8 +55,8 @@ Result<uint64_t> size_of(int fd, const std::string& name) {
   return size;
 }
 
-// Whether the block device can make zeroes of a range without being sent them. One that says it can
-// and then cannot is sent them.
+// Whether the block device supports a write-zeroes command. If the command fails all the same,
+// zeroes are written as data.
 bool zeroes_by_command(dev_t device) {
   const std::string folder = fmt::format("/sys/dev/block/{}:{}", major(device), minor(device));
   for (const char* queue : {"/queue", "/../queue"}) {  // a partition has that of its disk

@@ -1,4 +1,4 @@
-// FileDevice: a raw image file or a block device of the host, through the queue's io_uring.
+// FileDevice: a BlockDevice on a raw image file or a host block device, using the queue's io_uring.
 //
 // Direct I/O where the file was opened for it: requests whose offset, length and buffer are
 // multiples of the block go straight to the disk. Others pass through a buffer, and writes of parts
@@ -12,8 +12,8 @@
 // Block status asks the filesystem, on a thread of the device's own (ExtentScanner). Cache reads,
 // which leaves the range in the page cache or, with direct I/O, in the disk's own.
 //
-// A flush that failed may have lost writes that were answered before it, and a later one might
-// not say so again. So after it every write and flush fails with -EIO until the device is reopened.
+// A failed flush may have lost acknowledged writes, and a later flush might not report that again.
+// So every later write and flush fails with -EIO until the device is reopened.
 #pragma once
 
 #include <atomic>
@@ -32,11 +32,10 @@ namespace strata::device {
 
 class FileDevice final : public BlockDevice {
  public:
-  // file: open for reading, or for both; its descriptor is used in io_urings (kUnsupported without
-  // one). The size is taken now and follows the file's only by refresh_size(). What the file has
-  // beyond size_bytes_max is not used. space: of the file's filesystem, or null; outlives the
-  // device. When nothing may be allocated there, writes that would do so fail with -ENOSPC; those
-  // of blocks that are allocated go on.
+  // file: open read-only or read-write; kUnsupported if it has no descriptor for io_uring. The size
+  // is read now, capped at size_bytes_max, and changes only through refresh_size(). space: the
+  // space accounting of the file's filesystem, or null; outlives the device. While it forbids
+  // allocation, writes that need new blocks fail with -ENOSPC and overwrites still succeed.
   [[nodiscard]] static Result<std::unique_ptr<FileDevice>> open(
       std::unique_ptr<io::File> file, std::string name, uint64_t size_bytes_max = UINT64_MAX,
       io::SpaceShare* space = nullptr);
@@ -47,9 +46,9 @@ class FileDevice final : public BlockDevice {
   // The queue must be destroyed before the device.
   [[nodiscard]] Result<std::unique_ptr<BlockQueue>> open_queue(ring::Ring& ring) override;
 
-  // Takes the size that the file has now, of it size_bytes_max: it has grown. kInvalidArgument if
-  // it shrank, or is no multiple of the block. Any thread; clients that are connected reach the new
-  // part at once.
+  // Rereads the size after the file has grown, capped at size_bytes_max. kInvalidArgument if the
+  // file shrank or its size is not a multiple of the block. Any thread; connected clients can use
+  // the new range at once.
   [[nodiscard]] Status refresh_size(uint64_t size_bytes_max = UINT64_MAX);
 
   // Whether writes and flushes are refused. Any thread.
@@ -62,7 +61,7 @@ class FileDevice final : public BlockDevice {
   [[nodiscard]] bool direct() const noexcept { return limits_.block > 1; }
   [[nodiscard]] uint32_t block_bytes() const noexcept { return limits_.block; }
 
-  // What the file and its filesystem ask for. Powers of two, in bytes.
+  // Constraints of the file and its filesystem. Alignments are powers of two, in bytes.
   struct Limits {
     uint64_t size = 0;
     uint32_t block = 1;          // offsets and lengths of direct I/O; 1 through the page cache
@@ -85,7 +84,7 @@ class FileDevice final : public BlockDevice {
   std::unique_ptr<io::File> file_;
   std::string name_;
   const Limits limits_;
-  io::SpaceShare* const space_;  // null: whoever writes may allocate
+  io::SpaceShare* const space_;  // null: allocation is unrestricted
   std::atomic<uint64_t> size_;
   RangeGuard guard_;
   SharedSyncs syncs_;

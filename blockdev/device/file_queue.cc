@@ -1,3 +1,4 @@
+// FileQueue: the steps of reads, writes and zeroing, and the bounce buffers for unaligned I/O.
 #include "blockdev/device/file_queue.h"
 
 #include <fcntl.h>
@@ -20,18 +21,18 @@ namespace {
 
 constexpr uint64_t kPageBytes = 4096;
 constexpr uint64_t kZeroBytes = 256 * kKiB;
-// Up to here a write into the page cache is made at once. From a ring ext4 does not take one: the
-// kernel hands it to a thread of its own, which costs several times what the copy does.
+// Buffered writes up to this size are made synchronously. On ext4, io_uring hands them to a kernel
+// worker thread, which costs several times as much as the copy.
 constexpr uint64_t kCachedWriteBytesMax = 128 * kKiB;
 
 // The kernel keeps what one call writes as one piece of its page cache, and a later write of 4 KiB
 // looks at every block of the piece: at 1 MiB that costs more than all else about it.
 constexpr uint64_t kCachedPieceBytes = 64 * kKiB;
 
-// DeviceState::step: what the completion under way means.
+// DeviceState::step: what the completion in progress means.
 enum Step : uint8_t { kDirect, kBounceRead, kPartRead, kBounceWrite, kZeroWrite, kAllocate };
 
-// Written where zeroes must be bytes. Never changed; in the program's zeroed memory.
+// Source for zeroes that must be written as data. Never modified; lives in .bss.
 alignas(kPageBytes) constinit std::byte zero_bytes[kZeroBytes] = {};
 
 bool writes(const IoRequest& request) noexcept {
@@ -46,7 +47,7 @@ uint64_t end_of(const IoRequest& request) noexcept {
   return request.offset + request.length;
 }
 
-// Where in its registered buffer the request goes on.
+// The request's current position in its registered buffer.
 ring::BufferPlace place_in(const IoRequest& request) noexcept {
   return {request.registered.index, request.registered.start + request.state.progress};
 }
@@ -78,7 +79,7 @@ FileQueue::~FileQueue() {
 
 Status FileQueue::start() {
   TRY(device_.guard_.add(lane_));
-  // Without it every request looks the descriptor up, and all works as well.
+  // Only an optimization: it saves a descriptor lookup per request.
   registered_ = ring_.register_file(fd_).ok();
   return {};
 }
@@ -288,7 +289,7 @@ void FileQueue::write_back(IoRequest& request) noexcept {
   ring_.write(state.operation, fd_, {state.bounce, bytes}, start, write_flags(request));
 }
 
-// The step under way once more, on this thread: its result.
+// Repeats the current step synchronously and returns its result.
 int32_t FileQueue::do_blocking(const IoRequest& request) const noexcept {
   const DeviceState& state = request.state;
   const uint64_t at = request.offset + state.progress;
@@ -333,7 +334,7 @@ int32_t FileQueue::do_blocking(const IoRequest& request) const noexcept {
 
 void FileQueue::completed(IoRequest& request, int32_t result) noexcept {
   DeviceState& state = request.state;
-  // Nobody cancels these: the kernel had no thread for it, as at the limit on processes.
+  // We never cancel: the kernel could not start a worker thread, as at the process limit.
   if (result == -ECANCELED) result = do_blocking(request);
   if (result == -EINTR || result == -EAGAIN) return moved(request, 0);
   if (state.step == kAllocate &&

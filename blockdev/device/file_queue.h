@@ -1,7 +1,7 @@
-// FileQueue: the requests of one ring to a FileDevice, each moved along step by step.
+// FileQueue: the per-ring queue of a FileDevice. Each request runs as a small state machine.
 //
-// A request is a row of steps over [offset, offset + length); `progress` says how far it came.
-// After each completion the next step follows from the progress alone:
+// A request is a sequence of steps over [offset, offset + length). After each completion,
+// `progress` alone determines the next step:
 //
 //   read    aligned -> read into the client's buffer;     other -> read blocks, copy out
 //   write   aligned -> write from the client's buffer;    part of a block -> read it, change it,
@@ -14,9 +14,9 @@
 //   cache   read blocks and drop them
 //   status  ask the device's ExtentScanner
 //
-// A registered buffer is read into and written from as an aligned one is; nothing else is possible.
+// A registered buffer can take only the aligned path.
 //
-// A step that was cut short or interrupted is done again from where it got to.
+// A short or interrupted step resumes where it stopped.
 #pragma once
 
 #include <array>

@@ -42,7 +42,7 @@ void FileQueue::start_sync(IoRequest& request) noexcept {
 }
 
 void FileQueue::synced(IoRequest& request, int32_t result) noexcept {
-  // Nobody cancels it: the kernel had no thread for it, as at the limit on processes.
+  // We never cancel: the kernel could not start a worker thread, as at the process limit.
   if (result == -ECANCELED) result = ::fdatasync(fd_) == 0 ? 0 : -errno;
   if ((result == -EINTR || result == -EAGAIN) && ++request.state.attempts <= kAttemptsMax) {
     return ring_.sync(request.state.operation, fd_, true);

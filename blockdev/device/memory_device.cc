@@ -1,3 +1,4 @@
+// MemoryDevice: the memory mapping, and a queue that completes requests synchronously.
 #include "blockdev/device/memory_device.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
-// MemoryDevice: a disk that is a piece of memory, for tests and as the null hypothesis of
-// measurements: what a wire costs when the disk costs nothing. Nothing survives it, flush included.
+// MemoryDevice: a RAM disk, for tests and for measuring a protocol's overhead without disk cost.
+// Nothing is persistent, even after a flush.
 //
 // Requests complete inside submit. Overlapping requests of different queues at the same time are
 // applied in an unspecified order, byte by byte.
@@ -27,14 +27,14 @@ class MemoryDevice final : public BlockDevice {
     return {.fast_zero = true, .cache = true};
   }
   [[nodiscard]] Result<std::unique_ptr<BlockQueue>> open_queue(ring::Ring& ring) override;
-  // As new. No queue is open.
+  // Resets the disk to zeroes. No queue may be open.
   void zero() noexcept;
 
  private:
   explicit MemoryDevice(MutableBytes bytes) noexcept : bytes_(bytes) {}
   MutableBytes bytes_;
-  // Passed by every request at its begin and end: what one queue has completed, another one that
-  // starts later sees (guarantee 1), also where the processor orders memory less than x86 does.
+  // Every request synchronizes on this at its start and end, so that a completed write is visible
+  // to later requests on other queues (guarantee 1), also with weaker memory ordering than x86's.
   std::atomic<uint64_t> order_{0};
 };
 

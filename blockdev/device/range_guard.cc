@@ -1,3 +1,4 @@
+// RangeGuard: the lock-free fast path, and the table of held and waiting ranges.
 #include "blockdev/device/range_guard.h"
 
 #include <sys/eventfd.h>

@@ -1,22 +1,22 @@
-// RangeGuard: keeps a read-modify-write of part of a block apart from every other writer of it.
+// RangeGuard: a byte-range lock that isolates a partial-block read-modify-write from other writers.
 //
 // Direct I/O writes whole blocks. A write of a part of one reads the block, changes it and writes
 // it back; another write to the block in between, on whichever queue, would be lost. So such a
 // write is exclusive on its range, and all others are shared.
 //
-//   fast    No exclusive writer exists. A shared writer counts itself in its lane and that is all:
+//   fast    No exclusive writer exists. A shared writer only raises its queue's counter:
 //           two atomic operations on a cache line of its own, no lock.
 //   table   At least one exclusive writer exists. Everybody enters a table of ranges under a mutex;
-//           who overlaps an exclusive range waits its turn. An exclusive writer also waits until
+//           a writer that overlaps an exclusive range waits. An exclusive writer also waits until
 //           the writers that entered by the fast way have left.
 //
 // Invariants
-//   1. A shared writer raises its lane's count before it looks for exclusive writers; an exclusive
+//   1. A shared writer raises its queue's count before it looks for exclusive writers; an exclusive
 //      writer announces itself before it looks at the counts (both sequentially consistent). So at
 //      least one of the two sees the other.
 //   2. Waiting requests are granted in order of arrival where they overlap: nobody starves.
 //
-// Thread rule: a lane belongs to its queue's thread; the guard is shared by all.
+// Thread rule: a QueueState belongs to its queue's thread; the guard is shared by all.
 #pragma once
 
 #include <atomic>
@@ -53,14 +53,14 @@ class RangeGuard {
   [[nodiscard]] Status add(Lane& lane);
   void remove(Lane& lane) noexcept;
 
-  // True: the request holds its range [state.first, state.last) now. False: it is kept and will
-  // be in take_granted() of its lane later.
+  // True: the request now holds its range [state.first, state.last). False: it waits, and
+  // take_granted() for its queue returns it later.
   [[nodiscard]] bool enter(Lane& lane, IoRequest& request, bool exclusive) noexcept;
   // Gives the range back. A request that never entered is ignored.
   void leave(Lane& lane, IoRequest& request) noexcept;
-  // Makes the lane's signal readable, for what else its thread is to be told.
+  // Makes the queue's signal readable, to wake its thread for other reasons too.
   static void signal(Lane& lane) noexcept;
-  // Clears the lane's signal and returns what has been granted to it, linked by next_queued.
+  // Clears the queue's signal and returns its granted requests, linked by next_queued.
   [[nodiscard]] IoRequest* take_granted(Lane& lane) noexcept;
 
  private:

@@ -1,3 +1,4 @@
+// SharedSyncs: assigns requests to sync groups and releases their leaders.
 #include "blockdev/device/shared_syncs.h"
 
 #include <utility>

@@ -1,4 +1,4 @@
-// SharedSyncs: the requests of all queues that need a sync of one file, in groups that share one.
+// SharedSyncs: group commit for flushes. Requests from all queues of a file share one fdatasync.
 //
 // One sync runs at a time. Linux sends a disk one flush at a time anyway, and it reports a failed
 // write-back to only one of the syncs that run together (fsync(2)). A request joins
@@ -11,9 +11,9 @@
 // ring is woken once for all of them. The group's first leader runs the sync, on its own ring.
 //
 // Invariants
-//   1. A change is noted after the kernel has made it, and before it is answered or joins a group.
-//   2. The note is taken away only before a sync is started. So while there is none, the last sync
-//      that began covers every change that was answered.
+//   1. mark_dirty() follows the kernel's write, and precedes its completion or joining a group.
+//   2. The flag is cleared only before a sync is started. So while it is clear, the last sync
+//      that began covers every acknowledged change.
 //
 // Thread rule: from any thread.
 #pragma once
@@ -36,7 +36,7 @@ class SharedSyncs {
     kCovered,   // needs no sync
     kRunner,    // starts the sync now, and calls end()
     kLeader,    // will be released
-    kFollower,  // is answered with its leader: they are linked by state.next
+    kFollower,  // completes with its leader: they are linked by state.next
   };
 
   void note_change() noexcept {
@@ -57,7 +57,7 @@ class SharedSyncs {
   };
 
   const Release release_;
-  // At first too: an earlier server may have answered writes and died.
+  // Starts dirty: an earlier server may have acknowledged writes and died.
   std::atomic<bool> changed_{true};
   Mutex mutex_;
   Group running_ GUARDED_BY(mutex_);

@@ -1,3 +1,4 @@
+// Registers the counters and latency histograms that all block protocols share.
 #include "blockdev/device/wire_instruments.h"
 
 namespace strata::device {

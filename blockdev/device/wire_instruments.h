@@ -1,5 +1,5 @@
-// What every wire counts of the requests that it serves. Recording is a few relaxed atomics; any
-// thread.
+// ProtocolMetrics: the request metrics that NBD, ublk and vhost-user have in common. Recording
+// costs a few relaxed atomics; any thread.
 #pragma once
 
 #include <array>
@@ -14,7 +14,7 @@ struct WireInstruments {
   struct OfOp {
     metrics::Counter* requests = nullptr;
     metrics::Counter* errors = nullptr;
-    metrics::LatencyHistogram* seconds = nullptr;  // from a request's last byte to its answer
+    metrics::LatencyHistogram* seconds = nullptr;  // from a request's last byte to its reply
   };
 
   // `prefix` begins every name: "strata_nbd". The registry outlives this.

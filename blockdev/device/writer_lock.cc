@@ -1,3 +1,4 @@
+// The writer lock, as an open file description (OFD) lock on one byte of the image.
 #include "blockdev/device/writer_lock.h"
 
 #include <fcntl.h>
@@ -13,14 +14,14 @@
 namespace strata::device {
 namespace {
 
-// Apart from the bytes from 100 and from 200 on, by which QEMU and ImageLock say what they use.
+// Clear of the ranges at bytes 100 and 200, which QEMU and ImageLock use for their locks.
 constexpr off_t kWriterByte = 1000;
 
 bool is_writer_lock(const struct flock& found) {
   return found.l_type != F_UNLCK && found.l_start == kWriterByte && found.l_len == 1;
 }
 
-// Whether what is in the way is not this lock. On NFS, flock(2) locks all bytes.
+// Whether the conflicting lock is not a writer lock. On NFS, flock(2) locks all bytes.
 bool is_under_other_lock(int fd) {
   struct flock found = byte_lock(F_WRLCK, kWriterByte);
   if (fcntl(fd, F_OFD_GETLK, &found) != 0) return true;

@@ -1,4 +1,4 @@
-// The lock by which a writer of an image waits for the last writes of a process that has died.
+// A file lock that makes an image's new writer wait for the in-flight writes of a dead process.
 //
 // A direct write that an io_uring has handed to the disk goes on after its process is gone, and so
 // after the locks on the data folder are free. It could land on top of what the next server has
@@ -26,10 +26,10 @@ inline constexpr std::chrono::milliseconds kWriterLockPause{2};
 // Whether an open file of the image has the lock now, be it one of this process. False if that
 // cannot be found out.
 [[nodiscard]] bool has_writer_lock(const std::string& path);
-// kBusy, for whoever has waited for the lock in vain.
+// The kBusy error for a wait for the lock that timed out.
 [[nodiscard]] Error still_written(const std::string& name);
 
-// For when no write is under way. To close the descriptor is not enough: a ring may let go of a
+// Call only with no write in flight. Closing the descriptor is not enough: a ring may release a
 // registered file later.
 void release_writer_lock(int fd) noexcept;
 

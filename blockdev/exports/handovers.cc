@@ -1,3 +1,4 @@
+// Handovers: tracks forced detaches, and disconnects clients when an instance's address changes.
 #include "blockdev/exports/handovers.h"
 
 #include <algorithm>
@@ -12,7 +13,7 @@ namespace strata::exports {
 namespace {
 
 // For closed connections to give their leases back. A client that comes sooner is still safe: it
-// waits for their requests under way (nbd::WriteOrder), or gets the volume read-only.
+// waits for their requests in flight (nbd::WriteOrder), or gets the volume read-only.
 constexpr std::chrono::seconds kLeaseReturnTime{5};
 
 // Whether a client of this server writes. VolumeInfo::writer may also name one of another server.

@@ -1,9 +1,9 @@
-// Handovers: ends the NBD connections of a volume's earlier machine, and keeps them from coming
-// back. What it remembers is this server's own, and is lost when the server stops.
+// Handovers: fences a volume's previous machine by closing its NBD connections and refusing new
+// ones. The state is local to this server, and is lost when it stops.
 //
 // Volumes are named by their ids, clients as device::ExportTable::lease_for() takes them.
 //
-// Thread rule: serve() before all else; then from any thread. What waits says so.
+// Thread rule: serve() before all else; then from any thread. Methods that block say so.
 #pragma once
 
 #include <functional>
@@ -44,7 +44,7 @@ class Handovers {
   [[nodiscard]] bool was_forced(std::string_view volume) const;
   // The volume was attached again, or deleted.
   void forget(const std::string& volume);
-  // reserved: the volume is kept for an instance, whose address then decides.
+  // reserved: the volume is reserved for an instance, whose address then decides.
   [[nodiscard]] bool refuses(std::string_view volume, std::string_view client, bool reserved) const;
 
   // The volume's instance has this address now. Closes its connections if another address writes,

@@ -1,3 +1,4 @@
+// InstanceExports: resolves export names and volume ids, and checks the client's access.
 #include "blockdev/exports/instance_exports.h"
 
 #include <fmt/format.h>
@@ -69,7 +70,7 @@ Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::str
   }
   TRY(check_let_in(asked, client));
   TRY_ASSIGN(auto lease, others_.lease_for(asked.name, client));
-  // Whoever has attached the volume meanwhile may have looked for its clients too early.
+  // Check again: a concurrent attach may have looked for clients before this lease existed.
   TRY(check_let_in(asked, client));
   return lease;
 }

@@ -1,7 +1,7 @@
-// What the NBD server and ublk serve of volumes that are kept for other machines: a volume of an
-// instance with an address is refused to every other machine, this one too.
+// InstanceExports: an ExportTable for NBD and ublk that enforces volume reservations. A volume that
+// is reserved for an instance with an address is refused to all other machines, including this one.
 //
-// A volume is also had by its id in the clouds' APIs, "vol-0123...", whatever it is called.
+// A volume can also be requested by its cloud API id, "vol-0123...", instead of its name.
 //
 // Thread rule: as every ExportTable.
 #pragma once

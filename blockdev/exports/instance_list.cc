@@ -1,3 +1,4 @@
+// JSON encoding and decoding of InstanceList.
 #include "blockdev/exports/instance_list.h"
 
 #include <fmt/format.h>
@@ -13,7 +14,7 @@ namespace {
 
 constexpr uint64_t kInstancesVersion = 1;
 constexpr size_t kReservationsMax = 8192;
-// Kept free by what clients may make long, so that volumes can still be attached.
+// Space that client-supplied data may not use, so that volumes can still be attached.
 constexpr size_t kReservationsBytes = 512 * kKiB;
 
 // By InstanceState.

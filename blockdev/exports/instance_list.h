@@ -1,5 +1,5 @@
-// InstanceList: machines that volumes are attached to, and which volume is kept for which, as it is
-// stored:
+// InstanceList: the stored format of the instances (machines that volumes are attached to) and
+// their volume reservations:
 //
 //   {"version": 1,
 //    "instances": [{"id": "i-0123...", "name": "node1", "account": "000000000001",
@@ -7,7 +7,7 @@
 //    "volumes": [{"id": "0123...", "instance": "i-0123...", "device": "/dev/sdf",
 //                 "since_ms": 1766534400000}]}
 //
-// Members that only some have: docs/internals/volume-format.md.
+// Optional members: docs/internals/volume-format.md.
 //
 // Thread rule: plain data.
 #pragma once
@@ -34,7 +34,7 @@ inline constexpr std::string_view kInstancePrefix = "i-";
 
 enum class InstanceState : uint8_t { kPending, kRunning, kStopped, kShuttingDown, kTerminated };
 
-// Of an instance that RunInstances made: a place to attach volumes, where no machine runs.
+// Attributes of an instance created by RunInstances. Volumes attach to it, but no machine runs.
 struct Launch {
   std::string reservation;  // "r-...", the same for all of one call
   uint64_t index = 0;       // among those
@@ -67,7 +67,7 @@ struct Instance {
   }
 };
 
-// A volume that is kept for an instance.
+// A volume that is reserved for an instance.
 struct Reservation {
   std::string volume;  // VolumeInfo::id
   std::string instance;
@@ -116,7 +116,7 @@ struct InstanceList {
   std::vector<std::string> merged;  // servers whose own lists are in this one, and still there
 };
 
-// kTooLarge for one that could not be read again.
+// kTooLarge if the result would be too large to read back.
 [[nodiscard]] Result<std::string> encode_instance_list(const InstanceList& list);
 [[nodiscard]] Result<InstanceList> decode_instance_list(Bytes text);
 

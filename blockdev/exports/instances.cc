@@ -1,3 +1,4 @@
+// Instances: registering machines, reserving volumes and checking client access.
 #include "blockdev/exports/instances.h"
 
 #include <arpa/inet.h>

@@ -1,12 +1,12 @@
-// Instances: other machines that volumes are attached to, as the clouds' APIs see them, and which
-// volume is kept for which (instance_list.h).
+// Instances: the registry of machines that the cloud APIs attach volumes to, and of the volumes
+// reserved for each (instance_list.h).
 //
 // A machine registers under its name, and then uses its volumes over NBD or vhost-user. The server
 // only keeps others off: see instance_exports.h. A change is durable when its method returns.
 //
 // A server with drives has the list in DATA/instances.json. Servers that share a store have it
-// there as one object, which changes by compare-and-swap: edits may run several times, and what
-// reads the list has it as of the last change or refresh() through this server.
+// there as one object, which changes by compare-and-swap: edits may run several times, and readers
+// see the list as of the last change or refresh() through this server.
 //
 // Thread rule: opened by one thread; then from any thread that may block.
 #pragma once
@@ -40,8 +40,8 @@ struct InstanceStore {
 
 class Instances {
  public:
-  // What is handed in outlives this. kCorrupt names the file and what to do. A list that lies where
-  // a server of the other kind keeps it is taken over.
+  // The arguments must outlive this. kCorrupt names the file and the remedy. A list found in the
+  // other location (file or store) is adopted.
   [[nodiscard]] static Result<std::unique_ptr<Instances>> open(io::FileSystem& files,
                                                                const std::string& data,
                                                                const io::Clock& clock,
@@ -53,19 +53,19 @@ class Instances {
   [[nodiscard]] Status refresh();
   // Puts the file's list into the store, for servers that are to share a copy of that.
   [[nodiscard]] Status copy_to_store();
-  // For a move: from now on changes are kBusy, or no longer.
+  // Used by a migration: while set, changes fail with kBusy.
   void refuse_changes(bool refuse) noexcept { refuses_changes_ = refuse; }
 
-  // The account's instance of that name, new or there already. An address replaces the one before;
-  // without one that stays. Connections of other addresses to its volumes are closed.
+  // Registers the account's instance of that name, or returns the existing one. A given address
+  // replaces the old one. Connections to its volumes from other addresses are closed.
   [[nodiscard]] Result<Instance> add(const std::string& account, const std::string& name,
                                      const std::optional<std::string>& address);
-  // kNotFound; kConflict while a volume is kept for it that still exists.
+  // kNotFound; kConflict while a volume is reserved for it that still exists.
   [[nodiscard]] Status remove(const std::string& id, const volume::Catalog& volumes);
-  // No instance is left, and no volume is kept for one.
+  // Removes all instances and reservations.
   [[nodiscard]] Status clear();
-  // All of them or none; terminated ones make room. If some were launched with their token before,
-  // none is added and those are returned. By index.
+  // Adds all instances or none, evicting terminated ones if needed. If their token was used before,
+  // adds none and returns the earlier instances. Sorted by launch index.
   [[nodiscard]] Result<std::vector<Instance>> add_launched(const std::vector<Instance>& launched);
   // kNotFound. The edit's error changes nothing.
   [[nodiscard]] Status change(const std::string& id,
@@ -73,24 +73,24 @@ class Instances {
   // By id. terminated_too: with those that were terminated in the last hour.
   [[nodiscard]] std::vector<Instance> list(bool terminated_too = false) const;
 
-  // Keeps the volume for the instance or host from now on. kConflict if it is kept for one already;
+  // Reserves the volume for the instance or host. kConflict if it is reserved for one already;
   // kAlreadyExists if the instance has a device of that name.
   [[nodiscard]] Status reserve(const Reservation& wanted);
-  // instance: only if it is kept for that one; empty: for whichever.
+  // instance: only if it is reserved for that one; empty: for whichever.
   [[nodiscard]] Status release(const std::string& volume, const std::string& instance = {});
-  // Sets whether that volume ends with that instance; kNotFound if it is not kept for it.
+  // Sets whether that volume ends with that instance; kNotFound if it is not reserved for it.
   [[nodiscard]] Status amend(const Reservation& wanted);
   [[nodiscard]] std::vector<Reservation> reservations() const;
   [[nodiscard]] std::optional<Reservation> reservation(std::string_view volume) const;
   // Whether it is for this server's host, which knows better what is attached to it.
   [[nodiscard]] bool is_for_this_host(const Reservation& one) const;
-  // False for one that was left when its volume went.
+  // False for a reservation whose volume no longer exists.
   [[nodiscard]] Result<bool> has_volume(const Reservation& one, const InstanceList& list,
                                         const volume::Catalog& volumes) const;
   // Whether a client, as device::ExportTable::lease_for() takes it, may use the volume: not if it
-  // is kept for an instance with another address, or handovers() refuses it.
+  // is reserved for an instance with another address, or handovers() refuses it.
   [[nodiscard]] bool lets_in(std::string_view volume, std::string_view client) const;
-  // What a client from the instance's address is called; empty if it has none, or is not there.
+  // The client name for the instance's address; empty if it has no address or does not exist.
   [[nodiscard]] std::string client_of(std::string_view instance) const;
   [[nodiscard]] Handovers& handovers() noexcept { return handovers_; }
 
@@ -135,8 +135,8 @@ class Instances {
   std::shared_ptr<const InstanceList> of_file_ GUARDED_BY(mutex_);  // still to be shared, or null
 };
 
-// What a client from this address is called by device::ExportTable::lease_for(); nothing for a text
-// that is no IP address.
+// The client name that device::ExportTable::lease_for() expects for this address; nullopt if it is
+// not an IP address.
 [[nodiscard]] std::optional<std::string> client_at(const std::string& address);
 
 }  // namespace strata::exports

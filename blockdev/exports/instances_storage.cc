@@ -1,4 +1,4 @@
-// Instances: where the list is kept, and how it gets from a data folder into a store and back.
+// Instances: stores the list in the data folder or the object store, and moves it between them.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,11 +9,10 @@
 namespace strata::exports {
 namespace {
 
-// Of the file, and of the object.
-// Of an error that only ends an update which has nothing to write.
+// The reason of an internal error that aborts an update with nothing to write.
 constexpr std::string_view kNothingNew = "instances_unchanged";
 
-// What the shared list says of an instance or a volume holds.
+// On a conflict over an instance or a volume, the shared list wins.
 void merge_list(InstanceList& into, const InstanceList& own, const std::string& server) {
   for (const Instance& one : own.instances) {
     if (std::ranges::count(into.instances, one.id, &Instance::id) == 0) {

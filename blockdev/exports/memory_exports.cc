@@ -1,3 +1,4 @@
+// MemoryExports: creates, leases and resets the RAM disks of --memory-volumes.
 #include "blockdev/exports/memory_exports.h"
 
 #include <fmt/format.h>

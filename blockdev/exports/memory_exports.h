@@ -1,5 +1,5 @@
-// Volumes in memory, beside others: for measuring what a wire costs when the disk costs nothing.
-// Nothing of them is kept.
+// MemoryExports: adds RAM disks to an ExportTable, for measuring a protocol's overhead without disk
+// cost. They are not persistent.
 //
 // Thread rule: made by one thread; then as every ExportTable.
 #pragma once

@@ -1,3 +1,4 @@
+// Parses power-cut requests, and formats their reports as JSON and text.
 #include "blockdev/exports/power_cut_json.h"
 
 #include <fmt/format.h>

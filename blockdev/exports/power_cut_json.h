@@ -1,5 +1,5 @@
-// Power cuts as the control socket takes and tells them, and as people read them.
-// docs/reference/layers.md has the members.
+// The control API's power-cut route, and its report as JSON and as text. docs/reference/layers.md
+// lists the JSON members.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -11,13 +11,13 @@ namespace strata::exports {
 
 class PowerCuts;
 
-// /v1/volumes/NAME/power-cut. POST cuts or arms, DELETE cancels, GET only tells; each gives the
+// /v1/volumes/NAME/power-cut. POST cuts or arms, DELETE cancels, GET only reads; each returns the
 // volume's latest cut.
 [[nodiscard]] Result<nlohmann::json> answer_power_cut(PowerCuts& cuts, const std::string& method,
                                                       const std::string& volume,
                                                       const std::string& body);
 
-// Of such an answer.
+// Formats that route's response for people.
 [[nodiscard]] std::string power_cut_text(const nlohmann::json& cut);
 
 }  // namespace strata::exports

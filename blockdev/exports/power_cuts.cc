@@ -1,3 +1,4 @@
+// PowerCuts: arms the caches, waits for the trigger, rolls back writes and disconnects clients.
 #include "blockdev/exports/power_cuts.h"
 
 #include <fmt/format.h>
@@ -13,7 +14,7 @@
 namespace strata::exports {
 namespace {
 
-// For the disk to finish the writes that are under way.
+// For the disk to finish the writes that are in flight.
 constexpr std::chrono::seconds kSettleTime{60};
 // For closed connections to give the volume back.
 constexpr std::chrono::seconds kHangUpTime{2};

@@ -1,5 +1,5 @@
-// PowerCuts: cuts the power of volumes that have a volatile cache, now or at a write or flush to
-// come, and remembers what came of the last cut of each volume until the server ends.
+// PowerCuts: simulates power failures on volumes with a volatile cache, immediately or at a future
+// write or flush. It keeps the result of each volume's last cut until the server stops.
 //
 // Thread rule: from any thread that may block.
 #pragma once
@@ -30,7 +30,7 @@ struct VolumeCut {
 
 struct CutRecord {
   enum class State : uint8_t { kArmed, kDone, kCancelled };
-  State state = State::kArmed;  // armed: also while the cut is under way
+  State state = State::kArmed;  // armed: also while the cut is in progress
   CutWish wish = {};
   std::vector<VolumeCut> volumes = {};  // when it is done
 };
@@ -56,7 +56,7 @@ class PowerCuts {
   [[nodiscard]] Result<CutRecord> cut(const CutWish& wish);
   // The volume's latest cut; kNotFound if it has had none.
   [[nodiscard]] Result<CutRecord> latest(const std::string& volume) const;
-  // Cancels the volume's armed cut, for all volumes of it. One that is under way is waited for.
+  // Cancels the volume's armed cut, for all volumes of it. One that is in progress is waited for.
   void cancel(const std::string& volume);
   void cancel_all();
 

@@ -1,3 +1,4 @@
+// SnapshotExports: tells snapshot names from volume names, and leases snapshots.
 #include "blockdev/exports/snapshot_exports.h"
 
 #include <fmt/format.h>

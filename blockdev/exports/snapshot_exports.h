@@ -1,7 +1,7 @@
-// What the NBD server serves: the volumes, and every snapshot of the own place as the read-only
-// export "snap:NAME". No volume can be called so, but a volume called "snap" has forms of its name
-// that look like it, such as "snap:ro" (export_name.h): while there is one, those are the volume's,
-// and a snapshot of such a name is "snap::ro".
+// SnapshotExports: adds each snapshot in the server's own repository to the NBD exports, read-only,
+// as "snap:NAME". No volume can have such a name, but a volume called "snap" has suffixed names
+// that look alike, such as "snap:ro" (export_name.h). While it exists those names are the volume's,
+// and the snapshot "ro" is "snap::ro".
 //
 // Thread rule: as every ExportTable.
 #pragma once

@@ -1,3 +1,4 @@
+// UblkDevices: adds, recovers and removes ublk devices, and keeps their list up to date.
 #include "blockdev/exports/ublk_devices.h"
 
 #include <fmt/format.h>

@@ -1,6 +1,5 @@
-// The volumes that are /dev/ublkbN: served by this process, and remembered in the data folder
-// (ublk_list.h), so that a server that starts again takes its devices up where the last one left
-// them.
+// UblkDevices: manages the volumes that this process serves as /dev/ublkbN. They are recorded in
+// the data folder (ublk_list.h), so that a restarted server recovers them.
 //
 // Thread rule: opened, started and stopped by one thread; all else from any thread.
 #pragma once
@@ -40,7 +39,7 @@ struct UblkStatus {
 
 class UblkDevices {
  public:
-  // What is handed in outlives this.
+  // The dependencies must outlive this.
   struct Ground {
     io::FileSystem& files;
     device::ExportTable& exports;
@@ -48,29 +47,29 @@ class UblkDevices {
     RandomSource& random;
     std::function<Result<std::unique_ptr<ublk::Driver>>()> open_driver = ublk::open_kernel_driver;
   };
-  // Reads the list. One that is damaged is set aside (common/io/set_aside.h).
+  // Reads the list. One that is damaged is quarantined (common/io/set_aside.h).
   [[nodiscard]] static Result<std::unique_ptr<UblkDevices>> open(const Ground& ground,
                                                                  const std::string& data);
   ~UblkDevices();
   UblkDevices(const UblkDevices&) = delete;
   UblkDevices& operator=(const UblkDevices&) = delete;
 
-  // Takes up the devices of the list. One that is gone, as after a restart of the host, is
+  // Recovers the devices on the list. One that is gone, as after a restart of the host, is
   // forgotten; one that cannot be served stays on the list with the reason, and waits.
   void start();
-  // Answers what is under way and leaves the devices to the next server. A device that cannot be
+  // Completes in-flight requests and leaves the devices to the next server. A device that cannot be
   // recovered ends.
   void stop();
 
   // kConflict if the volume is a device already.
   [[nodiscard]] Result<UblkStatus> add(const UblkWish& wanted);
-  // The device of the volume is gone. kNotFound if there is none; kConflict while it is in use, but
-  // with `force`, and for one that is not served: what waits on that fails.
+  // Removes the volume's device; kNotFound if there is none. Without `force`, kConflict while it is
+  // in use. A device that is not being served is always removed, and its waiting requests fail.
   [[nodiscard]] Status remove(const std::string& volume, bool force);
   [[nodiscard]] std::vector<UblkStatus> list() const;
   // Its device; empty: none.
   [[nodiscard]] std::string path_of(const std::string& volume) const;
-  // The volume has another size.
+  // Tells the kernel that the volume was resized.
   void refresh(const std::string& volume);
 
  private:

@@ -1,3 +1,4 @@
+// Reads, writes and repairs DATA/ublk.json.
 #include "blockdev/exports/ublk_list.h"
 
 #include <fmt/format.h>

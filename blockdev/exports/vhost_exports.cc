@@ -1,3 +1,4 @@
+// VhostExports: starts and stops vhost-user servers, and maintains DATA/vhost-user.json.
 #include "blockdev/exports/vhost_exports.h"
 
 #include <fmt/format.h>
@@ -21,7 +22,7 @@ constexpr std::string_view kExportsFile = "vhost-user.json";
 constexpr uint64_t kExportListVersion = 1;
 constexpr size_t kExportListBytesMax = kMiB;
 constexpr unsigned kSocketMode = 0600;
-// How long requests under way may take when an export ends.
+// How long requests in flight may take when an export ends.
 constexpr std::chrono::seconds kEndTime{10};
 
 nlohmann::json to_json(const VhostExport& one) {

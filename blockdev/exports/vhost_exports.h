@@ -1,12 +1,12 @@
-// The volumes that are disks of virtual machines: a vhost-user server each, and the list of them,
-// kept in the data folder so that a server that starts again serves the machines that wait.
+// VhostExports: manages the volumes served to virtual machines, with one vhost-user server each.
+// They are recorded in the data folder, so that a restarted server serves waiting machines again.
 //
 // The list is DATA/vhost-user.json, replaced as a whole:
 //
 //   {"version": 1, "exports": [{"volume": "db", "socket": "/run/db.sock", "queues": 1,
 //                               "read_only": false, "token": "0123..."}]}
 //
-// The token names the export as the volume's writer: one machine writes, and who else wants to is
+// The token names the export as the volume's writer: one machine writes, and other writers are
 // refused. A list of a newer version is not touched.
 //
 // Thread rule: opened, started and stopped by one thread; all else from any thread.
@@ -40,7 +40,7 @@ struct VhostExport {
 
 class VhostExports {
  public:
-  // What is handed in outlives this.
+  // The dependencies must outlive this.
   struct Ground {
     io::FileSystem& files;
     volume::Catalog& catalog;
@@ -49,7 +49,7 @@ class VhostExports {
     RandomSource& random;
     MemoryAccount* memory = nullptr;  // or null
   };
-  // Reads the list. One that is damaged is set aside (common/io/set_aside.h).
+  // Reads the list. One that is damaged is quarantined (common/io/set_aside.h).
   [[nodiscard]] static Result<std::unique_ptr<VhostExports>> open(const Ground& ground,
                                                                   const std::string& data);
   ~VhostExports();
@@ -64,11 +64,11 @@ class VhostExports {
   // kConflict if the socket serves something else or the volume has a writing export already.
   [[nodiscard]] Result<VhostExport> add(VhostExport wanted);
   // Ends all exports of the volume, or the one at the socket. kNotFound if there is none; kConflict
-  // while a machine is connected, but for `in_use`.
+  // while a machine is connected, unless `in_use` is set.
   [[nodiscard]] Status remove(const std::string& volume, const std::string& socket, bool in_use);
   [[nodiscard]] std::vector<VhostExport> list() const;
   [[nodiscard]] bool has(const std::string& volume) const;
-  // The volume has another size: its machine is told.
+  // Tells the virtual machine that the volume was resized.
   void refresh(const std::string& volume);
 
  private:

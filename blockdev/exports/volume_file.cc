@@ -1,3 +1,4 @@
+// An io::File that reads a volume through blocking device I/O.
 #include "blockdev/exports/volume_file.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// VolumeFile: the bytes of a volume as its clients see them, as a file that can only be read.
+// Opens a volume as a read-only io::File, with the contents that its clients see.
 //
-// It holds the volume, which is not deleted meanwhile, counts as no client, and has none of its
-// limits. Thread rule: as every io::File.
+// The open file keeps the volume from being deleted. It does not count as a client, and the
+// volume's limits do not apply to it. Thread rule: as for every io::File.
 #pragma once
 
 #include <memory>

@@ -1,3 +1,4 @@
+// VolumeService: checks that a volume is unclaimed, and tells its users about a resize.
 #include "blockdev/exports/volume_service.h"
 
 #include <fmt/format.h>
@@ -13,8 +14,8 @@
 namespace strata::exports {
 namespace {
 
-// A client that has left is known a little longer, on a busy machine the longest: whoever deletes a
-// volume right after its last use waits for that. An attached volume is in use for good.
+// A disconnected client stays registered briefly, longer on a busy machine, so a delete right after
+// the last use waits this long. An attached volume stays in use.
 constexpr std::chrono::seconds kLeavingTime{1};
 
 template <typename Change>

@@ -1,5 +1,5 @@
-// VolumeService: changes to volumes, with regard to all who serve them. The control socket and the
-// clouds' APIs both come here.
+// VolumeService: deletes, renames and resizes volumes, taking their attachments and exports into
+// account. Both the control socket and the cloud APIs use it.
 //
 // Copies are the same service. Thread rule: from any thread that may block.
 #pragma once
@@ -15,7 +15,7 @@ class PowerCuts;
 class UblkDevices;
 class VhostExports;
 
-// Who has a claim on volumes that the catalogue does not know of; null: there is no such thing.
+// Users of volumes that the catalogue does not know about. Each may be null.
 struct VolumeUsers {
   Instances* instances = nullptr;
   UblkDevices* devices = nullptr;
@@ -29,7 +29,7 @@ class VolumeService {
   explicit VolumeService(volume::Catalog& catalog, VolumeUsers users = {})
       : catalog_(catalog), users_(users) {}
 
-  // For what concerns none of the users: making, showing, checking, and limits.
+  // For operations that affect no user: create, show, check, and setting limits.
   [[nodiscard]] volume::Catalog& catalog() const noexcept { return catalog_; }
   // Null: there are none.
   [[nodiscard]] PowerCuts* power_cuts() const noexcept { return users_.power; }

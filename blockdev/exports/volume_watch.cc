@@ -1,3 +1,4 @@
+// VolumeMonitor: the polling thread, and the metrics for failed volumes.
 #include "blockdev/exports/volume_watch.h"
 
 #include <pthread.h>

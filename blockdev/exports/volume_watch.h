@@ -1,5 +1,5 @@
-// VolumeWatch: examines the volumes every two seconds, so that the log, health and metrics name one
-// that fails while nobody asks for it.
+// VolumeMonitor: checks the volumes every two seconds, so that the log, health and metrics report a
+// failed volume even while it is unused.
 //
 // Thread rule: made and destroyed by one thread.
 #pragma once

@@ -1,3 +1,4 @@
+// wipe_volumes(): removes exports and volumes, retrying until their clients have gone.
 #include "blockdev/exports/wipe.h"
 
 #include "common/base/wait_until.h"
@@ -5,7 +6,7 @@
 namespace strata::exports {
 namespace {
 
-// For requests under way of connections that are closed.
+// For requests in flight of connections that are closed.
 constexpr std::chrono::seconds kWipeLeavingTime{20};
 
 Status unless_gone(Status status) {

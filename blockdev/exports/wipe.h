@@ -1,5 +1,5 @@
-// Removes every volume of this host, and all that serves or claims one, whoever uses it. Block
-// devices and images that volumes are on keep their bytes, and other servers keep their snapshots.
+// Removes all volumes of this host with their exports and reservations, even if they are in use.
+// Block devices and images that back volumes keep their data; other servers keep their snapshots.
 //
 // Thread rule: from any thread that may block, one at a time.
 #pragma once

@@ -1,3 +1,4 @@
+// AttachmentStore: reads, writes and locks the records in DATA/attached.
 #include "blockdev/host/attachment.h"
 
 #include <fmt/format.h>

@@ -1,10 +1,10 @@
-// An attachment: a volume as a block device of this host, and what is remembered of it.
+// The persistent record of an attachment: a volume that is a block device of this host.
 //
 // DATA/attached/NAME.json is written before each step that leaves something in the kernel, so that
 // whatever a killed program or server leaves behind is found and undone by the next attach or
 // detach. What is really there is asked from the kernel each time, never taken from the file.
 //
-// Thread rule: one thread; AttachmentLock keeps other processes away.
+// Thread rule: one thread; AttachmentStore::lock() excludes other processes.
 #pragma once
 
 #include <memory>
@@ -41,7 +41,7 @@ class AttachmentStore {
   [[nodiscard]] Result<std::unique_ptr<io::FileLock>> lock(const std::string& volume);
   [[nodiscard]] Result<std::optional<Attachment>> load(const std::string& volume);
   [[nodiscard]] Status save(const Attachment& attachment);
-  // Those that can be read.
+  // All readable records.
   [[nodiscard]] std::vector<Attachment> all();
   [[nodiscard]] Status forget(const std::string& volume);
 

@@ -1,3 +1,4 @@
+// check_blank(): looks for signatures with blkid and wipefs, and for non-zero bytes.
 #include "blockdev/host/blank.h"
 
 #include <fcntl.h>

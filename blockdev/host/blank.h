@@ -1,4 +1,4 @@
-// Whether a device may get a filesystem: only one that holds nothing.
+// Checks that a block device is blank before it is formatted.
 #pragma once
 
 #include <cstdint>

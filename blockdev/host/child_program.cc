@@ -1,3 +1,4 @@
+// ChildProgram: starting, reaping and killing the process, and reading its progress from /proc.
 #include "blockdev/host/child_program.h"
 
 #include <poll.h>

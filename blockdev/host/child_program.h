@@ -1,4 +1,4 @@
-// ChildProgram: a program that works for the server in the background, with its output in a file.
+// ChildProgram: a background child process of the server, with its output in a log file.
 //
 // Thread rule: one thread at a time; the one that starts it lives as long as the program may run.
 #pragma once
@@ -39,8 +39,8 @@ class ChildProgram {
   [[nodiscard]] bool runs();
   // Once it has ended: its exit status, or 128 + signal.
   [[nodiscard]] std::optional<int> status();
-  // What it and those that it has started have written so far, to files and pipes; 0 once it has
-  // ended. For progress: copies write what they read.
+  // Bytes that it and its descendants have written to files and pipes; 0 once it has exited. Serves
+  // as the progress of a copy.
   [[nodiscard]] uint64_t bytes_written() const;
   // Asks it to end, and returns at once.
   void ask_to_end();

@@ -1,3 +1,4 @@
+// Runs external programs with fork and exec: captured output, timeouts and daemons.
 #include "blockdev/host/command.h"
 
 #include <fcntl.h>
@@ -95,13 +96,13 @@ namespace {
 
 struct RunOptions {
   std::chrono::seconds timeout = kCommandTimeout;
-  int output = -1;  // a file in the place of what is returned
+  int output = -1;  // redirects standard output instead of capturing it
   // Asked often while it runs; an error ends it.
   std::function<Status()> may_go_on = {};
 };
 
-// In the child: it ends with its parent. What is asked for holds from here on, and the parent may
-// have ended before.
+// In the child: arranges to die with the parent. That takes effect only now, and the parent may
+// already have exited.
 void end_with(pid_t parent, int signal = SIGKILL) {
   prctl(PR_SET_PDEATHSIG, signal);
   if (getppid() != parent) _exit(127);

@@ -1,4 +1,4 @@
-// Programs of the system that the verbs use: losetup, mount, qemu-img.
+// Runs external programs, such as losetup, mount and qemu-img.
 //
 // Thread rule: from any thread.
 #pragma once
@@ -28,15 +28,15 @@ inline constexpr std::chrono::seconds kCommandTimeout{60};
 // comes. kNotFound if there is no such program, kTimeout (after killing it) when the time is over.
 [[nodiscard]] Result<CommandOutput> run_command(const std::vector<std::string>& arguments,
                                                 std::chrono::seconds timeout = kCommandTimeout);
-// For copies of whole images, which take up to kCopyTime. It is ended with kNoSpace before the
-// filesystem of the folder has less free than a server keeps there (common/io/space_ledger.h).
+// Runs a program that copies a whole image, for up to kCopyTime. It is stopped with kNoSpace before
+// the folder's filesystem falls below the server's free space reserve (common/io/space_ledger.h).
 // output: a file for its standard output; -1: none is expected.
 inline constexpr std::chrono::hours kCopyTime{24};
 [[nodiscard]] Status run_copy(const std::vector<std::string>& arguments, const std::string& folder,
                               int output = -1);
 // kNoSpace if the filesystem of the folder has no more free than that.
 [[nodiscard]] Status check_reserve(const std::string& folder);
-// As run_command(); another status than 0 is an error with what the program said.
+// Like run_command(), but a non-zero exit status is an error that carries the program's message.
 [[nodiscard]] Result<std::string> run_or_fail(const std::vector<std::string>& arguments,
                                               std::chrono::seconds timeout = kCommandTimeout);
 // Starts it in a session of its own, with output to the end of `log`; it lives on when we end.

@@ -1,3 +1,4 @@
+// cut_off_attachment(): the filesystem shutdown ioctl, with unmounting as the fallback.
 #include "blockdev/host/cut_off.h"
 
 #include <fcntl.h>

@@ -1,4 +1,5 @@
-// After a power cut: keeps this host's page cache from showing what the volume has lost.
+// Shuts down an attached volume's filesystems after a power cut, so that this host's page cache
+// cannot show data that the volume has lost.
 #pragma once
 
 #include <string>
@@ -8,10 +9,10 @@
 
 namespace strata::host {
 
-// If the volume's attachment is one of `tokens`, which begin the tokens of those that were
-// connected at the cut: shuts down the filesystems on its device, so that every use of them fails,
-// and drops what is cached of the device. A filesystem that cannot be shut down is unmounted. Gives
-// the mount points that still work, as they do for a caller who is not root.
+// `tokens` are prefixes of the tokens of the attachments that were connected at the cut. If the
+// volume's attachment matches, shuts down the filesystems on its device, so that all access fails,
+// and drops the device's cache. A filesystem that cannot be shut down is unmounted. Returns the
+// mount points that still work, as they do if the caller is not root.
 [[nodiscard]] std::vector<std::string> cut_off_attachment(io::FileSystem& files,
                                                           const std::string& data,
                                                           const std::string& volume,

@@ -1,3 +1,4 @@
+// Probing with blkid, sector size detection, and mount options by filesystem type.
 #include "blockdev/host/device_content.h"
 
 #include <fcntl.h>
@@ -20,8 +21,8 @@
 namespace strata::host {
 namespace {
 
-// What a filesystem needs to be mounted beside another of the same identity, and to be mounted
-// when its journal cannot be replayed because nothing may be written.
+// The mount options that a filesystem needs if its UUID is already mounted, and if its journal
+// cannot be replayed because the device is read-only.
 struct MountHabits {
   std::string_view type;
   std::string_view twin;
@@ -59,7 +60,7 @@ struct Filesystem {
 
 Result<Filesystem> only_filesystem(const std::string& device) {
   TRY_ASSIGN(const DeviceContent whole, content_of(device));
-  // What is neither is for mount to judge: it knows more than blkid calls a filesystem.
+  // Let mount try any other type: it supports more than blkid classes as filesystems.
   if (!whole.type.empty()) return Filesystem{device, whole.type};
   std::vector<Filesystem> found;
   std::string names;
@@ -80,7 +81,7 @@ Result<Filesystem> only_filesystem(const std::string& device) {
                            device, names));
 }
 
-// "KEY=" in blkid's answer of the form `export`.
+// The value of "KEY=" in blkid's `export` output format.
 std::string blkid_value(const std::string& text, std::string_view key) {
   size_t at = 0;
   while (at < text.size()) {

@@ -1,5 +1,4 @@
-// What is on a block device: a filesystem, a partition table, or something else that blkid knows;
-// and mounting it.
+// Probes a block device for a filesystem, partition table or other blkid signature, and mounts it.
 #pragma once
 
 #include <cstdint>
@@ -29,9 +28,9 @@ inline constexpr uint32_t kSectorBytesLarge = 4096;
 // Has the kernel look for partitions, where it has not by itself.
 void find_partitions(const std::string& device);
 
-// Mounts the filesystem of the device, or that of its only partition that has one. Beside another
-// of the same identity too, as a restored snapshot is. Returns what the user should know of it, or
-// nothing. kConflict if there is no filesystem, or more than one.
+// Mounts the filesystem of the device, or of its only partition that has one. Works even if a
+// filesystem with the same UUID is mounted, as after restoring a snapshot. Returns a notice for the
+// user, or an empty string. kConflict if there is no filesystem, or more than one.
 [[nodiscard]] Result<std::string> mount_device(const std::string& device, const std::string& folder,
                                                bool read_only);
 

@@ -1,3 +1,4 @@
+// Reads /proc and /sys to find the partitions, holders, mounts and openers of a block device.
 #include "blockdev/host/device_use.h"
 
 #include <fcntl.h>

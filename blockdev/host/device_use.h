@@ -1,4 +1,4 @@
-// What the kernel says of the host's block devices: what stands on them, and who uses that.
+// Finds the users of a host block device: mounts, stacked devices and processes.
 //
 // A device is used through its partitions and through what LVM, device mapper or RAID made of them,
 // too; all of that is looked at. Devices are compared by their numbers, so it does not matter by
@@ -14,7 +14,7 @@
 
 namespace strata::host {
 
-// Whether the device itself, not its page cache, answers a read.
+// Whether the device itself, not its page cache, can serve a read.
 [[nodiscard]] bool is_readable(const std::string& device);
 // The loop devices over that file.
 [[nodiscard]] std::vector<std::string> loops_over(const std::string& file);
@@ -31,10 +31,10 @@ namespace strata::host {
 inline constexpr size_t kHoldersMax = 10;
 [[nodiscard]] std::vector<std::string> holders_of(const std::string& folder);
 
-// kConflict, saying by what and how to end it, if the device or what stands on it is used: mounted,
-// swap, part of LVM or RAID, or open. `claim`: the kernel is asked as well, by opening the device
-// for oneself alone, which also finds mounts of other containers; not for a device that nobody
-// serves, for that would wait. With `claim`, a program has two seconds to close the device.
+// kConflict, naming the user and the remedy, if the device or one stacked on it is mounted, used as
+// swap, part of LVM or RAID, or open. `claim` also tries an exclusive open, which finds mounts in
+// other containers; do not set it for an unserved device, where the open would block. With `claim`,
+// a program has two seconds to close the device.
 [[nodiscard]] Status check_unused(const std::string& device, bool claim);
 
 // "a, b"

@@ -1,3 +1,4 @@
+// A minimal FUSE server that forwards file I/O to an NBD connection.
 // The messages are those of linux/fuse.h; fuse(4) describes them.
 #include "blockdev/host/fuse_file.h"
 
@@ -116,7 +117,7 @@ class FuseFile {
       case FUSE_FORGET:
       case FUSE_BATCH_FORGET:
       case FUSE_INTERRUPT:
-        return;  // these get no answer
+        return;  // these get no reply
       default:
         return answer(head.unique, ENOSYS);
     }
@@ -180,7 +181,7 @@ class FuseFile {
       if (ended_) return answer(request.cookie, EIO);
       under_way_.emplace(request.cookie, request);
     }
-    // The other thread then fails all that is under way.
+    // The other thread then fails all that is in progress.
     if (!disk_.send(request, payload).ok()) disk_.shut_down();
   }
 

@@ -1,4 +1,4 @@
-// An NBD export shown as one file by FUSE, for a loop device to make a disk of.
+// Exposes an NBD export as a single FUSE file, to back a loop device.
 //
 // Requests are passed on as they come and answered in any order, so a volume sees the queue depth
 // of its users. Nothing is cached. nbdfuse cannot do this: it has a thread for each request under

@@ -1,3 +1,4 @@
+// ImageSource: download, decompression, format checks, and the copy (built in, or with qemu-img).
 #include "blockdev/host/image_source.h"
 
 #include <fmt/format.h>
@@ -23,7 +24,7 @@ namespace {
 
 using std::string_view_literals::operator""sv;
 
-// What a file may be packed in. Of a disk image nobody means the packed bytes.
+// A compression or archive format. Its bytes are never meant as the disk's contents.
 struct Packing {
   std::string_view name;
   std::string_view ending;
@@ -58,7 +59,7 @@ const Packing* packing_of(std::string_view head, std::string_view name, bool as_
   return nullptr;
 }
 
-// The message with the file called as the user calls it.
+// Replaces the internal path in the message with the name that the user gave.
 Error called(const Error& error, const std::string& path, const std::string& source) {
   Error out = error;
   for (size_t at = out.message.find(path); at != std::string::npos;

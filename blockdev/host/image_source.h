@@ -1,4 +1,4 @@
-// ImageSource: the disk image that a volume is made from, looked at before anything is made of it.
+// ImageSource: fetches, validates and copies the disk image that a volume is imported from.
 #pragma once
 
 #include <cstdint>
@@ -14,10 +14,10 @@ namespace strata::host {
 
 class ImageSource {
  public:
-  // source: a file, or a URL (http, https), which is downloaded. What is compressed is unpacked;
-  // both into the data folder, where nothing of it stays. format: "raw", "qcow2", "vhd", "vmdk", or
-  // "auto": as it looks. kUnsupported for other formats, archives, and images that need other
-  // files; kCorrupt for one that is damaged or cut short.
+  // source: a file, or a URL (http, https), which is downloaded. Compressed files are unpacked.
+  // Both use temporary files in the data folder. format: "raw", "qcow2", "vhd", "vmdk", or "auto"
+  // to detect it. kUnsupported for other formats, archives, and images that need other files;
+  // kCorrupt for one that is damaged or cut short.
   [[nodiscard]] static Result<ImageSource> open(const std::string& source,
                                                 const std::string& format, const std::string& data);
 

@@ -1,3 +1,4 @@
+// NbdConnection: the client handshake (NBD_OPT_GO), requests and simple replies.
 #include "blockdev/host/nbd_connection.h"
 
 #include <sys/socket.h>

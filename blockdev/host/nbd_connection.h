@@ -1,4 +1,4 @@
-// A client's connection to one NBD export, with any number of requests under way.
+// NbdConnection: a minimal NBD client for one export, with any number of requests in flight.
 //
 // Thread rule: one thread sends and one receives; every call blocks.
 #pragma once

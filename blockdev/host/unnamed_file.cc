@@ -1,3 +1,4 @@
+// UnnamedFile: O_TMPFILE, and the named fallback with its cleanup on signals.
 #include "blockdev/host/unnamed_file.h"
 
 #include <fcntl.h>
@@ -20,8 +21,8 @@ namespace {
 
 constexpr std::array kEndingSignals = {SIGINT, SIGTERM, SIGHUP};
 
-// Files that a signal which ends the program removes before; empty places are free. Written while
-// those signals wait.
+// Files to remove on a terminating signal; empty slots are free. Modified only while those signals
+// are blocked.
 std::array<std::array<char, PATH_MAX>, 4> doomed_files;
 
 void remove_and_end(int signal_number) {
@@ -32,7 +33,7 @@ void remove_and_end(int signal_number) {
   raise(signal_number);
 }
 
-// Puts `path` into the first place that holds `now`.
+// Puts `path` into the first slot that holds `now`.
 void change_doomed(const std::string& now, const std::string& path) {
   sigset_t ending;
   sigset_t before;
@@ -99,7 +100,7 @@ Status UnnamedFile::set_size(uint64_t size_bytes) {
 void UnnamedFile::set_owner_of(const std::string& other) const {
   struct stat info{};
   if (stat(other.c_str(), &info) != 0) return;
-  // Whoever may not, is the user himself.
+  // A caller without the right to chown is that user already.
   if (fchown(fd_.get(), info.st_uid, info.st_gid) != 0) return;
 }
 

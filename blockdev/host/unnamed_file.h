@@ -1,5 +1,5 @@
-// UnnamedFile: a file that gets its name when it is whole. Until then nothing of it is left behind,
-// whatever ends the program: the kernel removes what has no name.
+// UnnamedFile: a temporary file (O_TMPFILE) that gets its name only when it is complete. If the
+// program ends before that, for any reason, the kernel removes the file.
 //
 // Thread rule: one thread.
 #pragma once
@@ -35,8 +35,8 @@ class UnnamedFile {
   [[nodiscard]] Status set_size(uint64_t size_bytes);
   // The user and group of that file, as far as this process may.
   void set_owner_of(const std::string& other) const;
-  // Whole and on stable media under that name, on the same filesystem. kAlreadyExists if the name
-  // is taken.
+  // Syncs the file and gives it that name, on the same filesystem. kAlreadyExists if the name is
+  // taken.
   [[nodiscard]] Status give_name(const std::string& path);
 
  private:

@@ -1,3 +1,4 @@
+// Image format detection, dispatch by format, and the raw reader and writer.
 #include "blockdev/image/disk_image.h"
 
 #include <fmt/format.h>
@@ -15,7 +16,7 @@
 namespace strata::image {
 namespace {
 
-// Files that would be taken for raw disks, and are none.
+// Signatures of formats that would otherwise be mistaken for raw disks.
 struct ForeignMark {
   std::string_view name;
   size_t offset = 0;

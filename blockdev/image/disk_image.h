@@ -1,7 +1,7 @@
-// Disk images in files: raw, VHD and VMDK.
+// Interfaces for reading and writing disk image files: raw, VHD and VMDK.
 //
-// Reading takes any part of the disk at any time; writing gives the file from its beginning to its
-// end, so that it can be sent as it is made. Thread rule: one thread at a time.
+// Reading is random access. Writing is sequential, so an image can be streamed as it is produced.
+// Thread rule: one thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -16,18 +16,18 @@
 namespace strata::image {
 
 enum class Format : uint8_t { kRaw, kVhd, kVmdk };
-// "raw", "VHD", "Vmdk"; nothing for another.
+// Parses "raw", "vhd" or "vmdk", ignoring case; nullopt for any other name.
 [[nodiscard]] std::optional<Format> format_of(std::string_view name);
 [[nodiscard]] std::string_view format_name(Format format) noexcept;
 
 inline constexpr uint64_t kSectorBytes = 512;
-// What disks are written by; also what volumes and snapshots are made of.
+// The unit in which images are written; also the chunk size of volumes and snapshots.
 inline constexpr uint64_t kPieceBytes = 512 * kKiB;
 inline constexpr uint64_t kDiskBytesMax = 64 * kTiB;
-// Of the table that says where in the file what is; it is held in memory.
+// Limit on an image's allocation table, which is held in memory.
 inline constexpr uint64_t kTableEntriesMax = 4 * kMiB;
 
-// The bytes of an image, wherever they are.
+// Random access to an image file, wherever it is stored.
 class ImageFile {
  public:
   virtual ~ImageFile() = default;
@@ -47,16 +47,16 @@ class DiskImage {
   [[nodiscard]] virtual Result<bool> read(uint64_t offset, MutableBytes to) = 0;
 };
 
-// The format by the file's marks; raw if it has none. A fixed VHD that is cut short has lost its
-// only mark, so a name that ends in ".vhd" counts as one. kUnsupported for the marks of other
-// formats, archives and compressed files.
+// Detects the format by its magic bytes; raw if there are none. A truncated fixed VHD has lost its
+// only signature, so a name that ends in ".vhd" counts as one. kUnsupported for other formats,
+// archives and compressed files.
 [[nodiscard]] Result<Format> detect_format(ImageFile& file, std::string_view name);
 
-// file outlives the disk. kCorrupt for what is no such image; kUnsupported for one that needs other
-// files or is of a kind that is not read here.
+// `file` must outlive the result. kCorrupt if it is not a valid image of that format; kUnsupported
+// if it needs other files or is an unsupported variant.
 [[nodiscard]] Result<std::unique_ptr<DiskImage>> open_image(Format format, ImageFile& file);
 
-// What an image is made of.
+// The source disk from which an image is written.
 class DiskContent {
  public:
   virtual ~DiskContent() = default;
@@ -72,7 +72,7 @@ class ImageWriter {
   virtual ~ImageWriter() = default;
   // The next bytes of the file, valid until the next call; empty at its end.
   [[nodiscard]] virtual Result<Bytes> next() = 0;
-  // Of the whole file, if that is known before.
+  // Size of the whole file, if known in advance.
   [[nodiscard]] virtual std::optional<uint64_t> size_bytes() const = 0;
 };
 

@@ -1,3 +1,4 @@
+// Walks the L1 and L2 tables of a qcow2 image and checks that every cluster lies within the file.
 #include "blockdev/image/qcow2.h"
 
 #include <fmt/format.h>

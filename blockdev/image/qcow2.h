@@ -1,5 +1,5 @@
-// Whether a qcow2 image is whole. QEMU reads what lies past the end of the file as zeroes, and
-// `qemu-img check` accepts a last cluster that is cut.
+// Detects truncated qcow2 images. QEMU reads data past the end of the file as zeroes, and `qemu-img
+// check` accepts a truncated last cluster.
 //
 // All numbers are big-endian.
 #pragma once

@@ -1,5 +1,4 @@
-// Reading a disk that an image keeps in pieces of one size, some of which are absent: they are
-// zeroes.
+// Reads from a sparse image that stores its disk in fixed-size pieces; absent ones read as zeroes.
 #pragma once
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Reads fixed and dynamic VHD images.
 #include "blockdev/image/vhd.h"
 
 #include <fmt/format.h>

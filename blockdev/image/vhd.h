@@ -1,4 +1,5 @@
-// VHD images: fixed and dynamic. Differencing ones need another file and are refused.
+// Reads and writes VHD images. Fixed and dynamic ones are read; differencing ones need another file
+// and are refused.
 //
 // Source: Microsoft, "Virtual Hard Disk Image Format Specification", 1.0. All numbers are
 // big-endian.
@@ -12,7 +13,7 @@ namespace strata::image {
 inline constexpr uint64_t kVhdBytesMax = 2040 * kGiB;
 
 [[nodiscard]] Result<std::unique_ptr<DiskImage>> open_vhd(ImageFile& file);
-// A dynamic one: blocks of zeroes take no room.
+// Writes a dynamic VHD: all-zero blocks take no space.
 [[nodiscard]] Result<std::unique_ptr<ImageWriter>> write_vhd(DiskContent& disk,
                                                              RandomSource& random);
 

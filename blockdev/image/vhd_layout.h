@@ -1,4 +1,4 @@
-// Where in a VHD's footer and dynamic header things are.
+// Field offsets, constants and the checksum of a VHD's footer and dynamic header.
 #pragma once
 
 #include <string_view>

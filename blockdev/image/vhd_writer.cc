@@ -9,12 +9,12 @@
 namespace strata::image {
 namespace {
 
-constexpr uint64_t kBlockBytes = 2 * kMiB;  // as everybody has it
+constexpr uint64_t kBlockBytes = 2 * kMiB;  // the customary size
 constexpr uint64_t kPieces = kBlockBytes / kPieceBytes;
 constexpr uint64_t kBitmapBytes = kBlockBytes / kSectorBytes / 8;
 static_assert(kBitmapBytes == kSectorBytes);
 
-// One for a disk of that size. Programs that go by geometry take the largest to mean the size.
+// Builds the footer. Programs that rely on CHS geometry use the size field when it is the maximum.
 ByteVector make_footer(uint64_t disk_bytes, RandomSource& random) {
   constexpr uint32_t kReserved = 2;  // a bit that is always set
   constexpr uint32_t kLargestGeometry = 0xffff10ff;

@@ -1,3 +1,4 @@
+// Reads monolithicSparse and streamOptimized VMDK images.
 #include "blockdev/image/vmdk.h"
 
 #include <fmt/format.h>
@@ -60,7 +61,7 @@ Result<Header> header_of(Bytes bytes) {
   return out;
 }
 
-// The text inside says whether the file is all that there is.
+// The embedded descriptor tells whether the image is self-contained.
 Status check_descriptor(ImageFile& file, const Header& header) {
   const uint64_t length = header.descriptor_sectors * kSectorBytes;
   if (header.descriptor_sectors > kDescriptorBytesMax / kSectorBytes ||
@@ -126,7 +127,7 @@ class SparseVmdk final : public DiskImage {
     ByteVector packed(vmdk::kGrainMarkerBytes);
     TRY(read_at(place, packed));
     const size_t length = load_little<uint32_t>(&packed[sizeof(uint64_t)]);
-    // What does not get smaller by packing grows a little.
+    // Incompressible data grows slightly.
     if (length == 0 || length > 2 * grain_bytes_) return bad_vmdk("a grain has no good length");
     packed.resize(length);
     TRY(read_at(place + vmdk::kGrainMarkerBytes, packed));

@@ -1,5 +1,5 @@
-// VMDK images of one file: "monolithicSparse", and "streamOptimized", which is packed. Those that
-// need other files are refused.
+// Reads and writes single-file VMDK images: "monolithicSparse" (read only) and the compressed
+// "streamOptimized". Images that need other files are refused.
 //
 // Source: VMware, "Virtual Disk Format 5.0". All numbers are little-endian.
 #pragma once
@@ -9,7 +9,7 @@
 namespace strata::image {
 
 [[nodiscard]] Result<std::unique_ptr<DiskImage>> open_vmdk(ImageFile& file);
-// A packed one, as clouds import it.
+// Writes a streamOptimized VMDK, the variant that clouds import.
 [[nodiscard]] Result<std::unique_ptr<ImageWriter>> write_vmdk(DiskContent& disk);
 
 }  // namespace strata::image

@@ -1,4 +1,4 @@
-// Where in a VMDK's header things are, and its markers.
+// Field offsets and flags of a VMDK's header, and its stream markers.
 #pragma once
 
 #include "blockdev/image/disk_image.h"
@@ -6,12 +6,12 @@
 namespace strata::image::vmdk {
 
 inline constexpr uint32_t kMagic = 0x564d444b;  // "KDMV" in the file
-// What a file begins with that only names the files that hold the disk.
+// The start of a descriptor file, which only names the files that hold the disk.
 inline constexpr std::string_view kDescriptorMark = "# Disk DescriptorFile";
 inline constexpr size_t kHeaderBytes = 512;
 inline constexpr size_t kVersionAt = 4;
 inline constexpr size_t kFlagsAt = 8;
-inline constexpr size_t kCapacityAt = 12;  // in sectors, as all places and lengths
+inline constexpr size_t kCapacityAt = 12;  // in sectors, like all offsets and lengths
 inline constexpr size_t kGrainAt = 20;
 inline constexpr size_t kDescriptorPlaceAt = 28;
 inline constexpr size_t kDescriptorLengthAt = 36;
@@ -28,7 +28,7 @@ inline constexpr uint16_t kDeflate = 1;
 inline constexpr uint64_t kDirectoryAtEnd = UINT64_MAX;
 
 inline constexpr uint32_t kTableEntries = 512;
-// Before a packed grain: its first sector and its length. Before anything else a whole sector.
+// A compressed grain's marker holds its first sector and its length. Other markers fill a sector.
 inline constexpr size_t kGrainMarkerBytes = 12;
 inline constexpr uint32_t kEndMarker = 0;
 inline constexpr uint32_t kTableMarker = 1;

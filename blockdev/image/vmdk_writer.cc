@@ -1,5 +1,5 @@
-// Writes packed VMDKs: header, description, the grains that hold something with a table after those
-// of each 32 MiB, the directory of tables, the header once more.
+// Writes streamOptimized VMDKs: header, descriptor, the non-zero grains with a grain table for each
+// 32 MiB, the grain directory, and the header again as a footer.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,14 +11,14 @@
 namespace strata::image {
 namespace {
 
-constexpr uint64_t kGrainSectors = 128;  // as everybody has it
+constexpr uint64_t kGrainSectors = 128;  // the customary size
 constexpr uint64_t kGrainBytes = kGrainSectors * kSectorBytes;
 constexpr uint64_t kGrainsInPiece = kPieceBytes / kGrainBytes;
 constexpr uint64_t kTableBytes = vmdk::kTableEntries * sizeof(uint32_t);
 constexpr uint64_t kPiecesInTable = vmdk::kTableEntries / kGrainsInPiece;
 constexpr uint64_t kDescriptorSectors = 20;
 constexpr uint64_t kFirstGrainAt = 128;  // in sectors
-// Places are 32-bit sectors.
+// File offsets are 32-bit sector numbers.
 constexpr uint64_t kVmdkBytesMax = 2 * kTiB - kGiB;
 
 ByteVector make_vmdk_header(uint64_t sectors, uint64_t directory_at) {
@@ -153,7 +153,7 @@ class VmdkWriter final : public ImageWriter {
   bool table_used_ = false;
   std::vector<uint32_t> directory_;
   ByteVector out_;
-  uint64_t place_ = 0;  // of what was given out, in bytes
+  uint64_t place_ = 0;  // bytes returned so far
   uint64_t next_ = 0;   // piece
 };
 

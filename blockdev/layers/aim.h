@@ -1,4 +1,4 @@
-// Which requests a fault is about, and when.
+// Selects the requests that an injected fault applies to, by operation and by time window.
 #pragma once
 
 #include <chrono>
@@ -45,10 +45,10 @@ struct Window {
   bool operator==(const Window&) const = default;
 };
 
-// A window in a timekeeper's time. Thread rule: any thread.
+// A Window bound to a clock and a start time. Thread rule: any thread.
 class Schedule {
  public:
-  // The timekeeper outlives it.
+  // `time` must outlive this.
   Schedule(const Window& window, const Timekeeper& time, SteadyTime since) noexcept
       : window_(window), time_(time), since_(since) {}
   [[nodiscard]] bool is_open() const {

@@ -1,3 +1,4 @@
+// CacheQueue: saves the old contents of a write's range, then forwards the write.
 #include "blockdev/layers/cache_queue.h"
 
 #include <cerrno>
@@ -62,7 +63,7 @@ void CacheQueue::read_before(Job& job) noexcept {
   job.buffer = {write.before.get(), write.range.length};
   job.complete = [](device::IoRequest& self, int32_t error) noexcept {
     auto& done = static_cast<Job&>(self);
-    // What cannot be read may still be written, but not taken back.
+    // An unreadable range can still be written, but the write cannot be undone.
     if (error != 0) done.ticket.write.range.durable = true;
     if (error != 0 || is_zero(done.buffer)) done.ticket.write.before.reset();
     done.owner->forward(done);

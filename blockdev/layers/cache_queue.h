@@ -1,5 +1,5 @@
-// CacheQueue: one client's requests on their way through a VolatileCache. Without a cache they pass
-// untouched. Once the power has failed, every request of the queue fails with EIO.
+// CacheQueue: passes one client's requests through a VolatileCache, or untouched if the cache is
+// disabled. After a power cut, every request on the queue fails with EIO.
 //
 // Thread rule: its ring's thread.
 #pragma once
@@ -24,10 +24,10 @@ class CacheQueue final : public device::BlockQueue {
   [[nodiscard]] bool dead() const noexcept { return cache_.is_dead(epoch_); }
 
  private:
-  // How often a request looks whether another thread's has made way.
+  // How often a request that is blocked by another thread's request retries.
   static constexpr Duration kLookAgain = std::chrono::microseconds(250);
 
-  // What the disk is asked on behalf of a request. Owns itself until it is answered.
+  // The disk request issued for a client's request. Owns itself until it completes.
   struct Job : device::IoRequest {
     CacheQueue* owner = nullptr;
     device::IoRequest* original = nullptr;

@@ -1,3 +1,4 @@
+// undo_writes(): plans which ranges to restore after a power cut, and writes them.
 #include "blockdev/layers/cache_undo.h"
 
 #include <algorithm>
@@ -98,7 +99,7 @@ CutReport report_losses(const std::deque<CachedWrite>& writes,
   return out;
 }
 
-// Requests to a disk from a thread that is no queue's.
+// Issues disk requests from outside the queue threads.
 class Restorer {
  public:
   Restorer(ring::Ring& ring, device::BlockQueue& queue) : ring_(ring), queue_(queue) {}

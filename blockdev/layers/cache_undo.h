@@ -1,4 +1,4 @@
-// Takes back the writes that a power cut loses, from what their ranges held before.
+// Rolls back the writes that a simulated power cut loses, by restoring their ranges' old contents.
 #pragma once
 
 #include <cstdint>
@@ -35,14 +35,15 @@ struct CutReport {
   uint64_t torn = 0;
   uint64_t dropped = 0;
   uint64_t lost_bytes = 0;
-  // Writes since the last flush that the cache had no room for. They survive.
+  // Writes since the last flush that did not fit in the cache. They survive.
   uint64_t written_back = 0;
   std::vector<LostWrite> lost = {};  // the oldest kListedMax
   bool operator==(const CutReport&) const = default;
 };
 
-// `writes` are in the order in which they reached the disk, and nobody else writes to it. Blocks,
-// and flushes. If it fails or the process dies, more survives than the rule says, and nothing else.
+// `writes` are in the order in which they reached the disk, which must have no other writer.
+// Blocks, and flushes. If it fails or the process dies, the only effect is that more writes survive
+// than the rule says.
 [[nodiscard]] Result<CutReport> undo_writes(const std::deque<CachedWrite>& writes,
                                             const SurvivalRule& rule, device::BlockDevice& disk);
 

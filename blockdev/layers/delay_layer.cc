@@ -1,3 +1,4 @@
+// DelayLayer's queue: holds finished requests in a sorted list until they are due.
 #include "blockdev/layers/delay_layer.h"
 
 #include <algorithm>
@@ -43,13 +44,13 @@ class DelayQueue final : public LayerQueue {
     if (first_ == &shadow) set_alarm();
   }
 
-  // Not long ahead: when the latency is switched off, what waits is answered soon.
+  // The wait is capped, so that held requests complete soon after the latency is switched off.
   void set_alarm() noexcept {
     alarm_->set(std::min(first_->time, time_.now() + DelayLayer::kLookAgain));
   }
 
-  // By due time. Requests mostly end in the order in which they are due, and the list is as long as
-  // a wire's requests under way.
+  // Sorted by due time. Requests mostly finish in that order, and the list is bounded by the
+  // protocol server's queue depth.
   void insert(Shadow& shadow) noexcept {
     Shadow** place = &first_;
     if (last_ != nullptr && first_ != nullptr && last_->time <= shadow.time) place = &last_->next;

@@ -1,7 +1,6 @@
-// DelayLayer: a request is answered no earlier than its latency after its arrival. The disk works
-// meanwhile, so the whole takes the longer of the two; for a disk slower than the latency the layer
-// costs nothing. Every request is delayed, flushes too, as over a network; or those of a
-// SpikeSettings.
+// DelayLayer: adds a minimum latency to requests. The disk works during the delay, so a request
+// takes the longer of the two times. It delays every request, including flushes, as a network
+// would, or only the requests that a SpikeSettings selects.
 #pragma once
 
 #include <atomic>
@@ -23,7 +22,7 @@ struct SpikeSettings {
   bool operator==(const SpikeSettings&) const = default;
 };
 
-// Which requests those are. Thread rule: any thread.
+// Selects the requests that get a latency spike. Thread rule: any thread.
 class SpikeChoice {
  public:
   SpikeChoice(const SpikeSettings& settings, const Timekeeper& time, SteadyTime since) noexcept

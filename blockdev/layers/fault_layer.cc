@@ -1,3 +1,4 @@
+// FaultLayer: picks the requests to hit, and fails, tears, drops or corrupts them.
 #include "blockdev/layers/fault_layer.h"
 
 #include <algorithm>

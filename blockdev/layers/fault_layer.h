@@ -1,12 +1,12 @@
-// FaultLayer: a disk on which things go wrong by plan, repeatable from its seed.
+// FaultLayer: injects I/O errors and data corruption, reproducibly from a seed.
 //
 //   error     the request fails with EIO and does not reach the disk
 //   no-space  the same with ENOSPC
 //   torn      a write: only its beginning arrives, in sectors of 512 bytes, and it fails with EIO
-//   lost      a write, trim or flush: answered with success, and does not reach the disk
-//   flip      a read: answered with success, and one bit of its data is wrong
+//   lost      a write, trim or flush: reports success, and does not reach the disk
+//   flip      a read: reports success, and one bit of its data is wrong
 //
-// Whether the n-th request that the plan is about is hit follows from the seed and n alone.
+// Whether the n-th matching request is hit depends only on the seed and n.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Latency: how long a request takes at least, fixed or lognormal, as disks and networks do.
+// Latency: the minimum duration of a request, either fixed or lognormally distributed.
 //
 // Thread rule: any thread.
 #pragma once
@@ -13,7 +13,7 @@ namespace strata::layers {
 using strata::kLatencyUsMax;
 using strata::LatencySettings;
 
-// The settings now, changeable while requests are under way.
+// The settings now, changeable while requests are in flight.
 class Latency {
  public:
   void set(const LatencySettings& settings) noexcept {

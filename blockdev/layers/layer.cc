@@ -1,3 +1,4 @@
+// LayerQueue: the pool of shadow requests, and their completion.
 #include "blockdev/layers/layer.h"
 
 #include <cerrno>
@@ -56,7 +57,8 @@ LayerQueue::Shadow* LayerQueue::shadow(IoRequest& original) noexcept {
 
 void LayerQueue::answer(Shadow& shadow, int32_t error) noexcept {
   IoRequest& original = *shadow.original;
-  // Whatever the device has filled in besides the bytes; its own state is nobody else's.
+  // Copies back all that the device has filled in, keeping the caller's callback, buffer and
+  // length.
   const auto complete = original.complete;
   const MutableBytes buffer = original.buffer;
   const uint64_t length = original.length;

@@ -1,9 +1,9 @@
-// Layer: something between the wire and a disk that changes what happens to requests. A layer
-// stands over a queue, the next one, and is a queue itself, so that layers stack in any order.
+// Layer: the base class of filters between a protocol server and a disk. A layer's queue wraps the
+// next queue and is a BlockQueue itself, so layers stack in any order.
 //
-// A layer that has to see a request's end, or to make it wait, passes a shadow of it on: a request
-// of its own with the same command. Shadows are kept for the next request, so that in steady state
-// nothing is allocated. A layer that only looks passes the request itself.
+// A layer that must see a request's completion, or hold the request, forwards a shadow: its own
+// copy of the request. Shadows are pooled, so nothing is allocated in steady state. A layer that
+// only inspects a request forwards the original.
 //
 // Thread rule: a Layer from any thread, a LayerQueue on its ring's thread only.
 #pragma once
@@ -26,8 +26,7 @@ class LayerQueue : public device::BlockQueue {
   LayerQueue(const LayerQueue&) = delete;
   LayerQueue& operator=(const LayerQueue&) = delete;
 
-  // Nothing waits here from now on: what is held goes on at once. The queue still serves what is
-  // submitted.
+  // Releases all held requests and holds no more. The queue still serves new requests.
   virtual void retire() noexcept {}
   // No request is held or watched, and none of its code is running: it may be destroyed.
   [[nodiscard]] bool idle() const noexcept { return in_flight_ == 0 && depth_ == 0; }
@@ -41,7 +40,7 @@ class LayerQueue : public device::BlockQueue {
     int32_t error = 0;       // the layer's
     uint64_t number = 0;     // the layer's
   };
-  // Shadows in the order in which they came.
+  // A FIFO queue of shadows.
   class Waiting {
    public:
     void push(Shadow& shadow) noexcept;
@@ -52,7 +51,7 @@ class LayerQueue : public device::BlockQueue {
     Shadow* first_ = nullptr;
     Shadow* last_ = nullptr;
   };
-  // While it lives the queue is not idle: for code that goes on after it has answered a request.
+  // Keeps the queue from being idle, for code that continues after completing a request.
   class Busy {
    public:
     explicit Busy(LayerQueue& queue) noexcept : queue_(queue) { ++queue_.depth_; }
@@ -68,8 +67,8 @@ class LayerQueue : public device::BlockQueue {
   [[nodiscard]] Shadow* shadow(device::IoRequest& original) noexcept;
   // Hands the shadow on; completed() is called for it, possibly at once.
   void pass(Shadow& shadow) noexcept { next_.submit(shadow); }
-  // Ends the original with what the shadow brought. The shadow is free afterwards. The last thing a
-  // function does with the queue, unless it holds a Busy.
+  // Completes the original with the shadow's result, and frees the shadow. Must be the caller's
+  // last use of the queue, unless it holds a Busy.
   void answer(Shadow& shadow, int32_t error) noexcept;
   virtual void completed(Shadow& shadow, int32_t error) noexcept { answer(shadow, error); }
 
@@ -97,7 +96,7 @@ class Layer {
   }
 };
 
-// Whether a read-only device refuses it.
+// Whether the operation modifies data, so that a read-only device refuses it.
 [[nodiscard]] inline bool changes(device::Op op) noexcept {
   return op == device::Op::kWrite || op == device::Op::kTrim || op == device::Op::kWriteZeroes;
 }

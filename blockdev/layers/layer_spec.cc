@@ -1,3 +1,4 @@
+// The parser and the formatter for each kind of layer and its options.
 #include "blockdev/layers/layer_spec.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Layers as people write them: on the command line, in a volume's metadata.
+// Parses and formats layer specifications, as used on the command line and in volume metadata.
 // docs/reference/layers.md is the manual.
 //
 //   layer    = kind [ ":" option *( "," option ) ]
@@ -40,7 +40,7 @@ using LayerSpec = std::variant<MeterSpec, ReadOnlySpec, RateSettings, LatencySet
 
 // kInvalidArgument says which option is wrong and what would be right.
 [[nodiscard]] Result<LayerSpec> parse_layer(std::string_view text);
-// The one text for the layer: parse_layer gives the same again.
+// The canonical text of the layer; round-trips through parse_layer().
 [[nodiscard]] std::string format_layer(const LayerSpec& spec);
 
 // Whether a program that reads volumes up to format version 7 knows the layer with its options.
@@ -48,7 +48,7 @@ using LayerSpec = std::variant<MeterSpec, ReadOnlySpec, RateSettings, LatencySet
 // The size of the layer `volatile-cache`; 0: there is none.
 [[nodiscard]] uint64_t cache_bytes(const std::vector<LayerSpec>& layers);
 
-// What the layers do to I/O, so long after they were set.
+// The layers' effect on I/O at a given time after they were set.
 enum class IoState : uint8_t { kNormal, kDegraded, kStalled };
 [[nodiscard]] IoState io_state(const std::vector<LayerSpec>& layers, Duration elapsed);
 
@@ -56,8 +56,8 @@ enum class IoState : uint8_t { kNormal, kDegraded, kStalled };
 [[nodiscard]] Result<LatencySettings> parse_latency(std::string_view text);
 [[nodiscard]] std::string format_latency(const LatencySettings& settings);
 
-// What a volume's limits and layers are: the layers outermost first, then the throttle, then the
-// delay, then the disk.
+// A volume's limits and layers. A request passes the layers (outermost first), the throttle and the
+// delay, then reaches the disk.
 struct StackSettings {
   RateSettings rate = {};
   LatencySettings latency = {};

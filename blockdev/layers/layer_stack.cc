@@ -1,3 +1,4 @@
+// LayerStack: builds the chain of layers from its settings, and swaps it under running queues.
 #include "blockdev/layers/layer_stack.h"
 
 #include <algorithm>
@@ -87,7 +88,7 @@ class LayerChain {
     pauses_.push_back(layer.get());
     layers_.push_back(std::move(layer));
   }
-  void add(const CacheSettings&) {}  // its place is at the disk
+  void add(const CacheSettings&) {}  // the cache is always directly above the disk
   void add(const FaultSettings& settings) {
     auto layer = std::make_unique<FaultLayer>(settings, time_, since_);
     faults_.push_back(layer.get());
@@ -118,7 +119,7 @@ class StackQueue final : public device::BlockQueue {
     enter_generation();
   }
   ~StackQueue() override {
-    // From the outside in: nobody's next goes before him.
+    // Outermost first, so that no queue outlives the one that it forwards to.
     for (Layers& one : retired_) take_down(one);
     take_down(now_);
     throttle_.reset();

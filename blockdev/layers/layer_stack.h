@@ -1,13 +1,14 @@
-// LayerStack: a disk with its limits and layers over it, all changeable while it is used.
+// LayerStack: a BlockDevice that adds rate limits and layers to a disk, reconfigurable while in
+// use.
 //
 //   request -> layer 1 -> ... -> layer n -> throttle -> delay -> volatile cache -> disk
 //
 // Throttle, delay and cache are always there, and pass requests on untouched while they are
 // switched off. The layers are a list that is replaced as a whole: each queue notices at its next
-// request, lets go of what the old layers hold, and takes them down when the last request has left
-// them.
+// request, releases the requests that the old layers hold, and destroys those layers when the last
+// request has left them.
 //
-// Thread rule: as for any BlockDevice; set() and the numbers from any thread.
+// Thread rule: as for any BlockDevice; set() and the statistics from any thread.
 #pragma once
 
 #include <atomic>
@@ -40,17 +41,17 @@ class LayerStack final : public device::BlockDevice {
   // kLayersMax layers at most: the caller has checked. Their time windows count from `since`,
   // or from now. The same layers since the same time stay as they are.
   void set(const StackSettings& settings, std::optional<SteadyTime> since = {});
-  // New requests wait for so long, above all layers; zero ends that.
+  // Holds new requests above all layers for `time`; zero ends the pause.
   void pause(Duration time);
-  // No request waits in a layer from now on, until the next set(): for the end of the server.
+  // Stops the layers from holding requests, until the next set(). Used at shutdown.
   void release();
 
   [[nodiscard]] device::Geometry geometry() const noexcept override { return next_.geometry(); }
   [[nodiscard]] device::Capabilities capabilities() const noexcept override;
   [[nodiscard]] Result<std::unique_ptr<device::BlockQueue>> open_queue(ring::Ring& ring) override;
 
-  // What the layers `meter` saw together, by kind; empty without one. Without a registry it begins
-  // anew with each set().
+  // Combined statistics of the `meter` layers, by kind of request; empty if there is none. Without
+  // a registry, they restart when set() replaces the layers.
   [[nodiscard]] std::vector<Meter::Snapshot> meter() const;
   [[nodiscard]] uint64_t iops_credit() const { return rate_.iops_credit(time_.now()); }
   [[nodiscard]] uint64_t bytes_credit() const { return rate_.bytes_credit(time_.now()); }

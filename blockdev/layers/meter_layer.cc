@@ -1,3 +1,4 @@
+// Meter's counters and quantiles, and the queue that times each request.
 #include "blockdev/layers/meter_layer.h"
 
 #include <cerrno>

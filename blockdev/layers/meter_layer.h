@@ -1,5 +1,5 @@
-// MeterLayer: counts requests, errors and bytes, and how long requests took, for each kind of
-// request. What it shows is what is below it: over a throttle the waiting is in, under it not.
+// MeterLayer: counts requests, errors, bytes and latency for each kind of request. It measures the
+// layers below it: above a throttle the latency includes the wait, below it does not.
 #pragma once
 
 #include <array>

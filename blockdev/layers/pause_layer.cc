@@ -1,3 +1,4 @@
+// PauseLayer's queue: holds requests and polls for the end of the pause.
 #include "blockdev/layers/pause_layer.h"
 
 #include <cerrno>

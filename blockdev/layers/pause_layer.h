@@ -1,5 +1,5 @@
-// PauseLayer: I/O stands still. While the window is open, requests neither reach the disk nor fail;
-// afterwards they go on in their order.
+// PauseLayer: stalls I/O. While its time window is open, requests neither reach the disk nor fail;
+// afterwards they resume in order.
 #pragma once
 
 #include <atomic>

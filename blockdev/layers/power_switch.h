@@ -1,5 +1,5 @@
-// PowerSwitch: the one instant at which several volumes lose their power. It is tripped by a
-// command, or by the N-th write or flush that the volumes get together.
+// PowerSwitch: triggers a simulated power cut on several volumes at the same instant. It is tripped
+// by a command, or by the N-th write or flush counted across those volumes.
 //
 // Thread rule: any thread; wait() blocks.
 #pragma once
@@ -14,7 +14,7 @@
 
 namespace strata::layers {
 
-// 0: not by that.
+// The write or flush at which the power fails; 0 disables that trigger.
 struct CutTrigger {
   uint64_t at_write = 0;
   uint64_t at_flush = 0;

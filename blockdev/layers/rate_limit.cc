@@ -1,3 +1,4 @@
+// RateLimit: computes a request's cost and takes it from all four token buckets, or from none.
 #include "blockdev/layers/rate_limit.h"
 
 #include <algorithm>

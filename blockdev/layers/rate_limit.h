@@ -1,12 +1,11 @@
-// RateLimit: what a volume may do per second, as cloud disks count it.
+// RateLimit: a volume's IOPS and throughput limits, with burst credits as on cloud disks.
 //
 // Operations and bytes each have two buckets: one that holds the rate, and one for bursts, which a
 // request must both pass. So `iops = {3000, 60}, iops_credit = {100, 5400000}` is a disk that does
 // 3,000 I/O a second until its 5.4 million credits are used, and 100 from then on.
 //
-// Reads and writes count, in units: one of up to `unit_bytes` is one operation, a longer one as
-// many as it has units begun. Write zeroes counts as one and moves no bytes. Flush, trim and the
-// rest are free.
+// A read or write counts as one operation per `unit_bytes`, rounded up. Write zeroes counts as one
+// operation and no bytes. Flush, trim and the rest are free.
 //
 // Thread rule: from any thread; no lock.
 #pragma once
@@ -23,13 +22,13 @@ namespace strata::layers {
 inline constexpr uint32_t kUnitBytes = 256 * 1024;
 inline constexpr uint64_t kIopsMax = 10'000'000;
 inline constexpr uint64_t kBytesPerSecondMax = 1'000'000'000'000;
-// A bucket that only holds a rate has room for this much time: enough that late timers cost
-// nothing, little enough that no second exceeds its rate by 2%.
+// The default bucket capacity, as time at the full rate: large enough to absorb late timers, small
+// enough that no second exceeds the rate by 2%.
 inline constexpr Duration kSlack = std::chrono::milliseconds(15);
 
 struct Rate {
   uint64_t per_second = 0;  // 0: no limit
-  uint64_t tokens = 0;      // what may be used at once after idling; 0: as much as kSlack is
+  uint64_t tokens = 0;      // burst capacity; 0: kSlack's worth
   bool operator==(const Rate&) const = default;
 };
 
@@ -39,8 +38,7 @@ struct RateSettings {
   Rate bytes = {};
   Rate bytes_credit = {};
   uint32_t unit_bytes = kUnitBytes;
-  // Bytes of a request that does not go on where the one before ended are rounded up to units: a
-  // spinning disk moves its head.
+  // Rounds the bytes of a non-sequential request up to whole units, to model a hard disk's seek.
   bool random_costs_units = false;
   uint32_t read_cost = 1;  // operations that one read counts as
   bool operator==(const RateSettings&) const = default;
@@ -51,7 +49,7 @@ class RateLimit {
   // Takes effect at once, for requests that wait too.
   void set(const RateSettings& settings, SteadyTime now) noexcept;
   [[nodiscard]] bool active() const noexcept { return active_.load(std::memory_order_relaxed); }
-  // Lets the request through and gives SteadyTime::min(), or gives when to ask again.
+  // Admits the request and returns SteadyTime::min(), or returns the time to retry.
   [[nodiscard]] SteadyTime admit(const device::IoRequest& request, SteadyTime now) noexcept;
 
   // Burst credits left; 0 without any.

@@ -1,3 +1,4 @@
+// ReadOnlyDevice's queue: a ReadOnlyLayer over a queue of the underlying device.
 #include "blockdev/layers/read_only_device.h"
 
 namespace strata::layers {

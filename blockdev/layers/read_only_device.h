@@ -1,4 +1,4 @@
-// ReadOnlyDevice: the same disk for somebody who may only read.
+// ReadOnlyDevice: a read-only view of another BlockDevice.
 #pragma once
 
 #include "blockdev/device/block_device.h"

@@ -1,3 +1,4 @@
+// ReadOnlyLayer's queue: fails modifying requests with EPERM.
 #include "blockdev/layers/read_only_layer.h"
 
 #include <cerrno>

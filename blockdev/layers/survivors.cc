@@ -1,3 +1,4 @@
+// choose_survivors(): the seeded choice of kept, torn and dropped writes.
 #include "blockdev/layers/survivors.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// What a power cut leaves of the writes that a disk had answered and not yet flushed.
+// Chooses which acknowledged but unflushed writes survive a simulated power cut.
 //
 // Each sector ends up with what it held at the last flush, or with what one of the writes since put
 // there. Pieces are applied in the order of their writes: a disk that reorders shows as a later
@@ -40,7 +40,7 @@ struct Survivor {
 
 inline constexpr size_t kSurvivorsPerWriteMax = 8;
 
-// `writes` are in the order in which they were answered. The result is sorted by write, then by
+// `writes` are in the order in which they were acknowledged. The result is sorted by write, then by
 // offset, and follows from the arguments alone. With Keep::kRandom the seed also decides whether
 // few, half or most writes survive, and how many of them are torn.
 [[nodiscard]] std::vector<Survivor> choose_survivors(std::span<const UnflushedWrite> writes,

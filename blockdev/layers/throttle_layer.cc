@@ -1,3 +1,4 @@
+// ThrottleLayer's queue: holds requests until RateLimit admits them, and makes up for late timers.
 #include "blockdev/layers/throttle_layer.h"
 
 #include <algorithm>
@@ -56,9 +57,8 @@ class ThrottleQueue final : public LayerQueue {
     letting_through_ = false;
   }
 
-  // The time that requests are counted at. When requests waited and we were woken well after the
-  // first of them was due, it is so much behind, until that is made up for: the rate is kept on a
-  // machine whose processors are not always to be had.
+  // The time at which requests are charged. After a late wake-up it lags the clock until the lost
+  // time is made up for, which keeps the rate on a machine with busy CPUs.
   SteadyTime count_from(SteadyTime now) noexcept {
     if (due_ < now - ThrottleLayer::kOnTime) {
       late_ = std::min(late_ + (now - due_), ThrottleLayer::kLateMax);

@@ -1,3 +1,4 @@
+// SystemTimeSource's alarms, built on the ring's timers.
 #include "blockdev/layers/timekeeper.h"
 
 namespace strata::layers {

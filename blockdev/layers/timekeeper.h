@@ -1,5 +1,4 @@
-// What time it is for the layers, and how they wait: alarms on the ring's thread. Handed in, so
-// that a test turns the clock itself.
+// TimeSource: the clock and timers of the layers. It is injected, so that tests control time.
 #pragma once
 
 #include <memory>
@@ -9,8 +8,8 @@
 
 namespace strata::layers {
 
-// Calls what it was made with once, at or after the time it was last set to. Thread rule: its
-// ring's thread.
+// A one-shot timer: runs its callback at or after the time that was set last.
+// Thread rule: its ring's thread.
 class Alarm {
  public:
   virtual ~Alarm() = default;

@@ -1,3 +1,4 @@
+// TokenBucket: converts tokens to time and updates the bucket atomically.
 #include "blockdev/layers/token_bucket.h"
 
 #include <algorithm>

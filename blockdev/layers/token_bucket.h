@@ -1,9 +1,8 @@
-// TokenBucket: a rate with room for bursts, shared by all queues of a volume, without a lock.
+// TokenBucket: a lock-free rate limiter with burst capacity, shared by all queues of a volume.
 //
-// It is one number: the time at which the bucket will be full. A request is let through while the
-// bucket is not empty, and may leave it in debt by its own size, so that one larger than the bucket
-// passes too. Being late costs nothing: what a late timer lets through late was counted from when
-// it was due, as long as the bucket has room, so the rate is exact over time.
+// Its state is one number: the time at which the bucket will be full. A request is admitted while
+// the bucket is not empty, and may leave it in debt, so a request larger than the bucket passes
+// too. Tokens accumulate during a late wake-up, up to the capacity, so the rate is exact over time.
 //
 // Thread rule: from any thread.
 #pragma once
@@ -23,7 +22,7 @@ class TokenBucket {
   [[nodiscard]] bool limits() const noexcept {
     return per_second_.load(std::memory_order_relaxed) != 0;
   }
-  // Takes the tokens and gives SteadyTime::min(), or takes none and gives when to ask again.
+  // Takes the tokens and returns SteadyTime::min(), or takes none and returns the time to retry.
   [[nodiscard]] SteadyTime take(uint64_t tokens, SteadyTime now) noexcept;
   // Undoes a take of so many.
   void give_back(uint64_t tokens) noexcept;

@@ -1,3 +1,4 @@
+// VolatileCache: admission of writes, the undo log and its eviction, and the power cut.
 #include "blockdev/layers/volatile_cache.h"
 
 #include <algorithm>

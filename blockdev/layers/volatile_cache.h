@@ -1,14 +1,14 @@
-// VolatileCache: a disk's write cache, which a power cut empties.
+// VolatileCache: simulates a disk's write cache, whose contents a power cut loses.
 //
 // Every write goes to the disk at once. The cache keeps what its range held before, until a flush
 // covers the write or newer ones push it out; a cut puts those bytes back. So reads, snapshots and
 // the end of the server need nothing of it, and it never looks at the data of a request.
 //
 // Invariants
-//   1. Overlapping writes take turns, each from reading the old bytes to its answer. So the order
+//   1. Overlapping writes take turns, each from reading the old bytes to completion. So the order
 //      of `writes_` is, for every byte, the order in which the disk got them.
 //   2. Only the oldest writes leave `writes_`: none comes back over one that has left.
-//   3. Whether a request is answered with success is decided under the mutex, with the power on.
+//   3. Whether a request succeeds is decided under the mutex, with the power on.
 //
 // Thread rule: any thread; cut() blocks. cache_queue.h is the part on a ring's thread.
 #pragma once
@@ -39,9 +39,9 @@ class VolatileCache {
   // The account, if any, outlives the cache.
   explicit VolatileCache(MemoryAccount* memory = nullptr) noexcept : memory_(memory) {}
 
-  // 0: there is no cache, what it held survives, and an armed cut is cancelled.
+  // 0 disables the cache: cached writes become durable, and an armed cut is cancelled.
   void resize(uint64_t bytes);
-  // What it holds survives: somebody else may change the disk now.
+  // Treats all cached writes as durable, because another writer may now change the disk.
   void write_back();
 
   struct Content {
@@ -54,7 +54,7 @@ class VolatileCache {
   // The power fails when the switch is tripped; cut() must follow then. kInvalidArgument without a
   // cache, kConflict if another switch is armed or its cut is not over.
   [[nodiscard]] Status arm(std::shared_ptr<PowerSwitch> power);
-  // Waits for the writes that are under way, takes back what is lost, and turns the power on. Until
+  // Waits for the writes that are in flight, takes back what is lost, and turns the power on. Until
   // then the requests of new queues wait; those of older queues fail for good.
   [[nodiscard]] Result<CutReport> cut(const SurvivalRule& rule, device::BlockDevice& disk,
                                       Deadline deadline);
@@ -82,7 +82,7 @@ class VolatileCache {
   void remove_queue(uint64_t epoch);
   [[nodiscard]] bool involved() const noexcept { return involved_; }
   [[nodiscard]] bool is_dead(uint64_t epoch) const noexcept { return epoch != epoch_; }
-  // Again after kWait. After kGo the old bytes of a write that is not durable are to be read.
+  // Call again after kWait. After kGo, the caller reads the old bytes of a non-durable write.
   [[nodiscard]] Turn begin(Ticket& ticket);
   // After kGo. False: the power has failed, and so does the request.
   [[nodiscard]] bool end(Ticket& ticket, Outcome outcome);
@@ -105,10 +105,10 @@ class VolatileCache {
   std::deque<CachedWrite> writes_ GUARDED_BY(mutex_);
   uint64_t first_number_ GUARDED_BY(mutex_) = 0;  // of writes_.front()
   uint64_t used_ GUARDED_BY(mutex_) = 0;          // by writes_
-  uint64_t reserved_ GUARDED_BY(mutex_) = 0;      // by writes under way
+  uint64_t reserved_ GUARDED_BY(mutex_) = 0;      // by writes in flight
   uint64_t written_back_ GUARDED_BY(mutex_) = 0;
   uint64_t era_ GUARDED_BY(mutex_) = 0;  // a write that began before forget() is not remembered
-  // Writes that wait or are under way, in the order of arrival.
+  // Writes that wait or are in flight, in the order of arrival.
   std::list<Ticket*> line_ GUARDED_BY(mutex_);
   uint64_t under_way_ GUARDED_BY(mutex_) = 0;
   uint64_t queues_ GUARDED_BY(mutex_) = 0;

@@ -1,4 +1,4 @@
-// Connection: what is answered, as a simple reply or in chunks.
+// Connection: encodes NBD replies, simple or in structured chunks.
 
 #include <algorithm>
 #include <cstring>
@@ -144,8 +144,8 @@ uint32_t Connection::encode_read_chunk(std::byte* to, const Slot& slot, uint16_t
   return static_cast<uint32_t>(at - to);
 }
 
-// A read of data and zeroes: a chunk for each run, the last one for all that is left when the room
-// for headers ends. False if there is no memory for them.
+// Splits a read into a chunk per run of data or zeroes. When header space runs out, the last chunk
+// carries the rest. False if there is no memory for the headers.
 bool Connection::split_read(Slot& slot) noexcept {
   constexpr size_t kChunksMax = kChunkMemoryBytes / (2 * sizeof(iovec) + kChunkHeaderBytesMax);
   std::byte* const memory = context_.buffers.take(kChunkMemoryBytes);
@@ -174,7 +174,7 @@ bool Connection::split_read(Slot& slot) noexcept {
   return true;
 }
 
-// The extents become descriptors where they are: those are never longer.
+// Converts the extents to descriptors in place: a descriptor is never larger than an Extent.
 void Connection::answer_status(Slot& slot) noexcept {
   const size_t count = slot.extent_count;
   CHECK(count > 0 && count <= slot.extents.size(), "a block status without extents");

@@ -1,3 +1,4 @@
+// BufferPool: size classes, arenas and memory accounting.
 #include "blockdev/nbd/buffer_pool.h"
 
 #include <sys/mman.h>
@@ -24,7 +25,7 @@ BufferPool::BufferPool(uint64_t bytes_max, ring::Ring& ring, MemoryAccount* memo
   if (large_.bytes > bytes_max / kKeptDivisor) large_.buffer_bytes_max = 0;
 }
 
-// Small buffers cannot be refused, and who has nothing out at all must get on.
+// Small buffers are never refused, and a pool with no buffer in use must be able to make progress.
 bool BufferPool::charge(uint64_t bytes) noexcept {
   if (memory_ == nullptr || memory_->take(bytes)) return true;
   if (bytes > kOwnBytes) return bytes_out_ == 0 && memory_->take_beyond(bytes);
@@ -47,7 +48,7 @@ uint64_t BufferPool::occupied(uint64_t bytes) noexcept {
 }
 
 void BufferPool::open_arena(Arena& arena) noexcept {
-  // Once until everything is given back: what failed would fail again.
+  // Tried only once until the pool is released: a failure would repeat.
   arena.tried = true;
   constexpr size_t kHugePage = 2 * kMiB;
   if (memory_ != nullptr && !memory_->take_spare(arena.bytes)) return;

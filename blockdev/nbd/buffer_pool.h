@@ -1,17 +1,17 @@
-// BufferPool: page-aligned buffers of request payloads, kept for the next request.
+// BufferPool: a per-thread pool of page-aligned buffers for NBD request payloads.
 //
-// Small buffers come from an arena that is registered with the ring, so that the kernel does not
-// pin their pages for each request. Where it cannot be registered there is none. Large ones come
-// from another one, of huge pages where the system has some: then 1 MiB is a few pieces for the
-// disk, and not 256.
+// Small buffers come from an arena that is registered with the ring, so the kernel does not pin
+// their pages for each request; if registration fails, that arena is not used. Large buffers come
+// from a second arena, on huge pages if available, so 1 MiB is a few disk segments and not 256.
 //
-// Sizes are powers of two from 4 KiB to 32 MiB. In steady state a buffer is taken and given back
-// without the allocator. At most kKeptBytesMax stay in the pool when they are not used, and about
-// bytes_max are out at a time, by the callers' asking may_take() for what a client makes them take.
+// Sizes are powers of two from 4 KiB to 32 MiB. In steady state the allocator is not called. At
+// most kKeptBytesMax of idle buffers are kept. About bytes_max are in use at a time, provided that
+// callers check may_take() before they allocate for a client.
 //
-// Fair shares: a holder may have a third of what is left for everybody else. So one alone gets a
-// quarter of all, and many that take what they can leave room for those who come. kOwnBytes belong
-// to each holder in any case, and there is a reserve for the first request of who holds nothing.
+// Fair shares: a connection may hold up to a third as much as remains free. So a lone connection
+// gets a quarter of the total, and many greedy ones still leave capacity for new ones. Each is
+// guaranteed kGuaranteedBytes, and a reserve serves the first request of a connection that holds
+// nothing.
 //
 // Thread rule: one thread.
 #pragma once
@@ -34,30 +34,30 @@ class BufferPool {
   static constexpr uint64_t kBufferBytesMin = 4096;
   static constexpr uint64_t kKeptBytesMax = 32 * kMiB;
 
-  // Of the arenas, and of the largest buffers in them.
+  // Sizes of the arenas, and of the largest buffers in them.
   static constexpr uint64_t kArenaBytes = 4 * kMiB;
   static constexpr uint64_t kArenaBufferBytesMax = 128 * kKiB;
   static constexpr uint64_t kLargeArenaBytes = 16 * kMiB;
   static constexpr uint64_t kLargeArenaBufferBytesMax = 2 * kMiB;
-  // Of each holder: 32 requests of 4 KiB.
+  // Guaranteed to each connection: 32 requests of 4 KiB.
   static constexpr uint64_t kOwnBytes = 128 * kKiB;
 
-  // bytes_max: at least kPayloadBytesMax. ring: the thread's. memory: where all that is allocated
-  // is taken from, or null. Both outlive this.
+  // bytes_max: at least kPayloadBytesMax. ring: the thread's. memory: the account that allocations
+  // are charged to, or null. Both outlive this.
   BufferPool(uint64_t bytes_max, ring::Ring& ring, MemoryAccount* memory) noexcept;
   ~BufferPool() { close_arenas(); }
   BufferPool(const BufferPool&) = delete;
   BufferPool& operator=(const BufferPool&) = delete;
 
-  // Beyond the limit, so that the longest request finds room beside the others' own bytes.
+  // Allowed beyond the limit, so that the largest request fits beside others' guaranteed bytes.
   static constexpr uint64_t kSlackBytes = 4 * kMiB;
-  // A first request of up to kFirstBytes may pass the limit by this part of it: who takes much and
-  // reads nothing must not keep the next client out.
+  // A first request of up to kFirstBytes may exceed the limit by 1/kReserveDivisor of it: clients
+  // that hold much and read no replies must not lock out the next one.
   static constexpr uint64_t kFirstBytes = kMiB;
   static constexpr uint64_t kReserveDivisor = 4;
 
-  // Whether somebody who holds `held` bytes may have `more`, where `out` of `bytes_max` are held by
-  // all. Who holds nothing may have all that is left: a request may be as long as that.
+  // Whether a connection that holds `held` bytes may take `more`, when `out` of `bytes_max` are in
+  // use. If it holds nothing it may take all that is left, because one request can be that large.
   [[nodiscard]] static bool is_fair(uint64_t held, uint64_t more, uint64_t out,
                                     uint64_t bytes_max) noexcept {
     if (held + more <= kOwnBytes) return true;
@@ -73,11 +73,11 @@ class BufferPool {
   // What a request of `bytes` (1 to kPayloadBytesMax) occupies.
   [[nodiscard]] static uint64_t occupied(uint64_t bytes) noexcept;
 
-  // occupied(bytes) bytes, with anything in them; nullptr if there are none now, for all of the
-  // process together or of the system.
+  // Returns occupied(bytes) uninitialized bytes; nullptr if the process's memory budget or the
+  // system's memory is exhausted.
   [[nodiscard]] std::byte* take(uint64_t bytes) noexcept;
   void give_back(std::byte* buffer, uint64_t bytes) noexcept;
-  // Frees what is kept; no buffer is out.
+  // Frees the idle buffers. None may be in use.
   void release() noexcept;
 
  private:

@@ -1,3 +1,4 @@
+// Connection: lifecycle, pump loop, timeouts and the socket I/O of the NBD handshake.
 #include "blockdev/nbd/connection.h"
 
 #include <netinet/in.h>
@@ -127,7 +128,7 @@ void Connection::pump() noexcept {
   if (state_ == State::kTransmission) {
     parse_received();
     send_replies();
-    // Answers of the protocol itself, to new keys and the like.
+    // TLS's own messages, such as responses to key updates.
     if (secure_ != nullptr && !send_op_.started) (void)send_output();
     receive();
     watch_progress();
@@ -137,7 +138,7 @@ void Connection::pump() noexcept {
   }
 }
 
-// Whoever is in the middle of something must get on with it; who is idle may stay so.
+// A client in the middle of a transfer must make progress; an idle one never times out.
 void Connection::watch_progress() noexcept {
   if (state_ != State::kTransmission) return;
   const bool owes = send_op_.started || receiving_ != nullptr || drain_bytes_ > 0;
@@ -194,7 +195,7 @@ void Connection::on_received() noexcept {
 }
 
 void Connection::pump_handshake() noexcept {
-  // One answer at a time: the next option is read when the last answer has left.
+  // One reply at a time: the next option is read once the last reply has been sent.
   while (state_ == State::kHandshake && !send_op_.started) {
     if (secure_ != nullptr && !pump_tls_handshake()) return;
     if (handshake_sent_ < handshake_out_.size()) return send_handshake();
@@ -242,7 +243,7 @@ void Connection::feed_handshake() noexcept {
   receive_begin_ += step.consumed;
   handshake_state_ = step.state;
   if (step.state != Negotiation::State::kTransmission) return;
-  // Before the client hears that it is served: what serving needs must be there.
+  // Acquire everything that transmission needs before the client is told of success.
   lease_ = negotiation_->take_lease();
   use_ = negotiation_->take_use();
   slow_lease_ = context_.exports.may_wait(negotiation_->export_name());

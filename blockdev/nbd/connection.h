@@ -1,13 +1,13 @@
-// Connection: one client, from its first byte to the last reply.
+// Connection: the server side of one NBD connection, from the handshake to the last reply.
 //
 //   handshake [-> TLS -> handshake] -> transmission -> draining -> closed
 //
-//   draining   takes no more requests; those under way finish and are answered.
+//   draining   takes no more requests; those in flight finish and are answered.
 //              Reached by DISC, by the client's end of stream, and by the server's stop.
 //   closed     the socket is shut down; only the kernel's completions are awaited.
 //
-// What a client sent before it hung up is still done, without rate limits and delays, and before
-// anything that other connections send later (write_order.h).
+// Requests sent before a hang-up are still executed, without rate limits and delays, and before
+// later requests of other connections (write_order.h).
 //
 // Completions only record what happened and put the connection on its thread's list; pump() then
 // makes every decision, once per turn of the loop: parse what came, collect the replies that are
@@ -65,7 +65,7 @@ class PumpList {
   Connection* head_ = nullptr;
 };
 
-// What a connection uses of its thread and its server. All of it outlives the connection.
+// The thread and server state that a connection uses. All of it outlives the connection.
 struct ConnectionContext {
   ring::Ring& ring;
   BufferPool& buffers;
@@ -76,7 +76,7 @@ struct ConnectionContext {
   SteadyTime& next_due;   // when the thread looks at the connections' due times next
   const SteadyTime& now;  // taken once a turn
   bool& starved;          // a connection waits for buffers that others of the thread hold
-  uint64_t& hungry;       // the id of one that has hardly any; 0: none. Others take less meanwhile
+  uint64_t& hungry;       // a starved connection that gets buffers first; 0: none
   ExportUses& uses;
   ExportBytes& export_bytes;
   SlowLeases& slow_leases;
@@ -89,7 +89,7 @@ class Connection {
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
-  // Everything that can be done now.
+  // Makes all progress that is possible without blocking.
   void pump() noexcept;
   // The server stops: serves what the client has queued, and closes by the deadline.
   void stop(SteadyTime until) noexcept;
@@ -97,16 +97,17 @@ class Connection {
   void close(std::string_view why) noexcept;
   // The kernel and the device hold nothing of it: it may be destroyed.
   [[nodiscard]] bool finished() const noexcept;
-  // When somebody must look whether its time is over: for the handshake, to go on, to drain.
+  // When to check next for a handshake, stall or drain timeout.
   [[nodiscard]] SteadyTime due() const noexcept { return due_; }
-  // At that time: whether it is over. Else due() is later. starving: others wait for buffers.
+  // Call at due(). True if the connection has timed out; otherwise due() moves on. starving: other
+  // connections are waiting for buffers.
   [[nodiscard]] bool is_over(bool starving) noexcept;
   [[nodiscard]] uint64_t id() const noexcept { return id_; }
 
  private:
   friend class PumpList;
   friend class QueueThread;
-  // How long a client that said goodbye may take to read its last replies.
+  // How long a client that is disconnecting may take to read its last replies.
   static constexpr Duration kDrainTime = std::chrono::seconds(10);
   enum class State : uint8_t { kHandshake, kTransmission, kDraining, kClosed };
   struct SocketOperation : ring::Operation {
@@ -120,7 +121,7 @@ class Connection {
   struct LookAgain : ring::Timer {
     Connection* connection = nullptr;
   };
-  // Of an error's text on the wire.
+  // Maximum length of the message in an error reply.
   static constexpr size_t kProblemBytesMax = 72;
   // The header of a reply in one chunk, or a whole error.
   static constexpr size_t kReplyBytesMax = 128;
@@ -167,7 +168,7 @@ class Connection {
   void starve() noexcept;
   void end_hunger() noexcept;
 
-  // ending.cc: when this client, another one or the server leaves
+  // blockdev/nbd/ending.cc: when this client, another one or the server leaves
   void drain() noexcept;
   void pump_draining() noexcept;
   void hurry() noexcept;
@@ -177,12 +178,12 @@ class Connection {
   [[nodiscard]] bool is_idle() const noexcept;
   [[nodiscard]] bool has_turn(const RequestHeader& header, device::Op op) noexcept;
   void took_turn(const Slot& slot) noexcept;
-  // Where the writer shows a slot's change. Place 0 is for the request that has no slot yet.
+  // The WriteOrder index for a slot's change. Index 0 is for the request that has no slot yet.
   [[nodiscard]] size_t place_of(const Slot& slot) const noexcept {
     return static_cast<size_t>(&slots_.back() - &slot) + 1;
   }
 
-  // secure.cc: with TLS between the connection and its socket
+  // blockdev/nbd/secure.cc: with TLS between the connection and its socket
   void start_tls() noexcept;
   [[nodiscard]] bool pump_tls_handshake() noexcept;
   void receive_secure() noexcept;
@@ -210,7 +211,7 @@ class Connection {
   void free_slot(Slot& slot) noexcept;
   void completed(Slot& slot, int32_t error) noexcept;
 
-  // answers.cc: what is answered
+  // blockdev/nbd/answers.cc: reply encoding
   void answer_done(Slot& slot) noexcept;
   void answer_error(Slot& slot, uint32_t error, std::string_view problem) noexcept;
   void answer_device_error(Slot& slot, int32_t device_error) noexcept;
@@ -222,7 +223,7 @@ class Connection {
                                            size_t from, size_t bytes, bool hole) const noexcept;
   [[nodiscard]] bool split_read(Slot& slot) noexcept;
 
-  // replies.cc: replies out
+  // blockdev/nbd/replies.cc: sending replies
   void push_reply(Slot& slot) noexcept;
   void on_sent() noexcept;
   void send_replies() noexcept;
@@ -262,7 +263,7 @@ class Connection {
 
   std::unique_ptr<SecureChannel> secure_;  // none: the bytes are plain
   bool tls_failed_ = false;                // and is closed once the alert has left
-  bool secure_waits_ = false;              // there is more inside than there was room for
+  bool secure_waits_ = false;              // more plaintext is pending than fitted
   bool ended_ = false;                     // the client said that it sends no more
   Bytes sending_secure_;                   // encrypted, on its way
   std::unique_ptr<Negotiation> negotiation_;

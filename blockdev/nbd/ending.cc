@@ -1,4 +1,4 @@
-// Connection: when its client, another client of the volume or the server leaves.
+// Connection: hang-ups, draining at shutdown, and ordering against the volume's other connections.
 
 #include <poll.h>
 

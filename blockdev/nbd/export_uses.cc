@@ -1,3 +1,4 @@
+// ExportConnections: adds and removes connections in the per-export map.
 #include "blockdev/nbd/export_uses.h"
 
 namespace strata::nbd {

@@ -1,4 +1,4 @@
-// ExportUses: how many connections use each export, the bound on them, and their order.
+// ExportConnections: counts and limits the NBD connections of each export, and owns its WriteOrder.
 //
 // Thread rule: any thread.
 #pragma once
@@ -16,7 +16,7 @@ namespace strata::nbd {
 
 class ExportUses {
  public:
-  // One connection's place among those of an export, given back when it is destroyed.
+  // One connection's registration with an export, released on destruction.
   class Use {
    public:
     Use(ExportUses& uses, std::string name, WriteOrder& order)
@@ -36,7 +36,7 @@ class ExportUses {
   // connections_max: of one export; at least 1. Outlives every Use.
   explicit ExportUses(uint32_t connections_max) noexcept : connections_max_(connections_max) {}
 
-  // Nothing if the export has as many connections as it may.
+  // Null if the export is at its connection limit.
   [[nodiscard]] std::unique_ptr<Use> join(std::string_view name);
   // Whether an exclusive client is connected to the export.
   [[nodiscard]] bool has_exclusive(std::string_view name);

@@ -1,3 +1,4 @@
+// Registers the NBD server's metrics.
 #include "blockdev/nbd/instruments.h"
 
 namespace strata::nbd {

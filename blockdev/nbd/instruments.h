@@ -1,4 +1,4 @@
-// What the NBD server counts. Recording is a few relaxed atomics; any thread.
+// The NBD server's metrics. Recording costs a few relaxed atomics; any thread.
 #pragma once
 
 #include "blockdev/device/wire_instruments.h"

@@ -1,3 +1,4 @@
+// parse_meta_context(), with a bounds-checked reader for option data.
 #include "blockdev/nbd/meta_context.h"
 
 #include "blockdev/nbd/negotiation.h"

@@ -1,4 +1,4 @@
-// The data of LIST_META_CONTEXT and SET_META_CONTEXT: which metadata of which export is asked for.
+// Parses the NBD options LIST_META_CONTEXT and SET_META_CONTEXT.
 #pragma once
 
 #include <optional>

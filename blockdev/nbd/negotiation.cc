@@ -1,3 +1,4 @@
+// Negotiation: parses each NBD handshake option and builds its reply.
 #include "blockdev/nbd/negotiation.h"
 
 #include <fmt/format.h>
@@ -135,7 +136,7 @@ Negotiation::State Negotiation::on_option_header(ByteVector& out) {
     return close("an option that needs the fixed newstyle handshake");
   }
   if (bytes > kOptionBytesMax) {
-    // EXPORT_NAME has no error reply, and nobody means gigabytes.
+    // EXPORT_NAME has no error reply, and a huge option is never legitimate.
     if (is_export_name) return close("option too long");
     reply_error(out, OptionReply::kErrorTooBig, "option data is longer than 64 KiB");
     if (bytes > kOversizedBytesMax) return close("option too long");
@@ -432,7 +433,7 @@ void Negotiation::reply_error(ByteVector& out, OptionReply type, std::string_vie
 }
 
 void Negotiation::reply_lease_error(ByteVector& out, const Error& error) const {
-  if (wanted_ != nullptr) return;  // it is too early for an answer
+  if (wanted_ != nullptr) return;  // the lease is still pending
   if (error.code == Code::kNotFound || error.code == Code::kInvalidArgument) {
     log::info("nbd.export_unknown", {{"error", error.message}});
     return reply_error(out, OptionReply::kErrorUnknown, "no such export; LIST shows the names");

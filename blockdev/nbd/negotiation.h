@@ -1,19 +1,18 @@
-// Negotiation: the handshake of one connection as a state machine over bytes, without a socket.
+// Negotiation: the NBD handshake of one connection, as a state machine over bytes without a socket.
 //
 //   greeting -> client flags -> option* -> transmission | closed
 //                                 \-> TLS handshake -> option*
 //
-// The server speaks first: greeting(). Then each consume() takes bytes of the client and answers at
-// most one option, so that what waits to be sent is bounded; the caller sends it before it consumes
-// more. Bytes that follow the option that enters transmission are left alone: they are requests.
+// The server speaks first: greeting(). Then each consume() takes bytes of the client and replies to
+// at most one option, which bounds the pending output; the caller sends it before it consumes more.
+// Bytes that follow the option that enters transmission are left alone: they are requests.
 //
 // Limits: an option's data is at most kOptionBytesMax; up to kOversizedBytesMax are read and
 // dropped after a refusal; beyond that, and after kOptionsMax options, the connection is closed.
 //
-// TLS: after the answer to STARTTLS the state is kStartTls. What the client had sent beyond that
-// option came unprotected and must be dropped; what was agreed on before is forgotten. The caller
-// sends the answer, does the TLS handshake, says so with tls_started(), and goes on with what is
-// inside.
+// TLS: after the reply to STARTTLS the state is kStartTls. Bytes that followed that option were
+// unprotected and must be dropped; earlier negotiation results are reset. The caller sends the
+// reply, runs the TLS handshake, calls tls_started(), and continues with the decrypted stream.
 //
 // An export that must be waited for (slow_leases.h): the state is kWait, and consume() is called
 // again, with or without new bytes, when is_ready().
@@ -43,7 +42,7 @@ inline constexpr size_t kExportNameBytesMax = 4096;  // the protocol's limit for
 // What a listener does about TLS.
 enum class TlsMode : uint8_t {
   kOff,       // STARTTLS is unsupported
-  kOptional,  // for who asks
+  kOptional,  // if the client asks
   kRequired,  // before anything else: FORCEDTLS in the protocol's words
 };
 
@@ -53,10 +52,9 @@ class Negotiation {
   // client gets it read-only.
   using AdmitWriter = std::function<bool(WriteOrder& order, std::string_view name)>;
 
-  // client: who is asking, as ExportTable::lease_for() takes it. uses: counts and bounds the
-  // connections of each export, and outlives this and what take_use() gives; null: nobody does.
-  // slow: takes leases that must be waited for; null: they are waited for here. admit: needs
-  // `uses`; empty: all may write.
+  // client: as for ExportTable::lease_for(). uses: counts and limits each export's connections, and
+  // outlives this and the result of take_use(); null: no counting. async_leases: acquires leases
+  // that may block; null: this thread blocks. admit: needs `uses`; empty: all may write.
   explicit Negotiation(device::ExportTable& exports, TlsMode tls = TlsMode::kOff,
                        std::string client = std::string(device::kThisMachine),
                        ExportUses* uses = nullptr, SlowLeases* slow = nullptr,
@@ -100,7 +98,7 @@ class Negotiation {
   [[nodiscard]] std::unique_ptr<device::ExportLease> take_lease() noexcept {
     return std::move(lease_);
   }
-  // Its place among the connections of that export; null if they are not counted.
+  // The connection's registration with that export; null if connections are not counted.
   [[nodiscard]] std::unique_ptr<ExportUses::Use> take_use() noexcept { return std::move(use_); }
 
  private:
@@ -108,7 +106,7 @@ class Negotiation {
 
   // The export for this client. While it is waited for: kBusy, and the option is taken up again.
   [[nodiscard]] Result<SlowLeases::Lease> lease(std::string_view name);
-  // It was only looked at.
+  // Caches the lease of an export that the client only queried.
   void keep(std::string_view name, SlowLeases::Lease lease);
   [[nodiscard]] State on_client_flags();
   [[nodiscard]] State on_option_header(ByteVector& out);
@@ -123,7 +121,7 @@ class Negotiation {
   [[nodiscard]] State on_info(ByteVector& out);
   // False if the export has as many connections as it may.
   [[nodiscard]] bool choose(std::string_view name, std::unique_ptr<device::ExportLease> lease);
-  // What choose() would give now.
+  // The capabilities that choose() would grant now.
   [[nodiscard]] device::Capabilities foresee(std::string_view name,
                                              device::ExportLease& lease) const;
   void reply(ByteVector& out, OptionReply type, Bytes data = {}) const;

@@ -1,3 +1,4 @@
+// peer_of(): normalizes Unix, loopback and IPv4-mapped peer addresses.
 #include "blockdev/nbd/peer.h"
 
 #include <arpa/inet.h>

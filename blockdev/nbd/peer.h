@@ -1,4 +1,4 @@
-// Who is at the other end of a socket.
+// Identifies the client host at the other end of a socket.
 #pragma once
 
 #include <string>

@@ -1,6 +1,6 @@
-// The numbers of the NBD protocol and the layout of its messages.
-// Source: NetworkBlockDevice/nbd, doc/proto.md, and its branch extension-ext-header for the
-// extended headers. All integers are big-endian on the wire.
+// The constants of the NBD protocol and the layout of its messages. Source: NetworkBlockDevice/nbd,
+// doc/proto.md, and its branch extension-ext-header for the extended headers. All integers are
+// big-endian on the wire.
 #pragma once
 
 #include <array>
@@ -120,7 +120,7 @@ inline constexpr size_t kExtendedRequestBytes = 32;
 inline constexpr size_t kSimpleReplyBytes = 16;
 inline constexpr size_t kStructuredReplyBytes = 20;
 inline constexpr size_t kExtendedReplyBytes = 32;
-// What a client may take for granted that a server takes in one request.
+// The payload size that a client may assume every server accepts.
 inline constexpr uint32_t kPayloadBytesMax = 32 * 1024 * 1024;
 
 // What the handshake agreed on about the form of requests and replies.

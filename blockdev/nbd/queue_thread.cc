@@ -1,3 +1,4 @@
+// QueueThread: the event loop, accepting, timeouts and retries of connections that lack buffers.
 #include "blockdev/nbd/queue_thread.h"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ namespace {
 constexpr uint32_t kRingEntries = 512;
 // When the process has no descriptor left, accepting again at once would only burn the processor.
 constexpr Duration kAcceptPause = std::chrono::milliseconds(100);
-// How often somebody who has no buffers tries again.
+// How often a connection without buffers retries.
 constexpr Duration kHungryLook = std::chrono::milliseconds(20);
 
 }  // namespace
@@ -96,7 +97,7 @@ void QueueThread::run() {
   own_thread_.check();
   arm_accepts();
   while (!stopped()) {
-    // What others of the process give back wakes nobody here.
+    // Memory released elsewhere in the process does not wake this thread, so poll.
     const SteadyTime look = hungry_ != 0 ? now_ + kHungryLook : SteadyTime::max();
     const Status turn = ring_->run_once(Deadline::at(std::min(next_due_, look)));
     CHECK(turn.ok(), turn.ok() ? std::string() : turn.error().message);
@@ -127,7 +128,7 @@ void QueueThread::feed_starved() {
   note_want(hungry_ != 0);
 }
 
-// Others who hold memory and stand still are to know.
+// Reports the wait to the memory account, so that stalled holders of memory learn of it.
 void QueueThread::note_want(bool wants) noexcept {
   MemoryAccount* const memory = shared_.options.memory;
   if (memory == nullptr || std::exchange(wants_, wants) == wants) return;
@@ -231,7 +232,7 @@ void QueueThread::pause_accepts() {
   next_due_ = std::min(next_due_, retry_accept_);
 }
 
-// False while connections have had their share of the descriptors: whoever has come waits.
+// False while connections have used up their share of file descriptors: the new client waits.
 bool QueueThread::let_in(Accept& accept) {
   if (!accept.arrived.valid()) return true;
   if (!may_use(accept.arrived.get(), DescriptorUse::kConnection)) {

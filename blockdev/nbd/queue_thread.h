@@ -1,5 +1,5 @@
-// QueueThread: one thread, one ring, and the connections that were dealt to it. The first thread
-// also accepts.
+// QueueThread: one NBD event loop: a thread, its ring and the connections assigned to it. The first
+// thread also accepts.
 //
 // Thread rule: adopt, disconnect, request_stop and join from any thread; all else on its own.
 #pragma once
@@ -42,7 +42,7 @@ class QueueThread {
  public:
   using Deal = std::function<void(Listener)>;
 
-  // listeners: accepted from by this thread; deal gets what they bring, with their mode of TLS.
+  // This thread accepts on `listeners`, and passes each new socket with its TLS mode to `dispatch`.
   [[nodiscard]] static Result<std::unique_ptr<QueueThread>> create(ServerShared& shared,
                                                                    std::vector<Listener> listeners,
                                                                    Deal deal);
@@ -94,8 +94,8 @@ class QueueThread {
   SteadyTime next_due_ GUARDED_BY(own_thread_) = SteadyTime::max();
   SteadyTime now_ GUARDED_BY(own_thread_){};
   bool starved_ GUARDED_BY(own_thread_) = false;  // a connection waits for buffers
-  uint64_t hungry_ GUARDED_BY(own_thread_) = 0;   // the id of one that has hardly any
-  bool wants_ GUARDED_BY(own_thread_) = false;    // the account of all memory was told so
+  uint64_t hungry_ GUARDED_BY(own_thread_) = 0;   // the connection that gets buffers first
+  bool wants_ GUARDED_BY(own_thread_) = false;    // waiting, as reported to the MemoryAccount
   bool stopping_ GUARDED_BY(own_thread_) = false;
 
   Mutex mutex_;

@@ -1,4 +1,4 @@
-// Connection: replies out.
+// Connection: batches finished NBD replies and sends them.
 
 #include <cerrno>
 #include <climits>

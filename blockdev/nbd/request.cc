@@ -1,3 +1,4 @@
+// Validation of NBD commands, flags and ranges; transmission flags and error mapping.
 #include "blockdev/nbd/request.h"
 
 #include <array>

@@ -1,4 +1,4 @@
-// The one door for requests: what a client asked for, checked against the export.
+// Validates every NBD request against its export, and maps device errors to NBD errors.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct Verdict {
   std::string_view problem{};         // why, for people; static storage
   bool past_end = false;              // refused because the range does not lie inside the device
   uint64_t payload_bytes = 0;         // that follow the header, to receive or, if refused, to drain
-  bool disconnect = false;            // the client says goodbye; nothing to answer
+  bool disconnect = false;            // NBD_CMD_DISC; it gets no reply
   bool status_payload = false;        // the payload says what a block status is about
   device::Op op = device::Op::kRead;  // if error is 0
 };
@@ -33,7 +33,7 @@ inline constexpr uint64_t kStatusPayloadMax = 12;
                             const device::Capabilities& capabilities,
                             const Session& session) noexcept;
 
-// The rest of the verdict on a block status with payload. Sets header.length to that of the range.
+// Finishes validating a block status with a payload. Sets header.length to that of the range.
 [[nodiscard]] Verdict judge_status_payload(RequestHeader& header, Bytes payload,
                                            uint64_t size_bytes) noexcept;
 

@@ -1,4 +1,4 @@
-// Connection: with TLS between it and its socket.
+// Connection: the TLS handshake, and encrypted receiving and sending.
 
 #include <algorithm>
 #include <cstring>
@@ -47,7 +47,7 @@ void Connection::receive_secure() noexcept {
   context_.ring.receive(receive_op_, socket_.get(), space);
 }
 
-// Decrypts what has come, as far as there is room for it: a payload's rest first.
+// Decrypts received data as far as buffer space allows, the rest of a payload first.
 void Connection::take_secure() noexcept {
   secure_waits_ = false;
   while (!secure_waits_ && !secure_->ended()) {
@@ -63,7 +63,7 @@ void Connection::take_secure() noexcept {
     if (!got.ok()) return close("what the client sent does not decrypt");
     if (*got == 0) break;
     (payload ? receiving_->payload_received : receive_end_) += *got;
-    // Full: what is inside still must wait until this has been understood.
+    // The buffer is full: more plaintext must wait until this has been parsed.
     secure_waits_ = *got == into.size();
   }
   if (!secure_->ended()) return;
@@ -80,7 +80,7 @@ void Connection::parse_secure() noexcept {
   if (ended_ && !secure_waits_ && !is_blocked()) drain();
 }
 
-// Encrypts the replies as far as there is room, and sends that.
+// Encrypts as much of the replies as fits in the output buffer, and sends it.
 void Connection::send_secure() noexcept {
   while (message_.msg_iovlen > 0) {
     iovec& part = *message_.msg_iov;

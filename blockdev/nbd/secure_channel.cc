@@ -1,3 +1,4 @@
+// TlsChannel: moves bytes between its buffers and the TLS session.
 #include "blockdev/nbd/secure_channel.h"
 
 #include <cstring>

@@ -1,8 +1,8 @@
-// SecureChannel: TLS between a connection and its socket, with the buffers that it needs.
+// TlsChannel: the TLS session of an NBD connection, with its input and output buffers.
 //
-// What was received goes into space(), received() says how much; read() gives what was inside. What
-// is to be sent is given to write(); take_output() is what must go to the socket next, and stays
-// valid until it is called again: so receives go on while a send is under way.
+// Receive ciphertext into space(), report it with received(), and read() the plaintext. Pass
+// plaintext to write(), and send the result of take_output(). That stays valid until the next call
+// of take_output(), so receiving can continue during a send.
 //
 // Bounds: kCipherBytes of input, tls::kOutputBytesMax of output and as much being sent.
 //
@@ -36,7 +36,7 @@ class SecureChannel {
   [[nodiscard]] Result<size_t> read(MutableBytes into);
   // Whether the client said that it sends no more.
   [[nodiscard]] bool ended() const noexcept { return session_.ended(); }
-  // Encrypts as much as there is room for.
+  // Encrypts as much as fits in the output buffer.
   [[nodiscard]] Result<size_t> write(Bytes plain) { return session_.write(plain); }
   void close() { session_.close(); }
 

@@ -1,3 +1,4 @@
+// nbd::Server: starts and stops the queue threads, and distributes new connections among them.
 #include "blockdev/nbd/server.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // The NBD server: fixed newstyle handshake and transmission over TCP and Unix sockets.
 //
 // Source: NetworkBlockDevice/nbd, doc/proto.md. Each queue thread owns one io_uring that carries
-// both the sockets and the disk of its connections; connections are dealt to the threads in turn.
+// both the sockets and the disk of its connections; connections are assigned round-robin.
 //
 // Thread rule: start and stop from one thread outside the queue threads; disconnect and connections
 // from any in between.
@@ -32,7 +32,7 @@ struct Listener {
 struct ServerOptions {
   uint32_t threads = 1;
   uint32_t connections_max = 256;
-  // Of one export, so that no export takes all of them; 0: only the limit of all.
+  // Per export, so that no export takes all connections; 0: only the global limit applies.
   uint32_t export_connections_max = 0;
   // Requests of one connection being served at once; more wait in the socket.
   uint32_t requests_in_flight_max = 128;
@@ -46,18 +46,17 @@ struct ServerOptions {
   uint64_t export_bytes_max = 0;
   // How long a client may take to go on with a payload it began, or to read more of its replies.
   Duration stall_time = std::chrono::seconds(60);
-  // The same for one that holds more than its own part of the buffers while others wait for some.
+  // The same for a client that holds more than its guaranteed buffers while others wait for some.
   Duration short_stall_time = std::chrono::seconds(5);
   // From the accept to the end of the handshake; then the connection is closed.
   Duration handshake_time = std::chrono::seconds(30);
-  // What TLS sessions begin with; outlives the server. Needed if a listener's mode is not kOff.
+  // The context for new TLS sessions; outlives the server. Needed if a listener's mode is not kOff.
   const tls::CurrentContext* tls = nullptr;
-  // What buffers are taken from, together with all else in the process; null: no limit. Outlives
-  // it.
+  // The process-wide memory budget for buffers; null: no limit. Outlives the server.
   MemoryAccount* memory = nullptr;
 };
 
-// What one thread may use of a number of bytes that all threads share: at least one request's.
+// One thread's share of a byte budget; at least enough for one request.
 [[nodiscard]] uint64_t thread_part(uint64_t bytes, const ServerOptions& options) noexcept;
 
 class Server {
@@ -71,11 +70,11 @@ class Server {
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  // Accepts nobody, answers what clients have sent until the deadline, then closes every
-  // connection. Later only while the disk still holds requests, which cannot be called back.
+  // Stops accepting, serves received requests until the deadline, then closes every connection.
+  // Overruns the deadline only while the disk still holds requests, which cannot be cancelled.
   void stop(Deadline deadline);
   // Closes the connections that use the export of this name (ExportLease::name), or asked for it
-  // by this name, now; replies under way are lost. It does not wait for that. An empty name: of
+  // by this name, now; replies in flight are lost. It does not wait for that. An empty name: of
   // every export.
   void disconnect(const std::string& export_name);
   [[nodiscard]] uint32_t connections() const noexcept;

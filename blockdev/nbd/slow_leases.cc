@@ -1,3 +1,4 @@
+// AsyncLeases: the on-demand worker threads and their queue.
 #include "blockdev/nbd/slow_leases.h"
 
 #include <utility>
@@ -28,12 +29,12 @@ std::shared_ptr<SlowLeases::Wanted> SlowLeases::ask(std::string name, std::strin
 }
 
 void SlowLeases::give_back(std::shared_ptr<Wanted> wanted) {
-  // After the work that fills it, or in its place; the last of the two ends the lease.
+  // This task and the acquiring task share the lease; the one that ends last releases it.
   run([wanted = std::move(wanted)]() mutable { wanted.reset(); });
 }
 
 void SlowLeases::give_back(Lease lease) {
-  // A function must be one that can be copied.
+  // std::function needs a copyable target.
   run([lease = std::make_shared<Lease>(std::move(lease))]() mutable { lease.reset(); });
 }
 
@@ -50,7 +51,7 @@ void SlowLeases::run(std::function<void()> work) {
       return;
     }
   }
-  // The system gives no thread: late is better than never.
+  // No thread could be started: run inline.
   work();
 }
 

@@ -1,7 +1,7 @@
-// SlowLeases: leases of exports that must be waited for (ExportTable::may_wait), taken and given
-// back on threads of their own, so that nobody else's requests wait with them.
+// AsyncLeases: acquires and releases export leases that may block (ExportTable::may_wait) on worker
+// threads, so that they do not stall other clients' requests.
 //
-// Thread rule: from any thread. stop() and the destructor wait for all that is under way.
+// Thread rule: from any thread. stop() and the destructor wait for all that is in progress.
 #pragma once
 
 #include <condition_variable>
@@ -24,7 +24,7 @@ class SlowLeases {
   // One lease that was asked for.
   class Wanted {
    public:
-    // Nothing while it is waited for; then what lease_for gave, once.
+    // nullopt while pending; then the result of lease_for(), once.
     [[nodiscard]] std::optional<Result<Lease>> take() {
       const MutexLock lock(mutex_);
       return std::exchange(lease_, std::nullopt);
@@ -47,14 +47,14 @@ class SlowLeases {
   SlowLeases& operator=(const SlowLeases&) = delete;
 
   [[nodiscard]] std::shared_ptr<Wanted> ask(std::string name, std::string client);
-  // Whoever asked has gone, or has used it.
+  // Releases a lease that is no longer needed, pending or not.
   void give_back(std::shared_ptr<Wanted> wanted);
   void give_back(Lease lease);
-  // Once nobody asks any more. What is given back later is given back at once.
+  // Call after the last ask(). Later calls of give_back() release synchronously.
   void stop();
 
  private:
-  // Threads, begun as they are needed. Others wait: a lease takes some seconds at most.
+  // Threads start on demand. Further work is queued: a lease takes a few seconds at most.
   static constexpr size_t kThreadsMax = 8;
   void run(std::function<void()> work);
   void work_on();

@@ -1,4 +1,4 @@
-// Connection: requests in.
+// Connection: parses NBD requests, receives their payloads and submits them to the device.
 
 #include <algorithm>
 #include <cstring>
@@ -12,7 +12,7 @@ namespace {
 // The longest payload of a refused request that is read and dropped: all that a request without
 // extended headers can announce. A longer one ends the connection.
 constexpr uint64_t kRefusedPayloadMax = UINT32_MAX;
-// Of one connection; the metrics count the others.
+// Refusals logged per connection; the rest appear only in the metrics.
 constexpr uint32_t kRefusalsLogged = 16;
 // Extents of one block status; a client asks again for the rest.
 constexpr size_t kExtentsMax = 1024;
@@ -64,7 +64,7 @@ std::optional<RequestHeader> Connection::decode() const noexcept {
   return decode_request(std::span<const std::byte, kRequestBytes>(at, kRequestBytes));
 }
 
-// The size is asked for only by who has just been refused for it.
+// Rereads the device size. Called only when a request is past the known end.
 bool Connection::has_grown() noexcept {
   const uint64_t now = lease_->device().geometry().size_bytes;
   return now > std::exchange(device_bytes_, std::max(now, device_bytes_));
@@ -188,7 +188,7 @@ void Connection::start_status(Slot& slot) noexcept {
                   (slot.flags & kFlagOne) != 0 ? 1 : kExtentsMax};
   slot.extent_count = 0;
   if (capabilities_.block_status) return submit(slot);
-  // A device that does not know has data everywhere.
+  // A device without block status reports everything as data.
   slot.extents[0] = {slot.length, false, false};
   slot.extent_count = 1;
   slot.started = context_.now;
@@ -235,7 +235,7 @@ bool Connection::may_take(uint64_t bytes) noexcept {
   const uint64_t memory = BufferPool::occupied(bytes);
   const ServerOptions& options = context_.options;
   if (buffer_bytes_ + memory > options.buffer_bytes_max) return false;
-  // While somebody has none, the others do with one request at a time, so that it gets its turn.
+  // While a connection is starved, the others get one request at a time, so that it gets its turn.
   const bool others_first = context_.hungry != 0 && context_.hungry != id_ && buffer_bytes_ > 0 &&
                             buffer_bytes_ + memory > BufferPool::kOwnBytes;
   const bool export_may = options.export_bytes_max == 0 ||

@@ -1,3 +1,4 @@
+// WriteOrder: hang-up detection with epoll, and lock-free publication of in-flight writes.
 #include "blockdev/nbd/write_order.h"
 
 #include <poll.h>
@@ -23,7 +24,7 @@ bool is_unix_socket(int socket) noexcept {
 
 struct WriteOrder::Member {
   // A reader may see parts of two changes. Then the first has ended, and the second is not earlier
-  // than the reader's own, so either answer is right.
+  // than the reader's own, so either result is right.
   struct Place {
     std::atomic<uint64_t> offset{0};
     std::atomic<uint64_t> end{0};  // 0: empty

@@ -1,4 +1,5 @@
-// WriteOrder: keeps the requests of a client that has gone from landing on a later client's data.
+// WriteOrder: fences NBD writers, so that the delayed writes of a disconnected client cannot
+// overwrite a later client's data.
 //
 // Only the NBD connections of one host can write to a volume together. Any other writer gets its
 // lease after the last request of the one before has ended. Among those connections:
@@ -7,7 +8,7 @@
 //      after the request has arrived, so it does not matter which thread notices what first.
 //
 // TCP can hide the end of a client: its FIN waits behind bytes that are not read yet, or its host
-// lost power. Only the reset that answers the next reply shows it. So for TCP connections:
+// lost power. Only the reset caused by the next reply shows it. So for TCP connections:
 //
 //   2. A change waits for their earlier changes of the same bytes.
 //   3. After a reset their unread requests are dropped, if another connection may have written.
@@ -50,7 +51,7 @@ class WriteOrder {
     SteadyTime arrived{};
   };
   enum class Turn : uint8_t { kGo, kWait, kDrop };
-  // Who wants to write.
+  // Identifies a connection that wants to write.
   struct Claim {
     uint64_t connection = 0;  // connections that were accepted later have higher numbers
     bool exclusive = false;
@@ -69,7 +70,7 @@ class WriteOrder {
     [[nodiscard]] Turn turn() noexcept;
     // Rule 2, after turn() said kGo. False: ask both again later.
     [[nodiscard]] bool admit(const Change& change) noexcept;
-    // Shows a change to the others until the place is cleared. Low places are cheaper.
+    // Publishes a change to the other writers until its slot is cleared. Low slots are cheaper.
     void show(size_t place, const Change& change) noexcept;
     void clear(size_t place) noexcept;
     // Whether rule 3 would apply after a reset.
@@ -86,7 +87,7 @@ class WriteOrder {
     std::vector<epoll_event> events_;              // one for each member
   };
 
-  // This and the socket outlive the writer. places: how many changes it can show. Null if rule 5
+  // This and the socket outlive the writer. slots: how many changes it can publish. Null if rule 5
   // keeps it out.
   [[nodiscard]] Result<std::unique_ptr<Writer>> join(int socket, size_t places, Claim claim);
   // Whether an exclusive client is connected.

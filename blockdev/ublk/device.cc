@@ -1,3 +1,4 @@
+// ublk::Device: feature negotiation, and creating, recovering, resizing and removing a device.
 #include "blockdev/ublk/device.h"
 
 #include <fmt/format.h>
@@ -14,7 +15,7 @@ namespace strata::ublk {
 namespace {
 
 constexpr uint64_t kRecovery = kUserRecovery | kRecoveryReissue;
-// The second for what cannot go by the first.
+// User copy is the fallback for requests that cannot use a registered buffer.
 constexpr uint64_t kZeroCopy = kAutoBuffers | kUserCopy;
 constexpr int kRecoveryPauseMs = 10;
 // Requests of an unprivileged device cannot wait long for a rate limit, so few are taken at a time.
@@ -36,7 +37,7 @@ Result<DeviceInfo> add(Driver& driver, const DeviceOptions& options, bool zero_c
   wanted.server_flags = options.identity;
   wanted.flags = offered(driver, kRecovery | (options.user_copy ? kUserCopy : 0));
   if (zero_copy && (driver.features() & kZeroCopy) == kZeroCopy) wanted.flags |= kZeroCopy;
-  // Either both or none: a device that fails what was under way would be worse than none.
+  // Either both or none: a device that fails what was in flight would be worse than none.
   if ((wanted.flags & kRecovery) != kRecovery) wanted.flags &= ~kRecovery;
   Result<DeviceInfo> made = driver.add(wanted);
   const bool refused = !made.ok() && made.error().code == Code::kPermissionDenied;

@@ -1,23 +1,23 @@
-// Device: a volume as /dev/ublkbN: one thread a queue, each with its own io_uring.
+// ublk::Device: serves a volume as /dev/ublkbN, with one thread and one io_uring per queue.
 //
 //   create    ADD_DEV, SET_PARAMS, every queue offers every tag, START_DEV
 //   recover   START_USER_RECOVERY, the same, END_USER_RECOVERY: the device of a server that was
-//             killed, or left it, goes on; the kernel asks again what was not answered
-//   leave     what is under way is answered; then the device waits for whoever recovers it
+//             killed, or left it, goes on; the kernel reissues uncompleted requests
+//   leave     in-flight requests complete; then the device waits for a server to recover it
 //   end       STOP_DEV, DEL_DEV: the device is gone
 //
-// What is asked again may have been done already: the same bytes to the same place, and the kernel
-// answers nobody before. So a server may be killed between any two steps.
+// A reissued request may have been executed already. It writes the same bytes to the same offset,
+// and the kernel has not yet acknowledged it. So a server may be killed between any two steps.
 //
 // A device of a server without CAP_SYS_ADMIN, and one of a kernel before 6.1, cannot be recovered:
 // it ends with its server.
 //
-// How data goes, as the device was made:
+// Data transfer modes, fixed when the device is created:
 //
 //   zero copy  (Linux 6.16) with each request the kernel puts its pages into the table of buffers
 //              of the queue's ring, and the disk's own operations take them from there. For a disk
-//              that can; what of it cannot, such as parts of its blocks, goes by user copy.
-//   copy       with the commands that bring and answer a request the kernel copies between its
+//              that supports it; other requests, such as partial blocks, fall back to user copy.
+//   copy       with the commands that fetch and commit a request the kernel copies between its
 //              pages and a buffer of the slot's
 //   user copy  (Linux 6.5) when it is told to, by a system call for each request: as earlier
 //              versions made devices
@@ -66,15 +66,15 @@ class Device {
   [[nodiscard]] static Result<std::unique_ptr<Device>> create(
       Driver& driver, std::unique_ptr<device::ExportLease> lease, Instruments& instruments,
       const DeviceOptions& options);
-  // The device of that number and identity. kNotFound if there is none, as after a restart of the
-  // host, or none that can go on: what was left of that is removed. Any other error leaves it
-  // waiting.
+  // Takes over the device with that number and identity. kNotFound if there is none, as after a
+  // reboot, or if it is not recoverable, in which case its remains are removed. Any other error
+  // leaves it waiting.
   [[nodiscard]] static Result<std::unique_ptr<Device>> recover(
       Driver& driver, uint32_t number, uint64_t identity,
       std::unique_ptr<device::ExportLease> lease, Instruments& instruments, Deadline deadline);
   // Whether there is such a device, whoever serves it.
   [[nodiscard]] static Result<bool> exists(Driver& driver, uint32_t number, uint64_t identity);
-  // Removes such a device, which nobody serves: what waits fails. Fine if there is none.
+  // Removes such a device, which has no server; its waiting requests fail. OK if there is none.
   [[nodiscard]] static Status discard(Driver& driver, uint32_t number, uint64_t identity);
   ~Device();
   Device(const Device&) = delete;
@@ -84,10 +84,11 @@ class Device {
   [[nodiscard]] uint16_t queues() const noexcept { return info_.queues; }
   [[nodiscard]] bool recoverable() const noexcept;
   [[nodiscard]] bool zero_copy() const noexcept;
-  // The volume may have another size. kUnsupported, with what to do, if the kernel cannot be told.
+  // Tells the kernel the volume's current size. kUnsupported, with advice, if the kernel cannot
+  // resize.
   [[nodiscard]] Status refresh();
   void leave();
-  // kBusy while it is in use, but with `force`; then it goes on.
+  // Removes the device. Without `force`, a device in use gives kBusy and keeps running.
   [[nodiscard]] Status end(bool force);
 
  private:

@@ -1,4 +1,4 @@
-// What the ublk devices count, all together. Recording is a few relaxed atomics; any thread.
+// Metrics shared by all ublk devices. Recording costs a few relaxed atomics; any thread.
 #pragma once
 
 #include "blockdev/device/wire_instruments.h"

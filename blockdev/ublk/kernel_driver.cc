@@ -1,3 +1,4 @@
+// The real ublk Driver: sends control commands to /dev/ublk-control through io_uring.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
@@ -25,7 +26,7 @@ namespace strata::ublk {
 namespace {
 
 constexpr const char* kInstead = "attach with --as nbd, or --as fuse";
-// As much room as every command gives the path of the character device.
+// Bytes that each command reserves for the path of the character device.
 constexpr uint16_t kPathBytes = 32;
 constexpr size_t kPayloadBytesMax = sizeof(Params);
 // udev may need a moment to make a new device's node, and to give it to its owner.
@@ -66,7 +67,7 @@ class KernelDriver final : public Driver {
     uint64_t features = 0;
     MutableBytes into = std::as_writable_bytes(std::span(&features, 1));
     encoded_ = true;
-    // A kernel that does not know the question takes the commands of the first days.
+    // A kernel without GET_FEATURES takes the legacy opcodes, which are not ioctl-encoded.
     encoded_ = call(ControlCommand::kGetFeatures, kAnyDevice, into, 0).ok();
     features_ = encoded_ ? features : 0;
   }
@@ -89,7 +90,7 @@ class KernelDriver final : public Driver {
   }
   Result<DeviceInfo> info(uint32_t device) override {
     DeviceInfo out;
-    // With the path: whose device it is, is not known yet.
+    // Send the path: it is not known yet whether the device is unprivileged.
     if (features_ != 0) {
       TRY(call_with_path(ControlCommand::kGetDeviceInfo2, device, bytes_of(out), 0));
     } else {
@@ -131,7 +132,7 @@ class KernelDriver final : public Driver {
   }
   static uint64_t own_process() noexcept { return static_cast<uint64_t>(getpid()); }
 
-  // What a device that belongs to a user wants to be told in every command.
+  // Records whether the device is unprivileged: then every command must carry its path.
   void note(const DeviceInfo& info) {
     const MutexLock lock(mutex_);
     if ((info.flags & kUnprivileged) != 0) {
@@ -189,9 +190,8 @@ class KernelDriver final : public Driver {
 Status KernelDriver::stop(uint32_t device, bool force) {
   UniqueFd claim;
   if (!force) {
-    // Whoever has it mounted, or part of another device, has it for himself; while we have it
-    // nobody else gets it. A device that can be recovered fails what comes after the stop, so what
-    // the kernel still caches is written before.
+    // A mount or a stacked device holds it exclusively, and our exclusive open keeps new ones out.
+    // A recoverable device fails I/O after the stop, so the kernel's cache is flushed first.
     const std::string path = fmt::format("/dev/ublkb{}", device);
     claim = UniqueFd(open(path.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
     if (!claim.valid() && errno == EBUSY) {

@@ -1,3 +1,4 @@
+// KernelQueue: maps the descriptors, sends fetch and commit commands, and does user copy.
 #include "blockdev/ublk/kernel_queue.h"
 
 #include <sys/mman.h>
@@ -50,7 +51,7 @@ void KernelQueue::commit_and_fetch(ring::Ring& ring, ring::Operation& arrived, u
 
 void KernelQueue::say(ring::Ring& ring, ring::Operation& arrived, QueueCommand command,
                       uint16_t tag, int32_t result, const TagData& data) noexcept {
-  // The kernel refuses an address where it copies only when told to.
+  // With user copy the kernel rejects a buffer address.
   const QueueWire wire{queue_, tag, result,
                        user_copy_ ? 0 : reinterpret_cast<uintptr_t>(data.memory)};
   ring::send_command(ring, arrived, device_->get(), on_wire(command, encoded_),

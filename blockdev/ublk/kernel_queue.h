@@ -1,7 +1,7 @@
-// KernelQueue: a queue of a device of the kernel's.
+// KernelQueue: the QueueChannel of a real ublk device.
 //
 // The descriptors of its requests lie in memory that the kernel shares, read-only; each is copied
-// once before it is judged.
+// once before it is validated.
 #pragma once
 
 #include <memory>

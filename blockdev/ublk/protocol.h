@@ -1,4 +1,5 @@
-// The numbers and layouts of Linux' userspace block driver, ublk_drv, and this server's limits.
+// Constants and struct layouts of Linux's userspace block driver, ublk_drv, and this server's
+// limits.
 //
 // Source: include/uapi/linux/ublk_cmd.h and Documentation/block/ublk.rst of Linux 6.0 to 7.3. They
 // are written down here because the headers of the kernel that one builds on may be older than the
@@ -30,7 +31,7 @@ enum class ControlCommand : uint8_t {
   kSetParams = 0x08,
   kStartRecovery = 0x10,
   kEndRecovery = 0x11,
-  kGetDeviceInfo2 = 0x12,  // with the path of the character device, for whom it decides
+  kGetDeviceInfo2 = 0x12,  // with the path of the character device, for the permission check
   kGetFeatures = 0x13,
   kUpdateSize = 0x15,
 };
@@ -147,9 +148,8 @@ struct QueueWire {
 };
 static_assert(sizeof(QueueWire) == kQueueCommandBytes);
 
-// What the entry of such a command says beside it, with kAutoBuffers: where in the ring's table of
-// buffers the request's data is to stand when it comes. If it cannot be put there the request comes
-// all the same, with kFlagNoBuffer.
+// With kAutoBuffers, the value in the command's ring entry that names the buffer table index for
+// the request's data. If registration fails, the request still arrives, with kFlagNoBuffer.
 constexpr uint64_t auto_buffer(uint32_t index) noexcept {
   constexpr uint64_t kFallback = 1U << 16U;
   return kFallback | (index & 0xffffU);

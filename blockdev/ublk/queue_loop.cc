@@ -1,3 +1,4 @@
+// QueueLoop: the fetch and commit loop, the zero-copy fallback, timeouts and idle memory.
 #include "blockdev/ublk/queue_loop.h"
 
 #include <fmt/format.h>
@@ -19,7 +20,7 @@ constexpr uint32_t kRingEntries = 512;
 constexpr Deadline kPast = Deadline::at(SteadyTime::min());
 // An idle queue gives its buffers back if they are worth it.
 constexpr uint64_t kWorthBytes = 4 * kMiB;
-// So many in a row are refused by the disk, not by how a request happens to lie in its pages.
+// This many refusals in a row point to the disk, not to one request's page layout.
 constexpr uint32_t kRefusalsMax = 64;
 
 Duration overdue_after(Duration request_timeout) noexcept {
@@ -80,7 +81,7 @@ QueueLoop::QueueLoop(std::unique_ptr<QueueChannel> channel, const DeviceInfo& in
               .request_bytes_max = info.request_bytes_max,
               .capabilities = disk.capabilities()},
       slots_(info.depth) {
-  // What cannot go by its buffer needs a way too.
+  // Zero copy needs user copy as its fallback.
   if (auto_buffers_ && user_copy_)
     registered_alignment_ = limits_.capabilities.registered_alignment;
 }
@@ -143,7 +144,7 @@ void QueueLoop::run(std::promise<Status> ready) {
     if (quiet_ && in_device_ == 0 && rest.passed(std::chrono::steady_clock::now()))
       give_memory_back();
   }
-  if (serves) turn(kPast);  // sends the last answers
+  if (serves) turn(kPast);  // sends the last commits
   block_.reset();
 }
 
@@ -200,7 +201,7 @@ void QueueLoop::arrived(Slot& slot, int32_t result) noexcept {
   --offered_;
   quiet_ = false;
   if (result == 0) {
-    // Who is stopping leaves it to the next server, which is asked again.
+    // While stopping, leave the request: the kernel reissues it to the next server.
     if (!stop_.load(std::memory_order_relaxed)) return begin(slot);
     // An unprivileged device has no next server.
     if (unprivileged_) answer(slot, -EIO);
@@ -267,7 +268,7 @@ void QueueLoop::copy(Slot& slot) noexcept {
   submit(slot);
 }
 
-// Whether the disk wants the request's bytes after all.
+// Whether the disk refused the registered buffer, so that the data must be copied.
 bool QueueLoop::refused_registered(Slot& slot, int32_t error) noexcept {
   if (!slot.registered.exists()) return false;
   if (error != -EINVAL) {

@@ -1,26 +1,25 @@
-// QueueLoop: one queue of a device: a thread, the requests that the kernel gives it, and the disk.
+// QueueLoop: the thread that serves one ublk queue, passing the kernel's requests to the disk.
 //
-// Every tag is a slot, offered to the kernel whenever it does not hold a request. Answers and new
-// offers are one command, and a turn of the loop sends all of them, and all requests to the disk,
-// in one system call.
+// Every tag is a slot, offered to the kernel whenever it does not hold a request. A commit and the
+// next fetch are one command, and a turn of the loop sends all of them, and all requests to the
+// disk, in one system call.
 //
 // The thread ends when the kernel has taken every tag back, or when it was asked to and the disk
-// holds nothing; what the kernel gave it after that goes unanswered to the next server.
+// holds nothing; requests that arrive after that are left for the next server.
 //
-// Zero copy: the kernel has put a request's data into the ring's table of buffers, and the disk is
-// given its place there. What the disk does not take so, by its alignment or because it answers
-// EINVAL, is copied into the slot's buffer and asked again. A disk that refuses all is not tried
-// any more.
+// Zero copy: the kernel registers a request's data in the ring's buffer table, and the disk gets
+// its index. If the request is misaligned, or the disk returns EINVAL, the data is copied through
+// the slot's buffer instead. Zero copy is switched off for a disk that refuses every request.
 //
-// Memory: a buffer a slot, taken from the system when first used; an idle queue gives it back. The
-// kernel must not have put anything there that was not seen yet, and must have taken all that is
-// answered: with user copy it moves data only when told to, else only inside a turn, whose commands
-// it works off there. So after a turn in which nothing came and nothing was answered it holds
-// nothing. Kernels before 6.4 may do so at any time: there the memory is kept.
+// Memory: each slot has a buffer, backed on first use and released when the queue is idle. That is
+// safe only if it holds no unseen write data and no uncollected read data. With user copy the
+// kernel moves data only on request; otherwise only while it runs the commands of a loop turn. So
+// it is safe after a turn without arrivals or commits. Kernels before 6.4 may copy at any time, so
+// there the memory is kept.
 //
 // Unprivileged devices: the kernel kills the whole server when a request times out. So limits and
 // delays hold a request for 2/3 of the timeout at most, and one that the disk still has after 9/10
-// is overdue: it is answered with EIO. Until the disk has given it back every request to the device
+// is overdue: it fails with EIO. Until the disk has given it back every request to the device
 // fails, so that a late write cannot land on newer data. Its tag goes on with a spare buffer.
 //
 // Thread rule: start, request_stop and the destructor on one thread outside.
@@ -59,7 +58,7 @@ class QueueLoop {
   QueueLoop(const QueueLoop&) = delete;
   QueueLoop& operator=(const QueueLoop&) = delete;
 
-  // Takes no more requests; what is at the disk is answered.
+  // Takes no more requests; those at the disk still complete.
   void request_stop() noexcept;
 
  private:
@@ -73,7 +72,7 @@ class QueueLoop {
     TagData data;
     std::byte* spare = nullptr;  // a second buffer, on an unprivileged device
     SteadyTime started;
-    uint32_t data_bytes = 0;  // what a read or write is answered with
+    uint32_t data_bytes = 0;  // the result of a successful read or write
     uint16_t tag = 0;
     device::Op asked = device::Op::kRead;
     bool flush_after = false;
@@ -124,7 +123,7 @@ class QueueLoop {
   // What a request that goes by a registered buffer is aligned to; 0: none does.
   uint32_t registered_alignment_ GUARDED_BY(own_thread_) = 0;
   uint32_t refusals_ GUARDED_BY(own_thread_) = 0;  // of such, since one was taken
-  // Nothing came and nothing was answered since it was set.
+  // No request has arrived or been committed since this was set.
   bool quiet_ GUARDED_BY(own_thread_) = true;
   uint32_t in_device_ GUARDED_BY(own_thread_) = 0;
   uint32_t offered_ GUARDED_BY(own_thread_) = 0;  // tags that the kernel has

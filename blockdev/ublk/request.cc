@@ -1,3 +1,4 @@
+// Translates ublk descriptors to IoRequests, and a disk's geometry to ublk parameters.
 #include "blockdev/ublk/request.h"
 
 #include <fmt/format.h>
@@ -83,8 +84,7 @@ Params params_of(const device::Geometry& geometry, const device::Capabilities& c
   out.sectors_max = request_bytes_max / kSectorBytes;
   out.sectors = geometry.size_bytes / kSectorBytes;
   if (zero_copy) {
-    // Who reads and writes past the page cache aligns his memory to the sector anyway, and most
-    // disks ask for no more.
+    // Users of direct I/O align their buffers to the sector anyway, and most disks need no more.
     out.types |= kParamMemoryAlignment;
     out.memory_alignment = kSectorBytes - 1;
   }

@@ -1,4 +1,4 @@
-// The doors for what the kernel says and is told of a disk.
+// Validates ublk requests and device settings from the kernel, and describes a disk to the kernel.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 
 namespace strata::ublk {
 
-// What requests are judged against.
+// The limits that requests are validated against.
 struct DiskLimits {
   uint64_t device_bytes = 0;
   uint32_t request_bytes_max = kRequestBytesMax;
@@ -17,21 +17,21 @@ struct DiskLimits {
 };
 
 struct Verdict {
-  int32_t error = 0;      // 0, or the -errno to answer
+  int32_t error = 0;      // 0, or the -errno to return
   bool past_end = false;  // the error is that it reaches past the end
 };
 
-// What a descriptor asks. If it is good, `out` is the request, but for its buffer; a read's or
-// write's length is a multiple of the sector, and at most the limit.
+// Validates a descriptor and, if it is valid, fills in `out` except for its buffer. The length of a
+// read or write is then a multiple of the sector size, and within the limit.
 [[nodiscard]] Verdict judge(const IoDescriptor& asked, const DiskLimits& limits,
                             device::IoRequest& out) noexcept;
 
-// What the kernel is told when the disk failed: it understands full and not supported, and all
-// else is an I/O error.
+// Maps a disk error to the kernel's result: "no space" and "not supported" are kept, and all others
+// become an I/O error.
 [[nodiscard]] int32_t answer_of_error(int32_t error) noexcept;
 
-// What the kernel is told of a disk, whose size is a multiple of the sector. zero_copy: the disk
-// gets the kernel's pages as they are.
+// The ublk parameters of a disk, whose size is a multiple of the sector. zero_copy: the disk gets
+// the kernel's pages as they are.
 [[nodiscard]] Params params_of(const device::Geometry& geometry,
                                const device::Capabilities& capabilities, uint32_t request_bytes_max,
                                bool zero_copy = false) noexcept;

@@ -1,3 +1,4 @@
+// Parsing and validation of virtio-blk headers, and of discard and write-zeroes ranges.
 #include "blockdev/vhost_user/block_request.h"
 
 #include <algorithm>

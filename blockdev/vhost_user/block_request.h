@@ -1,4 +1,4 @@
-// What a chain asks for, as a virtio-blk request: taken apart, and judged against the disk.
+// Parses a descriptor chain as a virtio-blk request, and validates it against the disk.
 // Source: VIRTIO 1.2, 5.2.6.
 #pragma once
 
@@ -19,19 +19,19 @@ inline constexpr uint64_t kRequestBytesMax = uint64_t{1} << 30;
 
 struct BlockRequest {
   BlockHeader header;
-  std::byte* status = nullptr;  // where the answer's last byte goes
+  std::byte* status = nullptr;  // the status byte in guest memory
   uint64_t data_bytes = 0;      // of the side that the type uses
   uint64_t writable_bytes = 0;  // all that the device may write, the status included
 };
 
-// Takes the header off the front and the status off the end of the chain; what is left of its
-// segments is the data of the side that the type uses. Empty text, or what is wrong: then there is
-// no place for an answer.
+// Removes the header from the front of the chain and the status byte from its end, leaving the data
+// segments in the direction that the request type uses. Returns an empty string, or the problem:
+// then no status can be reported to the guest.
 [[nodiscard]] std::string_view take_apart(Chain& chain, BlockRequest& out) noexcept;
 
-// What is to be done.
+// The result of validation: the operation to run, or the status to fail with.
 struct BlockVerdict {
-  uint8_t status = kStatusOk;  // anything else is the answer
+  uint8_t status = kStatusOk;  // anything else fails the request
   bool answer_id = false;
   bool past_end = false;  // refused only because it goes beyond the end: the disk may have grown
   device::Op op = device::Op::kRead;
@@ -40,17 +40,17 @@ struct BlockVerdict {
 [[nodiscard]] BlockVerdict judge(const BlockRequest& request, uint64_t device_bytes,
                                  const device::Capabilities& capabilities) noexcept;
 
-// The ranges of a discard or write zeroes, copied and judged.
+// The ranges of a discard or write zeroes, copied and validated.
 struct BlockRanges {
   std::array<BlockRange, kRangesMax> ranges;
   uint32_t count = 0;
 };
-// The status: kStatusOk, or the answer. `past_end` as above.
+// Returns kStatusOk, or the status to fail with. `past_end` as above.
 [[nodiscard]] uint8_t judge_ranges(const Chain& data, uint64_t data_bytes, device::Op op,
                                    uint64_t device_bytes, BlockRanges& out,
                                    bool& past_end) noexcept;
 
-// The answer to a device's -errno.
+// Maps a device's -errno to a virtio-blk status.
 [[nodiscard]] uint8_t status_of(int32_t device_error) noexcept;
 
 }  // namespace strata::vhost_user

@@ -1,3 +1,4 @@
+// walk_chain(): follows direct and indirect virtqueue descriptors, with bounds checks.
 #include "blockdev/vhost_user/chain.h"
 
 #include <cstring>

@@ -1,5 +1,5 @@
-// The door for what a guest puts into a ring: a chain of descriptors becomes pieces of our memory,
-// or is refused. Source: VIRTIO 1.2, 2.7.5.
+// Validates a guest's descriptor chain and translates it to segments of mapped memory.
+// Source: VIRTIO 1.2, 2.7.5.
 //
 // Bounds: each descriptor is read once; a chain has at most as many descriptors as its table, so a
 // loop ends; at most kSegmentsMax pieces; every address is looked up in the shared memory.
@@ -26,8 +26,8 @@ struct Chain {
   uint64_t writable_bytes = 0;
 };
 
-// Follows the chain that begins at `head`. Empty text: `out` is the chain. Else what is wrong with
-// it, for people. `out.segments` keeps its room, so that a next walk allocates nothing.
+// Reads the chain that begins at `head` into `out`. Returns an empty string, or a description of
+// the problem. `out.segments` keeps its capacity, so the next call allocates nothing.
 [[nodiscard]] std::string_view walk_chain(const SplitRing& ring, const GuestMemory& memory,
                                           uint16_t head, bool indirect_allowed,
                                           Chain& out) noexcept;

@@ -1,3 +1,4 @@
+// Channel: non-blocking message framing, and passing of file descriptors.
 #include "blockdev/vhost_user/channel.h"
 
 #include <sys/socket.h>
@@ -58,7 +59,7 @@ Channel::State Channel::read_header() {
     problem_ = "the connection broke";
     return State::kClosed;
   }
-  // Taken before anything is judged: from here on they are closed in any case.
+  // Take ownership before any validation, so that the descriptors are always closed.
   const bool fds_good = take_fds(&message);
   if (got == 0) {
     if (header_bytes_ > 0) problem_ = "the front end left in the middle of a message";

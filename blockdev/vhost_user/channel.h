@@ -1,5 +1,5 @@
-// Channel: the socket of one front end: whole messages with their file descriptors in, replies out.
-// It never waits: what is not there yet is taken in a later turn.
+// Channel: the vhost-user control socket of one front end. It receives whole messages with their
+// file descriptors, and sends replies. It never blocks: a partial message is continued later.
 //
 // Descriptors come with the header; those that nobody takes are closed with the message. Thread
 // rule: its session's thread.
@@ -16,7 +16,7 @@
 
 namespace strata::vhost_user {
 
-// What came: valid until the next receive.
+// A received message, valid until the next receive().
 struct Incoming {
   MessageHeader header;
   Bytes payload;

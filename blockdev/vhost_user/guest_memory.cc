@@ -1,3 +1,4 @@
+// GuestMemory: adds and removes regions, and translates addresses.
 #include "blockdev/vhost_user/guest_memory.h"
 
 #include <fmt/format.h>

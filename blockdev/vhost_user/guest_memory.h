@@ -1,4 +1,4 @@
-// GuestMemory: the memory that a front end shares, by the guest's addresses and by the front end's.
+// GuestMemory: the memory regions that a front end shares, looked up by guest or front-end address.
 //
 // Thread rule: its session's thread; what it gave out may be used on any while nothing is removed.
 #pragma once
@@ -22,13 +22,13 @@ class GuestMemory {
   void clear() noexcept { regions_.clear(); }
   [[nodiscard]] bool empty() const noexcept { return regions_.empty(); }
 
-  // What is there of [address, address + length) from its first byte on, as far as it lies in one
-  // region; empty if the first byte is nowhere or the length is 0. No allocation.
+  // The longest prefix of [address, address + length) that lies in one region; empty if the address
+  // is unmapped or the length is 0. Does not allocate.
   [[nodiscard]] MutableBytes at_guest(uint64_t address, uint64_t length) const noexcept;
   // The whole range by the front end's addresses, or nothing.
   [[nodiscard]] MutableBytes at_user(uint64_t address, uint64_t length) const noexcept;
 
-  // Some of it was taken away.
+  // Whether the front end has truncated any region (SharedMapping::lost).
   [[nodiscard]] bool lost() const noexcept;
 
  private:

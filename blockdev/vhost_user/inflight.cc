@@ -1,3 +1,4 @@
+// InflightLog: the shared memory layout, its crash-safe updates, and recovery.
 #include "blockdev/vhost_user/inflight.h"
 
 #include <algorithm>
@@ -26,7 +27,7 @@ template <typename T>
 T get(std::byte* at) noexcept {
   return std::atomic_ref(*reinterpret_cast<T*>(at)).load(std::memory_order_acquire);
 }
-// In the order of the program: whoever is killed between two has done the first.
+// Stores keep program order: a process that is killed between two has made the first.
 template <typename T>
 void put(std::byte* at, T value) noexcept {
   std::atomic_ref(*reinterpret_cast<T*>(at)).store(value, std::memory_order_release);

@@ -1,6 +1,6 @@
-// InflightLog: which requests of a ring are being served, in memory that the front end keeps, so
-// that a server that was killed is followed by one that loses no request and repeats none that the
-// guest has seen finished. Source: vhost-user.rst, "Inflight I/O tracking", split virtqueues.
+// InflightLog: records a virtqueue's in-flight requests in memory that the front end keeps. After a
+// crash, the next server loses no request and repeats none that the guest saw complete.
+// Source: vhost-user.rst, "Inflight I/O tracking", split virtqueues.
 //
 //   taken       desc[head] = {inflight 1, counter}
 //   finished    linked into the list of the last batch: desc[head].next, last_batch_head
@@ -24,7 +24,7 @@ namespace strata::vhost_user {
 
 class InflightLog {
  public:
-  // Of one ring; the regions of several rings lie behind each other.
+  // Size of one ring's region; the regions of several rings are consecutive.
   [[nodiscard]] static uint64_t region_bytes(uint32_t entries) noexcept;
 
   InflightLog() = default;
@@ -33,16 +33,16 @@ class InflightLog {
       : memory_(memory), entries_(entries) {}
   [[nodiscard]] bool present() const noexcept { return !memory_.empty(); }
 
-  // At the ring's start: true if the region tells of an earlier life. Then `resume` are the heads
-  // to serve again, in order, and each is below `entries`; the next one to fetch is `used` plus
-  // their number. Else the region is made new.
+  // At the ring's start: true if the region holds an earlier server's state. Then `resume` are the
+  // heads to serve again, in order, and each is below `entries`; the next one to fetch is `used`
+  // plus their number. Else the region is made new.
   [[nodiscard]] bool recover(uint16_t used, std::vector<uint16_t>& resume);
 
-  // Of so many ring entries it can tell.
+  // The number of ring entries that it can track.
   [[nodiscard]] uint32_t entries() const noexcept { return entries_; }
 
   void taken(uint16_t head) noexcept;
-  // It is no request: it will not be answered, and is not to be tried by the next server.
+  // Drops a malformed request: it is never completed, and the next server must not retry it.
   void forgotten(uint16_t head) noexcept;
   void finished(uint16_t head) noexcept;
   // The used ring's index is `used` now, by everything finished since the last call.
@@ -56,16 +56,16 @@ class InflightLog {
   std::vector<uint16_t> batch_;
 };
 
-// What the driver chose of the write cache, behind the regions of the rings: a front end that
-// connects again does not say it again, and the guest goes on as it chose. Strata's own; other
-// servers hand it on unread.
+// The guest driver's write cache mode. It is stored after the rings' regions, because a front end
+// that reconnects does not resend it while the guest still relies on it. A Strata extension; other
+// servers pass it on unread.
 enum class CacheChoice : uint8_t {
   kUnknown = 0,  // also whatever else the other side put there
   kWriteBack = 1,
   kWriteThrough = 2,
 };
 inline constexpr uint64_t kCacheNoteBytes = 64;
-// note: kCacheNoteBytes, or empty: then it is unknown, and noted nowhere.
+// record: kCacheRecordBytes long. If it is empty, the mode is unknown and is not stored.
 [[nodiscard]] CacheChoice noted_cache(MutableBytes note) noexcept;
 void note_cache(MutableBytes note, CacheChoice choice) noexcept;
 

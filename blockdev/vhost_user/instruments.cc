@@ -1,3 +1,4 @@
+// Registers the metrics of the vhost-user servers.
 #include "blockdev/vhost_user/instruments.h"
 
 namespace strata::vhost_user {

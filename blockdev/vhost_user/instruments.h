@@ -1,4 +1,4 @@
-// What the vhost-user servers count, all together. Recording is a few relaxed atomics; any thread.
+// Metrics shared by all vhost-user servers. Recording costs a few relaxed atomics; any thread.
 #pragma once
 
 #include "blockdev/device/wire_instruments.h"

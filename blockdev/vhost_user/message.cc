@@ -1,3 +1,4 @@
+// The table of vhost-user message kinds, and the decoder for each payload format.
 #include "blockdev/vhost_user/message.h"
 
 #include <algorithm>

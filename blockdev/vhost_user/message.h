@@ -1,6 +1,6 @@
-// The door for what a front end says: bytes become a message whose form is right, or are refused.
+// Decodes a front end's vhost-user messages, and rejects malformed ones.
 //
-// Nothing is judged here that needs the state of the session. Decoding allocates nothing.
+// Checks that need session state are not made here. Decoding allocates nothing.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 namespace strata::vhost_user {
 
-// A whole message. What its kind does not have is zero.
+// A decoded message. Members that its kind does not use are zero.
 struct Request {
   Message kind = Message::kGetFeatures;
   bool need_reply = false;

@@ -1,4 +1,4 @@
-// Session: what each message does.
+// Session: the handlers of the vhost-user control messages.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -267,7 +267,7 @@ Status Session::set_inflight(const Request& request, int fd) {
   const InflightWire& wire = request.inflight;
   const uint64_t stride = InflightLog::region_bytes(wire.entries);
   const uint64_t logs = stride * wire.queues;
-  // Without the note it is an earlier version's.
+  // A region without the cache record comes from an earlier version.
   const bool good = wire.bytes == logs || wire.bytes == logs + kCacheNoteBytes;
   if (!good || wire.file_offset % alignof(uint64_t) != 0) {
     return Error(Code::kInvalidArgument,
@@ -285,7 +285,7 @@ Status Session::set_inflight(const Request& request, int fd) {
     queues_[i]->set_inflight(log);
   }
   cache_note_ = inflight_.bytes().subspan(logs);
-  // Of two that differ, the one that loses nothing.
+  // If the two modes differ, choose the one that cannot lose data.
   const CacheChoice noted = noted_cache(cache_note_);
   const bool through = shared_.cache == CacheChoice::kWriteThrough;
   if (noted != CacheChoice::kUnknown && !through) shared_.cache = noted;

@@ -1,4 +1,4 @@
-// Queue: requests at the disk, a piece or a range at a time.
+// Queue: submits virtio-blk requests to the disk, one contiguous piece or range at a time.
 
 #include <algorithm>
 #include <cerrno>

@@ -1,5 +1,4 @@
-// The numbers and layouts of the vhost-user protocol and of virtio-blk, as far as a disk needs
-// them.
+// Constants and struct layouts of vhost-user and virtio-blk, as far as a disk needs them.
 //
 // Sources: QEMU, docs/interop/vhost-user.rst; OASIS, Virtual I/O Device (VIRTIO) 1.2, 2.7 (split
 // virtqueues) and 5.2 (block device). Everything on the socket and in the rings is in the byte

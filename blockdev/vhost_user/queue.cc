@@ -1,3 +1,4 @@
+// Queue: virtqueue setup, fetching requests, and publishing their completions.
 #include "blockdev/vhost_user/queue.h"
 
 #include <fcntl.h>
@@ -16,8 +17,8 @@
 namespace strata::vhost_user {
 namespace {
 
-// Requests after which a turn hands on what it has. One or two cost more system calls than the
-// others' earlier begin is worth, all of a deep queue makes them wait.
+// Requests per batch. Batches of one or two cost more in system calls than they gain in overlap;
+// batching a whole deep queue leaves the disk and the guest waiting.
 constexpr uint32_t kHandOver = 8;
 
 // Without waiting: others may hold the descriptor and have read it.
@@ -193,7 +194,7 @@ bool Queue::fetch() {
   return true;
 }
 
-// What the disk has answered goes on, or ends.
+// Continues or finishes the requests whose disk I/O has completed.
 void Queue::advance() {
   while (done_ != nullptr) {
     Slot& slot = *done_;
@@ -260,7 +261,7 @@ void Queue::begin(Slot& slot, const BlockRequest& request, const BlockVerdict& v
       slot.inside = 0;
       slot.segments.clear();
       for (const Segment& segment : chain_.segments) {
-        // Neighbours become one piece.
+        // Merge adjacent segments.
         if (!slot.segments.empty() &&
             slot.segments.back().data + slot.segments.back().bytes == segment.data) {
           slot.segments.back().bytes += segment.bytes;

@@ -1,17 +1,16 @@
-// Queue: one virtqueue: from what the guest makes available to what it finds used.
+// Queue: serves one virtqueue, from the available ring through the disk to the used ring.
 //
 //   stopped -> running -> stopped            by SET_VRING_KICK and GET_VRING_BASE
 //                 |
 //                 +-> broken                 the guest put nonsense into the ring; the error
-//                                            descriptor says so, and what is under way ends
+//                                            descriptor says so, and what is in flight ends
 //
 // Completions only record; pump() decides, once per turn of the loop: requests go on with their
 // next piece, new ones are fetched, and what is finished is published.
 //
-// A turn hands on its work every few requests (kHandOver): to the disk what was taken, to the guest
-// what is finished. Were it done once at a turn's end, the server, the disk and the guest would
-// work one after the other: each waits for all of the other's requests, and a depth of 32 is served
-// as one request of 32 parts.
+// Every kBatchRequests requests, a turn submits new requests to the disk and publishes finished
+// ones to the guest. Doing so only at the end of a turn would serialize the server, the disk and
+// the guest: a queue depth of 32 would behave like one request of 32 parts.
 //
 // A request whose data lies in one piece of memory is read from or written to there; else it passes
 // through a bounce buffer, a piece at a time.
@@ -43,7 +42,7 @@ struct Slot : device::IoRequest {
   int32_t error = 0;
   std::byte* status = nullptr;
   uint64_t writable_bytes = 0;
-  // The data, and how far it is: `piece` bytes are under way from segments[at] + inside.
+  // The data, and how far it is: `piece` bytes are in flight from segments[at] + inside.
   std::vector<Segment> segments;
   size_t at = 0;
   uint64_t inside = 0;
@@ -62,7 +61,7 @@ class Queue {
   Queue(const Queue&) = delete;
   Queue& operator=(const Queue&) = delete;
 
-  // What the front end says of a ring. Nothing of the session is active then.
+  // Ring configuration from the front end. The session has no request in flight during these calls.
   [[nodiscard]] Status set_entries(uint32_t entries);
   [[nodiscard]] Status set_base(uint32_t base);
   [[nodiscard]] Status set_address(const VringAddress& address);
@@ -72,7 +71,7 @@ class Queue {
   void remap();
   // Begins to serve; kInvalidArgument if what it needs has not been said.
   [[nodiscard]] Status start(UniqueFd kick);
-  // Serves no more; where it would go on.
+  // Stops serving, and returns the available index at which to resume.
   uint16_t stop();
 
   // At any time.
@@ -81,10 +80,9 @@ class Queue {
   void set_enabled(bool enabled) noexcept { enabled_ = enabled; }
 
   [[nodiscard]] bool running() const noexcept { return kick_ != nullptr; }
-  // Everything that can be done now. True: there is more, in a next turn.
+  // Makes all progress that is possible without blocking. True: work remains for the next turn.
   bool pump(bool may_fetch);
-  // The other side is gone: writes nothing to its memory any more. What is at the disk comes back
-  // to slots that nobody looks at.
+  // The front end is gone: stops writing to its memory, and ignores remaining disk completions.
   void abandon();
 
  private:

@@ -1,3 +1,4 @@
+// vhost_user::Server: the event loop that accepts front ends and runs one session at a time.
 #include "blockdev/vhost_user/server.h"
 
 #include <fmt/format.h>

@@ -41,10 +41,10 @@ class Server {
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  // Serves nobody new, answers the requests under way until the deadline, then closes. Later only
-  // while the disk still holds requests, which cannot be called back.
+  // Stops accepting, completes in-flight requests until the deadline, then closes. Overruns the
+  // deadline only while the disk still holds requests, which cannot be cancelled.
   void stop(Deadline deadline);
-  // The disk may have another size: the guest is told.
+  // Notifies the guest if the disk's size has changed.
   void refresh() noexcept;
   // Front ends that are served: 0 or 1.
   [[nodiscard]] uint32_t sessions() const noexcept;

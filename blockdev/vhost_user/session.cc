@@ -1,3 +1,4 @@
+// Session: the pump loop, message dispatch, shutdown and resize notifications.
 #include "blockdev/vhost_user/session.h"
 
 #include <fcntl.h>
@@ -18,7 +19,7 @@ constexpr int kRoundsMax = 4;
 // in the middle of starting the device.
 constexpr Duration kAnnounceAfter = std::chrono::milliseconds(100);
 
-// What requests under way stand on.
+// Whether the message changes state that in-flight requests depend on.
 bool needs_quiet(Message kind) noexcept {
   switch (kind) {
     case Message::kSetFeatures:

@@ -1,14 +1,14 @@
-// Session: one front end, from its connection to its last request.
+// Session: the state of one vhost-user front end, from its connection to its last request.
 //
 //   open -> draining -> closed
 //
-//   draining   the server stops: takes no more requests, those under way are answered
+//   draining   the server stops: takes no more requests, those in flight are answered
 //   closed     nothing is written to the front end's memory any more; what the disk and the kernel
 //              still hold of it is awaited
 //
-// A message that changes what requests stand on (memory, addresses of rings, features) is carried
-// out when no request is under way; until then none is fetched and no further message is read. So
-// nothing needs to count who uses which memory.
+// A message that changes state that requests depend on (memory, addresses of rings, features) is
+// carried out when no request is in flight; until then none is fetched and no further message is
+// read. So guest memory needs no reference counts.
 //
 // Refused messages: with REPLY_ACK the front end is told; otherwise the connection ends, for it
 // would go on as if it had been done.
@@ -34,7 +34,7 @@ namespace strata::vhost_user {
 
 class Session {
  public:
-  // What it has of the server, which outlives it.
+  // References into the server, which outlives the session.
   struct Ground {
     ring::Ring& ring;
     Instruments& instruments;
@@ -47,7 +47,7 @@ class Session {
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
 
-  // Everything that can be done now. True: call again without waiting.
+  // Makes all progress that is possible without blocking. True: call again without waiting.
   bool pump();
   void drain();
   void close(std::string_view why);
@@ -72,7 +72,7 @@ class Session {
   void answer(Bytes payload, int fd = -1);
   void answer_number(uint64_t number);
 
-  // messages.cc
+  // blockdev/vhost_user/messages.cc
   [[nodiscard]] Status carry_out(const Request& request, std::vector<UniqueFd>& fds);
   [[nodiscard]] Status carry_out_device(const Request& request, std::vector<UniqueFd>& fds);
   [[nodiscard]] Status carry_out_ring(const Request& request, std::vector<UniqueFd>& fds);
@@ -95,12 +95,12 @@ class Session {
   std::unique_ptr<Watch> watch_;
   Incoming incoming_;
   Request request_;
-  bool pending_ = false;  // request_ waits until no request is under way
+  bool pending_ = false;  // request_ waits until no request is in flight
   uint64_t protocol_features_ = 0;
   UniqueFd backend_channel_;
   SharedMapping inflight_;
   MutableBytes cache_note_;  // in it
-  bool has_run_ = false;     // a ring did, so that what is new is not the driver
+  bool has_run_ = false;     // a ring has run, so the guest's driver is not new
   uint64_t told_bytes_ = 0;  // the size that the front end read on this connection; 0: none
   SizeTimer size_timer_;
 };

@@ -1,3 +1,4 @@
+// The bounce buffer pool, front-end notifications and descriptor polling of a vhost-user session.
 #include "blockdev/vhost_user/shared.h"
 
 #include <fcntl.h>
@@ -14,7 +15,7 @@ BouncePool::~BouncePool() {
   if (memory_ != nullptr) memory_->give_back(all_.size() * kBufferBytes);
 }
 
-// Without a first one the disk would stand still.
+// The first buffer is always granted; without it I/O would stall.
 bool BouncePool::charge() noexcept {
   if (memory_ == nullptr || memory_->take(kBufferBytes)) return true;
   if (!all_.empty()) return false;

@@ -1,4 +1,4 @@
-// What the queues of one session share, and what they have of the server.
+// SessionState: the guest memory, device and bounce buffers that a session's virtqueues share.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +20,8 @@ namespace strata::vhost_user {
 
 struct Slot;
 
-// Buffers for requests whose pages lie scattered: the disk gets them in one piece. Made when first
-// needed; who finds none waits. While others in the process wait for memory all but one go again.
+// Bounce buffers, which give the disk a scattered request in one piece. They are allocated on
+// demand; a request waits if none is free. Under memory pressure all but one are freed.
 class BouncePool {
  public:
   static constexpr uint64_t kBufferBytes = kMiB;
@@ -36,7 +36,7 @@ class BouncePool {
   // nullptr: none is free now, or the system has no memory.
   [[nodiscard]] std::byte* take() noexcept;
   void give_back(std::byte* buffer) noexcept;
-  // The system gave none at all.
+  // Whether no buffer is allocated at all.
   [[nodiscard]] bool empty() const noexcept { return all_.empty(); }
   void wait(Slot& slot) noexcept;
   [[nodiscard]] Slot* next_waiting() noexcept;
@@ -61,7 +61,7 @@ struct Watch : ring::Operation {
   bool ended = false;  // a pipe without a writer: it would fire for ever
 };
 
-// An eventfd or pipe of the front end's that tells it something. Raising it never waits.
+// An eventfd or pipe that notifies the front end. raise() never blocks.
 class Signal {
  public:
   void set(UniqueFd fd) noexcept;

@@ -1,3 +1,4 @@
+// SharedMapping: mmap, the table of guarded ranges, and the SIGBUS handler.
 #include "blockdev/vhost_user/shared_mapping.h"
 
 #include <fmt/format.h>
@@ -135,7 +136,7 @@ Result<SharedMapping> SharedMapping::map(int fd, uint64_t offset, uint64_t bytes
                  fmt::format("shared memory cannot be mapped for reading and writing: {}",
                              errno_error(error, "mmap").message));
   }
-  // A guest's memory has no place in our core dumps.
+  // Keep guest memory out of core dumps.
   (void)madvise(memory, length, MADV_DONTDUMP);
   const MutableBytes whole(static_cast<std::byte*>(memory), length);
   guarded[slot].begin.store(whole.data(), std::memory_order_release);

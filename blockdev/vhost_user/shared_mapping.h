@@ -1,4 +1,4 @@
-// SharedMapping: memory of another process, mapped here, that this process survives losing.
+// SharedMapping: maps another process's shared memory, and survives its truncation (SIGBUS).
 //
 // Whoever shares a file may cut it short at any time, also after its length was checked; touching
 // what is gone then raises SIGBUS. Sealed files cannot shrink, but not every front end can seal
@@ -22,7 +22,7 @@ namespace strata::vhost_user {
 
 class SharedMapping {
  public:
-  // Of the process, all front ends together.
+  // Process-wide limit, across all front ends.
   static constexpr size_t kMappingsMax = 1024;
 
   // Maps [offset, offset + bytes) of the file for reading and writing. kInvalidArgument if it is no

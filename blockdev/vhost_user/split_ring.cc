@@ -1,3 +1,4 @@
+// SplitRing: ordered access to the ring indices, and suppression of kicks and interrupts.
 #include "blockdev/vhost_user/split_ring.h"
 
 #include <fmt/format.h>
@@ -76,7 +77,7 @@ void SplitRing::put_used(uint16_t index, UsedElement element) noexcept {
 }
 
 void SplitRing::publish_used(uint16_t index) noexcept {
-  // Ordered before the driver's wish for an interrupt is read: it writes that and then looks here.
+  // Must precede reading the driver's interrupt setting: the driver writes that, then reads this.
   cell(used_ + kIndexAt).store(index, std::memory_order_seq_cst);
 }
 

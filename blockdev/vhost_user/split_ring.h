@@ -1,5 +1,5 @@
-// SplitRing: one split virtqueue in shared memory: its three areas, without any judgement about
-// what the guest wrote there. Source: VIRTIO 1.2, 2.7.
+// SplitRing: raw access to the three areas of a split virtqueue in shared memory. It does not
+// validate what the guest wrote. Source: VIRTIO 1.2, 2.7.
 //
 // Everything is read once and copied before it is used: the guest may change it at any time.
 // Thread rule: one thread.
