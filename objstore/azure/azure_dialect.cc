@@ -1,3 +1,4 @@
+// The request handler for Azure: routing, authentication, batches, CORS and error responses.
 #include "objstore/azure/azure_dialect.h"
 
 #include <utility>
@@ -25,7 +26,7 @@ bool fits_in_batch(const http::RequestHead& head) {
   return query.ok() && ascii_iequals(query->get("comp"), "tier");
 }
 
-// Any day is taken, also one to come: a new SDK works at once.
+// Any date is accepted, even a future one, so that new SDKs work at once.
 bool is_version(std::string_view text) {
   return codec::parse_iso8601(std::string(text) + "T00:00:00Z").has_value();
 }
@@ -54,7 +55,7 @@ class AzureSteps final : public wire::ObjectSteps {
     CO_TRY_ASSIGN(row_, route(head_, query_, target_));
     request_.summary.operation = row_->name;
     name_resource(bucket_of_container(target_.container), target_.blob);
-    // Of another region's copy nothing can be changed.
+    // The secondary endpoint is read-only.
     if (!target_.secondary || row_->reads()) co_return Status();
     co_return refuse("WriteOperationNotAllowed",
                      "Writes go to the primary location of the account.");
@@ -175,7 +176,7 @@ class AzureSteps final : public wire::ObjectSteps {
     co_return std::move(answer);
   }
 
-  // Azure has them for the service, not for a container.
+  // Azure sets CORS rules per service, not per container.
   async::Task<Result<CorsRules>> cors_rules() override {
     CO_TRY_ASSIGN(ServiceDocument document, co_await read_service_document(service_.store));
     co_return std::make_shared<const settings::CorsConfiguration>(std::move(document.cors));

@@ -1,4 +1,4 @@
-// AzureDialect: Azure Blob Storage and its Data Lake API as the pipeline sees them.
+// AzureProtocol: plugs Azure Blob Storage and its Data Lake API into the request pipeline.
 //
 // Thread rule: as front::Dialect.
 #pragma once
@@ -14,7 +14,7 @@
 namespace strata::azure {
 
 struct Config {
-  AuthenticatorOptions clients{};  // whom the development account stands for
+  AuthenticatorOptions clients{};  // the identity behind the development account
 };
 
 class AzureDialect final : public front::Dialect {

@@ -1,3 +1,4 @@
+// Builds the cloud metadata JSON for the request's host.
 #include "objstore/azure/cloud_metadata.h"
 
 #include <algorithm>

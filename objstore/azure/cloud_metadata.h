@@ -1,5 +1,5 @@
-// Where programs that know Azure by its metadata find this server: Terraform's `metadata_host`, and
-// whatever else is built on Azure's Resource Manager.
+// Serves Azure's cloud metadata document, through which Terraform (`metadata_host`) and other
+// Resource Manager clients discover this server.
 //
 // Pure functions, safe from any thread.
 #pragma once
@@ -11,8 +11,8 @@ namespace strata::azure {
 
 [[nodiscard]] bool asks_for_cloud_metadata(const http::RequestHead& head) noexcept;
 
-// A cloud whose storage accounts are ACCOUNT.blob.HOST, HOST being what the request came to. It has
-// nothing but storage: the other addresses are there because clients want them filled in.
+// Describes a cloud whose storage accounts are ACCOUNT.blob.HOST, with the request's HOST. The
+// endpoints of other services are listed only because clients require them.
 [[nodiscard]] front::Answer cloud_metadata(const http::RequestHead& head);
 
 }  // namespace strata::azure

@@ -1,3 +1,4 @@
+// The rows of Azure's operation table, and the headers that operations must not ignore.
 #include "objstore/azure/operation_table.h"
 
 #include "objstore/azure/call/operations.h"
@@ -115,7 +116,7 @@ constexpr wire::Guarded kGuarded[] = {
     {"x-ms-if-sequence-number-", "|Put Page|Put Page From URL|"},
     {"x-ms-blob-condition-", "|Append Block|Append Block From URL|Seal Append Blob|"},
 };
-// The conditions of a blob, where there is none to ask them of.
+// Blob preconditions, for operations that have no blob to evaluate them on.
 constexpr wire::Guarded kOfBlobs[] = {{"if-match"}, {"if-unmodified-since", kByDates}, {"x-ms-if-tags"}};
 // With a read these only save a transfer, and browsers send them unasked.
 constexpr wire::Guarded kOfBlobChanges[] = {{"if-none-match", "|Create Container|Filesystem Create|"}, {"if-modified-since", kByDates}};

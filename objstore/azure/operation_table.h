@@ -1,4 +1,4 @@
-// Every operation of Azure's Blob service, and what serves it here.
+// The table of Azure Blob and Data Lake operations and their handlers.
 #pragma once
 
 #include <span>

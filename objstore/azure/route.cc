@@ -1,3 +1,4 @@
+// Matches a request's method, parameters and headers against the operation table.
 #include "objstore/azure/route.h"
 
 #include <utility>
@@ -50,7 +51,7 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const front::P
     known = true;
     if (row.method != head.method || !is_selected(row.selector, head.fields, query)) continue;
     if (level != Level::kBlob || !row.of_data_lake()) return &row;
-    // What is signed for and asked about is the path that is acted on.
+    // Signature and authorization must cover the same path that is acted on.
     target.blob = clean_path(target.blob);
     if (!target.blob.empty()) return &row;
     if (row.reads()) return route(head, query, target);

@@ -1,4 +1,4 @@
-// From a request to the row of the operation table that it means.
+// Routes an Azure request to its row in the operation table.
 #pragma once
 
 #include "common/base/result.h"
@@ -9,9 +9,9 @@
 
 namespace strata::azure {
 
-// What stands in the root container has no container in its name: it is put into the target.
-// UnsupportedHttpVerb where no operation has the method, InvalidQueryParameterValue for what no
-// operation is asked by.
+// The URL of a blob in the root container omits the container, so this adds it to `target`.
+// UnsupportedHttpVerb if no operation has the method, InvalidQueryParameterValue if none matches
+// the query.
 [[nodiscard]] Result<const OperationInfo*> route(const http::RequestHead& head,
                                                  const front::Parameters& query, Target& target);
 

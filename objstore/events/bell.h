@@ -1,4 +1,4 @@
-// Bell: a task sleeps until a deadline, or until somebody on its loop rings.
+// Notifier: lets a task sleep until a deadline, or until it is notified from its own loop.
 #pragma once
 
 #include <coroutine>
@@ -8,7 +8,7 @@
 
 namespace strata::events {
 
-// Thread rule: one loop, one sleeper. A ring while nobody sleeps is not remembered.
+// Thread rule: one loop, one sleeper. A notification is lost if no task is sleeping.
 class Bell final : public async::Timer {
  public:
   struct Sleep {

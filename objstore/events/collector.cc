@@ -1,3 +1,4 @@
+// Per-subscriber event buffers, with acknowledgement and expiry.
 #include "objstore/events/collector.h"
 
 #include <algorithm>
@@ -46,7 +47,7 @@ std::string Collector::hand_over(const Wish& wish) {
   forget_silent();
   const auto receipt = wish.receipts.find(id_);
   const bool has_receipt = receipt != wish.receipts.end();
-  // It was forgotten, with who knows how many events.
+  // The subscriber had expired, so an unknown number of events was lost.
   if (is_new && has_receipt) shelf.filling.missed[""] = 1;
   if (is_new || (has_receipt && receipt->second == shelf.sent.number)) {
     shelf.sent = std::exchange(shelf.filling, {});

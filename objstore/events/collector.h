@@ -1,5 +1,5 @@
-// Collector: keeps the events of this server for the servers that have listeners, until their
-// gatherers fetch them. What finds no room is counted; nobody ever waits.
+// Collector: buffers this server's events until subscribers (servers that have listeners) fetch
+// them. Events that do not fit are counted as missed; writers never wait.
 //
 // Thread rule: any thread.
 #pragma once
@@ -17,18 +17,18 @@ namespace strata::events {
 class Collector {
  public:
   static constexpr size_t kParcelBytesMax = 1 * kMiB;
-  static constexpr size_t kHeldBytesMax = 16 * kMiB;  // for all gatherers together
+  static constexpr size_t kHeldBytesMax = 16 * kMiB;  // for all subscribers together
   static constexpr size_t kGatherersMax = 1000;
-  static constexpr std::chrono::seconds kForgetAfter{30};  // a gatherer that does not ask
+  static constexpr std::chrono::seconds kForgetAfter{30};  // drops an idle subscriber
 
-  // id: random. set_wanted is told whether keep() is needed; it must not call this.
-  // The clock outlives this.
+  // id: random. set_wanted is told whether keep() needs to be called; it must not call back into
+  // the collector. The clock outlives this.
   Collector(uint64_t id, const io::Clock& clock, std::function<void(bool wanted)> set_wanted)
       : id_(id), clock_(clock), set_wanted_(std::move(set_wanted)) {}
 
   void keep(const object::Event& event);
-  // Collects as wished from now on, and gives a packed parcel: the last one again, until the wish
-  // has its receipt. Empty if there is nothing to say.
+  // Updates the subscription and returns an encoded EventBatch. The same batch is repeated until a
+  // request acknowledges it. Empty if there is no reply.
   [[nodiscard]] std::string hand_over(const Wish& wish);
   // Waits until what is left was fetched, or the deadline. set_wanted is not called afterwards.
   void close(Deadline deadline);
@@ -48,7 +48,7 @@ class Collector {
   Mutex mutex_;
   std::condition_variable fetched_;
   std::function<void(bool)> set_wanted_ GUARDED_BY(mutex_);  // empty: closed
-  std::map<uint64_t, Shelf> shelves_ GUARDED_BY(mutex_);     // by gatherer
+  std::map<uint64_t, Shelf> shelves_ GUARDED_BY(mutex_);     // by subscriber
   uint64_t last_parcel_ GUARDED_BY(mutex_) = 0;
 };
 

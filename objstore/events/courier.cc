@@ -1,3 +1,4 @@
+// Runs the delivery queues, recounts pending events and keeps delivery statistics.
 #include "objstore/events/courier.h"
 
 #include <algorithm>
@@ -8,8 +9,8 @@
 namespace strata::events {
 namespace {
 
-// Where the outbox cannot know of all rows they are counted this often, in a small part of the
-// time.
+// If the outbox may not know of all rows, they are recounted periodically. The pause grows with the
+// duration of a count, which keeps counting a small share of the time.
 constexpr Duration kCountPauseMin = std::chrono::seconds(2);
 constexpr int kCountPauseFactor = 20;
 

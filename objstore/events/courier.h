@@ -1,4 +1,4 @@
-// Courier: delivers the events that wait, on a thread of its own, with a lane for each target.
+// Dispatcher: delivers pending events on its own thread, with one DeliveryQueue per target.
 #pragma once
 
 #include <map>
@@ -21,7 +21,7 @@ struct TargetState {
   uint64_t failures = 0;  // in a row
   std::string error;      // of the last one
 };
-// The sums count from the start.
+// The counters are cumulative since the server started.
 struct CourierState {
   uint64_t limit = 0;  // of events that wait for one target
   uint64_t waiting = 0;
@@ -29,33 +29,33 @@ struct CourierState {
   uint64_t failures = 0;
   uint64_t refused = 0;
   uint64_t dropped = 0;
-  std::vector<TargetState> targets;  // for which something waits, by name
+  std::vector<TargetState> targets;  // those with pending events, sorted by name
 };
 
 // Thread rule: any thread that is no event loop; all but state() block.
 class Courier final : LaneWatch {
  public:
-  // Counts what waits, and delivers nothing yet. Hub and faults (or null) outlive the courier.
+  // Counts the pending events, but delivers none yet. Hub and faults (or null) outlive this.
   [[nodiscard]] static Result<std::unique_ptr<Courier>> open(Hub& hub, GroupOf group_of,
                                                              const emulation::Faults* faults);
   // Begins to deliver; once.
   void begin();
-  // Both at once.
+  // open(), then begin().
   [[nodiscard]] static Result<std::unique_ptr<Courier>> start(Hub& hub, GroupOf group_of,
                                                               const emulation::Faults* faults);
   ~Courier() override;
   Courier(const Courier&) = delete;
   Courier& operator=(const Courier&) = delete;
 
-  // What is not delivered by then waits for the next start.
+  // Undelivered events stay stored for the next start.
   void stop();
 
   [[nodiscard]] CourierState state() const;
-  // Removes what waits for the target; how many events that were.
+  // Deletes the target's pending events and returns their number.
   [[nodiscard]] Result<uint64_t> drop(const std::string& target);
-  // Ends every wait after a failure.
+  // Cuts every retry backoff short.
   void retry();
-  // All rows were wiped.
+  // Resets the state in memory after all rows were wiped.
   void forget();
 
  private:

@@ -1,3 +1,4 @@
+// Filters live events into a bounded buffer for each listener.
 #include "objstore/events/feed.h"
 
 #include <fmt/format.h>

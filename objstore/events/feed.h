@@ -1,4 +1,4 @@
-// Feed: events as they happen, for whoever listens now. Nothing is stored.
+// Feed: a live stream of events for connected listeners. Nothing is stored.
 #pragma once
 
 #include <memory>
@@ -29,13 +29,12 @@ struct Heard {
   uint64_t missed = 0;        // after these: the listener was too slow
 };
 
-// Listens until it is destroyed, which is before its feed is.
+// Receives events until it is destroyed. It must not outlive its feed.
 // Thread rule: one task at a time, on any loop.
 class Listener {
  public:
   virtual ~Listener() = default;
-  // Returns when every change that begins from now on is heard. kBusy if the other servers cannot
-  // be asked for theirs.
+  // Returns once every later change is sure to be reported. kBusy if the peers cannot be reached.
   [[nodiscard]] virtual async::Task<Status> ready() = 0;
   // kClosed once the server stops.
   [[nodiscard]] virtual async::Task<Result<Heard>> next(Deadline deadline) = 0;
@@ -50,11 +49,11 @@ class Feed {
   Feed(const Feed&) = delete;
   Feed& operator=(const Feed&) = delete;
 
-  // For a store that other servers share, before anything is served: their changes are heard too.
-  // The neighbours outlive this.
+  // Includes the changes made through peers that share the store. Call it before serving requests.
+  // `peers` outlives this.
   [[nodiscard]] Status join(replica::Neighbours& neighbours);
 
-  // bucket: empty for all. Of the filter, kinds, prefix and suffix count. kBusy at kListenersMax.
+  // bucket: empty for all. Uses the filter's kinds, prefix and suffix. kBusy at kListenersMax.
   [[nodiscard]] Result<std::unique_ptr<Listener>> listen(std::string bucket, Subscription filter);
   // Ends all listening, so that requests that wait do not hold up the server's stop.
   void close();

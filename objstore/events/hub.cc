@@ -1,3 +1,4 @@
+// Stores the test event for a subscription.
 #include "objstore/events/hub.h"
 
 #include "objstore/object/outbox.h"

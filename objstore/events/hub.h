@@ -1,4 +1,4 @@
-// Hub: what the APIs and the assembly know of events.
+// Hub: the entry point to events for the APIs and the server: outbox, targets, formats and feed.
 #pragma once
 
 #include "objstore/events/feed.h"

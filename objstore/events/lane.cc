@@ -1,3 +1,4 @@
+// The delivery loop of one target: lease, batching, backoff and injected faults.
 #include "objstore/events/lane.h"
 
 #include <fmt/format.h>
@@ -14,14 +15,14 @@ namespace {
 
 constexpr Duration kRetryFirst = std::chrono::milliseconds(50);
 constexpr Duration kRetryLongest = std::chrono::seconds(10);
-// Between two turns of a server that shares its store: others get theirs.
+// Pause after releasing the lease, so that peers get a turn.
 constexpr Duration kTurnPause = std::chrono::milliseconds(20);
 constexpr Duration kLeaseAskAgain = std::chrono::milliseconds(100);
 constexpr size_t kBatchRowBytes = 512 * kKiB;
 constexpr size_t kRetryBatchRows = 8;
 constexpr size_t kBatchGrowth = 8;
 constexpr size_t kHeldMax = 1000;
-// While so many events come during one delivery, the next waits for more: each costs two commits.
+// After a batch this large, wait for more events to accumulate: each batch costs two commits.
 constexpr size_t kBusyBatchRows = 8;
 constexpr Duration kGatherPause = std::chrono::milliseconds(40);
 

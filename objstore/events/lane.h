@@ -1,4 +1,5 @@
-// Lane: delivers what waits for one target, batch after batch, until nothing is due.
+// DeliveryQueue: delivers one target's pending events in batches, retrying with backoff, until none
+// is due.
 #pragma once
 
 #include <map>
@@ -17,19 +18,19 @@ class Faults;
 
 namespace strata::events {
 
-// What lanes tell of their work.
+// Receives the progress of delivery queues.
 class LaneWatch {
  public:
   virtual ~LaneWatch() = default;
   virtual void delivered(size_t events) = 0;
-  // Ok: it works again.
+  // Reports each attempt. An ok outcome ends the target's failure state.
   virtual void tried(const std::string& target, const Status& outcome) = 0;
 };
 
 // Thread rule: one loop.
 class Lane {
  public:
-  // All outlive the lane.
+  // All outlive the queue.
   struct Ground {
     Hub& hub;
     WaitingRows& rows;
@@ -40,9 +41,9 @@ class Lane {
 
   [[nodiscard]] async::Task<void> run();
 
-  // More is due. That does not shorten the wait after a failure.
+  // Signals that more events are due. Does not shorten a retry backoff.
   void wake();
-  // Rows were removed by somebody else, or the target may be back: reads anew, now.
+  // Rereads the rows at once, because some were deleted or the target may have recovered.
   void start_over();
   void stop();
 
@@ -74,14 +75,14 @@ class Lane {
   [[nodiscard]] Deadline next_release() const;
   [[nodiscard]] async::Task<Status> hand_over(const Batch& batch);
   [[nodiscard]] async::Task<Status> remove_delivered();
-  // What was taken from the outbox and not delivered is due again.
+  // Returns undelivered events to the outbox, where they are due again.
   void give_back();
 
   const Ground ground_;
   const std::string name_;
   Bell bell_;
   std::optional<object::Outbox::Numbers> numbers_;  // taken from the outbox, and not read yet
-  std::optional<uint64_t> unsent_;                  // the least that was read and not delivered
+  std::optional<uint64_t> unsent_;                  // the lowest number read but not delivered
   std::map<std::string, Held> held_;                // by the name of the row
   std::vector<std::string> delivered_;              // and not removed yet
   size_t batch_rows_ = kFirstBatchRows;

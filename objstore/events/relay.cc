@@ -1,3 +1,4 @@
+// Fetches events from peers in rounds and merges them by sequencer.
 #include "objstore/events/relay.h"
 
 #include <algorithm>
@@ -13,15 +14,15 @@ constexpr Duration kQuietRoundPause = std::chrono::milliseconds(50);
 constexpr Duration kBusyRoundPause = std::chrono::milliseconds(10);
 constexpr Duration kFailedRoundPause = std::chrono::milliseconds(500);
 constexpr Duration kLastFetchMax = std::chrono::seconds(3);
-// A round may bring more than a listener may be behind, so listeners get time in between.
+// A round may exceed a listener's buffer, so pause after this many events to let it drain.
 constexpr size_t kEventsAtOnce = 32;
 constexpr Duration kListenersPause = std::chrono::milliseconds(2);
-// Of servers that come and go; the one that was silent for longest is forgotten.
+// Bounds the acks kept as peers come and go. The peer silent for longest is dropped.
 constexpr size_t kReceiptsMax = 1000;
 
 }  // namespace
 
-// What the replies to other servers use, which may still run when the relay is gone.
+// State used by the handlers of peer requests, which may still run after the relay is destroyed.
 struct Relay::Desk {
   explicit Desk(std::function<void(bool)> set_wanted)
       : collector(SystemRandom().next_u64(), clock, std::move(set_wanted)) {}
@@ -107,7 +108,7 @@ async::detail::Detached Relay::run(std::promise<void> started, std::promise<void
   ended.set_value();
 }
 
-// Their next round would come too late for the first changes through this server.
+// Subscribers' next round would come too late for the first changes through this server.
 async::Task<void> Relay::learn_wishes() {
   const std::string topic = kWishTopic;
   const std::string nothing;
@@ -162,7 +163,7 @@ async::Task<Result<Relay::Haul>> Relay::fetch(Wish& wish) {
   co_return std::move(haul);
 }
 
-// All of the round before, and among them those of this round that happened earlier.
+// Passes on the previous round's events, merged with those of this round that happened earlier.
 async::Task<void> Relay::pass_on(Haul& before, Haul& now) {
   auto late = now.events.begin();
   size_t passed = 0;

@@ -18,13 +18,14 @@
 
 namespace strata::events {
 
-// The listeners. Rounds are numbered from 1; one that failed begins again under its number.
+// Receives a relay's output for the listeners. Rounds are numbered from 1; a failed round is
+// repeated under the same number.
 class Audience {
  public:
   virtual ~Audience() = default;
-  // What is listened to now.
+  // Returns the buckets that have listeners now.
   [[nodiscard]] virtual BucketNames begin_round(uint64_t round) = 0;
-  // All servers that answered collect what begin_round asked for.
+  // Every server that replied now collects events for the buckets from begin_round().
   virtual void end_round(uint64_t round) = 0;
   // round: the one that fetched it.
   virtual void hear(const object::Event& event, uint64_t round) = 0;
@@ -34,8 +35,8 @@ class Audience {
 
 class Relay {
  public:
-  // Returns when this server collects for those that have listeners already. set_wanted: as for
-  // Collector. The others outlive the relay.
+  // Returns once this server collects events for the peers that already have listeners. set_wanted:
+  // as for Collector. `peers` and `sink` outlive the relay.
   [[nodiscard]] static Result<std::unique_ptr<Relay>> start(replica::Neighbours& neighbours,
                                                             Audience& audience,
                                                             std::function<void(bool)> set_wanted);
@@ -44,7 +45,7 @@ class Relay {
   Relay(const Relay&) = delete;
   Relay& operator=(const Relay&) = delete;
 
-  // Of a change made through this server.
+  // Buffers the event of a change made through this server.
   void keep(const object::Event& event);
   // There is a new listener.
   void wake();

@@ -1,3 +1,4 @@
+// The binary encoding of fetch requests and event batches.
 #include "objstore/events/relay_messages.h"
 
 #include "objstore/object/records/event_record.h"

@@ -1,5 +1,4 @@
-// What servers tell each other so that a listener hears the changes made through all of them.
-// None of it is stored.
+// The messages with which peers fetch each other's events for live listeners. None is stored.
 #pragma once
 
 #include <map>
@@ -11,24 +10,24 @@
 
 namespace strata::events {
 
-inline constexpr const char* kFetchTopic = "events.fetch";  // a Wish, answered by a Parcel
-inline constexpr const char* kWishTopic = "events.wish";    // nothing, answered by a Wish
+inline constexpr const char* kFetchTopic = "events.fetch";  // FetchRequest -> EventBatch
+inline constexpr const char* kWishTopic = "events.wish";    // empty -> FetchRequest
 
 using BucketNames = std::set<std::string>;  // an empty name stands for all
 
-// Of a server that has listeners.
+// Sent by a server that has listeners.
 struct Wish {
   uint64_t gatherer = 0;
-  BucketNames buckets{};                    // none: it listens no more
-  std::map<uint64_t, uint64_t> receipts{};  // by collector: the last parcel that it has
+  BucketNames buckets{};                    // none: unsubscribe
+  std::map<uint64_t, uint64_t> receipts{};  // by collector: the last batch received
 };
 
-// What one server has collected for another.
+// The events that one server has collected for another.
 struct Parcel {
   uint64_t collector = 0;
   uint64_t number = 0;
   std::string events{};                      // by pack_event, one after the other
-  std::map<std::string, uint64_t> missed{};  // by bucket: events after these that found no room
+  std::map<std::string, uint64_t> missed{};  // by bucket: later events that did not fit
 };
 
 [[nodiscard]] std::string pack_wish(const Wish& wish);

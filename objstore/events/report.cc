@@ -1,3 +1,4 @@
+// The /v1/events route, the event gauges and the text of `strata events`.
 #include "objstore/events/report.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+// Looks up targets by scheme and payload formats by subscription.
 #include "objstore/events/target.h"
 
 #include <fmt/format.h>

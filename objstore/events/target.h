@@ -1,4 +1,4 @@
-// Target: where events go. Targets finds one by its name; Formats words an event for it.
+// Target: the interface of an event destination. Also registries of targets and payload formats.
 #pragma once
 
 #include <array>
@@ -27,30 +27,30 @@ using object::Subscription;
 inline constexpr size_t kBatchNoticesMax = 512;
 
 struct Delivered {
-  size_t taken = 0;  // so many from the front are the target's now, and are never offered again
-  Status failure{};  // why the next one is not; shown in `strata status`, so without secrets
+  size_t taken = 0;  // the first `taken` notices were accepted and are not offered again
+  Status failure{};  // why the next one was not; shown in `strata status`, so without secrets
 };
 
 // Thread rule: on the loop that delivers, one call at a time for each name. It must not block.
 class Target {
  public:
   virtual ~Target() = default;
-  // In order, at least among the notices of one key; ends within a bounded time. Taking some but
-  // not all without a failure is fine: the rest comes again at once. They outlive the task.
+  // Must deliver in order, at least per key, and finish in bounded time. It may accept only some
+  // notices without failing: the rest are offered again at once. The notices outlive the task.
   [[nodiscard]] virtual async::Task<Delivered> deliver(std::span<const Notice> notices) = 0;
   // Whether it exists and takes the events of this bucket. owner: as BucketInfo::owner. On any
   // loop.
   [[nodiscard]] virtual async::Task<Status> check(std::string /*bucket*/, std::string /*owner*/) {
     co_return Status();
   }
-  // The server stops: a call that is under way should end now.
+  // Called at shutdown: a delivery in flight should end now.
   virtual void interrupt() {}
 };
 
 // Thread rule: filled before anything is served; then from any thread.
 class Targets {
  public:
-  // rest: what follows "SCHEME:". Is asked before each batch: quick, and without waiting.
+  // rest: the text after "SCHEME:". Called before each batch, so it must be fast and not block.
   using Resolver = std::function<Result<std::shared_ptr<Target>>(std::string_view rest)>;
 
   void add(std::string scheme, Resolver resolver) {
@@ -65,7 +65,7 @@ class Targets {
 
 struct Payload {
   std::string body{};
-  std::vector<std::pair<std::string, std::string>> attributes{};  // Pub/Sub's, or HTTP fields
+  std::vector<std::pair<std::string, std::string>> attributes{};  // Pub/Sub's, or HTTP headers
 };
 
 // Thread rule: as Targets.

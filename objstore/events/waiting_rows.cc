@@ -1,3 +1,4 @@
+// Scans event rows and deletes them in grouped commits.
 #include "objstore/events/waiting_rows.h"
 
 #include "common/async/when_all.h"
@@ -43,7 +44,7 @@ async::Task<Result<bool>> WaitingRows::waits(const object::Notice& notice, uint6
 async::Task<Status> WaitingRows::commit(replica::Mutation mutation) {
   const std::optional<rows::RowName> last = rows::parse(mutation.deletes.back());
   if (last && store_.gateways() != nullptr) {
-    // The row that orders a key's events goes with the last of them, unless another comes now.
+    // Delete the key's ordering row with its last event, unless a new event is arriving.
     std::string name = rows::last_event(last->target, last->bucket, last->key);
     CO_TRY_ASSIGN(std::optional<replica::Row> row, co_await store_.get(mutation.placement, name));
     if (row && parse_u64(row->value).value_or(0) <= last->stamp.value()) {

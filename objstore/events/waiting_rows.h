@@ -1,4 +1,4 @@
-// WaitingRows: reads, counts and removes the rows of events that wait.
+// PendingEvents: reads, counts and deletes the rows of undelivered events.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,7 @@
 
 namespace strata::events {
 
-// The same text for placements whose rows one commit may delete together.
+// Returns equal strings for placements whose rows can be deleted in one commit.
 using GroupOf = std::function<std::string(const std::string& placement)>;
 
 // Thread rule: any loop. What is passed by reference outlives the task.
@@ -23,15 +23,15 @@ class WaitingRows {
   [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> read(const std::string& target,
                                                                     object::Outbox::Numbers numbers,
                                                                     size_t rows_max);
-  // Whether the key of this event has one with that number that still waits.
+  // Whether event `number` of the notice's key is still pending.
   [[nodiscard]] async::Task<Result<bool>> waits(const object::Notice& notice, uint64_t number);
-  // Those of one key go in one commit. The names are in the order of their numbers.
+  // Rows of one key are deleted in one commit. `names` must be sorted by event number.
   [[nodiscard]] async::Task<Status> remove(const std::string& target,
                                            const std::vector<std::string>& names);
-  // Removes all of the target's; how many there were. `stop` ends it early, with kClosed.
+  // Deletes all rows of the target and returns their number. `stop` aborts it with kClosed.
   [[nodiscard]] async::Task<Result<uint64_t>> remove_all(const std::string& target,
                                                          const bool& stop);
-  // Walks over all rows, and tells the outbox what there is.
+  // Scans all rows and reports the counts to the outbox.
   [[nodiscard]] async::Task<Status> count(const bool& stop);
 
  private:

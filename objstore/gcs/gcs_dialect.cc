@@ -1,3 +1,4 @@
+// The request handler for GCS: routing, authentication, forms, batches, CORS and error responses.
 #include "objstore/gcs/gcs_dialect.h"
 
 #include <optional>
@@ -52,7 +53,7 @@ constexpr front::BatchForm kGoogleBatch{.calls_max = 100,
                                         .fits = fits_in_batch,
                                         .what_fits = "A batch holds calls that move no data."};
 
-// Pages of every origin may read the JSON API's answers.
+// Web pages of any origin may read the JSON API's responses.
 std::shared_ptr<const settings::CorsConfiguration> cors_of_json_api() {
   settings::CorsRule rule;
   rule.origins = {"*"};
@@ -84,7 +85,7 @@ std::string method_of(const http::RequestHead& head) {
   return head.method == "POST" && meant != nullptr ? *meant : head.method;
 }
 
-// Other operations ignore the parameter, and must not be judged by it.
+// Other operations ignore the parameter, so it must not affect their authorization.
 Result<std::optional<uint64_t>> generation_acted_on(const OperationInfo& row,
                                                     const front::Parameters& query) {
   for (const auto handler : {get_object, download_object, delete_object, restore_object,
@@ -183,7 +184,7 @@ class GcsDialect::Steps final : public wire::ObjectSteps {
     return answer;
   }
 
-  // The beginning of an upload has told its own id.
+  // The response that starts an upload already has its own id.
   void stamp(http::Fields& fields) const override {
     if (fields.find("x-guploader-uploadid") == nullptr)
       fields.add("x-guploader-uploadid", request_.id);
@@ -227,7 +228,7 @@ class GcsDialect::Steps final : public wire::ObjectSteps {
     if (bucket.ok()) target = parse_xml_target("/" + name + request_.head.path);
   }
 
-  // Google takes customers' keys under TLS only. What stays in this machine is as good.
+  // Google accepts customer keys only over TLS. A local connection counts as equally safe.
   [[nodiscard]] Status check_key_transport() const {
     const http::RequestHead& head = meant_head();
     const bool key = head.fields.find("x-goog-encryption-key") != nullptr ||
@@ -247,7 +248,7 @@ class GcsDialect::Steps final : public wire::ObjectSteps {
     CO_TRY(co_await form_->read_fields());
     names_[1] = forms::key_of_form(form_->fields().get("key"), form_->file_name());
     if (names_[1].empty()) co_return invalid("The form has no field 'key' before its file.");
-    // What its policy does not cover must not come in beside it.
+    // The query must not add headers that the form's policy does not cover.
     CO_TRY_ASSIGN(const auto lifted, with_query_fields(request_.head, query_));
     if (lifted) co_return invalid("A form has its headers in fields, not in the query.");
     CO_TRY_ASSIGN(own_head_, head_of_form(request_.head, form_->fields()));
@@ -294,7 +295,7 @@ class GcsDialect::Steps final : public wire::ObjectSteps {
     if (preview_) body = preview_.get();
     SignedBody signed_body(*body, identity_.body_sha256);
     if (identity_.body_sha256) body = &signed_body;
-    // Java's library packs what it sends. In the XML API the field is the object's.
+    // Java's library gzips its requests. In the XML API the header describes the object.
     std::optional<GunzipBody> unpacked;
     if (surface_ != Surface::kXml &&
         ascii_iequals(request_.head.fields.get("content-encoding"), "gzip")) {
@@ -315,7 +316,7 @@ class GcsDialect::Steps final : public wire::ObjectSteps {
     co_return std::move(done);
   }
 
-  // Where no rule fits, the answer only lacks the fields that would allow the request.
+  // If no rule matches, the response merely lacks the headers that would allow the request.
   AnswerTask run_preflight() {
     Answer answer = empty_answer(200);
     (void)co_await allow_origin(answer.head.fields);

@@ -1,4 +1,4 @@
-// GcsDialect: Google Cloud Storage's JSON and XML APIs as the pipeline sees them.
+// GcsProtocol: plugs Google Cloud Storage's JSON and XML APIs into the request pipeline.
 //
 // Thread rule: as front::Dialect.
 #pragma once
@@ -14,9 +14,9 @@
 namespace strata::gcs {
 
 struct Config {
-  AuthenticatorOptions clients{};   // whom those without credentials stand for
+  AuthenticatorOptions clients{};   // the identity of clients without credentials
   std::string session_secret;       // the same after a restart: URLs of uploads stay good
-  RandomSource* secrets = nullptr;  // fit for access keys; outlives the dialect; null: no new ones
+  RandomSource* secrets = nullptr;  // for new access keys; outlives the protocol; null: none
 };
 
 class GcsDialect : public front::Dialect {
@@ -32,9 +32,9 @@ class GcsDialect : public front::Dialect {
   Service service_;
 };
 
-// Who sent a request to another of Google's APIs: anonymous where no credentials came and none are
-// assumed. A body that is not the signed one is refused. The service's directory and clock outlive
-// the function.
+// Returns an authenticator for Google's other APIs. The caller is anonymous if no credentials were
+// sent or assumed. A body that does not match its signature is refused. The service's directory and
+// clock outlive the function.
 [[nodiscard]] front::Authenticate authenticate_for(const wire::Service& service,
                                                    AuthenticatorOptions clients);
 

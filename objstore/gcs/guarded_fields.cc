@@ -1,3 +1,4 @@
+// The tables of which GCS operations apply which conditions and protective settings.
 #include "objstore/gcs/guarded_fields.h"
 
 #include <algorithm>
@@ -86,7 +87,7 @@ constexpr wire::Guarded kGuardedParameters[] = {
     {"destinationPredefinedAcl", "|objects.compose|objects.copy|objects.rewrite|objects.move|"},
 };
 
-// What signs a URL is no header.
+// The parameters that sign a URL are not converted to headers.
 constexpr std::string_view kSigningParameters[] = {"algorithm", "credential",    "date",
                                                    "expires",   "signedheaders", "signature"};
 

@@ -1,4 +1,4 @@
-// Conditions and protective settings are applied or refused, never dropped.
+// Refuses conditions and protective settings that a GCS operation would otherwise silently ignore.
 #pragma once
 
 #include <optional>
@@ -9,8 +9,8 @@
 
 namespace strata::gcs {
 
-// A URL may have in its query what other requests have in headers: x-goog-*, x-amz-* and If-*.
-// The head with those as headers; nullopt if there are none. invalid where the two differ.
+// x-goog-*, x-amz-* and If-* may be sent as query parameters. Returns a head that has them as
+// headers; nullopt if there are none, `invalid` if a parameter and a header disagree.
 [[nodiscard]] Result<std::optional<http::RequestHead>> with_query_fields(
     const http::RequestHead& head, const front::Parameters& query);
 

@@ -1,3 +1,4 @@
+// The rows of the GCS operation table.
 #include "objstore/gcs/operation_table.h"
 
 #include "objstore/gcs/call/operations.h"
@@ -110,7 +111,7 @@ constexpr OperationInfo kOperations[] = {
      "s3:GetBucketNotification"},
     {"storage.notifications.delete", kJson, "DELETE", "b/*/notificationConfigs/*", "",
      delete_notification, "s3:PutBucketNotification"},
-    // What a bucket never has here.
+    // Resources that are not supported.
     {"storage.folders.list", kJson, "GET", "b/*/folders", "", list_no_folders, "s3:ListBucket"},
     {"storage.folders.insert", kJson, "POST", "b/*/folders", "", nullptr, "s3:PutObject"},
     {"storage.folders.get", kJson, "GET", "b/*/folders/*", "", nullptr, "s3:ListBucket"},

@@ -1,4 +1,4 @@
-// Every method of Google's JSON API for Cloud Storage, and what serves it here.
+// The table of GCS JSON and XML API operations and their handlers.
 #pragma once
 
 #include <span>

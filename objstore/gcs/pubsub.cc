@@ -1,3 +1,4 @@
+// Publishes batches of events to a Pub/Sub topic over REST.
 #include "objstore/gcs/pubsub.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,4 @@
-// Google's notifications in the delivery of events: their payload, and topics of a Pub/Sub
-// emulator.
+// Registers Google's notification payload format and the event target for a Pub/Sub emulator.
 #pragma once
 
 #include <string>
@@ -9,7 +8,7 @@
 
 namespace strata::gcs {
 
-// endpoint: "http://HOST:PORT"; empty: there is no Pub/Sub. The poster outlives the delivery.
+// endpoint: "http://HOST:PORT"; empty: there is no Pub/Sub. The HTTP client outlives the delivery.
 void add_notifications(events::Hub& hub, post::Poster& poster, std::string endpoint);
 
 }  // namespace strata::gcs

@@ -1,3 +1,4 @@
+// Matches a request's method, path and parameters against the operation table.
 #include "objstore/gcs/route.h"
 
 #include <algorithm>
@@ -57,7 +58,7 @@ bool is_one_of(const std::string_view (&names)[N], std::string_view name) {
   return std::find(std::begin(names), std::end(names), name) != std::end(names);
 }
 
-// What is to be done to a part of an object or a bucket must never be done to all of it.
+// A request for a subresource must never be applied to the whole object or bucket.
 Status check_subresources(const OperationInfo& row, const front::Parameters& query) {
   for (const auto& [name, value] : query.all()) {
     const bool signature = name.starts_with("X-Goog-") || name.starts_with("X-Amz-");

@@ -1,4 +1,4 @@
-// From a request to the row of the operation table that it means.
+// Routes a GCS request to its row in the operation table.
 #pragma once
 
 #include <array>
@@ -12,8 +12,8 @@
 namespace strata::gcs {
 
 struct Route {
-  const OperationInfo* operation = nullptr;  // never null in an answer
-  // What stands in the place of each * of its pattern, in order; the rest is empty.
+  const OperationInfo* operation = nullptr;  // never null in a result
+  // The path segments that match each * of the pattern, in order; the rest are empty.
   std::array<std::string, 4> names{};
 };
 

@@ -1,3 +1,4 @@
+// Buffers the start of an upload to find its name, then replays it.
 #include "objstore/gcs/upload_preview.h"
 
 #include <utility>

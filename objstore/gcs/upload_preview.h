@@ -1,5 +1,5 @@
-// UploadPreview: the name that an upload has in its body, for fault rules and rate limits, which
-// must know it before the operation reads it.
+// UploadPreview: peeks at an upload's body for the object name, which fault rules and rate limits
+// need before the operation runs.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,7 @@
 
 namespace strata::gcs {
 
-// The whole body, also what was read of it for the name.
+// Yields the whole body, including the bytes that were read to find the name.
 class UploadPreview final : public async::ByteSource {
  public:
   // The body outlives this.

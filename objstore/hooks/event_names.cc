@@ -1,3 +1,4 @@
+// The table of S3 and MinIO event names.
 #include "objstore/hooks/event_names.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// What S3 and MinIO call the kinds of events.
+// Maps event kinds to and from their S3 and MinIO names.
 #pragma once
 
 #include <optional>
@@ -11,12 +11,12 @@ namespace strata::hooks {
 // With "s3:" before it. Empty for a kind that the format does not have.
 [[nodiscard]] std::string_view event_name(object::EventKind kind, object::PayloadFormat format);
 
-// What a name or a group ("s3:ObjectCreated:*") stands for; nothing for what never happens here,
-// such as replication. MinIO's format takes AWS's names too. Absent: it is no such name.
+// The kinds that a name or group ("s3:ObjectCreated:*") covers; an empty set for events that never
+// occur here, such as replication. MinIO's format accepts AWS's names too. nullopt: unknown name.
 [[nodiscard]] std::optional<object::EventKinds> kinds_named(std::string_view name,
                                                             object::PayloadFormat format);
 
-// MinIO's names of what does happen here, but without an event: reads, and changes of buckets.
+// True for MinIO's names of operations that raise no event here: reads and bucket changes.
 [[nodiscard]] bool is_unreported(std::string_view name);
 
 }  // namespace strata::hooks

@@ -1,3 +1,4 @@
+// Turns the live feed into lines of JSON, with keep-alive output.
 #include "objstore/hooks/listen_stream.h"
 
 #include <fmt/format.h>
@@ -48,7 +49,7 @@ class ListenStream final : public async::ByteSource {
   async::Task<Result<Bytes>> next() override {
     piece_.clear();
     if (behind_) co_return Bytes();
-    // The head leaves with the first piece, and tells the client that it is heard.
+    // The response head goes out with the first piece and tells the client that listening began.
     events::Listener& listener = *listener_;
     if (!std::exchange(begun_, true)) {
       CO_TRY(co_await listener.ready());

@@ -1,4 +1,4 @@
-// The body of MinIO's listen call: a line for each event, until the client or the server ends.
+// Streams the response to MinIO's listen call: one line per event, until client or server stops.
 #pragma once
 
 #include <memory>

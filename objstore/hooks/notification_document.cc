@@ -1,3 +1,4 @@
+// Parses, validates and writes the rules of a NotificationConfiguration.
 #include "objstore/hooks/notification_document.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// S3's NotificationConfiguration as subscriptions, and back. Without I/O.
+// Converts between S3's NotificationConfiguration XML and subscriptions. Does no I/O.
 #pragma once
 
 #include <optional>

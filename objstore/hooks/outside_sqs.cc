@@ -1,3 +1,4 @@
+// Sends batches of events to an external SQS server.
 #include "objstore/hooks/outside_sqs.h"
 
 #include <fmt/format.h>
@@ -95,7 +96,7 @@ class OutsideQueue final : public events::Target {
         .url = server_.url + "/", .fields = std::move(request.headers), .body = std::move(body)};
   }
 
-  // The element ACTIONResult of the answer.
+  // Returns the ACTIONResult element of the response.
   async::Task<Result<codec::XmlElement>> ask(const char* action, std::string form) {
     CO_TRY_ASSIGN(post::Request request,
                   signed_request(fmt::format("Action={}&Version=2012-11-05{}", action, form)));

@@ -1,5 +1,5 @@
-// The target "sqs:ARN" where another server has the queues: signed requests of SQS's query
-// protocol, which AWS and its emulators all speak.
+// The event target "sqs:ARN" for queues on an external server. It sends signed requests in SQS's
+// query protocol, which AWS and all its emulators support.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
+// Builds the JSON event records of AWS and MinIO.
 #include "objstore/hooks/payloads.h"
 
 #include <fmt/format.h>
@@ -52,7 +53,7 @@ std::string form_encoded(std::string_view key, PayloadFormat format) {
   return out;
 }
 
-// Changes that no request made get an id from their place in the order.
+// A change without a request gets an id derived from its position in the event order.
 std::string request_id_of(const Event& event) {
   const std::string& id = event.cause.request_id;
   return id.empty() ? fmt::format("{:016X}", event.sequencer) : id;
@@ -135,7 +136,7 @@ Record aws_test_message(const Event& event) {
           {"HostId", host_id_of(event)}};
 }
 
-// "x-amz-meta-two-words" as Go writes a field's name: "X-Amz-Meta-Two-Words".
+// Capitalizes a header name as Go does: "X-Amz-Meta-Two-Words".
 std::string capitalised(std::string name) {
   for (size_t i = 0; i < name.size(); ++i) {
     const bool first = i == 0 || name[i - 1] == '-';

@@ -1,4 +1,4 @@
-// An event in the JSON of AWS and of MinIO.
+// Formats events as AWS and MinIO JSON payloads.
 #pragma once
 
 #include <functional>
@@ -8,7 +8,7 @@
 
 namespace strata::hooks {
 
-// What payloads tell of the server.
+// The server details that payloads include.
 struct Origin {
   std::string region;  // of all buckets; empty: each has its own
   // The canonical id of an account as records name it. From any thread.

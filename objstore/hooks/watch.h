@@ -44,9 +44,9 @@ struct WatchHands {
   std::function<void(const nlohmann::json& event)> show;
   std::function<void(std::string_view line)> note;
 };
-// Until the count or the time is reached. kTimeout if fewer events than the count came.
+// Prints events until the count or the timeout is reached. kTimeout if too few arrived.
 [[nodiscard]] Status follow_watch(const WatchWish& wish, const WatchHands& hands);
-// For people.
+// Formats an event as a human-readable line.
 [[nodiscard]] std::string watch_line(const nlohmann::json& event);
 
 }  // namespace strata::hooks

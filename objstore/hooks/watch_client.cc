@@ -1,3 +1,4 @@
+// The client side of `strata watch`: polls the control API and formats events.
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>

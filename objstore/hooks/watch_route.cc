@@ -1,3 +1,4 @@
+// The server side of `strata watch`: the /v1/watches route and the expiry of idle watches.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Validates webhook ids, URLs and tokens, and reads MINIO_NOTIFY_WEBHOOK_* variables.
 #include "objstore/hooks/webhook_list.h"
 
 #include <fmt/format.h>

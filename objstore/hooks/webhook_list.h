@@ -1,4 +1,5 @@
-// The webhooks that the server's owner names. No error repeats an address or a token.
+// Parses the webhook configuration from options and MinIO's environment variables. Errors never
+// include a URL or a token.
 #pragma once
 
 #include <functional>

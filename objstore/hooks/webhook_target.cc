@@ -1,3 +1,4 @@
+// Posts events to a webhook, one request at a time.
 #include "objstore/hooks/webhook_target.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The target "webhook:ID": a POST request for each event, whose attributes become header fields.
+// The event target "webhook:ID": one POST per event, with the payload's attributes as headers.
 #pragma once
 
 #include "common/post/poster.h"
@@ -7,7 +7,7 @@
 
 namespace strata::hooks {
 
-// The formats and the poster outlive the resolver. Stopping the poster interrupts the targets.
+// The formats and the HTTP client outlive the resolver. Stopping the client interrupts the targets.
 [[nodiscard]] events::Targets::Resolver webhook_resolver(const Webhooks& webhooks,
                                                          const events::Formats& formats,
                                                          post::Poster& poster);

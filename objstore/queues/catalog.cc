@@ -1,3 +1,4 @@
+// Stores resources as JSON rows, retrying edits that race with a peer.
 #include "objstore/queues/catalog.h"
 
 #include <nlohmann/json.hpp>

@@ -1,4 +1,4 @@
-// Catalog: which queues and topics there are, with their settings. One row each, read when needed.
+// Catalog: stores the queues and topics with their settings, one row each, read on demand.
 //
 // Thread rule: any loop.
 #pragma once
@@ -20,7 +20,7 @@ using Texts = std::map<std::string, std::string>;
 [[nodiscard]] std::string text_at(const Texts& texts, const std::string& name);
 
 struct Subscriber {
-  std::string arn{};  // also the name of the mailbox in which posts to an HTTP endpoint wait
+  std::string arn{};  // also the id of the stored queue of posts to an HTTP endpoint
   std::string protocol{};
   std::string endpoint{};
   std::string owner{};
@@ -34,7 +34,7 @@ struct Subscriber {
 // A queue or a topic.
 struct Resource {
   std::string arn{};
-  std::string mailbox{};  // of a queue: "ARN/RANDOM". A purge gives it a new one.
+  std::string mailbox{};  // a queue's id in MessageStore: "ARN/RANDOM". A purge replaces it.
   Texts attributes{};
   Texts tags{};
   std::vector<Subscriber> subscribers{};  // of a topic
@@ -63,8 +63,8 @@ class Catalog {
   async::KeyMutex locks_;
 };
 
-// kNoSpace where the store takes no new data. Commits alone would go on into the room that is kept
-// for deletes.
+// kNoSpace if the store accepts no new data. Without this check, commits would use up the space
+// reserved for deletes.
 [[nodiscard]] async::Task<Status> check_space(replica::Store& store, std::string name,
                                               uint64_t bytes);
 

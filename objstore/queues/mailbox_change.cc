@@ -1,3 +1,4 @@
+// Reads a queue's rows and assembles the mutation of a QueueTransaction.
 #include "objstore/queues/mailbox_change.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// MailboxChange: one commit to a mailbox, being put together. It keeps the totals and floors true.
+// QueueTransaction: builds one commit to a stored queue, keeping its totals and floors consistent.
 //
 // Thread rule: one task.
 #pragma once
@@ -14,7 +14,7 @@ namespace strata::queues {
 
 class MailboxChange {
  public:
-  // The store outlives this. seen: the row of the totals, read before anything else of the mailbox.
+  // The store outlives this. seen: the totals row, read before any other row of the queue.
   MailboxChange(replica::Store& store, std::string mailbox, std::optional<replica::Row> seen,
                 Totals totals, uint64_t now_ms);
 
@@ -24,7 +24,7 @@ class MailboxChange {
     return !counted_anew_ && mutation_.puts.empty() && mutation_.deletes.empty();
   }
 
-  // These read what was there before this change.
+  // These read the state from before this transaction.
   [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> row(RowKind kind,
                                                                      std::string tail);
   [[nodiscard]] async::Task<Result<std::optional<MessageHead>>> head(std::string place);
@@ -41,7 +41,7 @@ class MailboxChange {
   void add(const Message& message);
   void update(const std::string& place, uint64_t due_before_ms, const MessageHead& head);
   void remove(const std::string& place, const MessageHead& head);
-  // Of a mailbox without messages: its last row goes.
+  // Deletes the last row of a queue that has no messages.
   void close();
 
   // For a repair: these leave the counts to the caller.
@@ -49,7 +49,7 @@ class MailboxChange {
   void remove_row(RowKind kind, const std::string& tail);
   void set_totals(Totals totals);
 
-  // Fails with kReasonRaced if another server has changed the mailbox since.
+  // Fails with kReasonRaced if a peer has changed the queue since `seen` was read.
   [[nodiscard]] async::Task<Status> commit();
 
  private:
@@ -69,7 +69,7 @@ class MailboxChange {
 inline constexpr std::string_view kNeverReceived = "n";
 inline constexpr std::string_view kWasReceived = "r";
 
-// The rows of a mailbox do not fit together: another server is changing them, or some are lost.
+// A queue's rows are inconsistent: a peer is changing them, or some are lost.
 inline constexpr std::string_view kRowsDisagree = "rows_disagree";  // with kCorrupt
 [[nodiscard]] Error rows_disagree();
 

@@ -1,3 +1,4 @@
+// Rebuilds a queue's head rows, due rows and totals in bounded steps.
 #include "objstore/queues/mailbox_repair.h"
 
 #include <algorithm>

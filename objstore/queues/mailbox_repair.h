@@ -1,7 +1,7 @@
-// Repair of a mailbox that has lost rows, as a salvage may leave it. A message is its body: its
-// other rows and the totals are made anew from what is left, and no body is ever removed.
+// Repairs a stored queue that has lost rows, as can happen in a salvage. Body rows are
+// authoritative and never deleted; the other rows and the totals are rebuilt from what is left.
 //
-// Thread rule: one task, which holds the mailbox's lock. What is referred to outlives the task.
+// Thread rule: one task, which holds the queue's lock. References outlive the task.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ namespace strata::queues {
 // reads all of those, and changes nothing.
 [[nodiscard]] async::Task<Status> check_counts(MailboxChange& change);
 
-// A repair under way.
+// The progress of a repair.
 struct MailboxRepair {
   size_t stage = 0;
   std::string from{};  // a tail

@@ -1,3 +1,4 @@
+// Sends, receives, deletes and expires messages under a per-queue lock.
 #include "objstore/queues/mailboxes.h"
 
 #include <fmt/format.h>
@@ -160,7 +161,7 @@ async::Task<Status> Mailboxes::check_at_first_use(const std::string& mailbox) {
   if (needs_repair(checked)) checked = co_await repair(mailbox);
   if (!checked.ok()) {
     if (checked.error().code != Code::kCorrupt) co_return checked;
-    // Damage somewhere in the mailbox does not keep the rest from being used.
+    // Damage in one part of the queue does not keep the rest from being used.
     log::error("corrupt", {{"queue", mailbox}, {"error", checked.error().to_string()}});
   }
   const MutexLock lock(checked_mutex_);
@@ -194,7 +195,7 @@ async::Task<Status> Mailboxes::change_in_turn(const std::string& mailbox, const 
   for (int attempt = 0; attempt < kRacesMax; ++attempt) {
     Status done = co_await change_once(mailbox, step);
     if (!was_raced(done)) co_return done;
-    // Uneven waits, so that a slow change gets in between the quick ones of another server.
+    // Jitter, so that a slow change can get in between a peer's fast ones.
     const auto noise = static_cast<uint64_t>(clock_.steady_now().time_since_epoch().count());
     co_await async::sleep_until(Deadline::after(std::chrono::microseconds(noise % 4999)));
   }
@@ -225,7 +226,7 @@ async::Task<Status> Mailboxes::check_room(std::string mailbox, std::span<const M
 async::Task<Status> Mailboxes::send(std::string mailbox, std::span<const Message> messages) {
   uint64_t bytes = 0;
   for (const Message& message : messages) bytes += message.body.size();
-  // Space is asked for right before the commit, which takes it: not by all who wait for their turn.
+  // Check space right before the commit that uses it, not while waiting for the lock.
   const Step step = [&](MailboxChange& made) {
     for (const Message& message : messages) made.add(message);
     Status within = check_limits(made.totals());

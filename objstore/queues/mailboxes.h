@@ -1,6 +1,7 @@
-// Mailboxes: messages that wait to be received, as rows of the store. A mailbox begins with its
-// first message. Each change is one durable commit, and nothing of a message stays in memory.
-// One that has lost rows is repaired when it is first used, or when a receive meets the gap.
+// MessageStore: durable message queues, kept as rows in the store. Each SQS queue and each HTTP
+// subscriber has a stored queue, created by its first message. Every change is one durable commit,
+// and no message stays in memory. A queue that has lost rows is repaired on first use, or when a
+// receive runs into the gap.
 //
 // Thread rule: any loop.
 #pragma once
@@ -30,7 +31,7 @@ inline constexpr std::string_view kMailboxFull = "mailbox_full";  // with kTooLa
 struct Receiving {
   size_t count = 1;
   uint64_t hide_ms = 0;
-  uint64_t receives_max = 0;  // what was received so often comes as `dead`; 0: no limit
+  uint64_t receives_max = 0;  // after this many receives a message is `dead`; 0: no limit
 };
 
 struct Received {
@@ -57,30 +58,30 @@ class Mailboxes {
   Mailboxes(replica::Store& store, const io::Clock& clock, MailboxLimits limits = {})
       : store_(store), clock_(clock), limits_(limits) {}
 
-  // All or none. They outlive the task.
+  // Stores all of the messages or none. They outlive the task.
   [[nodiscard]] async::Task<Status> send(std::string mailbox, std::span<const Message> messages);
-  // Whether they would be taken now.
+  // Checks that the messages would fit within the queue's limits now.
   [[nodiscard]] async::Task<Status> check_room(std::string mailbox,
                                                std::span<const Message> messages);
-  // Those that have been due longest; fewer than there are once they have 1 MiB together.
+  // Returns the messages that have been visible longest. Stops early once they total 1 MiB.
   [[nodiscard]] async::Task<Result<std::vector<Received>>> receive(std::string mailbox,
                                                                    Receiving how);
-  // Removing what is not there is fine.
+  // Missing messages are ignored.
   [[nodiscard]] async::Task<Status> remove(std::string mailbox, std::vector<std::string> places);
-  // From now, for so long. Gives the places of those that are not in flight, which stay as they
-  // are.
+  // Sets visibility timeouts, counted from now. Returns the keys of messages that are not in
+  // flight, which stay unchanged.
   [[nodiscard]] async::Task<Result<std::vector<std::string>>> hide(std::string mailbox,
                                                                    std::vector<Hiding> hidings);
-  // Removes what was sent so long ago, or longer.
+  // Deletes the messages that are at least `age_ms` old.
   [[nodiscard]] async::Task<Status> expire(std::string mailbox, uint64_t age_ms);
-  // One bounded step of removing the mailbox; whether it is gone.
+  // Does one bounded step of deleting the queue. Returns whether it is gone.
   [[nodiscard]] async::Task<Result<bool>> discard_some(std::string mailbox);
   [[nodiscard]] async::Task<Result<MessageCounts>> count(std::string mailbox);
-  // Some names that are greater than `after`, in order; none at the end.
+  // The next page of queue ids greater than `after`, in order; empty at the end.
   [[nodiscard]] async::Task<Result<std::vector<std::string>>> names(std::string after);
   [[nodiscard]] async::Task<Status> wipe();
 
-  // Changes when this process may have made a message of the mailbox receivable.
+  // A counter that changes when this process may have made a message in the queue receivable.
   [[nodiscard]] std::atomic<uint64_t>& arrivals(const std::string& mailbox) {
     return arrivals_.at(std::hash<std::string>{}(mailbox) % arrivals_.size());
   }
@@ -89,7 +90,7 @@ class Mailboxes {
   using Step = std::function<async::Task<Status>(MailboxChange&)>;
   // Runs the step and commits, after a repair if one is needed. Both outlive the task.
   [[nodiscard]] async::Task<Status> change(const std::string& mailbox, const Step& step);
-  // These need the mailbox's lock. The first tries again if another server was faster.
+  // These need the queue's lock. The first retries after losing a race with a peer.
   [[nodiscard]] async::Task<Status> change_in_turn(const std::string& mailbox, const Step& step);
   [[nodiscard]] async::Task<Status> change_once(const std::string& mailbox, const Step& step);
   [[nodiscard]] async::Task<Status> check_at_first_use(const std::string& mailbox);

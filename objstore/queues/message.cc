@@ -1,3 +1,4 @@
+// Encodes and decodes message bodies, heads and totals.
 #include "objstore/queues/message.h"
 
 #include <nlohmann/json.hpp>

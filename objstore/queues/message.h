@@ -1,4 +1,4 @@
-// Messages, and the records in which a mailbox keeps them.
+// Queue messages and the encoding of their stored records.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ struct Message {
   uint64_t delay_ms = 0;                        // when sending; not stored
 };
 
-// What changes of a message.
+// The mutable delivery state of a message.
 struct MessageHead {
   uint64_t due_ms = 0;  // from when it can be received
   uint64_t receives = 0;
@@ -34,7 +34,7 @@ struct MessageHead {
   uint64_t bytes = 0;  // of its body's row
 };
 
-// Of a mailbox. Every change of its messages changes this too.
+// The counters of a stored queue, rewritten with every change to its messages.
 struct Totals {
   uint64_t messages = 0;
   uint64_t bytes = 0;
@@ -48,7 +48,7 @@ struct Totals {
 [[nodiscard]] std::string sortable(uint64_t number);
 [[nodiscard]] uint64_t number_in(std::string_view text);
 
-// A message's place in its mailbox: the time at which it was sent, then a number.
+// A message's key within its queue: the time it was sent, then a sequence number.
 inline constexpr size_t kPlaceBytes = 16;
 
 // Decoding fails with kCorrupt.

@@ -10,20 +10,20 @@ namespace strata::queues {
 
 enum class RowKind : char {
   kResource = 'r',  // a queue or topic, by its ARN
-  kTotals = 's',    // of a mailbox
-  kHead = 'h',      // of a message: what changes
-  kBody = 'm',      // of a message: what does not
+  kTotals = 's',    // the counters of a stored queue
+  kHead = 'h',      // a message's delivery state
+  kBody = 'm',      // a message's immutable content
   kDue = 'v',       // a message, by the time from which it can be received
 };
 
-// How often a change is tried again that another server got ahead of.
+// The most attempts at a change that keeps losing races with peers.
 inline constexpr int kRacesMax = 200;
 
 [[nodiscard]] inline std::string rows_of_kind(RowKind kind) {
   return {'q', static_cast<char>(kind)};
 }
 
-// name: an ARN or a mailbox, without NUL.
+// name: an ARN or a queue id, without NUL.
 [[nodiscard]] inline std::string row_name(RowKind kind, std::string_view name,
                                           std::string_view tail = {}) {
   return rows_of_kind(kind).append(name).append(1, '\0').append(tail);

@@ -1,4 +1,4 @@
-// Append Block, from the body or from another blob, and the end of an append blob.
+// Append Block, from the body or from another blob, and sealing an append blob.
 #include <utility>
 
 #include "objstore/azure/call/blob_fields.h"

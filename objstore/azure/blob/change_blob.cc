@@ -1,4 +1,4 @@
-// Changes of a blob's description in place: properties, metadata, tier, protection and lease.
+// Updates a blob's properties, metadata, tier, immutability settings and lease.
 #include <algorithm>
 #include <utility>
 
@@ -37,7 +37,7 @@ Status nothing_else(object::Attributes&, object::Extras&) {
   return {};
 }
 
-// A change of what protects a version. The conditions count; a lease does not stand in its way.
+// Changes a version's protection. Preconditions apply, but a lease does not block it.
 async::Task<Result<object::ObjectInfo>> protect(const Call& call, AttributesEdit edit,
                                                 bool bypass_governance = false) {
   CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
@@ -138,7 +138,7 @@ AnswerTask set_blob_properties(const Call& call) {
     return {};
   };
   object::Conditions rules;
-  // After a change of the length the entity tag is another.
+  // Resizing changes the entity tag.
   BlobConditions later = conditions;
   if (call.fields().find("x-ms-blob-content-length") != nullptr) {
     later = BlobConditions();

@@ -1,5 +1,5 @@
-// Copy Blob, with and without x-ms-requires-sync. A copy is done when it is answered, so none is
-// ever pending.
+// Copy Blob, with and without x-ms-requires-sync. A copy completes before its response is sent, so
+// none is ever pending.
 #include <algorithm>
 #include <utility>
 
@@ -19,7 +19,7 @@ namespace {
 constexpr uint64_t kBytesAtOnce = object::kSinglePutBytesMax;
 constexpr uint64_t kPieceBytes = kGiB;
 
-// What the source says of itself, unless the client says something else.
+// Takes the source's attributes unless the request overrides them.
 Result<NewBlob> copied_blob(const Call& call, const Source& source, const std::string& copy_id) {
   TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
   Metadata metadata = std::move(blob.attributes.user_metadata);
@@ -74,7 +74,7 @@ async::Task<Result<object::OpenObject>> open_range(const Call& call, const Sourc
   co_return std::move(open);
 }
 
-// More than one copy may move: in blocks, which become a blob together.
+// For a source too large for a single copy: copies blocks, then commits them together.
 async::Task<Result<object::ObjectInfo>> copy_in_blocks(const Call& call, const Source& source,
                                                        const NewBlob& blob) {
   object::CommitBlocksRequest commit;
@@ -102,7 +102,7 @@ async::Task<Result<object::ObjectInfo>> copy_in_blocks(const Call& call, const S
   co_return std::move(done);
 }
 
-// Of what was written only; the blob is there from the beginning, as on Azure.
+// Copies only the written ranges. As on Azure, the destination exists from the start.
 async::Task<Result<object::ObjectInfo>> copy_sparse(const Call& call, const Source& source,
                                                     const NewBlob& blob) {
   object::VersionName name{source.bucket, source.info.key, source.info.version_id};
@@ -137,8 +137,8 @@ async::Task<Result<object::ObjectInfo>> copy_sparse(const Call& call, const Sour
   co_return std::move(info);
 }
 
-// Out of the archive leads a copy that names an online tier and does not insist on being done at
-// once. Source: "Blob rehydration from the archive tier".
+// A copy from the archive must name an online tier and must not require synchronous completion.
+// Source: "Blob rehydration from the archive tier".
 Status check_rehydration(const http::Fields& fields, const Source& source) {
   const std::string priority = ascii_lower(fields.get("x-ms-rehydrate-priority"));
   if (!priority.empty() && priority != "standard" && priority != "high") {
@@ -151,8 +151,8 @@ Status check_rehydration(const http::Fields& fields, const Source& source) {
   return refuse(code::kBlobArchived);
 }
 
-// Reads the source where the request states its checksum, before anything is written. The fields
-// confirm it.
+// If the request declares the source's checksum, verifies it before anything is written. Returns
+// the headers that confirm it.
 async::Task<Result<http::Fields>> verify_source(const Call& call, const Source& source) {
   http::Fields confirmed;
   CO_TRY_ASSIGN(StatedBody stated, stated_source(call.fields()));

@@ -1,4 +1,4 @@
-// Snapshot Blob and Delete Blob.
+// Snapshot Blob, Delete Blob and Undelete Blob.
 #include <utility>
 
 #include "common/base/parse.h"

@@ -27,7 +27,7 @@ const std::string* range_field(const http::Fields& fields) {
   return own != nullptr ? own : fields.find("range");
 }
 
-// What a shared access signature says of the answer counts before what the blob does.
+// Response header overrides in a SAS take precedence over the blob's properties.
 void apply_overrides(const Call& call, http::Fields& fields) {
   if (!call.identity.grant) return;
   for (const auto& [name, value] : call.identity.grant->fields) fields.set(name, value);

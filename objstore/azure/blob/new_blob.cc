@@ -1,3 +1,4 @@
+// Builds a NewBlob from request headers, and its write conditions.
 #include "objstore/azure/blob/new_blob.h"
 
 #include <utility>

@@ -1,4 +1,4 @@
-// What all ways to write a blob share: its description, and the rules of its replacement.
+// Shared by all blob writes: the new blob's attributes and the conditions for replacing an old one.
 #pragma once
 
 #include <string>
@@ -15,15 +15,15 @@ namespace strata::azure {
 struct NewBlob {
   object::Attributes attributes;
   object::Extras extras;
-  BlobState state;  // but for lease and creation
+  BlobState state;  // without lease and creation time
   BlobConditions conditions;
 };
 
 enum class ContentType : uint8_t {
-  kOfRequest,  // Content-Type says what the blob is
+  kOfRequest,  // Content-Type sets the blob's type
   kOfBlob,     // only x-ms-blob-content-type does
 };
-// By the request's headers.
+// Builds it from the request's headers.
 [[nodiscard]] Result<NewBlob> new_blob(const Call& call, ContentType type);
 
 // The store's conditions for it. The blob outlives the store's call.

@@ -1,4 +1,4 @@
-// Put Page, from the body or from another blob, and which pages were written.
+// Put Page, from the body or from another blob, and Get Page Ranges.
 #include <algorithm>
 #include <utility>
 

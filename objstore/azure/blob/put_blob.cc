@@ -1,4 +1,4 @@
-// Put Blob and Put Blob From URL: a blob in one piece, and the beginning of append and page blobs.
+// Put Blob and Put Blob From URL: single-request uploads, and creating append and page blobs.
 #include <utility>
 
 #include "common/base/parse.h"
@@ -43,7 +43,7 @@ async::Task<Result<object::ObjectInfo>> store_bytes(const Call& call, const NewB
   co_return std::move(info);
 }
 
-// What is to be the blob's MD5 is verified, in the place of the transfer's.
+// The MD5 to be stored with the blob is verified instead of the transfer's.
 Status expect_md5_of(const NewBlob& blob, StatedBody& stated) {
   if (!blob.state.md5) return {};
   if (blob.state.md5->size() != kMd5BytesOfBlob) return refuse(code::kInvalidMd5);

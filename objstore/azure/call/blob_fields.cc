@@ -1,3 +1,4 @@
+// Parses and writes the headers for blob properties, metadata, tags, tiers and versions.
 #include "objstore/azure/call/blob_fields.h"
 
 #include <fmt/format.h>
@@ -21,13 +22,13 @@ namespace strata::azure {
 namespace {
 
 constexpr std::string_view kMeta = "x-ms-meta-";
-constexpr size_t kSaidMd5BytesMax = 256;  // Azure keeps what it is told, also what is no MD5
+constexpr size_t kSaidMd5BytesMax = 256;  // Azure stores the value even if it is not an MD5
 constexpr uint64_t kTicksInMillisecond = 10'000;
 constexpr size_t kFractionDigits = 7;
 
 struct ContentField {
-  std::string_view field;  // of the answer
-  std::string_view sent;   // of the request
+  std::string_view field;  // the response header
+  std::string_view sent;   // the request header
   std::string object::Attributes::* member;
 };
 constexpr ContentField kContent[] = {

@@ -1,4 +1,4 @@
-// A blob's description in headers, both ways.
+// Converts between a blob's properties and HTTP headers.
 #pragma once
 
 #include <optional>
@@ -20,18 +20,18 @@ using Metadata = std::vector<std::pair<std::string, std::string>>;
 [[nodiscard]] Result<Metadata> parse_metadata(const http::RequestHead& head);
 void add_metadata(const Metadata& metadata, http::Fields& fields);
 
-// x-ms-blob-content-type and its siblings. whole: what is not said is removed (Set Blob
-// Properties); else Content-Type stands in for x-ms-blob-content-type.
+// Applies x-ms-blob-content-type and related headers. whole: absent properties are cleared (Set
+// Blob Properties); otherwise Content-Type is the fallback for x-ms-blob-content-type.
 [[nodiscard]] Status apply_content_fields(const http::Fields& fields, bool whole,
                                           object::Attributes& attributes, BlobState& state);
 
-// x-ms-tags: as in a query. InvalidTag.
+// Parses x-ms-tags, which is encoded like a query string. Fails with InvalidTag.
 [[nodiscard]] Result<object::Tags> parse_tags_field(const http::Fields& fields);
 
 // x-ms-immutability-policy-until-date, -mode and x-ms-legal-hold.
 [[nodiscard]] Status apply_protection_fields(const http::Fields& fields, object::Extras& extras);
 
-// Tiers, as storage classes keep them: "Cool" and "STANDARD_IA".
+// Tiers are stored as S3 storage classes: "Cool" is "STANDARD_IA".
 [[nodiscard]] Status apply_tier(std::string_view tier, io::WallTime now,
                                 object::Attributes& attributes, BlobState& state);
 [[nodiscard]] std::string_view tier_of(const object::ObjectInfo& info,
@@ -40,24 +40,24 @@ void add_metadata(const Metadata& metadata, http::Fields& fields);
 // ETag and Last-Modified; x-ms-version-id where the container keeps versions.
 void add_version_fields(const object::ObjectInfo& info, const BlobState& state,
                         http::Fields& fields);
-// All that Get Blob tells beside the bytes. range: the answer has a part of them.
+// All response headers of Get Blob. range: the response carries only part of the blob.
 void add_blob_fields(const object::ObjectInfo& info, const BlobState& state, io::WallTime now,
                      bool range, http::Fields& fields);
 
-// Whose a new version is, as records keep it.
+// The owner of a new version, in its stored form.
 [[nodiscard]] std::string owner_of_new(const Call& call);
-// By the container's default, or as x-ms-encryption-* asks; nullopt: in the clear.
+// The encryption that x-ms-encryption-* requests, or the container's default; nullopt: none.
 [[nodiscard]] Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call);
 
-// The answer to a change of a blob.
+// The response to a request that modified a blob.
 [[nodiscard]] Result<Answer> changed_answer(int status, const object::ObjectInfo& info);
 
-// "2026-12-24T10:00:00.1234567Z" of a snapshot's id, and back.
+// Converts a snapshot's id to "2026-12-24T10:00:00.1234567Z", and back.
 [[nodiscard]] std::string snapshot_time(std::string_view version_id);
 [[nodiscard]] std::optional<std::string> snapshot_of_time(std::string_view text);
 
 // The version that a request names by "snapshot" or "versionid"; without either the current one.
-// InvalidQueryParameterValue for both, and for what is no time.
+// InvalidQueryParameterValue if both are given or the value is not a timestamp.
 [[nodiscard]] Result<object::VersionName> named_version(const Call& call);
 
 }  // namespace strata::azure

@@ -1,3 +1,4 @@
+// The stored text encoding of BlobState, and the properties derived from it.
 #include "objstore/azure/call/blob_state.h"
 
 #include <fmt/format.h>
@@ -13,7 +14,7 @@ namespace strata::azure {
 
 namespace {
 
-// A line for each thing there is to say: a letter, then its value. Letters on disk: never reused.
+// One line per attribute: a letter, then the value. The letters are stored, so never reuse one.
 constexpr char kType = 't';
 constexpr char kCreated = 'c';
 constexpr char kChanged = 'm';

@@ -1,4 +1,4 @@
-// What only Azure says of a blob, as the record keeps it: object::Extras::azure.
+// A blob's Azure-only attributes, which are stored in object::Extras::azure.
 #pragma once
 
 #include <cstdint>
@@ -26,29 +26,29 @@ struct CopyNote {
 struct BlobState {
   BlobType type = BlobType::kBlock;
   std::optional<io::WallTime> created;  // absent: when it was last written
-  std::optional<io::WallTime> changed;  // its description, later than its bytes
+  std::optional<io::WallTime> changed;  // set if the properties changed after the data
   uint64_t sequence = 0;                // of a page blob
   uint64_t appended = 0;                // blocks of an append blob
   bool sealed = false;                  // an append blob takes no more
-  std::optional<std::string> md5;       // raw, as a client said it; empty: said to be none
+  std::optional<std::string> md5;       // raw, as set by a client; empty: explicitly none
   std::string tier;                     // as named last: "Archive", "P10"; empty: by storage class
   io::WallTime tier_changed{};
   Lease lease;
   std::optional<CopyNote> copy;
   bool directory = false;        // of the Data Lake API
-  std::optional<uint16_t> mode;  // likewise: its permissions; absent: the usual ones
-  bool untyped = false;          // its Content-Type was removed: none stands in
+  std::optional<uint16_t> mode;  // Data Lake permissions; absent: the default
+  bool untyped = false;          // Content-Type was removed; no default applies
 };
 
-// Empty where there is nothing to say.
+// Empty for the default state.
 [[nodiscard]] std::string encode(const BlobState& state);
-// kCorrupt for what was never written so.
+// kCorrupt for malformed input.
 [[nodiscard]] Result<BlobState> decode_state(std::string_view text);
 [[nodiscard]] inline Result<BlobState> state_of(const object::ObjectInfo& info) {
   return decode_state(info.extras.azure);
 }
 
-// As answers have them.
+// Properties as responses report them.
 [[nodiscard]] std::string etag_of(const object::ObjectInfo& info);  // without quotes
 [[nodiscard]] io::WallTime modified_of(const object::ObjectInfo& info, const BlobState& state);
 // Empty: it has none.

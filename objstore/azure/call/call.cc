@@ -1,3 +1,4 @@
+// Account URLs, XML responses, request documents and UUIDs for Azure operations.
 #include "objstore/azure/call/call.h"
 
 #include <fmt/format.h>

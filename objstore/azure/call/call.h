@@ -1,4 +1,4 @@
-// Call: one request to carry out.
+// Call: the context of one Azure request, passed to its operation.
 //
 // Thread rule: on the event loop of the request's connection; everything passed outlives the task.
 #pragma once
@@ -26,7 +26,7 @@ using front::Answer;
 using front::AnswerTask;
 using front::empty_answer;
 
-// What operations work with.
+// The dependencies of the operations.
 struct Service : wire::Service {
   object::ComposedObjects composed;
   RandomSource& random;  // from any thread
@@ -41,12 +41,11 @@ struct Call {
   const front::Parameters& query;
   const Identity& identity;
   async::ByteSource& body;
-  // The bucket of the target's container as it was when it was looked up, once; without a name
-  // where there is none yet.
+  // The container's bucket, looked up once per request. Its name is empty if it does not exist yet.
   const object::BucketInfo& bucket;
   const rules::BucketRules& rules;
   const rules::ParsedSettings& settings;
-  front::Treatment* treatment = nullptr;       // what fault rules do to it; null: nothing
+  front::Treatment* treatment = nullptr;       // injected faults; null: none
   const object::CauseSource* cause = nullptr;  // of the events that it makes
 
   [[nodiscard]] io::WallTime now() const { return service.clock.wall_now(); }
@@ -59,8 +58,8 @@ struct Call {
 
 [[nodiscard]] Answer xml_answer(std::string document, int status = 200);
 
-// The request's document, with memory for its tree: keep it while that is used.
-// RequestBodyTooLarge.
+// Reads the request body and reserves memory for its parse tree. Keep the result alive while the
+// tree is in use. Fails with RequestBodyTooLarge.
 [[nodiscard]] async::Task<Result<front::Document>> read_document(const Call& call,
                                                                  size_t bytes_max);
 

@@ -1,3 +1,4 @@
+// Evaluates conditional headers for blob reads and writes.
 #include "objstore/azure/call/conditions.h"
 
 #include <algorithm>
@@ -30,7 +31,7 @@ std::optional<std::string> text_field(const http::Fields& fields, const std::str
   return *value;
 }
 
-// The name of the condition that fails; nullptr: none.
+// Which kind of condition failed.
 enum class Failure : uint8_t { kNone, kMatch, kNoneMatch };
 
 Failure find_failure(const BlobConditions& conditions, const object::ObjectInfo* info,

@@ -1,4 +1,4 @@
-// Conditional headers of a request on a blob, its lease and its tags.
+// Parses and evaluates the preconditions of a blob request: If-* headers, lease id and tags.
 //
 // Source: "Specifying conditional headers for Blob service operations".
 #pragma once
@@ -26,27 +26,27 @@ struct BlobConditions {
   std::string lease_id;  // empty: none came
 };
 
-// prefix: "" of the blob itself, "x-ms-source-" of what is copied. InvalidHeaderValue.
+// prefix: "" for the blob itself, "x-ms-source-" for a copy source. Fails with InvalidHeaderValue.
 [[nodiscard]] Result<BlobConditions> parse_conditions(const http::Fields& fields,
                                                       std::string_view prefix = "");
 
-// A read of the version: ConditionNotMet as 412 or 304, and a lease's id that is wrong.
+// Checks a read. Fails with ConditionNotMet (412 or 304), or because the lease id is wrong.
 [[nodiscard]] Status check_read(const BlobConditions& conditions, const object::ObjectInfo& info,
                                 const BlobState& state, io::WallTime now);
 
-// A change of what is there, or of nothing (null).
+// Checks a write. info: null if the blob does not exist.
 [[nodiscard]] Status check_write(const BlobConditions& conditions, const object::ObjectInfo* info,
                                  const BlobState& state, io::WallTime now);
 
-// What becomes of a blob's state in a change: an error calls the change off.
+// Updates a blob's state as part of a write. An error cancels the write.
 using StateEdit = std::function<Status(const object::ObjectInfo* before, BlobState& state)>;
 
 enum class Change : uint8_t {
-  kNewVersion,  // its state begins anew, but for lease and creation
-  kOfVersion,   // which must be there, and keeps its state
+  kNewVersion,  // resets the state, except for lease and creation time
+  kOfVersion,   // modifies an existing version, which keeps its state
 };
-// The rules of a change, for the object store to ask under the key's lock. All that the edit refers
-// to outlives the store's call.
+// Conditions for the object store to evaluate under the key's lock. Everything that `edit` captures
+// must outlive the store's call.
 [[nodiscard]] object::Conditions conditions_of_change(BlobConditions conditions, io::WallTime now,
                                                       Change change, StateEdit edit = {});
 

@@ -1,3 +1,4 @@
+// The stored text encoding of ContainerState, and the lookup of stored access policies.
 #include "objstore/azure/call/container_state.h"
 
 #include <fmt/format.h>
@@ -151,7 +152,7 @@ Status apply_stored_policy(const object::BucketInfo& bucket, Grant& grant) {
       std::find_if(state.policies.begin(), state.policies.end(),
                    [&grant](const StoredPolicy& policy) { return policy.id == grant.identifier; });
   if (found == state.policies.end()) return refuse(code::kAuthenticationFailed);
-  // What both say is no signature that Azure would have made.
+  // Azure does not allow both the policy and the SAS to set this.
   if (!found->permissions.empty() && !grant.permissions.empty()) {
     return refuse(code::kAuthenticationFailed);
   }

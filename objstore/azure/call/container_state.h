@@ -1,4 +1,4 @@
-// What only Azure says of a container, as the bucket keeps it: BucketSetting::kAzure.
+// A container's Azure-only attributes, which are stored in BucketSetting::kAzure.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ namespace strata::azure {
 
 inline constexpr size_t kStoredPoliciesMax = 5;
 
-// A policy that shared access signatures refer to: they end with it.
+// A stored access policy. Removing it revokes the shared access signatures that refer to it.
 struct StoredPolicy {
   std::string id;
   std::string start;  // as the client wrote it; empty: the signature says it
@@ -45,7 +45,7 @@ struct ContainerState {
 [[nodiscard]] Status check_dates(const http::Fields& fields, const object::BucketInfo& bucket,
                                  const ContainerState& state);
 
-// Fills in what the policy says that the signature names. AuthenticationFailed if there is none.
+// Completes a SAS from the stored policy that it names. AuthenticationFailed if that is missing.
 [[nodiscard]] Status apply_stored_policy(const object::BucketInfo& bucket, Grant& grant);
 
 }  // namespace strata::azure

@@ -1,3 +1,4 @@
+// Parses x-ms-encryption-key and checks it against a blob's key.
 #include "objstore/azure/call/customer_key.h"
 
 #include <utility>

@@ -1,3 +1,4 @@
+// Maps event kinds to Event Grid types and builds their JSON.
 #include "objstore/azure/call/event_grid.h"
 
 #include <fmt/format.h>
@@ -51,7 +52,7 @@ nlohmann::json grid_blob(const object::Event& event) {
   const object::ObjectInfo& info = event.object;
   const Result<BlobState> stored = state_of(info);
   const BlobState state = stored.ok() ? *stored : BlobState();
-  // A change by another API came to another port, where this link would lead nowhere.
+  // A change through another API arrived on another port, where this link would not work.
   const std::string account = event.cause.api == "azure"
                                   ? fmt::format("{}/{}", event.cause.host, kGridAccount)
                                   : fmt::format("https://{}.blob.core.windows.net", kGridAccount);

@@ -1,4 +1,4 @@
-// Events of blobs in Event Grid's schema, for webhooks.
+// Formats blob events in the Event Grid schema, for webhooks.
 //
 // Source: "Azure Blob Storage as an Event Grid source", "Endpoint validation with Event Grid event
 // schema". Pure functions, safe from any thread.

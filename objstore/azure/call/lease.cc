@@ -1,3 +1,4 @@
+// Acquires, renews, changes, releases and breaks leases.
 #include "objstore/azure/call/lease.h"
 
 #include <algorithm>
@@ -147,7 +148,7 @@ Result<LeaseOutcome> act_on_lease(const LeaseRequest& request, io::WallTime now,
     if (proposed.empty()) return bad_header("x-ms-proposed-lease-id");
     if (state == LeaseState::kBreaking && same) return refuse(code::kLeaseBreakingChange);
     if (state != LeaseState::kLeased) return refuse(code::kLeaseAbsent);
-    // Asked again after the answer was lost.
+    // The client may be retrying after a lost response.
     if (!same && !ascii_iequals(proposed, lease.id)) return refuse(code::kLeaseMismatch);
     lease.id = proposed;
     return LeaseOutcome{200, {}};

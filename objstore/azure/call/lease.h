@@ -1,4 +1,4 @@
-// Leases: who alone may change a blob or delete a container, for a time.
+// The lease state machine. A lease is the exclusive right to change a blob or delete a container.
 //
 // Source: "Lease Blob", "Lease Container". Rules without I/O.
 #pragma once
@@ -16,8 +16,8 @@ namespace strata::azure {
 struct Lease {
   std::string id;                        // empty: there is none
   int32_t duration_seconds = -1;         // -1: until it is released
-  io::WallTime expires{};                // of one that is not infinite
-  std::optional<io::WallTime> breaks{};  // it was broken, from then on
+  io::WallTime expires{};                // only for a finite lease
+  std::optional<io::WallTime> breaks{};  // when a break takes effect
 };
 
 enum class LeaseState : uint8_t { kAvailable, kLeased, kExpired, kBreaking, kBroken };
@@ -26,7 +26,7 @@ enum class LeaseState : uint8_t { kAvailable, kLeased, kExpired, kBreaking, kBro
 // Whether changes need its id.
 [[nodiscard]] bool is_locked(LeaseState state) noexcept;
 
-// What x-ms-lease-action asks.
+// The parameters of an x-ms-lease-action.
 struct LeaseRequest {
   std::string action{};  // in lower case
   std::string id{};
@@ -38,16 +38,16 @@ struct LeaseOutcome {
   int status = 200;
   std::optional<int64_t> seconds_left;  // until a broken lease ends
 };
-// Changes the lease as asked, or says in Azure's words why not. A new one gets `new_id` where the
-// client proposes none.
+// Applies the action, or returns Azure's error. A new lease gets `new_id` unless the client
+// proposes an id.
 [[nodiscard]] Result<LeaseOutcome> act_on_lease(const LeaseRequest& request, io::WallTime now,
                                                 const std::string& new_id, Lease& lease);
 
 enum class LeaseOf : uint8_t { kBlob, kContainer };
-// Of a change: a lease that lasts wants its id, and an id wants its lease. id: empty if none came.
+// For writes: an active lease requires its id, and an id requires its lease. id: empty if not sent.
 [[nodiscard]] Status check_lease(const Lease& lease, std::string_view id, io::WallTime now,
                                  LeaseOf what);
-// Of a read: an id is not needed, but must be right.
+// For reads: the id is optional, but must match if sent.
 [[nodiscard]] Status check_lease_of_read(const Lease& lease, std::string_view id, io::WallTime now,
                                          LeaseOf what);
 

@@ -1,3 +1,4 @@
+// Converts lease requests and lease state from and to headers.
 #include "objstore/azure/call/lease_fields.h"
 
 #include <charconv>

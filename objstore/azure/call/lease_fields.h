@@ -1,4 +1,4 @@
-// What a request asks of a lease, and what an answer tells of it, in headers.
+// Parses and writes the x-ms-lease-* headers.
 #pragma once
 
 #include "common/base/result.h"

@@ -1,5 +1,5 @@
-// An operation of Azure's Blob or Data Lake API: its name, the request that means it, and what it
-// does.
+// OperationInfo: a row of Azure's operation table, with the route, handler and permissions of one
+// Blob or Data Lake operation.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +22,10 @@ enum class Level : uint8_t { kService, kContainer, kBlob };
 
 enum class Trait : uint8_t {
   kNone = 0,
-  kMakesContainer = 1,  // its container is not there yet
-  kAsksWhenRead = 2,    // as kOfVersion, but access is asked about what its document or query says
+  kMakesContainer = 1,  // its container does not exist yet
+  kAsksWhenRead = 2,    // like kOfVersion, but authorized by the contents of its body or query
   kAnyLevel = 3,        // the same for an account, a container and a blob
-  kOfVersion = 4,       // acts on the version or snapshot that the query names; others ignore that
+  kOfVersion = 4,       // acts on the version or snapshot in the query, which others ignore
 };
 
 struct OperationInfo {
@@ -38,8 +38,8 @@ struct OperationInfo {
   // "?resource=filesystem"; empty: none.
   std::string_view selector{};
   OperationHandler handler = nullptr;  // null: known and refused
-  std::string_view action;             // what access is asked for, by AWS's name
-  std::string_view letters;            // of a shared access signature: one of them suffices
+  std::string_view action;             // the S3 action to authorize
+  std::string_view letters;            // a SAS needs one of these letters
   Trait trait = Trait::kNone;
 
   [[nodiscard]] bool reads() const noexcept { return method == "GET" || method == "HEAD"; }

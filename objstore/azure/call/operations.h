@@ -1,5 +1,5 @@
-// The operations that are served, one function each, in one file a family. All have the same shape;
-// the dialect calls them after it has asked access about the request's own resource.
+// Declares the handlers of all supported Azure operations, grouped by source file. AzureProtocol
+// calls them after authorizing access to the resource in the request's URL.
 #pragma once
 
 #include "objstore/azure/call/call.h"

@@ -1,3 +1,4 @@
+// Checks SAS scope and maps Azure requests to S3 actions and condition keys.
 #include "objstore/azure/call/permission.h"
 
 #include <algorithm>
@@ -33,13 +34,13 @@ bool is_about_contents(const OperationInfo& operation) noexcept {
   return operation.letters == "l" || operation.letters == "f" || operation.selector == "?action";
 }
 
-// What the URL is about, against what the request is about.
+// Checks that the scope of the SAS covers the request's resource.
 Status check_resource(const Call& call, const Grant& grant) {
   if (grant.kind == Grant::Kind::kAccount) {
     if (call.query.get("ss").find('b') == std::string_view::npos) {
       return refuse(code::kServiceMismatch);
     }
-    // Listing blobs is something that is done to a container, as all that names none.
+    // Listing blobs is a container operation, like every other one that names no blob.
     if (grant.types.find(type_of(call.operation.level)) == std::string::npos) {
       return refuse(code::kResourceTypeMismatch);
     }
@@ -134,11 +135,11 @@ wire::Terms terms_of(const Call& call) {
 Error denied(const access::Caller& caller, const rules::BucketRules& rules,
              std::string_view /*action*/) {
   if (!caller.is_anonymous()) return refuse(code::kAuthorizationFailure);
-  // As Azure: who may not even know that it is there is told so.
+  // As on Azure, callers who may not know that it exists are told that it does not.
   return refuse(rules.access->is_plain() ? code::kNoAuthentication : "ResourceNotFound");
 }
 
-// Headers that do what an action of its own is for, or tell what it guards.
+// Headers that need an extra action, because they change or reveal data that it guards.
 struct ActionOfField {
   std::string_view field;
   std::string_view action;

@@ -1,4 +1,5 @@
-// This API's questions to wire/permission.h, and what a shared access signature allows.
+// Authorizes Azure requests: checks the scope of a shared access signature (SAS), and translates
+// the request for objstore/wire/permission.h.
 //
 // Thread rule: any loop.
 #pragma once
@@ -14,32 +15,31 @@
 
 namespace strata::azure {
 
-// The call outlives it.
+// The call must outlive the result.
 [[nodiscard]] wire::Asker asker_of(const Call& call);
 
-// Whether a URL that carries a permission allows the operation. A policy that it names is looked up
-// in the container.
+// Checks that the request's SAS allows the operation. A stored policy that it names is looked up in
+// the container.
 [[nodiscard]] Status check_grant_of(const Call& call);
 
 // Whether the caller may do the action to the blob, or to a version or snapshot of it.
 [[nodiscard]] async::Task<Status> require(const Call& call, std::string_view action,
                                           const object::VersionName& blob,
                                           const wire::Terms* stated = nullptr);
-// The same of a version or snapshot that is at hand.
+// The same for a version or snapshot that is already loaded.
 [[nodiscard]] Status require_of_version(const Call& call, std::string_view action,
                                         const object::ObjectInfo& version);
-// The same of the call's container, also of one that is to be made; without one, of the account.
+// The same for the call's container, even one being created; without a container, for the account.
 [[nodiscard]] Status require_of_container(const Call& call, std::string_view action);
-// The same of another bucket.
+// The same for another bucket.
 [[nodiscard]] Status require_of_bucket(const Call& call, std::string_view action,
                                        const object::BucketInfo& bucket);
 
-// All that the operation's row and the request's headers ask for: of the URL's signature, and of
-// the caller.
+// Checks every permission that the operation and its headers need, against both SAS and caller.
 [[nodiscard]] async::Task<Status> admit(const Call& call);
 
-// The error of a read. Whoever signed it and may not list the container does not learn what is
-// missing in it.
+// Filters the error of a read, so that an authenticated caller without permission to list the
+// container cannot learn which blobs are missing.
 [[nodiscard]] Error hide_missing(const Call& call, Error error);
 
 }  // namespace strata::azure

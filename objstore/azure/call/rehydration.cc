@@ -1,3 +1,4 @@
+// Computes rehydration times and reports the archive status.
 #include "objstore/azure/call/rehydration.h"
 
 #include <algorithm>
@@ -13,8 +14,8 @@ namespace {
 
 using MaybeRestore = std::optional<object::Restore>;
 
-// One that begins now. The hours are the longest that "Blob rehydration from the archive tier"
-// names.
+// A rehydration that starts now. It takes the longest time given in "Blob rehydration from the
+// archive tier".
 Result<object::Restore> rehydration_asked(const Call& call) {
   const std::string priority = ascii_lower(call.fields().get("x-ms-rehydrate-priority"));
   const bool high = priority == "high";

@@ -1,5 +1,5 @@
-// The way out of the archive tier, where archives need a restore. The record has the new tier from
-// the start; until the hours are over its bytes cannot be read, and answers say "Archive".
+// Rehydration of blobs from the archive tier, where archived data needs a restore. The record gets
+// the new tier at once, but until the delay has passed reads fail and responses report "Archive".
 #pragma once
 
 #include <string_view>
@@ -10,8 +10,8 @@
 
 namespace strata::azure {
 
-// What a blob of this container keeps of its way out of the archive, when Set Blob Tier gives it
-// the storage class. BlobBeingRehydrated if it is on its way to another.
+// The restore state to store when Set Blob Tier assigns `storage_class`. BlobBeingRehydrated if the
+// blob is already being rehydrated to another tier.
 [[nodiscard]] Result<std::optional<object::Restore>> restore_after_tier(
     const Call& call, const object::ObjectInfo& blob, std::string_view storage_class);
 
@@ -23,7 +23,7 @@ namespace strata::azure {
 // While a block blob is rehydrated: its tier, archive status and priority.
 void add_rehydration_fields(const object::ObjectInfo& info, const BlobState& state,
                             io::WallTime now, http::Fields& fields);
-// AccessTier of a listing, and the same two behind it.
+// Writes a listing's AccessTier, followed by archive status and priority.
 void write_tier(codec::XmlWriter& xml, const object::ObjectInfo& info, const BlobState& state,
                 io::WallTime now);
 

@@ -1,3 +1,4 @@
+// Parses a copy source URL, authorizes the read and opens the blob.
 #include "objstore/azure/call/source.h"
 
 #include <utility>

@@ -1,4 +1,4 @@
-// What a copy reads from: a blob of this server that the request names by its URL.
+// Resolves and opens the source of a copy: a blob on this server, named by x-ms-copy-source.
 #pragma once
 
 #include <memory>
@@ -18,9 +18,9 @@ struct Source {
   object::ObjectInfo info;
   BlobState state;
   std::string url;    // without its signature
-  object::Tags tags;  // that the copy is to take along
+  object::Tags tags;  // to be set on the copy
 
-  // Its bytes, all or a range of them. The versions stays readable meanwhile.
+  // A request to read all of the source, or a range. The version stays readable meanwhile.
   [[nodiscard]] object::GetRequest read(std::optional<object::ByteRange> range = {}) const;
 };
 
@@ -28,7 +28,7 @@ struct Source {
 [[nodiscard]] std::string name_of_source(const Call& call);
 
 // The blob of x-ms-copy-source, if the caller may read it and the conditions on it hold.
-// CannotVerifyCopySource for one of another server, and for what may not be read.
+// CannotVerifyCopySource if it is on another server or may not be read.
 enum class Archived : uint8_t { kRefused, kFound };
 [[nodiscard]] async::Task<Result<Source>> find_source(const Call& call,
                                                       Archived archived = Archived::kRefused);
@@ -36,7 +36,7 @@ enum class Archived : uint8_t { kRefused, kFound };
 // The blob of x-ms-copy-source, opened where x-ms-source-range says.
 struct SourceBytes {
   object::OpenObject open;
-  StatedBody stated;  // what the request says of them; TransferBody verifies it
+  StatedBody stated;  // from the request; TransferBody verifies it
 };
 [[nodiscard]] async::Task<Result<SourceBytes>> open_source(const Call& call);
 

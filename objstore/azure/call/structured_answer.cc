@@ -1,3 +1,4 @@
+// Frames a response stream into XSM/1.0 segments with checksums.
 #include "objstore/azure/call/structured_answer.h"
 
 #include <algorithm>

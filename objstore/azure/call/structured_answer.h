@@ -1,13 +1,13 @@
-// Structured messages (XSM/1.0) on the way out: a download with a CRC-64 after each segment and one
-// at its end. transfer_body.cc has the format, and reads it.
+// Encodes downloads as structured messages (XSM/1.0), with a CRC-64 after each segment and one at
+// the end. transfer_body.cc describes the format and decodes it.
 #pragma once
 
 #include "common/front/answer.h"
 
 namespace strata::azure {
 
-// Puts the answer's stream, whose length is known, into a message, and says so in its fields. The
-// bytes are passed on as they come.
+// Wraps the response's stream, whose length must be known, and sets the matching headers. The data
+// is streamed, not buffered.
 void make_structured(front::Answer& answer);
 
 }  // namespace strata::azure

@@ -1,4 +1,4 @@
-// A blob's tags as documents have them.
+// Writes a blob's tags as XML.
 #pragma once
 
 #include "common/codec/xml.h"

@@ -1,3 +1,4 @@
+// Verifies the MD5 and CRC-64 of uploads and decodes structured bodies.
 #include "objstore/azure/call/transfer_body.h"
 
 #include <algorithm>

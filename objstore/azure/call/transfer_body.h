@@ -1,5 +1,5 @@
-// TransferBody: passes an upload's bytes on and verifies the checksums that came with them. Its end
-// is reached only if they are right.
+// TransferBody: streams an upload and verifies the checksums sent with it. On a mismatch it fails
+// instead of reporting the end of the stream.
 //
 // It also unpacks structured bodies (XSM/1.0), in which newer clients send a checksum after each
 // piece. Source: "Put Blob", "x-ms-structured-body". Thread rule: used by one task at a time.
@@ -20,7 +20,7 @@ inline constexpr std::string_view kStructuredForm = "XSM/1.0; properties=crc64";
 // Whether x-ms-structured-body is there. InvalidHeaderValue for another form.
 [[nodiscard]] Result<bool> is_structured(const http::Fields& fields);
 
-// What a request says of its body.
+// The checksums and length that a request declares for its body.
 struct StatedBody {
   std::string md5;    // raw; empty: not stated
   std::string crc64;  // raw, as our hashers have it
@@ -30,10 +30,10 @@ struct StatedBody {
 // Content-MD5, x-ms-content-crc64, x-ms-structured-body. InvalidMd5, InvalidHeaderValue,
 // BothCrc64AndMd5HeaderPresent.
 [[nodiscard]] Result<StatedBody> stated_body(const http::RequestHead& head);
-// The same of bytes that the server itself reads from a URL: x-ms-source-content-md5 and -crc64.
+// The same for data that the server reads from a URL: x-ms-source-content-md5 and -crc64.
 [[nodiscard]] Result<StatedBody> stated_source(const http::Fields& fields);
 
-// A CRC-64 as Azure writes it, from and to the raw form of our hashers.
+// Formats the raw output of our CRC-64 hasher as Azure writes it.
 [[nodiscard]] std::string crc64_text(std::string raw);
 
 class TransferBody final : public async::ByteSource {
@@ -42,7 +42,7 @@ class TransferBody final : public async::ByteSource {
   TransferBody(async::ByteSource& raw, StatedBody stated);
   ~TransferBody() override;
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
-  // Once the end was reached: the fields of an answer that confirm the transfer.
+  // Adds the response headers that confirm the transfer. Call it after the end of the stream.
   void add_fields(http::Fields& fields) const;
 
  private:

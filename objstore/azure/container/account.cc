@@ -1,5 +1,4 @@
-// What clients ask of the account: what it is, its copy elsewhere, and a key to sign with for a
-// while.
+// Get Account Information, Get Blob Service Stats and Get User Delegation Key.
 #include <fmt/format.h>
 
 #include <utility>
@@ -19,7 +18,7 @@ namespace {
 constexpr size_t kKeyInfoBytesMax = 4096;
 constexpr auto kKeyLifeMax = std::chrono::days(7);
 
-// An account has no number like Azure's: it is made of its name.
+// Accounts have no Azure id, so one is derived from the name.
 std::string uuid_of(std::string_view text) {
   const std::string hex = codec::to_hex(std::string_view(digest::sha256(as_bytes(text))));
   return fmt::format("{}-{}-4{}-8{}-{}", hex.substr(0, 8), hex.substr(8, 4), hex.substr(13, 3),
@@ -51,7 +50,7 @@ AnswerTask get_service_stats(const Call& call) {
 }
 
 AnswerTask get_user_delegation_key(const Call& call) {
-  // What a URL allows is not handed on.
+  // The permissions of a SAS cannot be delegated.
   if (call.identity.caller.is_anonymous() || call.identity.grant) {
     co_return refuse_with(code::kAuthenticationFailed, "AuthenticationErrorDetail",
                           "Only authentication scheme Bearer is supported");

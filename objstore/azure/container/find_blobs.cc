@@ -15,7 +15,7 @@ namespace strata::azure {
 
 namespace {
 
-// Every blob is looked at: a request ends after so many, and its answer says where to go on.
+// A search scans every blob. A request stops after this many and returns a continuation marker.
 constexpr size_t kLookedAtMax = 100'000;
 
 struct Search {

@@ -1,5 +1,5 @@
-// List Blobs: of a prefix, in pages; with snapshots, versions, what was deleted, and uploads that
-// are not finished, where the client asks for them.
+// List Blobs, by prefix and in pages; optionally with snapshots, versions, deleted blobs and
+// uncommitted blobs.
 #include <algorithm>
 #include <utility>
 
@@ -17,9 +17,9 @@ namespace strata::azure {
 
 namespace {
 
-constexpr uint64_t kEntryBytes = 2048;  // of an answer
+constexpr uint64_t kEntryBytes = 2048;  // in a response
 
-// Entries of one name after the other: what the store lists by kinds stands together here.
+// Everything listed under one name, merged from the store's separate listings.
 struct Entry {
   std::string name;
   bool prefix = false;
@@ -41,7 +41,7 @@ struct Listing {
   async::Task<Status> add_versions(const std::string& after, size_t most);
   async::Task<Status> add_deleted(const std::string& after, size_t most);
   async::Task<Status> add_uncommitted(const std::string& after, size_t most);
-  // Another kind of list is over at `name`, perhaps before its end.
+  // Merges in another listing. others_next: its next marker, if it was truncated.
   void merge(std::vector<Entry> others, const std::string& others_next);
 };
 
@@ -95,7 +95,7 @@ async::Task<Status> Listing::add_versions(const std::string& after, size_t most)
   }
   std::string stop;
   if (page.truncated) {
-    // The versions of the last name may go on: it is for the next page, unless it is all of this.
+    // The last name may have more versions: defer it to the next page, unless it is the only one.
     if (!page.next_version_id_marker.empty() && found.size() > 1) found.pop_back();
     stop = found.empty() ? page.next_key_marker : found.back().name;
   }
@@ -180,7 +180,7 @@ Status check_blob_includes(const front::Parameters& query) {
               "metadata", "permissions", "snapshots", "tags", "uncommittedblobs", "versions"});
 }
 
-// What the caller could not ask S3 for.
+// Removes attributes that the caller could not read through S3.
 void hide_in(const wire::Asker& asker, const rules::BucketRules& rules, Entry& entry) {
   const auto hide_old = [&](object::ObjectInfo& info) {
     wire::hide_from(asker, rules, wire::Seen::kListedVersion, info);

@@ -1,4 +1,4 @@
-// List Containers.
+// The List Containers operation.
 #include <algorithm>
 #include <utility>
 

@@ -1,3 +1,4 @@
+// Parses listing parameters and writes blob entries as XML.
 #include "objstore/azure/container/listing.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// What lists of containers and blobs share.
+// Parameter parsing and XML output shared by container and blob listings.
 #pragma once
 
 #include <initializer_list>
@@ -13,14 +13,13 @@ namespace strata::azure {
 
 inline constexpr size_t kEntriesMax = 5000;
 
-// "maxresults": 1 to kEntriesMax, which it also is where the client asks for more. 0 is
-// OutOfRangeQueryParameterValue.
+// Parses "maxresults", capped at kEntriesMax. 0 fails with OutOfRangeQueryParameterValue.
 [[nodiscard]] Result<size_t> entries_wanted(const front::Parameters& query);
 
 // InvalidQueryParameterValue if "include" names something else than these.
 [[nodiscard]] Status check_includes(const front::Parameters& query,
                                     std::initializer_list<std::string_view> known);
-// Whether it names that, among others.
+// Whether the "include" parameter lists `what`.
 [[nodiscard]] bool includes(const front::Parameters& query, std::string_view what);
 
 // <Metadata><name>value</name></Metadata>

@@ -1,3 +1,4 @@
+// Parses x-ms-blob-public-access and applies it to the bucket's settings.
 #include "objstore/azure/container/public_access.h"
 
 #include <vector>

@@ -1,4 +1,4 @@
-// Whether everybody may read a container: "blob" for its blobs, "container" for its list too.
+// A container's public access level: "blob" allows anonymous reads, "container" also listings.
 #pragma once
 
 #include <string>
@@ -10,10 +10,10 @@
 
 namespace strata::azure {
 
-// x-ms-blob-public-access, if the caller may grant that; empty: nobody but those who may.
+// Parses x-ms-blob-public-access and checks that the caller may grant it. Empty: private.
 [[nodiscard]] Result<std::string> public_access_field(const Call& call);
 
-// Makes it so on every wire: by the bucket's policy, and without its public access block.
+// Applies the level to every API, by editing the bucket policy and lifting the public access block.
 [[nodiscard]] Status set_public_access(const std::string& bucket, const std::string& access,
                                        object::BucketSettings& settings);
 

@@ -1,3 +1,4 @@
+// Rewrites the public access statements in a bucket policy.
 #include "objstore/azure/container/public_statements.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// What a bucket's policy grants to everybody, as Azure says it: each of its names for that is a
-// statement, whose Sid tells them apart from S3's.
+// Stores Azure's public access levels as bucket policy statements. Their Sid distinguishes them
+// from statements set through S3.
 #pragma once
 
 #include <span>
@@ -16,9 +16,8 @@ struct PublicStatement {
   std::string_view actions;  // parted by spaces
 };
 
-// Puts the wanted statements, out of all that the wire knows, in the place of those that were
-// there; other statements stay. An error of access::parse_bucket_policy for a policy that is too
-// long.
+// Replaces the policy's `known` statements with the `wanted` ones; other statements stay. Returns
+// the error of access::parse_bucket_policy if the policy becomes too long.
 [[nodiscard]] Status set_public_statements(const std::string& bucket,
                                            std::span<const PublicStatement> known,
                                            std::span<const std::string_view> wanted,

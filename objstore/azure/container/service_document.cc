@@ -1,3 +1,4 @@
+// Parses, renders and loads the StorageServiceProperties document.
 #include "objstore/azure/container/service_document.h"
 
 #include <algorithm>

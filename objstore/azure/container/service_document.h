@@ -1,5 +1,4 @@
-// The properties of the Blob service, as one document of the store: CORS, what becomes of deleted
-// blobs, the static website.
+// The Blob service properties (CORS, soft delete, static website), stored as one XML document.
 #pragma once
 
 #include <chrono>
@@ -17,7 +16,7 @@ namespace strata::azure {
 struct StaticWebsite {
   bool enabled = false;
   std::string index;  // the document of a folder
-  std::string error;  // the page in place of what is not there
+  std::string error;  // the page served for a missing blob
 };
 
 struct ServiceDocument {
@@ -27,12 +26,12 @@ struct ServiceDocument {
   StaticWebsite website;
 };
 
-// InvalidXmlDocument for what is none. Parts that it leaves out are taken from `before`.
+// InvalidXmlDocument if it is malformed. Omitted sections are taken from `before`.
 [[nodiscard]] Result<ServiceDocument> parse_service_document(const std::string& text,
                                                              const ServiceDocument* before);
 [[nodiscard]] std::string render(const ServiceDocument& document);
 
-// As it was set last; the defaults before that.
+// The stored document, or the defaults if none has been set.
 [[nodiscard]] Result<ServiceDocument> stored_service_document(
     const std::optional<std::string>& note);
 [[nodiscard]] async::Task<Result<ServiceDocument>> read_service_document(const Call& call);

@@ -70,7 +70,7 @@ async::Task<Status> serve_website(const Call& call, const StaticWebsite& website
   co_return done;
 }
 
-// Each container that a change holds for has to allow it, and the account for those to come.
+// Every affected container must allow the change, and so must the account, for future containers.
 Status require_changes(const Call& call, const Buckets& all, const ServiceDocument& before,
                        const ServiceDocument& after, bool says_keep) {
   constexpr std::string_view kKeep = "s3:PutLifecycleConfiguration";

@@ -1,3 +1,4 @@
+// Looks up Data Lake paths, checks their conditions and converts x-ms-properties.
 #include "objstore/azure/lake/directory.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Directories: see README.md.
+// Path lookup and directory checks for the Data Lake API. README.md has the directory model.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@ namespace strata::azure {
 
 inline constexpr std::string_view kEtagOfPrefix = "0x8";
 
-// A file or a directory. Of a directory that is only a prefix there is no more to tell.
+// A file or a directory. A directory that exists only as a prefix has no info or state.
 struct Path {
   bool directory = false;
   std::optional<object::ObjectInfo> info;
@@ -29,8 +29,7 @@ struct Path {
 
 // The conditions of a change, before anything below a directory is touched.
 [[nodiscard]] Status check_path(BlobConditions conditions, const Path& path, io::WallTime now);
-// Whether all that is below the directory may be gone through: it has to be listed, and the
-// signature of one file does not reach it.
+// Authorizes a recursive operation. It needs permission to list; a SAS for one file is not enough.
 [[nodiscard]] Status require_below(const Call& call, const Identity& who, const std::string& path);
 
 // x-ms-properties: "name=base64,name=base64". InvalidMetadata.

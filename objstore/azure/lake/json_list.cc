@@ -1,3 +1,4 @@
+// The output and string escaping of JsonList.
 #include "objstore/azure/lake/json_list.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// A list in JSON: {"NAME":[{"key":"value"}]}.
+// JsonList: writes the JSON of Data Lake listings, {"NAME":[{"key":"value"}]}.
 #pragma once
 
 #include <string>

@@ -18,7 +18,7 @@ namespace strata::azure {
 namespace {
 
 constexpr size_t kPathsMax = 5000;
-constexpr uint64_t kPathBytes = 1024;  // of an answer
+constexpr uint64_t kPathBytes = 1024;  // in a response
 
 void write_path(JsonList& list, std::string_view name, const object::ObjectInfo* info,
                 const BlobState& state) {

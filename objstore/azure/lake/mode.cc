@@ -1,3 +1,4 @@
+// Parses and formats octal and symbolic POSIX permissions.
 #include "objstore/azure/lake/mode.h"
 
 #include "objstore/azure/request/errors.h"

@@ -1,5 +1,5 @@
-// The POSIX permissions of a path. They are kept and told. As for Azure's superuser they limit
-// nobody: access is decided by policies.
+// The POSIX permissions of Data Lake paths. They are stored and reported but, as for Azure's
+// superuser, not enforced: policies decide access.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Path Update: append puts a piece aside, flush makes all of them part of the file.
+// Path Update: append stages a piece of data, flush commits the staged pieces to the file.
 #include <algorithm>
 #include <utility>
 

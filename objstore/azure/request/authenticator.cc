@@ -1,3 +1,4 @@
+// Looks up accounts and verifies Shared Key, SAS and bearer credentials.
 #include "objstore/azure/request/authenticator.h"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Who asks: by an account's key, by a URL that carries a permission, or nobody.
+// Authenticates Azure requests by account key, shared access signature (SAS) or bearer token. A
+// request with none of them is anonymous.
 //
 // An account of Azure is an access key of this server: its name is the access key, its key the
 // secret in base64. The account that every SDK knows, with the key that is printed in Azure's
@@ -28,14 +29,14 @@ namespace strata::azure {
 inline constexpr std::string_view kDevelopmentAccount = "devstoreaccount1";
 
 struct AuthenticatorOptions {
-  wire::LocalPrograms local{};  // whom the development account stands for, and from where
-  // What checks tokens; null: none is believed.
+  wire::LocalPrograms local{};  // the development account's identity and allowed clients
+  // Verifies bearer tokens; null: none is accepted.
   std::shared_ptr<const TokenCheck> tokens{};
 };
 
 struct Identity {
   access::Caller caller;
-  std::optional<Grant> grant;  // what a URL allows; absent: all that the caller may
+  std::optional<Grant> grant;  // the limits of a SAS; absent: the caller's full permissions
 };
 
 class Authenticator {
@@ -45,20 +46,20 @@ class Authenticator {
                 AuthenticatorOptions options)
       : credentials_(credentials), clock_(clock), options_(std::move(options)) {}
 
-  // As parse_target, but where the host's form misleads, the accounts that exist decide:
-  // SERVICE.blob.svc is a name in Kubernetes, and devstoreaccount1.localhost names an account.
+  // Like parse_target, but resolves ambiguous host names by looking up accounts: SERVICE.blob.svc
+  // is a Kubernetes name, whereas devstoreaccount1.localhost names an account.
   [[nodiscard]] Result<Target> locate(std::string_view host, std::string_view raw_path) const;
 
   [[nodiscard]] Result<Identity> identify(const http::RequestHead& head, const Target& target,
                                           const front::Parameters& query) const;
-  // By the signature in the query alone, which may be that of a source that the request names.
+  // Authenticates by the SAS in `query` alone, which may come from the URL of a source.
   [[nodiscard]] Result<Identity> identify_url(const http::RequestHead& head, const Target& target,
                                               const front::Parameters& query) const;
   // Why the development account does not count for this client; empty for other accounts.
   [[nodiscard]] std::string why_unknown(const std::string& name,
                                         const http::RequestHead& head) const;
 
-  // An account as its clients sign for it.
+  // An account and its signing keys.
   struct Account {
     access::Caller caller;
     std::vector<std::string> keys;  // raw

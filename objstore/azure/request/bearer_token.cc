@@ -1,3 +1,4 @@
+// Checks the signature and claims of an Entra JSON Web Token.
 #include "objstore/azure/request/bearer_token.h"
 
 #include <algorithm>

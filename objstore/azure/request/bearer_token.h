@@ -1,5 +1,5 @@
-// Tokens of Microsoft Entra, checked by a key that the server was given: nobody else here can tell
-// whether one is genuine.
+// Verifies Microsoft Entra bearer tokens against a configured key, the server's only way to tell
+// whether a token is genuine.
 //
 // Source: RFC 7519 (JSON Web Token) and RFC 7515, with RS256. Thread rule: immutable; any thread.
 #pragma once
@@ -17,8 +17,8 @@ class TokenCheck {
  public:
   explicit TokenCheck(crypto::RsaKey key) : key_(std::move(key)) {}
 
-  // Whether the key signed it for Azure Storage, and its time has come and is not over.
-  // InvalidAuthenticationInfo otherwise.
+  // Checks the signature, the audience (Azure Storage) and the validity period. Fails with
+  // InvalidAuthenticationInfo.
   [[nodiscard]] Status check(std::string_view token, io::WallTime now) const;
 
  private:

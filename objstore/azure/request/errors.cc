@@ -1,3 +1,4 @@
+// The tables of Azure error codes, and the XML and JSON error bodies.
 #include "objstore/azure/request/errors.h"
 
 #include <algorithm>
@@ -102,7 +103,7 @@ constexpr CodeOfAzure kCodes[] = {
     {"BothUserTagsAndSourceTagsCopyPresentException", 400, "x-ms-tags header must not be present with x-ms-copy-source-tag-option as COPY."},
     {"CorsPreflightFailure", 403, "CORS not enabled or no matching rule found for this request."},
 
-    // Of the rooms below.
+    // Reasons from lower layers.
     {reason::kNoSuchBucket, 404, kNoSuchContainer},
     {reason::kNoSuchKey, 404, kNoSuchBlob},
     {reason::kDeleted, 404, kNoSuchBlob},
@@ -256,7 +257,7 @@ WireError to_wire(const Error& error) {
     for (const ReasonName& other : kNames) {
       if (other.reason == error.reason) name = other.azure;
     }
-    // The words of this wire's own errors may say more; those of other rooms speak of S3.
+    // This library's own messages may add detail; those of lower layers use S3's terms.
     const bool own = name == row->name && !error.message.empty();
     return {status_of(*row, error), name, own ? error.message : std::string(row->message)};
   }

@@ -1,7 +1,7 @@
-// The one place where errors become Azure's: status, code and message, as XML.
+// Maps errors to Azure's status, code and message, and renders them as XML or JSON.
 //
-// Rooms below say what happened with a Code and a reason. This wire's own errors carry Azure's code
-// as their reason. Source: "Common REST API error codes" and "Blob service error codes".
+// Lower layers report a Code and a reason. Errors raised in this library carry Azure's code as
+// their reason. Source: "Common REST API error codes" and "Blob service error codes".
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@
 
 namespace strata::azure {
 
-// Azure's codes that this wire raises itself.
+// The Azure error codes that this library raises itself.
 namespace code {
 inline constexpr std::string_view kAuthenticationFailed = "AuthenticationFailed";
 inline constexpr std::string_view kNoAuthentication = "NoAuthenticationInformation";
@@ -85,15 +85,15 @@ inline constexpr std::string_view kInvalidFlush = "InvalidFlushPosition";
 
 using front::WireError;
 
-// Never tells of internals: what is wrong inside is for the log.
+// Never reveals internal details; those belong in the log.
 [[nodiscard]] WireError to_wire(const Error& error);
 
-// The same in the words of the Data Lake API.
+// Translates a Blob error to its Data Lake equivalent.
 [[nodiscard]] WireError to_data_lake(WireError error);
 
 [[nodiscard]] std::string xml_error(const WireError& error, std::string_view request_id,
                                     std::string_view time);
-// As the Data Lake API has it.
+// The error body of the Data Lake API.
 [[nodiscard]] std::string json_error(const WireError& error, std::string_view request_id,
                                      std::string_view time);
 

@@ -1,3 +1,4 @@
+// Parses SAS parameters and builds the string to sign for each SAS version.
 #include "objstore/azure/request/shared_access.h"
 
 #include <arpa/inet.h>
@@ -86,7 +87,7 @@ bool in_range(std::string_view range, std::string_view client) {
   return first && last && asked && *first <= *asked && *asked <= *last;
 }
 
-// What a user delegates holds only while the key does that signed it.
+// A user delegation SAS is valid only as long as its signing key.
 Status limit_to_key(const front::Parameters& query, Grant& grant) {
   const std::optional<io::WallTime> from = parse_grant_time(query.get("skt"));
   const std::optional<io::WallTime> until = parse_grant_time(query.get("ske"));

@@ -1,4 +1,4 @@
-// Shared access signatures: URLs that carry a permission.
+// Parses and checks shared access signatures (SAS), Azure's presigned URLs.
 //
 // Source: "Create an account SAS", "Create a service SAS", "Create a user delegation SAS". Pure
 // functions, safe from any thread.
@@ -16,35 +16,35 @@
 
 namespace strata::azure {
 
-// What such a URL allows. Times that are absent are unbounded.
+// The permissions and limits of a SAS. An absent time is unbounded.
 struct Grant {
   enum class Kind : uint8_t { kAccount, kService, kDelegation };
   Kind kind = Kind::kAccount;
   std::string permissions;  // letters: r w d l a c t x ...
-  std::string types;        // of an account's: s (service), c (container), o (object)
-  std::string resource;     // of the others: b, bs, bv, c, d
-  std::string identifier;   // a policy of the container says the rest
+  std::string types;        // account SAS: s (service), c (container), o (object)
+  std::string resource;     // other kinds: b, bs, bv, c, d
+  std::string identifier;   // names a stored access policy, which supplies the rest
   std::optional<io::WallTime> start;
   std::optional<io::WallTime> expiry;
   std::string addresses;  // "10.0.0.1" or "10.0.0.1-10.0.0.9"; empty: any
   std::string protocols;  // empty: any
-  // What answers to reads say instead of what the blob does: name of a field, value.
+  // Response header overrides for reads, as name and value.
   std::vector<std::pair<std::string, std::string>> fields;
 };
 
 // Whether the URL has one.
 [[nodiscard]] bool has_grant(const front::Parameters& query) noexcept;
-// Not yet verified. AuthenticationFailed for what is malformed, FeatureNotSupported for a
-// restriction that this server cannot keep.
+// Does not verify the signature. AuthenticationFailed if the SAS is malformed, FeatureNotSupported
+// for a restriction that this server cannot enforce.
 [[nodiscard]] Result<Grant> parse_grant(const front::Parameters& query);
-// What was signed.
+// The text that the signature covers.
 [[nodiscard]] std::string grant_text(const Grant& grant, const Target& target,
                                      const front::Parameters& query);
-// The secret that signs what a user delegates, from the secret of the account.
+// Derives a user delegation key from the account key.
 [[nodiscard]] std::string delegation_key(std::string_view account_key,
                                          const front::Parameters& signed_key);
 
-// Whether the grant holds here and now, for a request like this. Azure's error of what does not.
+// Checks that the SAS is valid now and for this client's connection. Returns Azure's error if not.
 [[nodiscard]] Status check_grant(const Grant& grant, const http::RequestHead& head,
                                  io::WallTime now);
 

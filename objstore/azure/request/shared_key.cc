@@ -1,3 +1,4 @@
+// Canonicalizes headers and query parameters for Shared Key signing.
 #include "objstore/azure/request/shared_key.h"
 
 #include <algorithm>
@@ -13,7 +14,7 @@ namespace {
 
 constexpr std::string_view kOwnFields = "x-ms-";
 
-// Values of fields and parameters that came several times are joined.
+// Joins the values of repeated headers and parameters.
 void join(std::map<std::string, std::string>& into, std::string name, std::string_view value) {
   const auto [entry, is_new] = into.try_emplace(std::move(name), value);
   if (!is_new) entry->second.append(",").append(value);

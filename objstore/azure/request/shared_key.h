@@ -1,4 +1,4 @@
-// The text that SharedKey and SharedKeyLite sign.
+// Parses SharedKey and SharedKeyLite authorization and builds their string to sign.
 //
 // Source: "Authorize with Shared Key". Pure functions, safe from any thread.
 #pragma once
@@ -22,7 +22,7 @@ struct SharedKeyClaim {
 // nullopt for another scheme, and for one of these that is malformed.
 [[nodiscard]] std::optional<SharedKeyClaim> parse_shared_key(std::string_view authorization);
 
-// Of the x-ms- fields. Today's SDKs sort them as Azure does, other clients by their bytes.
+// The order of the x-ms- headers. Current SDKs sort them as Azure does, other clients bytewise.
 enum class FieldOrder : uint8_t { kOfBytes, kOfAzure };
 
 // Without the account where the target names none.

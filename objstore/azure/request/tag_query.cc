@@ -1,3 +1,4 @@
+// A recursive-descent parser and an evaluator for tag expressions.
 #include "objstore/azure/request/tag_query.h"
 
 #include <algorithm>

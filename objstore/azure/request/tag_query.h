@@ -1,4 +1,4 @@
-// Expressions on a blob's tags: "status" = 'done' AND "size" >= '5'.
+// Parses and evaluates expressions on blob tags: "status" = 'done' AND "size" >= '5'.
 //
 // Source: "Find Blobs by Tags" and "Specify conditional headers". Thread rule: plain data.
 #pragma once
@@ -35,7 +35,7 @@ struct TagQuery {
   std::vector<std::string> names;  // of a search: the tags that it compares, each once
   TagExpression expression;
 
-  // As in SQL, no comparison holds of a tag that is not there.
+  // As in SQL, every comparison with a missing tag is false.
   [[nodiscard]] bool holds(const object::Tags& tags) const;
 };
 

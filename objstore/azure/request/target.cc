@@ -1,3 +1,4 @@
+// Splits Azure URLs and maps container names to bucket names.
 #include "objstore/azure/request/target.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// What a request's address names: an account, a container, a blob.
+// Parses a request's URL into account, container and blob.
 //
-// The account is the first part of the path, as with an address that has no name of its own, or the
-// first part of the host: ACCOUNT.blob.localhost, ACCOUNT.dfs.localhost.
+// The account is either the first path segment (path style) or the first label of the host:
+// ACCOUNT.blob.localhost, ACCOUNT.dfs.localhost.
 #pragma once
 
 #include <string>
@@ -24,7 +24,7 @@ struct Target {
 // InvalidUri for a bad escape or a name that is no UTF-8.
 [[nodiscard]] Result<Target> parse_target(std::string_view host, std::string_view raw_path);
 
-// The names of parameters are in lower case afterwards: Azure takes them in any.
+// Converts parameter names to lower case, because Azure ignores their case.
 [[nodiscard]] Result<front::Parameters> parse_query(std::string_view raw_query);
 
 // A path of the Data Lake API: without slashes at its ends; empty: the root.

@@ -1,4 +1,4 @@
-// What a bucket never has here.
+// storage.folders.list, which always returns an empty list here.
 #include "objstore/gcs/call/operations.h"
 
 namespace strata::gcs {

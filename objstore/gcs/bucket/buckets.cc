@@ -1,5 +1,4 @@
-// storage.buckets: list, insert, get, patch, update, delete, and what tools ask of a bucket's
-// layout.
+// storage.buckets: list, insert, get, patch, update, delete, retention lock and storage layout.
 #include <algorithm>
 #include <utility>
 
@@ -59,7 +58,7 @@ Status require_members(const Call& call, const Json& document, BucketSaying sayi
   return {};
 }
 
-// Without what the caller could not ask S3 for.
+// Omits settings that the caller could not read through S3.
 std::string shown_bucket(const Call& call, const object::BucketInfo& bucket,
                          const std::string& owner_id = {}) {
   const Result<rules::BucketRules> rules = call.service.rules->rules_of(bucket);
@@ -213,7 +212,7 @@ AnswerTask get_storage_layout(const Call& call) {
   out.open().text("kind", "storage#storageLayout").text("bucket", call.bucket_name);
   out.text("location", text_in(bucket, "location"));
   out.text("locationType", text_in(bucket, "locationType"));
-  // Whatever the bucket says: told otherwise, clients turn to calls of gRPC that are not served.
+  // Always false: otherwise clients switch to gRPC calls, which are not supported.
   out.open("hierarchicalNamespace").boolean("enabled", false).close().close();
   co_return json_answer(std::move(out).take());
 }

@@ -66,7 +66,7 @@ class UserContext final : public access::GlobalContext {
   const iam::User* const user_;
 };
 
-// As IAM judges it: by the user's ARN. "*" stands for a user who is not known.
+// Authorizes as IAM does, by the user's ARN. "*" stands for an unknown user.
 Status require_of_user(const Call& call, std::string_view action, const std::string& name) {
   const std::shared_ptr<const iam::State> state = call.service.directory.state();
   const iam::User* const user = state->user(call.caller.account, name);

@@ -1,3 +1,4 @@
+// Parses IAM condition expressions and expands them into alternatives.
 #include "objstore/gcs/bucket/iam_condition.h"
 
 #include <algorithm>
@@ -145,7 +146,7 @@ class ConditionReader {
   std::string_view left_;
 };
 
-// In a policy's resource these three stand for themselves only so.
+// Escapes the three characters that are special in a policy's resource.
 std::string literal_in_policy(std::string_view text) {
   std::string out;
   for (const char c : text) {

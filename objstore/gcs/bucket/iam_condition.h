@@ -1,4 +1,4 @@
-// The condition of an IAM binding, in the words of a bucket's policy.
+// Translates the condition of a Google IAM binding into bucket policy statements.
 //
 // Of Google's expression language it takes true, false, comparisons of request.time with
 // timestamp("..."), and resource.name with ==, startsWith and endsWith; joined by && and ||, in
@@ -14,7 +14,7 @@
 
 namespace strata::gcs {
 
-// One way in which a condition holds: these members of a statement.
+// One alternative of a condition, as the resources and condition of a statement.
 struct ConditionCase {
   std::vector<std::string> resources;
   Json condition;  // null: none

@@ -378,7 +378,7 @@ Status apply_bindings(const Bindings& bindings, const object::BucketInfo& bucket
     policy["Statement"] = std::move(kept);
     if (!bindings.conditional.empty()) policy["Version"] = "2012-10-17";  // which has ${*}
     text = policy.dump();
-    // Its bound is the members' too.
+    // The policy's size limit also bounds the members.
     TRY(access::parse_bucket_policy(*text, bucket.name));
   }
   settings.set(object::BucketSetting::kPolicy, std::move(text));

@@ -1,3 +1,4 @@
+// Converts ACL grants to and from Google's entities, roles and predefined ACLs.
 #include "objstore/gcs/call/access_lists.h"
 
 #include <algorithm>

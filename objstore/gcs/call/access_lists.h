@@ -1,5 +1,5 @@
-// Access control lists in Google's words, entities and roles, over the lists that S3 keeps. They
-// count in buckets whose access is not uniform.
+// Maps Google's ACL entities and roles to the stored S3 ACLs. They apply only in buckets without
+// uniform access.
 //
 // Entities here: allUsers, allAuthenticatedUsers, project-owners-NUMBER (the owner), user-ID with
 // the canonical id of an account of this server, and the names of common/access/named_grantee.h.
@@ -22,15 +22,15 @@ struct AclEntry {
   std::string entity;
   std::string_view role;  // OWNER, WRITER or READER
 };
-// What Google has no word for (grants on the list itself) is left out.
+// Omits grants on the ACL itself, which Google cannot express.
 [[nodiscard]] std::vector<AclEntry> entries_of(const access::Acl& acl, access::AclOf of);
 
-// Who uploaded an object is shown as its owner, which grants nothing. Empty: nobody with a name.
+// The uploader is shown as the object's owner, which grants nothing. Empty: no named uploader.
 [[nodiscard]] std::string uploader_of(const access::Acl& acl);
 void set_uploader(access::Acl& acl, const std::string& name);
 [[nodiscard]] std::string owner_entity(const access::Acl& acl);
 
-// Gives the entity that role and no other. invalid for what there is not.
+// Gives the entity exactly that role. `invalid` for an unknown entity or role.
 [[nodiscard]] Status grant_role(access::Acl& acl, access::AclOf of, std::string_view entity,
                                 std::string_view role);
 // False where it has none.
@@ -44,10 +44,10 @@ void set_uploader(access::Acl& acl, const std::string& name);
                                                  const std::string& owner_id,
                                                  const std::string& bucket_owner_id);
 
-// What S3 calls that list; a name that is none stays as it is.
+// S3's name for a predefined ACL. An unknown name is returned unchanged.
 [[nodiscard]] std::string_view canned_name(std::string_view predefined) noexcept;
 
-// Where a list belongs to.
+// The bucket or object that an ACL belongs to.
 struct AclPlace {
   std::string_view address;
   std::string_view bucket;
@@ -56,7 +56,7 @@ struct AclPlace {
   bool of_objects = false;
 };
 void write_entry(JsonText& out, const AclEntry& entry, const AclPlace& place);
-// A member that is the list.
+// Writes the whole ACL as the JSON member `name`.
 void write_entries(JsonText& out, std::string_view name, const access::Acl& acl,
                    const AclPlace& place);
 

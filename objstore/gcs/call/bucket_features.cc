@@ -1,3 +1,4 @@
+// Validates and renders the bucket settings that are stored but have no effect.
 #include "objstore/gcs/call/bucket_features.h"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Parses and renders soft delete, the retention policy and the default hold.
 #include "objstore/gcs/call/bucket_protection.h"
 
 #include <optional>

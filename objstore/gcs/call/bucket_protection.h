@@ -1,4 +1,4 @@
-// What keeps a bucket's objects: softDeletePolicy, retentionPolicy and defaultEventBasedHold.
+// A bucket's data protection settings: softDeletePolicy, retentionPolicy and defaultEventBasedHold.
 //
 // Pure functions, safe from any thread. Source: JSON API reference, "Buckets".
 #pragma once
@@ -9,8 +9,8 @@
 
 namespace strata::gcs {
 
-// `whole`: a retention policy and a default that are absent are removed. Soft delete stays: it has
-// a default, not an absence.
+// `whole`: an omitted retention policy or default hold is removed. An omitted soft delete policy
+// stays, because a bucket always has one.
 [[nodiscard]] Status apply_protection(const Json& document, bool whole, object::WallTime now,
                                       object::BucketSettings& settings);
 void add_protection(const object::BucketSettings& settings, Json& out);

@@ -1,3 +1,4 @@
+// Converts between bucket JSON and bucket settings, and lists the actions each member needs.
 #include "objstore/gcs/call/bucket_resource.h"
 
 #include <algorithm>
@@ -36,7 +37,7 @@ namespace {
 using object::BucketSetting;
 using object::BucketSettings;
 
-// What S3 demands to read and to set the same.
+// The S3 actions needed to read and to set the equivalent of a member.
 struct MemberActions {
   std::string_view name;
   std::string_view get;
@@ -80,7 +81,7 @@ std::optional<bool> enabled_in(const Json* object) {
   return enabled.ok() ? *enabled : std::nullopt;
 }
 
-// What this server does not do, as long as it is asked to be on.
+// Refuses attempts to enable unsupported features.
 Status check_bucket_extras(const Json& document, const BucketSettings& settings) {
   const std::string retention = text_in(document.value("objectRetention", Json()), "mode");
   if (!retention.empty() && retention != "Disabled" &&

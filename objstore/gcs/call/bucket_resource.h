@@ -1,8 +1,7 @@
-// A bucket as the JSON API shows it, and what clients may say of one.
+// Renders and parses the bucket resource of the JSON API.
 //
-// What S3 knows too is kept as S3 keeps it, so both wires show the same; the little that only
-// Google knows is a setting of its own. Source: JSON API reference, "Buckets". Thread rule: any
-// thread.
+// Settings that S3 also has are stored in S3's form, so both APIs show the same values. Google-only
+// settings are stored separately. Source: JSON API reference, "Buckets". Thread rule: any thread.
 #pragma once
 
 #include <functional>
@@ -16,31 +15,31 @@
 
 namespace strata::gcs {
 
-// address: of this server, see address_of_request. owner_id: canonical, where the access control
-// lists are wanted and count; empty otherwise. may: whether the caller is allowed an action;
-// members that take another are left out. Null: all are shown.
+// address: this server's, see address_of_request. owner_id: the canonical id if ACLs are requested
+// and enabled, else empty. may: whether the caller is allowed an action; members that need a denied
+// action are omitted. If it is null, all are shown.
 [[nodiscard]] std::string bucket_json(const object::BucketInfo& bucket, std::string_view address,
                                       const std::string& owner_id = {},
                                       const std::function<bool(std::string_view)>& may = nullptr);
 
 [[nodiscard]] uint64_t metageneration_of(const object::BucketInfo& bucket);
 
-// What a document says of a bucket; `whole`: members that are absent are removed. Counts the
-// metageneration up, but for a new bucket. Errors: invalid, and notImplemented for what Google
-// would do and this server does not.
+// Applies a bucket resource to the settings; kWhole removes omitted members. Increments the
+// metageneration unless the bucket is new. Errors: `invalid`, and notImplemented for unsupported
+// features.
 enum class BucketSaying { kNew, kPatch, kWhole };
 [[nodiscard]] Status apply_bucket_json(const Json& document, BucketSaying saying,
                                        object::WallTime now, object::BucketSettings& settings);
 
-// What only Google knows of a bucket, as one object.
+// The bucket's Google-only settings, as one JSON object.
 [[nodiscard]] Json own_settings(const object::BucketSettings& settings);
 void keep_own_settings(object::BucketSettings& settings, const Json& own);
 [[nodiscard]] bool has_uniform_access(const object::BucketSettings& settings);
-// A change that no document said.
+// For changes that do not go through apply_bucket_json().
 void count_change(object::BucketSettings& settings);
 
-// What a caller must be allowed to do to say that, by AWS's names. What kWhole leaves out it
-// removes.
+// The S3 actions that a caller needs to apply the document. With kWhole, an omitted member counts
+// as a removal.
 [[nodiscard]] std::vector<std::string_view> actions_of(const Json& document, BucketSaying saying);
 
 }  // namespace strata::gcs

@@ -1,3 +1,4 @@
+// JSON responses and bucket edits for GCS operations.
 #include "objstore/gcs/call/call.h"
 
 #include <utility>

@@ -1,4 +1,4 @@
-// Call: one request to carry out.
+// Call: the context of one GCS request, passed to its operation.
 //
 // Thread rule: on the event loop of the request's connection; everything passed outlives the task.
 #pragma once
@@ -30,7 +30,7 @@ using front::AnswerTask;
 using front::empty_answer;
 using http::address_of_request;
 
-// What operations work with.
+// The dependencies of the operations.
 struct Service : wire::Service {
   RandomSource* secrets = nullptr;  // fit for access keys; null: none are made
   UploadSessions sessions;
@@ -49,14 +49,14 @@ struct Call {
   // The names in the path, decoded; empty where it has none.
   const std::string& bucket_name;
   const std::string& object_name;
-  const std::string& third_name;  // what stands after them: an entity, or a destination
+  const std::string& third_name;  // further path names: an entity or a destination
   const std::string& fourth_name;
-  // The bucket as it was when it was looked up, once; without a name where there is none yet.
+  // Looked up once per request. Its name is empty if the bucket does not exist yet.
   const object::BucketInfo& bucket;
   const rules::BucketRules& rules;
   const rules::ParsedSettings& settings;
   const forms::FormFields* form = nullptr;  // of an upload by form, whose file is the body
-  front::Treatment* treatment = nullptr;    // what fault rules do to it; null: nothing
+  front::Treatment* treatment = nullptr;    // injected faults; null: none
   std::string* resource = nullptr;  // of its record, for an upload that has its name in the body
   const object::CauseSource* cause = nullptr;  // of the events that it makes
 
@@ -68,7 +68,7 @@ inline constexpr std::string_view kJsonType = "application/json; charset=UTF-8";
 
 [[nodiscard]] Answer json_answer(std::string document, int status = 200);
 
-// The call's bucket as the edit left it, whatever other requests have done since.
+// Edits the call's bucket and returns the result, unaffected by later requests.
 [[nodiscard]] async::Task<Result<object::BucketInfo>> edited_bucket(const Call& call,
                                                                     object::BucketEdit edit);
 

@@ -1,3 +1,4 @@
+// Converts the "cors" list to and from a CorsConfiguration.
 #include "objstore/gcs/call/cors_rules.h"
 
 #include <set>
@@ -40,7 +41,7 @@ Result<settings::CorsConfiguration> cors_of_json(const Json& list) {
     configuration.rules.push_back(std::move(rule));
   }
   if (configuration.rules.empty()) return configuration;
-  // The bounds of S3's documents hold: what is kept must be read again.
+  // Apply S3's limits, because the stored document must parse again.
   return settings::parse_cors(settings::render_cors(configuration));
 }
 

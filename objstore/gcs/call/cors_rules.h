@@ -1,6 +1,5 @@
-// What the JSON API says of CORS, in terms of the settings that all wires share: both wires read
-// and write the same document, so each shows what the other has set. Pure functions, safe from any
-// thread.
+// Converts between the JSON API's CORS rules and the shared bucket configuration. GCS and S3 use
+// the same document, so each shows the other's rules. Pure functions, safe from any thread.
 #pragma once
 
 #include "common/base/result.h"

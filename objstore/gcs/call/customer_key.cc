@@ -1,3 +1,4 @@
+// Parses and hashes the keys in x-goog-encryption-* headers.
 #include "objstore/gcs/call/customer_key.h"
 
 #include <span>

@@ -13,17 +13,16 @@
 namespace strata::gcs {
 
 enum class KeyOf { kObject, kCopySource };
-// nullopt: none came. invalid for one that is incomplete, or whose hash is another's.
+// nullopt: no key was sent. `invalid` if it is incomplete or its hash does not match.
 [[nodiscard]] Result<std::optional<encryption::CustomerKey>> customer_key(
     const http::Fields& fields, KeyOf which = KeyOf::kObject);
 
-// The key that a secret is; answers of S3 tell its MD5.
+// Builds a customer key from a secret, including the MD5 that S3 responses report.
 [[nodiscard]] encryption::CustomerKey customer_key_of(const crypto::Secret& secret);
-// In base64: by that Google's answers tell keys apart.
+// In base64. Google's responses identify a key by this hash.
 [[nodiscard]] std::string sha256_of(const encryption::CustomerKey& key);
 
-// That hash of the key of what is stored with this envelope; nullopt where it has no such key, ""
-// where S3 stored it.
+// The key hash stored in the envelope; nullopt without a customer key, "" if S3 wrote the object.
 [[nodiscard]] std::optional<std::string> customer_hash_of(const std::string& envelope);
 
 }  // namespace strata::gcs

@@ -1,3 +1,4 @@
+// Validates the ipFilter and encryption enforcement members of a bucket.
 #include "objstore/gcs/call/guard_members.h"
 
 #include <algorithm>

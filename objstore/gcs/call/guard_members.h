@@ -1,5 +1,5 @@
-// A bucket's ipFilter and its encryption enforcement, as documents say them. They are applied on
-// every wire: see objstore/rules/bucket_guards.h.
+// Parses and renders a bucket's ipFilter and encryption enforcement. Both are enforced on every
+// API: see objstore/rules/bucket_guards.h.
 //
 // `own`: see own_settings. Pure functions, safe from any thread. Source: JSON API reference,
 // "Buckets".

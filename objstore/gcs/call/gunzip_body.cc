@@ -1,3 +1,4 @@
+// The decompression loop of GunzipBody.
 #include "objstore/gcs/call/gunzip_body.h"
 
 #include "objstore/gcs/request/errors.h"

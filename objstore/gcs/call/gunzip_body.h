@@ -1,4 +1,4 @@
-// GunzipBody: the text of a body that comes as gzip. Thread rule: used by one task at a time.
+// GunzipBody: decompresses a gzip body as a stream. Thread rule: used by one task at a time.
 #pragma once
 
 #include "common/async/byte_source.h"
@@ -10,7 +10,7 @@ class GunzipBody final : public async::ByteSource {
  public:
   // packed outlives this.
   explicit GunzipBody(async::ByteSource& packed) : packed_(packed) {}
-  // kInvalidArgument for what is no gzip, or ends too early.
+  // kInvalidArgument if the data is not gzip or is truncated.
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
 
  private:

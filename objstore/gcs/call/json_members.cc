@@ -1,3 +1,4 @@
+// Reads string lists, numbers, flags and objects from JSON members.
 #include "objstore/gcs/call/json_members.h"
 
 #include "common/front/parameters.h"

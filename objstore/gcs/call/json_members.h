@@ -1,4 +1,4 @@
-// Members of JSON documents that settings are made of, checked and bounded.
+// Reads typed members from JSON settings, with validation and size limits.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ namespace strata::gcs {
 
 inline constexpr size_t kTextsMax = 1000;  // of one list, as Google has it for prefixes
 
-// Absent and null: none. invalid for what is no list of texts, or a longer one.
+// Empty if absent or null. `invalid` unless it is a list of at most kTextsMax strings.
 [[nodiscard]] Result<std::vector<std::string>> texts_in(const Json& object, const char* name);
 // A number that fits 32 bits; some libraries send it as a text.
 [[nodiscard]] Result<std::optional<int64_t>> number_in(const Json& object, const char* name);

@@ -1,3 +1,4 @@
+// Key derivation and slot lookup for CrcCache.
 #include "objstore/gcs/call/known_crcs.h"
 
 #include <fmt/format.h>

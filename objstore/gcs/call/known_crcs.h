@@ -1,4 +1,4 @@
-// KnownCrcs: the CRC32Cs that this server computed lately, in a table of a fixed size.
+// CrcCache: a fixed-size cache of recently computed object CRC32Cs.
 //
 // Thread rule: any event loop.
 #pragma once
@@ -16,13 +16,13 @@ namespace strata::gcs {
 
 class KnownCrcs {
  public:
-  // Stands for the bytes of one version as they are now.
+  // Identifies the current contents of one version.
   using Id = std::array<char, 16>;
   [[nodiscard]] static Id id_of(std::string_view bucket, const object::ObjectInfo& info);
 
   // Raw; empty: not known.
   [[nodiscard]] std::string find(const Id& id);
-  // May push another one out.
+  // May evict another entry.
   void add(const Id& id, std::string_view crc32c);
 
   // Held while a large object is read, so that readers who come together read it once.

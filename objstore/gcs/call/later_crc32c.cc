@@ -1,3 +1,4 @@
+// Computes missing CRC32Cs, caches them, and persists those of large objects.
 #include "objstore/gcs/call/later_crc32c.h"
 
 #include <memory>

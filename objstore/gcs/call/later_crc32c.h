@@ -1,5 +1,5 @@
-// Google has a CRC32C of every object, and its libraries demand it. Objects that other wires wrote
-// get theirs when it is first needed.
+// Computes the CRC32C of an object on first use, if another API wrote it without one. Google's
+// client libraries require a CRC32C for every object.
 //
 // Thread rule: any event loop. All that is passed outlives the task.
 #pragma once
@@ -12,23 +12,23 @@
 
 namespace strata::gcs {
 
-// Whether the version has one, with what this server remembers. Reads nothing.
+// Fills in the CRC32C from the cache if needed, and returns whether it is known. Does no I/O.
 [[nodiscard]] bool recall_crc32c(const Call& call, object::ObjectInfo& info);
 
-// The same, but reads the bytes if it must. False where they cannot be read, or are others by now.
+// The same, but reads the object if it must. False if it is unreadable or has changed.
 [[nodiscard]] async::Task<bool> learn_crc32c(
     const Call& call, object::ObjectInfo& info,
     const std::optional<encryption::CustomerKey>& key = encryption::kNoCustomerKey);
 
-// False where the parameter "fields" leaves it out of the answer.
+// False if the "fields" parameter excludes the CRC32C from the response.
 [[nodiscard]] bool wants_crc32c(const Call& call);
 
-// What one page of a listing may read for its checksums.
+// Limits how much data one listing page may read to compute checksums.
 class CrcBudget {
  public:
   explicit CrcBudget(const Call& call) : call_(call), wanted_(wants_crc32c(call)) {}
   [[nodiscard]] async::Task<void> learn(object::ObjectInfo& info);
-  // The page has to end after what it has.
+  // True if the page must end after its current entries.
   [[nodiscard]] bool is_spent() const noexcept;
 
  private:

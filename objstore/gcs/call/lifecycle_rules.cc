@@ -1,3 +1,4 @@
+// Translates between Google's lifecycle JSON, S3 rules and condition rules.
 #include "objstore/gcs/call/lifecycle_rules.h"
 
 #include <algorithm>

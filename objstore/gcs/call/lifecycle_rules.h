@@ -1,5 +1,6 @@
-// Google's lifecycle rules as this server keeps them: what S3's documents say to the letter goes
-// there, so that both wires show it; the rest is kept as rules of conditions.
+// Converts Google's lifecycle rules to and from their stored form. Rules with an exact S3
+// equivalent are stored as S3 rules, so both APIs show them; the rest are stored as condition
+// rules.
 //
 // Source: Cloud Storage, "Object Lifecycle Management". Pure functions, safe from any thread.
 #pragma once
@@ -13,8 +14,8 @@ namespace strata::gcs {
 // The member "lifecycle"; null and an empty object end all rules.
 [[nodiscard]] Status apply_lifecycle(const Json& lifecycle, object::BucketSettings& settings);
 
-// What both documents say, in the order in which it was set; null: there are no rules. Of S3's
-// rules it leaves out what Google's cannot say.
+// The rules of both kinds, in their original order; null if there are none. Omits S3 rules that
+// Google's cannot express.
 [[nodiscard]] Json json_of_lifecycle(const object::BucketSettings& settings);
 
 }  // namespace strata::gcs

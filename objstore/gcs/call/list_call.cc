@@ -1,3 +1,4 @@
+// Parses and applies ACL entry operations and builds their responses.
 #include "objstore/gcs/call/list_call.h"
 
 #include <algorithm>

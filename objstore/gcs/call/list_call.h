@@ -1,5 +1,5 @@
-// The calls on one access control list: list, get, insert, patch, update and delete of its entries.
-// The method and the entity tell which it is; whose list it is, is the caller's matter.
+// The operations on ACL entries (list, get, insert, patch, update, delete), for buckets and objects
+// alike. The HTTP method and the entity select the operation; the caller supplies the ACL.
 #pragma once
 
 #include <string>
@@ -20,7 +20,7 @@ struct ListCall {
 [[nodiscard]] ListCall parse_list_call(const Call& call, const std::string& entity,
                                        const Json& document);
 
-// invalid where access is uniform: it has no such lists.
+// `invalid` if the bucket has uniform access, which disables ACLs.
 [[nodiscard]] Status check_lists_count(const Call& call);
 
 [[nodiscard]] inline bool changes_list(const Call& call) noexcept {

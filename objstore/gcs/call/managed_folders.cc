@@ -1,3 +1,4 @@
+// Lists, adds and removes managed folders in a bucket's settings.
 #include "objstore/gcs/call/managed_folders.h"
 
 #include "objstore/gcs/call/bucket_resource.h"

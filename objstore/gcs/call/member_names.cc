@@ -1,3 +1,4 @@
+// Looks up a user by email address or by its local part.
 #include "objstore/gcs/call/member_names.h"
 
 namespace strata::gcs {

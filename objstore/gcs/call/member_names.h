@@ -1,4 +1,4 @@
-// Google's names of people and programs, and the users of this server that they mean.
+// Maps Google's IAM members (email addresses) to users of this server.
 #pragma once
 
 #include <string>

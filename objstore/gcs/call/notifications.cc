@@ -1,3 +1,4 @@
+// Converts notification configurations and builds Pub/Sub messages.
 #include "objstore/gcs/call/notifications.h"
 
 #include <fmt/format.h>

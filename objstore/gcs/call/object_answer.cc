@@ -1,3 +1,4 @@
+// Filters an object's attributes for the caller and renders the response.
 #include "objstore/gcs/call/object_answer.h"
 
 #include <utility>
@@ -34,7 +35,7 @@ std::string shown_json(const Call& call, const object::ObjectInfo& info, const O
     list.version = info.version_id;
   shown_place.full = place.full && wire::require_of(asker, list, &info.extras).ok();
   object::ObjectInfo shown = info;
-  // The URL of an upload stands for who began it, and stated all this.
+  // A session URL acts for the caller who began the upload and supplied these attributes.
   if (call.operation.trait != Trait::kBySession) wire::hide_from(asker, call.rules, seen, shown);
   return object_json(shown, shown_place);
 }
@@ -65,7 +66,7 @@ AnswerTask found_object_answer(const Call& call, object::ObjectInfo info, bool f
       place.keyed = open.ok() && open->info.generation == info.generation;
     }
   }
-  // What cannot be read is described without.
+  // An unreadable object is described without a CRC32C.
   if (place.keyed && wants_crc32c(call)) (void)co_await learn_crc32c(call, info, key);
   co_return json_answer(shown_json(call, info, place, seen));
 }

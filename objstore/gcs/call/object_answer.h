@@ -1,4 +1,4 @@
-// An object as it is told to who asked for it.
+// Builds the JSON response for an object, filtered by the caller's permissions.
 #pragma once
 
 #include <string_view>
@@ -9,11 +9,11 @@
 
 namespace strata::gcs {
 
-// What the objects of the call's bucket have in common. `full`: with their access control lists,
-// where the parameter "projection" asks for them or `full_by_default`.
+// The rendering context for objects in the call's bucket. It includes ACLs if the "projection"
+// parameter or `full_by_default` asks for them.
 [[nodiscard]] ObjectPlace place_of(const Call& call, bool full_by_default = false);
 
-// Without what the caller could not ask S3 for.
+// Omits attributes that the caller could not read through S3.
 [[nodiscard]] std::string shown_json(const Call& call, const object::ObjectInfo& info,
                                      const ObjectPlace& place, wire::Seen seen);
 
@@ -21,8 +21,8 @@ namespace strata::gcs {
                                    bool full_by_default = false,
                                    wire::Seen seen = wire::Seen::kRead);
 
-// Of an object that this request did not write. It gets a CRC32C if it has none. What a customer's
-// key protects shows its checksums only to whoever sends that key; a GET with another key fails.
+// For an object that this request did not write. Computes a missing CRC32C. With a customer key,
+// checksums are shown only if the request has that key; a GET with a different key fails.
 [[nodiscard]] AnswerTask found_object_answer(const Call& call, object::ObjectInfo info,
                                              bool full_by_default = false,
                                              wire::Seen seen = wire::Seen::kRead);

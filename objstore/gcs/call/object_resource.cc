@@ -1,3 +1,4 @@
+// Converts between object JSON and stored attributes.
 #include "objstore/gcs/call/object_resource.h"
 
 #include <algorithm>
@@ -120,7 +121,7 @@ Status apply_retention(const Json& document, Saying saying, object::Extras& extr
   return {};
 }
 
-// What this server does not do: said to be off, it changes nothing.
+// Unsupported features are accepted only when they are turned off.
 Status check_unsupported(const Json& document) {
   const auto contexts = document.find("contexts");
   if (contexts != document.end() && !contexts->is_null()) return not_implemented("contexts");

@@ -1,4 +1,5 @@
-// An operation of Google's JSON or XML API: its name, the request that means it, and what it does.
+// OperationInfo: a row of the GCS operation table, with the route, handler and permission of one
+// JSON or XML API operation.
 #pragma once
 
 #include <cstdint>
@@ -20,10 +21,10 @@ using OperationHandler = async::Task<Result<front::Answer>> (*)(const Call& call
 
 enum class Trait : uint8_t {
   kNone = 0,
-  kBySession = 1,    // a session of an upload, named in the URL, stands in for permission
-  kAsksItself = 2,   // what access is asked depends on more than the URL
-  kMakesBucket = 3,  // its bucket is not there yet; it asks itself
-  kForm = 4,         // its name, headers and signature are fields of a form; it asks itself
+  kBySession = 1,    // the upload session in the URL authorizes it
+  kAsksItself = 2,   // the permissions it needs depend on more than the URL
+  kMakesBucket = 3,  // its bucket does not exist yet; authorizes itself
+  kForm = 4,         // name, headers and signature are form fields; authorizes itself
 };
 
 struct OperationInfo {
@@ -34,7 +35,7 @@ struct OperationInfo {
   std::string_view pattern;
   std::string_view selector;           // a parameter that must be there; empty: none
   OperationHandler handler = nullptr;  // null: known and refused as not implemented
-  std::string_view action;             // what access is asked for, by AWS's name
+  std::string_view action;             // the S3 action to authorize
   Trait trait = Trait::kNone;
 };
 

@@ -1,5 +1,5 @@
-// The operations that are served, one function each, in one file a family. All have the same shape;
-// the dialect calls them after it has asked access about the request's own resource.
+// Declares the handlers of all supported GCS operations, grouped by source file. GcsProtocol calls
+// them after authorizing access to the resource in the request's URL.
 #pragma once
 
 #include "objstore/gcs/call/call.h"
@@ -85,7 +85,7 @@ namespace strata::gcs {
 [[nodiscard]] AnswerTask get_notification(const Call& call);
 [[nodiscard]] AnswerTask delete_notification(const Call& call);
 
-// bucket/absent.cc
+// objstore/gcs/bucket/absent.cc
 [[nodiscard]] AnswerTask list_no_folders(const Call& call);
 
 // bucket/access_controls.cc and object/object_access.cc

@@ -1,3 +1,4 @@
+// Maps GCS requests to S3 actions and condition keys.
 #include "objstore/gcs/call/permission.h"
 
 #include <utility>

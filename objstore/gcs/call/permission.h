@@ -1,4 +1,5 @@
-// This API's questions to wire/permission.h, in S3's words: one policy holds on every API.
+// Authorizes GCS requests. They are translated to S3 actions for objstore/wire/permission.h, so one
+// policy applies to every API.
 //
 // Thread rule: any loop. All that is passed outlives the task.
 #pragma once
@@ -12,26 +13,25 @@
 
 namespace strata::gcs {
 
-// Anonymous callers are told to sign (401), others that they may not (403).
+// The error for a denied action: 401 for anonymous callers, 403 for others.
 [[nodiscard]] Error refused(const access::Caller& caller, std::string_view action);
 
 [[nodiscard]] wire::Asker asker_of(const Call& call);
 
-// Whether the caller may do the action to the key in the call's bucket, or to the bucket where the
-// key is empty. A generation is judged as the version that it is. Links and libraries name the
-// current one unasked, so for that one the plain action does too, except to delete it for good.
+// Authorizes the action on the key in the call's bucket, or on the bucket if the key is empty. A
+// generation is authorized as a version. Links and client libraries add the current generation on
+// their own, so for it the unversioned action also suffices, except for a permanent delete.
 [[nodiscard]] async::Task<Status> require(const Call& call, std::string_view action,
                                           const std::string& key,
                                           std::optional<uint64_t> generation = {},
                                           const wire::Terms* stated = nullptr);
 
-// Of the call's bucket as a whole, or of a new one of that name. predefined: the access control
-// list that is given to it.
+// Authorizes an action on the call's bucket, or on `new_bucket`. predefined: the ACL being set.
 [[nodiscard]] Status require_of_bucket(const Call& call, std::string_view action,
                                        std::string_view predefined = {},
                                        std::string_view new_bucket = {});
 
-// What is told of an object that is not there: whoever may not list the bucket does not learn it.
+// The error for a missing object. A caller who may not list the bucket is not told it is missing.
 [[nodiscard]] Error missing_error(const Call& call, const std::string& key, Error error);
 
 }  // namespace strata::gcs

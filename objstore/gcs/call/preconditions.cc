@@ -1,3 +1,4 @@
+// Builds the store's conditions from GCS parameters and headers.
 #include "objstore/gcs/call/preconditions.h"
 
 #include <algorithm>
@@ -141,7 +142,7 @@ Result<object::Conditions> write_conditions(const Call& call) {
   std::erase(tag, '"');
   const std::string numbers = codec::from_base64(tag).value_or("");
   const size_t slash = std::min(numbers.find('/'), numbers.size());
-  // What was never a tag of an object matches none, nor one that contradicts a parameter.
+  // An entity tag that is malformed or contradicts a parameter matches no object.
   const auto demand = [](std::optional<uint64_t>& kept, const std::string& text) {
     const std::optional<uint64_t> number = front::parse_long(text);
     kept = number && kept.value_or(*number) == *number ? *number

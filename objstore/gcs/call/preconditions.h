@@ -1,5 +1,5 @@
-// Conditions on generations and metagenerations, from parameters (JSON) or headers (XML), and
-// entity tags, which stand for both numbers.
+// Parses GCS preconditions: generations and metagenerations from parameters (JSON) or headers
+// (XML), and entity tags, which encode both numbers.
 #pragma once
 
 #include <string>
@@ -11,14 +11,14 @@
 
 namespace strata::gcs {
 
-// ifGenerationMatch and its three siblings, and x-goog-if-generation-match and its own: either API
-// applies both. invalid where they differ.
+// The four ifGenerationMatch-style parameters and the x-goog-if-* headers. Both APIs accept both
+// forms; `invalid` if they disagree.
 [[nodiscard]] Result<object::Conditions> generation_conditions(const Call& call);
 // Those, and the If-* of a write of the JSON API, whose entity tag stands for the two numbers.
 [[nodiscard]] Result<object::Conditions> write_conditions(const Call& call);
 // Those, and If-* with the entity tags that the XML API tells.
 [[nodiscard]] Result<object::Conditions> xml_conditions(const Call& call);
-// Of what is copied: ifSourceGenerationMatch and x-goog-copy-source-if-*, with their siblings.
+// For a copy source: the ifSourceGenerationMatch-style parameters and x-goog-copy-source-if-*.
 [[nodiscard]] Result<object::Conditions> source_conditions(const Call& call);
 // If-Modified-Since and If-Unmodified-Since, unless an entity tag comes in their place.
 void add_date_conditions(const http::Fields& fields, object::Conditions& conditions);

@@ -1,3 +1,4 @@
+// Reads an upload body part by part, skipping bytes that are already stored.
 #include "objstore/gcs/call/session_body.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// SessionBody: the body of one request of a resumable upload, given out part by part.
+// SessionBody: splits the body of one resumable upload request into parts.
 //
-// A connection that breaks ends the part under way: what came of it is kept, and told when the
-// client asks. Thread rule: used by one task at a time.
+// A broken connection ends the current part. The bytes received so far are kept, and reported when
+// the client queries the upload. Thread rule: used by one task at a time.
 #pragma once
 
 #include <cstdint>
@@ -13,24 +13,24 @@ namespace strata::gcs {
 
 class SessionBody final : public async::ByteSource {
  public:
-  // first: the place of its first byte in the object. raw outlives this.
+  // first: the object offset of the body's first byte. raw outlives this.
   SessionBody(async::ByteSource& raw, uint64_t first) : raw_(raw), position_(first) {}
 
-  // The place in the object of the next byte that is given out.
+  // The object offset of the next byte to be returned.
   [[nodiscard]] uint64_t position() const noexcept { return position_; }
-  // The bytes before that place, which is not before position(), are stored already.
+  // Skips bytes that are already stored. `offset` must be at least position().
   void skip_to(uint64_t place) noexcept {
     skip_ += place - position_;
     position_ = place;
   }
 
-  // Whether there are bytes for another part. Errors of the body that are no broken connection.
+  // Whether data remains for another part. Returns body errors other than a broken connection.
   [[nodiscard]] async::Task<Result<bool>> more();
   void begin_part(uint64_t bytes_max) noexcept { part_left_ = bytes_max; }
   // The bytes of this part; its end is where bytes_max is reached or the body ends.
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
 
-  // Why the body ended before its end; absent: it did not.
+  // Why the body ended early; absent if it did not.
   [[nodiscard]] const std::optional<Error>& broken() const noexcept { return broken_; }
 
  private:

@@ -1,3 +1,4 @@
+// Applies requested ACLs and checks the permissions that a write needs.
 #include "objstore/gcs/call/stated_access.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// What a request says of who may use an object or a bucket: a predefined list, or the members "acl"
-// and "defaultObjectAcl" of its document.
+// Authorizes and applies the ACL that a request sets on an object or bucket: a predefined ACL, or
+// the members "acl" and "defaultObjectAcl" of its body.
 //
 // Where access is uniform, lists that grant nothing beyond the owner's account have no effect, and
 // others are refused. The call outlives everything here.
@@ -14,18 +14,18 @@
 
 namespace strata::gcs {
 
-// Whether the caller may write the key as the document and the predefined list say. Who may write
-// an object may say what it is. To say who may use it, to protect it or end that, and to send
-// If-Match takes more. source: "BUCKET/KEY" of what is copied. All outlives the task.
+// Authorizes a write of the key with this document and predefined ACL. Write permission covers the
+// metadata. Setting an ACL, adding or removing protection, and If-Match need further permissions.
+// source: "BUCKET/KEY" of a copy source. All arguments outlive the task.
 [[nodiscard]] async::Task<Status> require_write(const Call& call, const std::string& key,
                                                 std::string_view predefined, const Json& document,
                                                 std::string_view source = {},
                                                 std::optional<uint64_t> generation = {});
 
-// Of an object that is there: only what is said changes.
+// For an existing object: changes the ACL only if the request has one.
 [[nodiscard]] Status apply_stated_acl(const Call& call, std::string_view predefined,
                                       const Json& document, object::Extras& extras);
-// Of a new one: where nothing is said, the bucket's default for its objects counts.
+// For a new object: falls back to the bucket's default object ACL.
 [[nodiscard]] Status apply_new_acl(const Call& call, std::string_view predefined,
                                    const Json& document, object::Extras& extras);
 

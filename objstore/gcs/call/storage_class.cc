@@ -1,3 +1,4 @@
+// The table of Google and S3 storage class names.
 #include "objstore/gcs/call/storage_class.h"
 
 #include <string>
@@ -13,7 +14,7 @@ struct ClassNames {
   std::string_view google;
   std::string_view stored;
 };
-// The first row of a stored name is how it is told.
+// The first row with a stored name gives the Google name that is reported.
 constexpr ClassNames kClasses[] = {
     {"STANDARD", ""},
     {"STANDARD", "STANDARD"},

@@ -1,5 +1,5 @@
-// Storage classes: Google's names and those of S3 for the same thing, so that each wire tells its
-// own. Only the name is kept.
+// Maps storage class names between Google and S3, so that each API reports its own. Only the name
+// is stored.
 #pragma once
 
 #include <string_view>
@@ -9,9 +9,9 @@
 
 namespace strata::gcs {
 
-// As records keep it (S3's name; empty for STANDARD). invalid for what is no class of Google's.
+// The stored name (S3's; empty for STANDARD). `invalid` for an unknown Google class.
 [[nodiscard]] Result<std::string_view> stored_class(std::string_view google);
-// Every stored name that is told so; a stored "" is "STANDARD" here.
+// All stored names that map to this Google class. A stored "" appears as "STANDARD".
 [[nodiscard]] std::vector<std::string_view> stored_classes(std::string_view google);
 [[nodiscard]] std::string_view google_class(std::string_view stored) noexcept;
 

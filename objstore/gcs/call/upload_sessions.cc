@@ -1,3 +1,4 @@
+// Serializes and signs session tokens, and encrypts the customer key in them.
 #include "objstore/gcs/call/upload_sessions.h"
 
 #include <array>

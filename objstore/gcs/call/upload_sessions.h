@@ -1,9 +1,8 @@
-// Sessions of resumable uploads and rewrites: the URL or token that a client continues by.
+// Encodes and verifies the session tokens of resumable uploads and rewrites.
 //
-// The bytes, how far they are and what was said of the object are an unfinished upload of the
-// object store. What else the first request said (conditions, checksums) is in the URL, under a
-// keyed digest: whoever has the URL may write that object and nothing else. So a server remembers
-// nothing.
+// Data, progress and object metadata live in an unfinished upload in the object store. The rest of
+// the first request (conditions, checksums) is in the token, protected by a keyed digest. Its
+// holder may write that object and nothing else, and servers keep no session state.
 //
 // Thread rule: immutable; any thread.
 #pragma once
@@ -24,15 +23,14 @@ struct UploadSession {
   std::string bucket;
   std::string object;
   std::string upload_id;          // of the object store
-  object::Conditions conditions;  // on generations; they count at the end
+  object::Conditions conditions;  // on generations; checked at completion
   std::string crc32c;             // raw, as the client stated them; empty: not stated
   std::string md5;
   std::optional<uint64_t> size_bytes;
   SizeRange size_range;
-  std::optional<uint64_t> source_generation;  // of a rewrite: of what is copied
-  bool xml = false;                           // begun by the XML API: its answers have no document
-  // Of an upload that its first request gave a key: later ones need not send it again. The URL has
-  // it encrypted.
+  std::optional<uint64_t> source_generation;  // only for a rewrite
+  bool xml = false;                           // begun by the XML API: responses have no body
+  // The key from the first request, which later ones need not repeat. It is encrypted in the token.
   std::optional<encryption::CustomerKey> customer_key;
 };
 
@@ -48,7 +46,7 @@ class UploadSessions {
 
  private:
   [[nodiscard]] std::string seal(const UploadSession& session, std::string_view text) const;
-  // Under a key that nothing else is encrypted with, since each upload has another id.
+  // The wrapping key is used for nothing else, because each upload has its own id.
   [[nodiscard]] std::string hide_key(const UploadSession& session) const;
   [[nodiscard]] std::optional<encryption::CustomerKey> find_key(const std::string& upload_id,
                                                                 std::string_view hidden) const;

@@ -1,3 +1,4 @@
+// Chooses the owner and encryption of new objects and verifies upload checksums.
 #include "objstore/gcs/call/writing.h"
 
 #include <utility>

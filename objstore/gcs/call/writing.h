@@ -1,4 +1,4 @@
-// What all writes of objects share: whose a new version is, how it is encrypted, its checksums.
+// Shared by all GCS object writes: the owner, encryption and checksums of a new version.
 #pragma once
 
 #include <memory>
@@ -16,9 +16,9 @@
 
 namespace strata::gcs {
 
-// As records keep it: the caller's account, or nothing where it belongs to the bucket's owner.
+// The owner in its stored form: the caller's account, or empty for the bucket's owner.
 [[nodiscard]] std::string owner_of_new(const Call& call);
-// The KMS key that the request's head names, else `stated`, which is its document's; or empty.
+// The KMS key named in the request head, else `stated` (from the body); may be empty.
 [[nodiscard]] std::string_view kms_key_of(const Call& call, std::string_view stated);
 void add_kms_terms(std::string_view key, wire::Terms& terms);
 
@@ -32,18 +32,18 @@ void add_kms_terms(std::string_view key, wire::Terms& terms);
 // The same for one that has been read as a part of the body. The text outlives the task.
 [[nodiscard]] async::Task<Result<Json>> document_of(const Call& call, std::string_view text);
 
-// What a client states of the bytes it sends; raw, empty where it says nothing.
+// The checksums and size that a client declares for an upload. Raw; empty if not declared.
 struct StatedHashes {
   std::string crc32c;
   std::string md5;
   SizeRange size{};
 };
-// x-goog-hash, Content-MD5 and x-goog-content-length-range, added to what the document said.
-// invalid for what is none, and where two places differ.
+// Merges x-goog-hash, Content-MD5 and x-goog-content-length-range into the values from the body.
+// `invalid` if one is malformed or two disagree.
 [[nodiscard]] Status add_stated_fields(const http::Fields& fields, StatedHashes& stated);
 
-// Passes an upload's bytes on and computes their CRC32C. Its end is reached only if the checksums
-// and the size that were stated are theirs.
+// Streams an upload and computes its CRC32C. If the declared checksums or size do not match, it
+// fails instead of reporting the end of the stream.
 class HashedUpload final : public async::ByteSource {
  public:
   // raw outlives this.

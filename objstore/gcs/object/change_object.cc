@@ -68,7 +68,7 @@ AnswerTask delete_object(const Call& call) {
 }
 
 AnswerTask remove_named(const Call& call, object::Conditions conditions) {
-  // What is not there cannot be deleted: unlike S3, Google says so.
+  // Unlike S3, Google reports an error for deleting a missing object.
   CO_TRY_ASSIGN(const object::ObjectInfo named, co_await named_object(call));
   object::RemoveRequest remove;
   remove.cause = call.cause;

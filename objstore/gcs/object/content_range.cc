@@ -1,3 +1,4 @@
+// Parses Content-Range and checks it against the body's length.
 #include "objstore/gcs/object/content_range.h"
 
 #include "common/base/parse.h"

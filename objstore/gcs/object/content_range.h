@@ -1,4 +1,4 @@
-// Content-Range of a piece of a resumable upload.
+// Parses the Content-Range header of a resumable upload request.
 //
 //   bytes 0-262143/*  bytes 0-99/100    a piece, of an unknown or a known whole
 //   bytes 0-*/*                         all that follows, to the end of the body

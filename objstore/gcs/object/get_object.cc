@@ -1,4 +1,4 @@
-// storage.objects.get: what there is of an object, and its bytes.
+// storage.objects.get: an object's metadata or its data.
 #include <utility>
 
 #include "common/codec/encoded_word.h"
@@ -33,8 +33,8 @@ std::string hashes_of(const object::ObjectInfo& info) {
   return out;
 }
 
-// With its CRC32C. No client checks a part against that, so a part of a large object does not wait
-// for it.
+// Opens the object with its CRC32C. Clients do not verify ranges, so a range of a large object does
+// not wait for the CRC32C to be computed.
 async::Task<Result<object::OpenObject>> open_with_crc32c(const Call& call,
                                                          const object::GetRequest& get) {
   constexpr uint64_t kReadForPartBytes = 16 * kMiB;

@@ -1,3 +1,4 @@
+// Compiles a glob to an RE2 expression.
 #include "objstore/gcs/object/glob.h"
 
 #include <re2/re2.h>

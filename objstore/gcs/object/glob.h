@@ -1,4 +1,4 @@
-// matchGlob: names by a pattern.
+// Glob: matches object names against the matchGlob pattern of a listing.
 //
 //   *  any characters but a slash     **  any characters     **/  any folders, or none
 //   ?  one, no slash     [abc] [a-z] [!a]  one of these     {a,b}  either     \x  x itself

@@ -1,5 +1,4 @@
-// storage.objects.insert: bytes alone, bytes with a document, and the beginning of a resumable
-// upload.
+// storage.objects.insert: media uploads, multipart uploads, and starting a resumable upload.
 #include <utility>
 
 #include "common/base/parse.h"

@@ -18,9 +18,9 @@ namespace strata::gcs {
 namespace {
 
 constexpr uint64_t kEntryBytes = 2 * kKiB;  // of a page in memory, as a document
-constexpr int kPagesPassedMax = 20;         // of names that a glob leaves out, for one answer
+constexpr int kPagesPassedMax = 20;         // pages filtered out by a glob, per response
 
-// One answer as it grows.
+// Builds one page of the response.
 class ObjectsPage {
  public:
   // All outlive this.

@@ -1,4 +1,4 @@
-// Listings of versions, and of what was removed and is kept for a while.
+// Listings of object versions and of soft-deleted objects.
 #include <utility>
 
 #include "common/front/parameters.h"

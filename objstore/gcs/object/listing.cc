@@ -1,3 +1,4 @@
+// Parses listing parameters and encodes page tokens.
 #include "objstore/gcs/object/listing.h"
 
 #include <algorithm>

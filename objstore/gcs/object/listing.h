@@ -1,4 +1,4 @@
-// What the listings share: what a client wants listed, and the tokens of pages.
+// Options and page tokens shared by the GCS object listings.
 #pragma once
 
 #include <string>
@@ -23,12 +23,12 @@ struct ListWish {
   size_t most = object::kListKeysMax;
   bool trailing = false;  // objects that are a common prefix themselves are listed too
 
-  // Whether offsets and glob let the name through; prefix and delimiter are the store's to see to.
+  // Whether the name passes the offsets and the glob. The store applies prefix and delimiter.
   [[nodiscard]] bool takes(std::string_view name) const;
 };
 [[nodiscard]] Result<ListWish> parse_wish(const front::Parameters& query);
 
-// Where the page before ended: the last name, and of versions the version after it.
+// Where the previous page ended: its last name and, in a version listing, its last version.
 struct PageStart {
   std::string name;
   std::string version;
@@ -40,7 +40,7 @@ struct PageStart {
 void write_page_head(JsonText& out, std::string_view next_token,
                      const std::vector<std::string>& prefixes);
 
-// list_versions.cc: all versions, and what was removed and is kept for a while. Both outlive the
+// In list_versions.cc: list all versions, or soft-deleted objects. Both references outlive the
 // task.
 [[nodiscard]] AnswerTask list_all_versions(const Call& call, const ListWish& wish, PageStart start);
 [[nodiscard]] AnswerTask list_soft_deleted(const Call& call, const ListWish& wish, PageStart start);

@@ -1,5 +1,4 @@
-// What the operations on objects share: the version that a request names, and the fields of a
-// download.
+// Finds, downloads, copies and deletes the object version that a request names, for both GCS APIs.
 #pragma once
 
 #include "common/http/message.h"
@@ -9,8 +8,8 @@
 
 namespace strata::gcs {
 
-// That generation of a key in the call's bucket, or the current one; never a delete marker. What is
-// not there is told to those who may list. All outlives the task.
+// Finds that generation of a key in the call's bucket, or the current one; never a delete marker.
+// Only callers who may list learn that it is missing. All arguments outlive the task.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> find_object(
     const Call& call, const std::string& key, std::optional<uint64_t> generation);
 // The same of the call's object and its parameter "generation".
@@ -27,12 +26,12 @@ namespace strata::gcs {
                                                                  bool by_generation,
                                                                  NewObject target);
 
-// restore_object.cc: one that was removed and is kept for a while.
+// In restore_object.cc: finds a soft-deleted object.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> soft_deleted_object(const Call& call);
 
-// All fields of a download but the entity tag and the range.
+// Adds all headers of a download except the entity tag and the range.
 void add_media_fields(const object::ObjectInfo& info, http::Fields& fields);
-// Those, and entity tag and metadata as the XML API tells them.
+// The same, plus entity tag and metadata in the XML API's form.
 void add_xml_fields(const object::ObjectInfo& info, http::Fields& fields);
 
 inline constexpr std::string_view kMetaHead = "x-goog-meta-";

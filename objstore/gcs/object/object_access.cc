@@ -1,4 +1,4 @@
-// storage.objectAccessControls.
+// storage.objectAccessControls: the operations on an object's ACL.
 #include <utility>
 
 #include "objstore/gcs/call/list_call.h"

@@ -1,4 +1,4 @@
-// storage.objects.restore: what was removed and is kept for a while becomes current again.
+// storage.objects.restore: makes a soft-deleted object current again.
 #include <utility>
 
 #include "objstore/gcs/call/object_answer.h"

@@ -1,6 +1,6 @@
-// Resumable uploads after their beginning: bytes, questions how far they are, and the end.
+// Resumable uploads after the first request: data, status queries, completion and cancellation.
 //
-// The bytes become parts of an unfinished upload of the object store as they arrive, so an answer
+// The bytes become parts of an unfinished upload of the object store as they arrive, so a response
 // that says they are here is true after a power cut too, and at every server of the store.
 #include <algorithm>
 #include <utility>
@@ -32,7 +32,7 @@ bool is_overtaken(const Status& status) noexcept {
   return !status.ok() && status.error().reason == object::kReasonOvertaken;
 }
 
-// Some of Google's libraries cannot see a 308, and ask for another answer.
+// Some of Google's libraries cannot handle a 308, and ask for a different status.
 Answer progress_answer(const Call& call, uint64_t received) {
   const bool no_308 = ascii_iequals(call.head.fields.get("x-guploader-no-308"), "yes");
   Answer answer = empty_answer(no_308 ? 200 : 308);
@@ -53,7 +53,7 @@ Answer finished_answer(const Call& call, const UploadSession& session,
   return answer;
 }
 
-// One request with bytes, or with a question.
+// Handles one request that carries data or queries the status.
 class Writer {
  public:
   // All outlive this.
@@ -147,7 +147,7 @@ class Writer {
     return {};
   }
 
-  // The bytes are of no use to anybody where they are wrong, or another object is there.
+  // Also aborts the upload if its data is wrong or another object is in the way.
   AnswerTask refuse(Error error) {
     if (error.reason == object::reason::kBadDigest || error.code == Code::kPreconditionFailed) {
       const Status aborted = co_await call_.service.store.abort_upload(

@@ -1,3 +1,4 @@
+// Decides when to decompress an object, and streams the result.
 #include "objstore/gcs/object/unpacked.h"
 
 #include <memory>

@@ -1,5 +1,4 @@
-// Decompressive transcoding: objects that are kept compressed, for clients that cannot read them
-// so.
+// Decompressive transcoding: serves gzip objects uncompressed to clients that do not accept gzip.
 //
 // Source: Cloud Storage, "Transcoding of gzip-compressed files".
 #pragma once
@@ -13,8 +12,8 @@ namespace strata::gcs {
 // whose Cache-Control is no-transform is given out as it is.
 [[nodiscard]] bool must_unpack(const http::Fields& request, const object::ObjectInfo& info);
 
-// The object's bytes; of one that must be unpacked always all, since a range is one of other bytes.
-// The call outlives the task.
+// Opens the object. If it must be decompressed the range is ignored, because the stored bytes have
+// different offsets. The call outlives the task.
 [[nodiscard]] async::Task<Result<object::OpenObject>> open_object(const Call& call,
                                                                   object::GetRequest get);
 

@@ -1,4 +1,4 @@
-// What the uploads share: an object as it is described before its bytes come.
+// Shared by all kinds of GCS upload: describing a new object, starting its upload and storing it.
 #pragma once
 
 #include <string>
@@ -20,13 +20,12 @@ struct NewObject {
   std::string kms_key;  // that its document names
 };
 
-// The object's conditions as a session can keep them, on generations only. They hold now: what
-// already fails would fail after gigabytes too. Both outlive the task.
+// Reduces the conditions to conditions on generations, which a session can store. Also checks them
+// now, so that a doomed upload fails before gigabytes are sent. Both arguments outlive the task.
 [[nodiscard]] async::Task<Result<object::Conditions>> lasting_conditions(const Call& call,
                                                                          const NewObject& object);
 
-// The beginning of a resumable upload: its answer names the URL to go on with, which is `path` and
-// one parameter more.
+// Starts a resumable upload. The response has the session URL: `path` plus one parameter.
 [[nodiscard]] AnswerTask begin_upload(const Call& call, NewObject object, std::string_view path,
                                       bool xml);
 
@@ -43,8 +42,8 @@ struct NewObject {
 // The session's upload in the store; nothing is read yet.
 [[nodiscard]] object::GrowingUpload upload_of(const Call& call, const UploadSession& session);
 
-// Of a request of the session that failed so. An upload that is not there any more may have become
-// the object, by another request or by one whose answer was lost: then that. Both outlive the task.
+// Handles an error in a session. A missing upload may have been completed by another request, or by
+// one whose response was lost; then this returns the object. Both references outlive the task.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> outcome_of_failed(
     const Call& call, const UploadSession& session, Error error);
 

@@ -1,3 +1,4 @@
+// Identifies callers by HMAC signature, signed URL, token or local connection.
 #include "objstore/gcs/request/authenticator.h"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
-// Who asks. A signature by an access key is checked; nothing else proves anything.
+// Authenticates GCS requests by an HMAC key or by a known service account's key.
 //
-// Google's libraries send no credentials to an emulator, or a token. One that a service account
-// signed itself is checked if the server has its key; the others only Google can check.
-// Where the server's own keys are the built-in ones, which everybody knows, such a client could
-// sign as the owner just as well: it is the owner, if it is on this machine. Elsewhere a token is
-// refused, and who sends none is anonymous, as on S3.
+// Google's libraries send an emulator either no credentials or a token. A token that a service
+// account signed itself is verified if the server has its key; only Google can verify others. While
+// the server uses its publicly known built-in keys, such a client could just as well sign as the
+// owner, so it is treated as the owner if it is on this machine. Otherwise its token is refused,
+// and a client without one is anonymous, as on S3.
 //
 // Thread rule: any thread.
 #pragma once
@@ -35,7 +35,7 @@ struct Identity {
   access::Caller caller;
   std::optional<std::string> body_sha256;  // raw: what was signed of the body
   std::string hint;             // why an anonymous caller was not taken for a local program
-  std::string service_account;  // whose token or URL came; of a local program: as it says
+  std::string service_account;  // from the token or URL; unverified for a local program
   bool local = false;           // taken for a program on this machine
   // How it was proved, for conditions of policies.
   enum class Proof { kHeader, kUrl, kForm } proof = Proof::kHeader;
@@ -52,14 +52,13 @@ class Authenticator {
 
   [[nodiscard]] Result<Identity> identify(const http::RequestHead& head) const;
 
-  // Who signed the policy of a form. `sender`: of the request; whoever may do without a signature
-  // may have one that cannot be checked.
+  // Returns the signer of a form's policy. If the request's `sender` needs no signature, an
+  // unverifiable one is accepted.
   [[nodiscard]] Result<access::Caller> signer_of(const forms::FormFields& fields,
                                                  const access::Caller& sender) const;
 
  private:
-  // Whose signature it is; nullopt: of somebody whose key is not known. kPermissionDenied for one
-  // that is wrong.
+  // Returns the signer; nullopt if its key is unknown, kPermissionDenied if the signature is wrong.
   [[nodiscard]] Result<std::optional<access::Caller>> caller_of(const UrlClaim& url) const;
   // The same of a token.
   [[nodiscard]] Result<std::optional<access::Caller>> bearer(std::string_view authorization) const;

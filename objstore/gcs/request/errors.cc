@@ -1,3 +1,4 @@
+// The tables of GCS error reasons, and the JSON and XML error bodies.
 #include "objstore/gcs/request/errors.h"
 
 #include "common/codec/xml.h"
@@ -18,7 +19,7 @@ constexpr std::string_view kNeedsRestore =
     "The object was archived through S3 or Azure, and must be restored there first.";
 
 struct ReasonRow {
-  std::string_view reason;  // of the rooms below, or of this wire
+  std::string_view reason;  // from a lower layer or from this library
   int status;
   std::string_view google;
   std::string_view xml;

@@ -1,7 +1,7 @@
-// The one place where errors become Google Cloud Storage's: status, reason, and JSON or XML.
+// Maps errors to Google Cloud Storage's status and reason, and renders them as JSON or XML.
 //
-// Rooms below say what happened with a Code and a reason. This wire's own errors carry Google's
-// reason. Source: "HTTP status and error codes for JSON" and "... for XML" of Cloud Storage.
+// Lower layers report a Code and a reason. Errors raised in this library carry Google's reason.
+// Source: "HTTP status and error codes for JSON" and "... for XML" of Cloud Storage.
 #pragma once
 
 #include <string>
@@ -12,10 +12,10 @@
 
 namespace strata::gcs {
 
-// Google's reasons that this wire raises itself; they serve as Error::reason.
+// The Google reasons that this library raises itself, as Error::reason.
 namespace code {
-inline constexpr std::string_view kAuthError = "authError";  // credentials that are not believed
-inline constexpr std::string_view kRequired = "required";    // none came, or a parameter is missing
+inline constexpr std::string_view kAuthError = "authError";  // credentials were rejected
+inline constexpr std::string_view kRequired = "required";    // credentials or a parameter missing
 inline constexpr std::string_view kForbidden = "forbidden";
 inline constexpr std::string_view kInvalid = "invalid";
 inline constexpr std::string_view kParseError = "parseError";
@@ -31,7 +31,7 @@ inline constexpr std::string_view kGone = "gone";  // an upload that has to begi
 // Its code is the JSON API's reason ("notFound"), its detail the XML API's code ("NoSuchKey").
 using front::WireError;
 
-// Never tells of internals: what is wrong inside is for the log.
+// Never reveals internal details; those belong in the log.
 [[nodiscard]] WireError to_wire(const Error& error);
 
 [[nodiscard]] std::string json_error(const WireError& error);

@@ -1,3 +1,4 @@
+// Parses JSON request bodies and implements JsonWriter.
 #include "objstore/gcs/request/json.h"
 
 #include <algorithm>

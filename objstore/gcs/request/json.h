@@ -1,4 +1,4 @@
-// JSON in, bounded, and out, written front to back.
+// JSON for the GCS API: parsing with size limits, and a sequential writer.
 #pragma once
 
 #include <cstdint>
@@ -17,11 +17,11 @@ inline constexpr size_t kJsonBytesMax = kMiB;
 inline constexpr size_t kJsonDepthMax = 24;
 inline constexpr size_t kJsonValuesMax = 120'000;  // 100 lifecycle rules of 1,000 prefixes
 
-// An object; an empty text and `null` are one without members, as clients send them for "nothing to
-// say". parseError for anything else, and past a bound.
+// Parses an object. Empty input and `null`, which clients send for "no body", yield an empty one.
+// parseError for anything else, or if a limit is exceeded.
 [[nodiscard]] Result<Json> parse_json_object(std::string_view text);
 
-// The text that a member is; empty if it is no text or not there.
+// The value of a string member; empty if it is absent or not a string.
 [[nodiscard]] std::string text_in(const Json& object, std::string_view name);
 
 // Builds a document. Text that is no UTF-8 is taken for ISO 8859-1.

@@ -1,3 +1,4 @@
+// Reads the two parts of a multipart/related body.
 #include "objstore/gcs/request/related.h"
 
 #include "objstore/gcs/request/errors.h"

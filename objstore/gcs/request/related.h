@@ -1,4 +1,4 @@
-// RelatedBody: a body of two parts, what is said of an object and its bytes (multipart/related).
+// RelatedBody: reads a multipart/related upload, which has JSON metadata followed by object data.
 //
 // Thread rule: used by one task at a time.
 #pragma once

@@ -1,3 +1,4 @@
+// Loads service account keys from JSON key files.
 #include "objstore/gcs/request/service_accounts.h"
 
 #include <utility>

@@ -1,3 +1,4 @@
+// Parses and verifies GOOG4 and AWS4 HMAC signatures, using common/sigv4.
 #include "objstore/gcs/request/signature.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Signatures by HMAC keys, in a header or in a URL: GOOG4-HMAC-SHA256, and the same under AWS's
-// names, as clients of S3 send it to Google.
+// Verifies HMAC signatures in a header, URL or form: GOOG4-HMAC-SHA256, and the AWS variant that S3
+// clients send to Google.
 //
 // Source: Cloud Storage, "Signatures" and "Canonical requests". Pure functions, safe from any
 // thread.
@@ -18,7 +18,7 @@
 
 namespace strata::gcs {
 
-// How one of the two schemes writes everything.
+// The names that differ between the two schemes.
 struct SignatureScheme {
   std::string_view algorithm;     // "GOOG4-HMAC-SHA256"
   std::string_view secret_head;   // "GOOG4"
@@ -27,7 +27,7 @@ struct SignatureScheme {
   std::string_view query_head;    // "X-Goog-"
 };
 
-// What a request says of its signature, not yet checked.
+// A parsed, unverified signature.
 struct SignatureClaim {
   const SignatureScheme* scheme = nullptr;
   sigv4::Authorization authorization;
@@ -36,8 +36,8 @@ struct SignatureClaim {
   bool in_url = false;
 };
 
-// nullopt: there is no signature of these schemes. Errors of what is malformed, and of one whose
-// time has passed (kPermissionDenied).
+// nullopt if the request uses neither scheme. Fails if the signature is malformed or has expired
+// (kPermissionDenied).
 [[nodiscard]] Result<std::optional<SignatureClaim>> find_signature(const http::RequestHead& head,
                                                                    const io::Clock& clock);
 
@@ -45,12 +45,12 @@ struct SignatureClaim {
 [[nodiscard]] Status check_signature(const http::RequestHead& head, const SignatureClaim& claim,
                                      std::string_view secret);
 
-// Whoever holds a signed URL must not make it do something else: kPermissionDenied for a header
-// that would, and is not among those that were signed.
+// Keeps a signed URL from being repurposed: kPermissionDenied for an unsigned header that would
+// change what the request does.
 [[nodiscard]] Status check_signed_fields(const http::Fields& fields,
                                          const std::vector<std::string>& signed_names);
 
-// Of a form, whose fields say who signed its policy.
+// The same for a form, whose fields name the signer of its policy.
 struct FormClaim {
   const SignatureScheme* scheme = nullptr;
   sigv4::Credential credential;

@@ -1,3 +1,4 @@
+// Hashes a body as it is read and compares the result at its end.
 #include "objstore/gcs/request/signed_body.h"
 
 #include "objstore/gcs/request/errors.h"

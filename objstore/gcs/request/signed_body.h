@@ -1,4 +1,4 @@
-// SignedBody: passes a body on whose SHA-256 was signed. Its end is reached only if that is right.
+// SignedBody: streams a request body, and fails at its end unless it has the signed SHA-256.
 //
 // Thread rule: used by one task at a time.
 #pragma once

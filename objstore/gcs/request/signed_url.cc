@@ -1,3 +1,4 @@
+// Builds the string to sign for V4 and V2 signed URLs and forms.
 #include "objstore/gcs/request/signed_url.h"
 
 #include <algorithm>

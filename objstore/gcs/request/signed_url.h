@@ -1,5 +1,5 @@
-// URLs and forms signed by a service account's RSA key (GOOG4-RSA-SHA256), and the older ones of
-// Version 2, which an HMAC key may have signed as well.
+// Parses signed URLs and forms: GOOG4-RSA-SHA256, signed with a service account's key, and the
+// older Version 2, which may also use an HMAC key.
 //
 // Source: Cloud Storage, "Signatures", "Canonical requests" and "V2 signing process". Pure
 // functions, safe from any thread.
@@ -25,7 +25,7 @@ struct UrlClaim {
 };
 
 [[nodiscard]] bool is_signed_url(std::string_view raw_query) noexcept;
-// invalid for what is malformed, and for one whose time has passed.
+// `invalid` if the URL is malformed or has expired.
 [[nodiscard]] Result<UrlClaim> parse_signed_url(const http::RequestHead& head,
                                                 const io::Clock& clock);
 // The same of a form: what is signed is its policy, as sent.

@@ -1,3 +1,4 @@
+// Parses and enforces x-goog-content-length-range.
 #include "objstore/gcs/request/size_range.h"
 
 #include <algorithm>

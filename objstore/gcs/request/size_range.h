@@ -14,7 +14,7 @@ struct SizeRange {
   uint64_t bytes_min = 0;
   uint64_t bytes_max = std::numeric_limits<int64_t>::max();
 
-  // To what "MIN,MAX" allows too, both included. invalid for any other text.
+  // Intersects the range with "MIN,MAX" (inclusive). `invalid` for any other text.
   [[nodiscard]] Status narrow(std::string_view text);
   [[nodiscard]] std::string text() const;
   // ended: no more bytes will come.

@@ -1,3 +1,4 @@
+// Matches endpoint prefixes and decodes path segments.
 #include "objstore/gcs/request/target.h"
 
 #include <optional>

@@ -1,4 +1,4 @@
-// What a request's path names: which of Google's APIs, and the resource below it.
+// Parses a request path into the GCS endpoint and the resource below it.
 #pragma once
 
 #include <string>

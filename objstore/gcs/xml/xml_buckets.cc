@@ -1,4 +1,4 @@
-// Buckets of the XML API: the service's list, and a bucket's objects.
+// The XML API's operations on buckets, including bucket and object listings.
 #include <algorithm>
 #include <utility>
 

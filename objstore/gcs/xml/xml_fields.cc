@@ -1,3 +1,4 @@
+// Builds a NewObject from content headers and x-goog-* headers.
 #include "objstore/gcs/xml/xml_fields.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The headers of the XML API as what is kept with an object.
+// Converts request headers and forms of the XML API into the attributes of a new object.
 #pragma once
 
 #include "common/base/result.h"
@@ -8,8 +8,8 @@
 
 namespace strata::gcs {
 
-// What the request's headers say of the object that it makes, if the caller may write it so.
-// source: "BUCKET/KEY" of what is copied. Both outlive the task.
+// Builds the new object from the headers and authorizes the write. source: "BUCKET/KEY" of a copy
+// source. Both arguments outlive the task.
 [[nodiscard]] async::Task<Result<NewObject>> object_of_fields(const Call& call,
                                                               std::string_view source = {});
 
@@ -18,7 +18,7 @@ namespace strata::gcs {
                                                      const forms::FormFields& fields);
 
 [[nodiscard]] Answer xml_answer(std::string document);
-// The one by which Google's Python library finds the elements.
+// Google's Python library looks up elements in this namespace.
 inline constexpr std::string_view kXmlNamespace = "http://s3.amazonaws.com/doc/2006-03-01/";
 
 }  // namespace strata::gcs

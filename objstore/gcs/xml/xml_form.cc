@@ -1,5 +1,5 @@
-// POST Object by an HTML form: a PUT whose headers are the form's fields, with the permission of
-// who signed its policy.
+// POST Object by an HTML form. It runs as a PUT with the form's fields as headers and the
+// permissions of the policy's signer.
 #include <algorithm>
 #include <utility>
 

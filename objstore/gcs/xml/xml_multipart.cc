@@ -1,4 +1,4 @@
-// Uploads in parts that the client numbers: the XML API's multipart uploads, which are the store's.
+// The XML API's multipart uploads, which map directly to the object store's.
 #include <utility>
 
 #include "common/base/parse.h"

@@ -1,4 +1,4 @@
-// Objects of the XML API.
+// The XML API's operations on objects: GET, PUT, POST and DELETE.
 #include <array>
 #include <utility>
 
@@ -18,7 +18,7 @@ namespace strata::gcs {
 
 namespace {
 
-// What a signed URL wants said instead of what is kept.
+// Applies the response header overrides of a signed URL.
 Status apply_overrides(const Call& call, http::Fields& fields) {
   struct Override {
     std::string_view parameter;

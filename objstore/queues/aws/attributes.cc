@@ -1,3 +1,4 @@
+// The table of attribute rules, and the parsing of redrive policies.
 #include "objstore/queues/aws/attributes.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The attributes of queues, topics and subscriptions: which can be set, and to what.
+// Validation and defaults for the attributes of queues, topics and subscriptions.
 #pragma once
 
 #include "objstore/queues/aws/ground.h"
@@ -12,9 +12,9 @@ inline constexpr uint64_t kHideSecondsMax = 43'200;
 inline constexpr uint64_t kDelaySecondsMax = 900;
 inline constexpr uint64_t kWaitSecondsMax = 20;
 
-// AWS's error for one that is unknown, has a bad value, or asks for what this server does not do.
+// Returns AWS's error for an attribute that is unknown, invalid or unsupported.
 [[nodiscard]] Status check_attributes(Holder holder, const Texts& asked);
-// They have been checked. An empty value takes one away.
+// `asked` must have passed check_attributes(). An empty value removes an attribute.
 void apply_attributes(Texts& attributes, const Texts& asked);
 [[nodiscard]] Texts default_attributes(Holder holder);
 [[nodiscard]] bool is_queue_attribute(std::string_view name);

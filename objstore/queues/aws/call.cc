@@ -1,3 +1,4 @@
+// Resolves and authorizes the resource of an SQS or SNS call.
 #include "objstore/queues/aws/call.h"
 
 #include <fmt/format.h>

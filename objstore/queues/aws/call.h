@@ -1,4 +1,5 @@
-// Call: one request to SQS or SNS, in the shape of AWS's JSON, and the operations that answer it.
+// Call: the context of one SQS or SNS request, with its input in AWS's JSON form. Also declares the
+// operation handlers.
 //
 // Thread rule: belongs to the loop of its request.
 #pragma once
@@ -31,9 +32,9 @@ struct Call {
   // Empty if it is not there.
   [[nodiscard]] std::string text(const char* name) const;
   [[nodiscard]] Texts texts(const char* name) const;
-  // From the account, the region and the input.
+  // The ARN of the addressed resource, built from account, region and input.
   [[nodiscard]] Result<Arn> subject() const;
-  // Finds what the call is about, and asks the policies.
+  // Looks up the addressed resource and authorizes the call.
   [[nodiscard]] async::Task<Status> admit();
   // Changes the queue or topic, which has to be there.
   [[nodiscard]] async::Task<Status> edit(std::function<Status(Resource&)> change) const;
@@ -46,10 +47,10 @@ struct Call {
                                          uint64_t most, uint64_t otherwise);
 [[nodiscard]] Error missing_parameter(std::string_view name);
 
-// Makes it, unless it is there with these attributes. Gives the error if it has others.
+// Creates the resource. If it exists, succeeds for equal attributes and else returns `differs`.
 [[nodiscard]] async::Task<Status> create_resource(const Call& call, Resource fresh, Texts asked,
                                                   Error differs);
-// Removes the queue or topic of the call, and has its mailboxes removed.
+// Deletes the call's queue or topic and schedules the removal of its messages.
 [[nodiscard]] async::Task<Status> delete_resource(const Call& call);
 
 struct Page {

@@ -1,3 +1,4 @@
+// Scans the stored queues periodically and posts to HTTP subscribers with backoff.
 #include "objstore/queues/aws/courier.h"
 
 #include <future>
@@ -13,7 +14,7 @@ constexpr std::chrono::seconds kRoundPause{10};
 constexpr std::chrono::milliseconds kFirstRetry{250};
 constexpr std::chrono::milliseconds kLastRetry{30'000};
 constexpr size_t kPostsAtOnce = 8;  // to an endpoint that has just taken one
-// From other servers, while it is posted.
+// Hides a message from peers while it is being posted.
 constexpr uint64_t kPostHiddenMs = 2000 * post::kPostTimeMax.count();
 
 async::detail::Detached tell_when_empty(async::Gate& gate,
@@ -120,14 +121,14 @@ async::Task<void> Courier::work_on(std::string mailbox) {
   at_work_.erase(mailbox);
 }
 
-// A mailbox is named by its queue or topic before it gets its first message, and no name is used
-// twice. So one that is not named now is dead for good.
+// A queue id is in the catalog before it gets its first message, and ids are never reused. So a
+// stored queue that the catalog does not refer to is garbage.
 async::Task<Result<bool>> Courier::step(const std::string& mailbox, size_t posts) {
   const bool of_queue = mailbox.starts_with("arn:aws:sqs:");
   std::string arn = mailbox.substr(0, mailbox.rfind(of_queue ? '/' : ':'));
   CO_TRY_ASSIGN(std::optional<Resource> owner, co_await ground_.catalog.find(arn));
   if (!owner) {
-    // Its messages would go: not on the word of one look-up.
+    // Its messages would be deleted, so confirm with a second lookup.
     std::string after;
     CO_TRY_ASSIGN(auto listed, co_await ground_.catalog.list(arn, std::move(after), 1));
     if (!listed.empty() && listed.front().arn == arn) owner = std::move(listed.front());

@@ -1,5 +1,5 @@
-// Courier: the work in the background, on a loop of its own. It posts what waits for HTTP
-// subscribers, removes messages whose retention has ended, and mailboxes that nobody points at.
+// Dispatcher: the background worker of SQS and SNS, on its own loop. It posts pending messages to
+// HTTP subscribers, expires messages, and deletes stored queues that nothing refers to.
 //
 // Thread rule: attend() from any thread; the rest by one thread that is no loop.
 #pragma once
@@ -18,15 +18,15 @@ namespace strata::queues {
 
 class Courier {
  public:
-  // The ground outlives this.
+  // `deps` outlives this.
   explicit Courier(const Ground& ground) : ground_(ground) {}
   ~Courier() { stop(); }
   Courier(const Courier&) = delete;
   Courier& operator=(const Courier&) = delete;
 
-  // From then on it attends to what it is asked to.
+  // Starts the thread; schedule() works from then on.
   [[nodiscard]] Status start();
-  // And from then on it looks for work by itself.
+  // Starts the periodic scan for work.
   void begin_rounds();
   void stop();
   void attend(const std::string& mailbox);
@@ -37,7 +37,7 @@ class Courier {
   [[nodiscard]] async::Task<Status> make_round() REQUIRES(on_loop_);
   void begin_work(const std::string& mailbox) REQUIRES(on_loop_);
   [[nodiscard]] async::Task<void> work_on(std::string mailbox) REQUIRES(on_loop_);
-  // Whether there is more to do. The mailbox outlives the task.
+  // Returns whether there is more to do. `queue_id` outlives the task.
   [[nodiscard]] async::Task<Result<bool>> step(const std::string& mailbox, size_t posts);
   [[nodiscard]] async::Task<Result<bool>> post_some(Subscriber subscriber, size_t posts);
   [[nodiscard]] async::Task<void> rest(Duration length) REQUIRES(on_loop_);

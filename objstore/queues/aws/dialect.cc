@@ -1,3 +1,4 @@
+// The request handler for SQS and SNS: decodes a call, runs it and encodes the result.
 #include "objstore/queues/aws/dialect.h"
 
 #include "common/async/take_memory.h"

@@ -1,4 +1,4 @@
-// QueueDialect: SQS or SNS as the pipeline sees it.
+// QueueProtocol: plugs the SQS or the SNS API into the request pipeline.
 //
 // Thread rule: as front::Dialect.
 #pragma once
@@ -10,7 +10,7 @@ namespace strata::queues {
 
 class QueueDialect final : public front::Dialect {
  public:
-  // service: "sqs" or "sns", static. The ground and the account (null: no limit) outlive this.
+  // service: "sqs" or "sns", static. `deps` and `memory` (null: no limit) outlive this.
   QueueDialect(std::string_view service, const Ground& ground, front::Authenticate authenticate,
                MemoryAccount* memory)
       : service_(service),
@@ -29,7 +29,7 @@ class QueueDialect final : public front::Dialect {
   MemoryAccount* const memory_;
 };
 
-// Of a call in SQS's JSON protocol: what X-Amz-Target begins with.
+// The prefix of X-Amz-Target in SQS's JSON protocol.
 inline constexpr std::string_view kSqsTarget = "AmazonSQS.";
 
 }  // namespace strata::queues

@@ -1,3 +1,4 @@
+// Delivers bucket events to built-in queues and topics.
 #include "objstore/queues/aws/event_targets.h"
 
 #include <set>

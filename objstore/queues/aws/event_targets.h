@@ -6,7 +6,7 @@
 
 namespace strata::queues {
 
-// The ground and the formats outlive every use of the targets.
+// `deps` and `formats` outlive every use of the targets.
 void add_event_targets(const Ground& ground, events::Targets& targets,
                        const events::Formats& formats);
 

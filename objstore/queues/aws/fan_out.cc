@@ -1,3 +1,4 @@
+// Builds SNS envelopes and stores a copy of each message per subscriber.
 #include "objstore/queues/aws/fan_out.h"
 
 #include <nlohmann/json.hpp>
@@ -60,7 +61,7 @@ std::string body_for(const Ground& ground, const Resource& topic, const Subscrib
 struct Outlet {
   const Subscriber* subscriber = nullptr;
   std::vector<const Publication*> wanted{};
-  Resource queue{};  // for an HTTP endpoint only its mailbox
+  Resource queue{};  // for an HTTP endpoint only queue_id is set
 };
 
 std::vector<const Publication*> wanted_by(const Subscriber& subscriber,
@@ -100,8 +101,8 @@ bool is_refused(const Result<Resource>& queue) {
          (queue.error().code == Code::kNotFound || queue.error().code == Code::kPermissionDenied);
 }
 
-// The subscriber's queue, else its dead-letter queue. Without a mailbox if neither takes messages:
-// they are dropped then, as by SNS.
+// The subscriber's queue, else its dead-letter queue. If neither accepts messages, queue_id is
+// empty and they are dropped, as SNS does.
 async::Task<Result<Resource>> queue_of(const Ground& ground, const Resource& topic,
                                        const Subscriber& subscriber) {
   Resource none;

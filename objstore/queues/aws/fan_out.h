@@ -1,4 +1,4 @@
-// From a topic to its subscribers.
+// Fans messages out from an SNS topic to its subscribers.
 #pragma once
 
 #include <span>
@@ -13,17 +13,16 @@ struct Publication {
   Texts bodies{};  // by protocol, in place of the message's
 };
 
-// When it succeeds, they are stored for every subscriber whose filter they pass. Where one has no
-// room it fails before any gets them. All outlive the task.
+// On success the messages are stored for every subscriber whose filter they pass. If one queue is
+// full, it fails before any subscriber gets them. All arguments outlive the task.
 [[nodiscard]] async::Task<Status> fan_out(const Ground& ground, const Resource& topic,
                                           std::span<const Publication> publications);
 
-// The post that asks an HTTP subscriber to confirm. As in all posts, its `system` has the HTTP
-// fields.
+// The POST that asks an HTTP subscriber to confirm. As in all posts, `system` holds the headers.
 [[nodiscard]] Message confirmation_post(const Ground& ground, const std::string& topic_arn,
                                         const Subscriber& subscriber);
 
-// Where a message came from a topic or a bucket.
+// Builds the queue message for a body that comes from a topic or a bucket.
 [[nodiscard]] Message for_queue(const Ground& ground, const Resource& queue, std::string body,
                                 std::string sender);
 

@@ -1,3 +1,4 @@
+// Validates SNS filter policies and matches messages against them.
 #include "objstore/queues/aws/filter_policy.h"
 
 #include <algorithm>

@@ -8,7 +8,7 @@
 
 namespace strata::queues {
 
-// kInvalidArgument for all that passes_filter() would not apply. Only one on the body may nest.
+// kInvalidArgument for anything that passes_filter() cannot apply. Only a body policy may nest.
 [[nodiscard]] Status check_filter_policy(std::string_view text, bool on_body);
 
 // The policy has been checked.

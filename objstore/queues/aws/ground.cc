@@ -1,3 +1,4 @@
+// ARN parsing, UUIDs and common errors for SQS and SNS.
 #include "objstore/queues/aws/ground.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Ground: what the operations of SQS and SNS and the work in the background share.
+// The dependencies, ARNs and errors shared by the SQS and SNS operations and their dispatcher.
 //
 // Thread rule: any loop.
 #pragma once
@@ -21,7 +21,7 @@ struct Ground {
   RandomSource& random;  // safe from any thread
   std::string owner_account;
   std::string region;
-  // The mailbox has posts to send, or is to be removed.
+  // Tells the dispatcher that a stored queue has posts to send or should be deleted.
   std::function<void(const std::string& mailbox)> attend{};
 
   [[nodiscard]] std::string new_uuid() const;
@@ -45,14 +45,14 @@ struct Arn {
 // 1 to `length_max` letters, digits, hyphens and underscores.
 [[nodiscard]] bool is_plain_name(std::string_view name, size_t length_max);
 
-// code: AWS's, static; of SQS as its JSON protocol has it.
+// code: AWS's error code, a static string; for SQS, its name in the JSON protocol.
 [[nodiscard]] Error refusal(std::string_view code, std::string message);
 // The same with each service's code for a bad parameter.
 [[nodiscard]] Error bad_parameter(std::string message);
 inline constexpr std::string_view kBadParameter = "InvalidParameterValue";
-// That the queue or topic is not there.
+// The error for a missing queue or topic.
 [[nodiscard]] Error not_there(std::string_view arn);
-// Input, short enough for a message.
+// Truncates client input for use in an error message.
 [[nodiscard]] std::string clipped(std::string_view text);
 
 }  // namespace strata::queues

@@ -1,3 +1,4 @@
+// Validates message attributes, computes their MD5 and collects batch results.
 #include "objstore/queues/aws/message_fields.h"
 
 #include <algorithm>

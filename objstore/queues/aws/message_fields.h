@@ -1,4 +1,4 @@
-// Messages and batches as requests and answers of SQS and SNS have them.
+// Message attributes, digests and batch entries in SQS and SNS requests and responses.
 #pragma once
 
 #include "objstore/queues/aws/call.h"
@@ -18,7 +18,7 @@ namespace strata::queues {
 // What counts towards the limits of size.
 [[nodiscard]] uint64_t counted_bytes(const Message& message);
 
-// The entries of a call, and what becomes of each. A call that is no batch is its own only entry.
+// The entries of a batch call and their results. A non-batch call is treated as a single entry.
 class Entries {
  public:
   // member: of the entries; null for a call that is no batch. The call outlives this.

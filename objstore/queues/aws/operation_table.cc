@@ -1,3 +1,4 @@
+// The rows of the SQS and SNS operation tables, and lookup by name.
 #include "objstore/queues/aws/operation_table.h"
 
 #include "objstore/queues/aws/call.h"

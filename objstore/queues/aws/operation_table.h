@@ -1,4 +1,4 @@
-// The operations of SQS and SNS that are served.
+// The table of supported SQS and SNS operations.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ namespace strata::queues {
 struct Call;
 using Reply = async::Task<Result<nlohmann::json>>;
 
-// What an operation is about.
+// How an operation names its resource.
 enum class Subject : uint8_t {
   kAccount,
   kNewName,  // a queue or topic that need not be there

@@ -1,3 +1,4 @@
+// Evaluates queue and topic policies for callers and sending services.
 #include "objstore/queues/aws/permission.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Who may do what to a queue or topic: callers, and the services that send to it.
+// Authorizes access to queues and topics, for API callers and for the services that send to them.
 #pragma once
 
 #include "common/access/global_context.h"
@@ -18,8 +18,8 @@ struct Source {
   std::string account;
 };
 
-// The queue or topic, if it is there and takes the source's messages. One without a policy takes
-// those of its own account. The ground outlives the task.
+// Returns the queue or topic if it exists and accepts the source's messages. Without a policy it
+// accepts those of its own account. `deps` outlives the task.
 [[nodiscard]] async::Task<Result<Resource>> find_destination(const Ground& ground, std::string arn,
                                                              Source source);
 

@@ -1,4 +1,5 @@
-// AWS's query protocol as a spelling of its JSON protocol, so that operations know only the latter.
+// Translates between AWS's query protocol (forms and XML) and its JSON protocol, so that the
+// operations deal only with JSON.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

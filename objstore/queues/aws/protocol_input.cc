@@ -1,3 +1,4 @@
+// Decodes query protocol forms into JSON and normalizes the types of their members.
 #include <algorithm>
 #include <charconv>
 #include <nlohmann/json.hpp>
@@ -101,7 +102,7 @@ bool settle_member(const std::string& name, Json& value) {
     if (value.is_boolean()) value = value.get<bool>() ? "true" : "false";
     return value.is_string() || (name.ends_with("ListValues") && value.empty());
   }
-  // So a form spells what is empty.
+  // This is how a form encodes an empty value.
   if (value.is_string() && value.get<std::string>().empty()) {
     value = is_list ? Json::array() : Json::object();
   }

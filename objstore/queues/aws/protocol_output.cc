@@ -1,3 +1,4 @@
+// Renders SQS and SNS results as XML, and errors as XML or JSON.
 #include <algorithm>
 #include <nlohmann/json.hpp>
 

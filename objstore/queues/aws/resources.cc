@@ -1,4 +1,4 @@
-// What the operations on queues and on topics share: creating, deleting, listing, tags.
+// Operations shared by queues and topics: create, delete, list and tagging.
 #include "common/codec/text.h"
 #include "objstore/queues/aws/attributes.h"
 #include "objstore/queues/aws/call.h"
@@ -19,7 +19,7 @@ Status merge_tags(Texts& tags, const Texts& more) {
   return tags.size() <= kResourceTagsMax ? Status() : bad_parameter("There are more than 50 tags.");
 }
 
-// SNS answers these with an empty result, SQS with none.
+// SNS returns an empty result for these, SQS none.
 Json tagged(const Call& call) {
   return call.service == "sns" ? Json::object() : Json();
 }

@@ -1,3 +1,4 @@
+// Constructs the parts of SQS and SNS and picks the protocol for a request.
 #include "objstore/queues/aws/service.h"
 
 #include "objstore/events/hub.h"

@@ -1,4 +1,4 @@
-// Service: SQS and SNS, put together.
+// Service: the built-in SQS and SNS, with their storage, APIs and background worker.
 //
 // Thread rule: opened, stopped and destroyed by one thread that is no loop; the rest from any.
 #pragma once
@@ -52,7 +52,7 @@ class Service {
 
   // Removes every queue and topic.
   [[nodiscard]] async::Task<Status> wipe();
-  // Begins the work in the background; once, when the start has ended.
+  // Starts the background work. Call it once, after the server has started.
   void begin();
   // Ends it.
   void stop();

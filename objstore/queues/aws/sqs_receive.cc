@@ -1,4 +1,4 @@
-// ReceiveMessage, and the operations on what was received.
+// ReceiveMessage, DeleteMessage and ChangeMessageVisibility, with their batch forms.
 #include <algorithm>
 
 #include "common/base/log.h"
@@ -14,7 +14,7 @@ namespace {
 constexpr std::chrono::milliseconds kPollGlance{20};
 constexpr std::chrono::milliseconds kPollLook{250};
 
-// The place, how often it was received, and a check that binds both to the queue.
+// A receipt handle: the message key, the receive count, and a hash that binds both to the queue.
 std::string handle_of(const Call& call, const std::string& place_and_count) {
   return codec::to_hex(place_and_count) + md5_of(call.resource.arn + place_and_count);
 }
