@@ -1,3 +1,4 @@
+// Verifies a blob file with direct reads.
 #include "objstore/drive/blob_check.h"
 
 #include <fmt/format.h>

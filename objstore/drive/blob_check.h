@@ -1,5 +1,5 @@
-// Checking the whole of one blob's file: header, every block, table, footer; read directly from the
-// medium, not from the page cache, piece by piece.
+// BlobFileCheck: verifies a whole blob file incrementally: header, blocks, checksum table and
+// footer. It reads from the medium, bypassing the page cache.
 //
 // Thread rule: one thread at a time. Every call may block.
 #pragma once
@@ -23,8 +23,8 @@ class BlobFileCheck {
                                                   RecordSeed seed, const Id128& id,
                                                   uint64_t size_bytes);
 
-  // The next MiB. `data`: called with the blob's bytes once they are known to be good; may be
-  // empty. True when that was the last.
+  // Verifies the next MiB. `data`: called with the blob's bytes once they are known to be good; may
+  // be empty. True when that was the last.
   using Sink = std::function<void(Bytes data)>;
   [[nodiscard]] Result<bool> step(const Sink& data);
   // Read since open.

@@ -1,3 +1,4 @@
+// Copies verified blocks into a temporary file, which then replaces the blob's file.
 #include "objstore/drive/blob_copy.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// BlobCopy: a blob's file being made anew on a drive from another drive's copy, some blocks at a
-// time. It replaces the file that is there, if any, when all of it is flushed.
+// BlobCopy: copies a blob file from another drive, a few blocks at a time. The copy replaces any
+// existing file once it is complete and flushed.
 //
 // Thread rule: one thread at a time; every call may block. The drive outlives it.
 #pragma once
@@ -20,13 +20,13 @@ class BlobCopy {
   BlobCopy(BlobCopy&& other) noexcept;
   BlobCopy& operator=(BlobCopy&&) = delete;
   BlobCopy(const BlobCopy&) = delete;
-  // What has been copied goes, unless it was all.
+  // Removes an incomplete copy.
   ~BlobCopy();
 
   // Copies blocks, verified on the way, until about bytes_max have been moved: true when the blob
   // is there. Another reader of the same blob may supply the rest. An error of the drive itself
-  // takes it out of service (Drive::write_failed); any other is the reader's. kBusy: somebody took
-  // what was copied for garbage, as it stood still for very long; begin again.
+  // takes it out of service (Drive::write_failed); any other is the reader's. kBusy: the partial
+  // copy was idle for so long that it was removed as garbage; begin again.
   [[nodiscard]] Result<bool> step(BlobFileReader& from, uint64_t bytes_max);
   [[nodiscard]] uint64_t blocks_copied() const noexcept { return next_block_; }
 
@@ -41,7 +41,7 @@ class BlobCopy {
         writer_(std::move(writer)) {}
   [[nodiscard]] Status finish();
 
-  Drive* drive_;  // null when it is done, or another one goes on with it
+  Drive* drive_;  // null when finished or moved from
   BlobName blob_;
   std::string target_;
   std::string fresh_;

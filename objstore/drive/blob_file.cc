@@ -1,3 +1,4 @@
+// Writes blob files with direct I/O, and reads and verifies their blocks.
 #include "objstore/drive/blob_file.h"
 
 #include <fmt/format.h>

@@ -1,8 +1,9 @@
-// One blob's file: written once, front to back; read in ranges, each block checked.
+// The writer and reader of a blob file. It is written once, sequentially, and read in ranges with
+// every block verified.
 //
-// It is written directly, past the page cache: what was just stored is rarely what is read next,
-// and a flush then has nothing left to write. It is read through the page cache, where what is
-// asked for often stays.
+// It is written directly, bypassing the page cache: what was just stored is rarely what is read
+// next, and a flush then has nothing left to write. It is read through the page cache, where what
+// is asked for often stays.
 //
 // Thread rule: one thread at a time. Every call may block: call from a pool. Tasks that would
 // rather not block use file() and the layout.
@@ -25,7 +26,7 @@ namespace strata::drive {
 [[nodiscard]] std::vector<uint64_t> checksums_of(RecordSeed seed, const Id128& id,
                                                  uint64_t first_block, Bytes padded);
 
-// A blob's file. kBusy when the files of requests have had their share of the descriptors
+// Opens a blob file. kBusy when the files of requests have had their share of the descriptors
 // (base/descriptors.h): the rest is for the indexes, which a refusal would cost more.
 [[nodiscard]] Result<std::unique_ptr<io::File>> open_blob_file(io::FileSystem& files,
                                                                const std::string& path,
@@ -75,7 +76,7 @@ class BlobFileReader {
                                     decltype(&block_checksum) checksum = block_checksum) const;
   [[nodiscard]] io::File& file() const noexcept { return *file_; }
   [[nodiscard]] const BlobLayout& layout() const noexcept { return layout_; }
-  // Everything: the table too.
+  // Verifies the whole file, including the checksum table.
   [[nodiscard]] Status verify_all();
 
  private:

@@ -1,3 +1,4 @@
+// Encodes and verifies the header, block checksums and footer of a blob file.
 #include "objstore/drive/blob_format.h"
 
 #include <fmt/format.h>

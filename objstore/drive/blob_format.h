@@ -1,4 +1,4 @@
-// Where things are in a blob file, and how its parts are checked. No I/O here.
+// The on-disk layout and checksums of a blob file. No I/O here.
 //
 //   header   4 KiB: what this file is, before its length is known
 //   blocks   64 KiB each, the last one shorter, padded with zeros to a multiple of 4 KiB
@@ -7,7 +7,7 @@
 //
 // Blocks begin at multiples of 4 KiB and hold nothing but data, so that they can be read and
 // written directly, without the page cache. A block's checksum covers the cluster, the blob and the
-// block's place in it. docs/internals/drive-format.md has the fields and a worked example.
+// block's position in it. docs/internals/drive-format.md has the fields and a worked example.
 #pragma once
 
 #include <cstdint>
@@ -38,7 +38,7 @@ struct BlobLayout {
   [[nodiscard]] static uint64_t block_offset(uint64_t block) noexcept {
     return kBlobHeaderBytes + block * kBlockBytes;
   }
-  // The block's bytes of data, and what it takes in the file.
+  // The length of the block's data, without padding.
   [[nodiscard]] uint64_t block_bytes(uint64_t block) const noexcept {
     return std::min(kBlockBytes, size_bytes - block * kBlockBytes);
   }

@@ -1,4 +1,4 @@
-// Change: one commit as a drive applies it, whole or not at all.
+// Change: one commit in the form that a drive applies atomically.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ struct BlobName {
 };
 
 struct Change {
-  uint64_t sequence = 0;   // its place in the order of all changes
+  uint64_t sequence = 0;   // its position in the order of all changes
   uint64_t agreed = 0;     // every change up to this one had been flushed on all drives in service
   uint64_t trim_to = 0;    // log entries up to this one are needed by nobody
   uint64_t placement = 0;  // hash of the placement's name
@@ -76,8 +76,8 @@ class PendingChange {
   // Durability::kRelaxed only: once behind each ended(), when the change has been flushed on that
   // drive too, or the drive has gone out of service.
   virtual void flushed(size_t /*drive_tag*/) noexcept {}
-  // The write waits for room on the drive's disk, and has for too long: whoever waits for the
-  // change is to be told. It is made all the same, and ended() follows.
+  // Called when the write has waited too long for disk space, so that the client can be told. The
+  // change is still applied, and ended() follows.
   virtual void overdue() noexcept {}
 };
 

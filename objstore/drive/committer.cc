@@ -1,3 +1,4 @@
+// Committer: its queue, the choice between thread and event loop, and the completion of groups.
 #include "objstore/drive/committer.h"
 
 #include <algorithm>

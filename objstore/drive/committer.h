@@ -1,4 +1,4 @@
-// Committer: the one writer of a drive's index.
+// Committer: the single writer of a drive's index, which applies changes by group commit.
 //
 // It gathers what waits in its queue into one batch, writes it with one flush, and tells every
 // change of the batch that it has ended. Changes are applied in the order of submit. After a write
@@ -39,9 +39,9 @@ inline constexpr size_t kQueuedTasksMax = 1024;
 inline constexpr size_t kChangeBytesMax = kGiB;
 inline constexpr size_t kGroupChangesMax = 1024;
 // A group is one record, by which a segment outgrows its size. So it is less on a small disk, where
-// the cleaner must find room for a segment too.
+// the cleaner must find space for a segment too.
 inline constexpr size_t kGroupBytesMax = 8 * kMiB;
-// So many blobs that are to be freed do not wait for a commit to go with.
+// With this many blobs to free, the committer does not wait for a commit to batch them with.
 inline constexpr size_t kFreedPromptly = 1024;
 // Log entries are removed in strides, so that the index is not littered with range deletions.
 inline constexpr uint64_t kTrimStride = 16'384;
@@ -76,7 +76,7 @@ class Committer {
   Committer(const Committer&) = delete;
   Committer& operator=(const Committer&) = delete;
 
-  // Whether a change of this uncounted weight has room in the queue now.
+  // Whether a change of this uncounted weight fits into the queue now.
   [[nodiscard]] bool has_room(size_t weight) const;
   void submit(std::shared_ptr<PendingChange> change);
   // Removes the records of dropped blobs, and the bytes of small ones: with the next group, before
@@ -105,7 +105,7 @@ class Committer {
   // The same, but kBusy if the thread has not ended by the deadline.
   [[nodiscard]] Status stop_by(Deadline deadline);
 
-  // Whether one write or flush has been under way for longer than this.
+  // Whether one write or flush has been in progress for longer than this.
   [[nodiscard]] bool stuck(Duration answer_max) const;
   // Ends every change that waits for a write that does not come back, the ones in it too: with this
   // error, on the calling thread. The drive is out of service by then. While it stays stuck, call
@@ -127,7 +127,7 @@ class Committer {
   void work();
   async::detail::Detached work_on_loop();
   [[nodiscard]] bool has_work() const REQUIRES(mutex_);
-  // These three while nobody else writes.
+  // These three require that no write is in progress.
   void find_writer() REQUIRES(mutex_);
   [[nodiscard]] bool suits_loop() const REQUIRES(mutex_);
   void take_group() REQUIRES(mutex_);
@@ -157,12 +157,12 @@ class Committer {
   mutable Mutex mutex_;
   std::condition_variable available_;
   std::deque<std::shared_ptr<PendingChange>> changes_ GUARDED_BY(mutex_);
-  Group in_write_ GUARDED_BY(mutex_);  // the group under way, unless it was abandoned
+  Group in_write_ GUARDED_BY(mutex_);  // the group in progress, unless it was abandoned
   // Relaxed: what has ended and waits for a flush, since when, and how much.
   Group unflushed_ GUARDED_BY(mutex_);
   SteadyTime unflushed_since_ GUARDED_BY(mutex_){};
   size_t unflushed_bytes_ GUARDED_BY(mutex_) = 0;
-  SteadyTime busy_since_ GUARDED_BY(mutex_){};  // of the write or task under way; 0: none
+  SteadyTime busy_since_ GUARDED_BY(mutex_){};  // of the write or task in flight; 0: none
   std::deque<std::function<void(Index&)>> tasks_ GUARDED_BY(mutex_);
   size_t queued_bytes_ GUARDED_BY(mutex_) = 0;
   bool stopping_ GUARDED_BY(mutex_) = false;
@@ -172,7 +172,7 @@ class Committer {
   std::deque<BlobName> to_free_ GUARDED_BY(mutex_);
   SteadyTime free_at_ GUARDED_BY(mutex_){};       // when the thread looks at those; 0: never
   SteadyTime note_at_ GUARDED_BY(mutex_){};       // when note_flushed is due; 0: never
-  SteadyTime noting_since_ GUARDED_BY(mutex_){};  // 0: it is not under way
+  SteadyTime noting_since_ GUARDED_BY(mutex_){};  // 0: it is not in progress
   // kHandedToThread: the loop has begun a group, and the thread is to finish it.
   enum class Writer : uint8_t { kNobody, kThread, kLoop, kHandedToThread };
   Writer writer_ GUARDED_BY(mutex_) = Writer::kNobody;

@@ -1,4 +1,4 @@
-// Committer: what a group of changes puts into the index.
+// Committer: builds the index batch for a group of changes.
 #include <algorithm>
 
 #include "objstore/drive/committer.h"

@@ -1,4 +1,4 @@
-// Committer: groups that are written from an event loop, so that no thread has to wake for them.
+// Committer: writes small groups from an event loop, to avoid waking its thread.
 #include <algorithm>
 
 #include "common/async/file_io.h"

@@ -1,4 +1,4 @@
-// Committer: what its thread does, and when.
+// Committer: the main loop of its thread, which writes groups, runs tasks and flushes.
 #include <pthread.h>
 
 #include <algorithm>
@@ -9,8 +9,8 @@
 namespace strata::drive {
 
 namespace {
-// How long the index's head lags behind a flush. A write of it for each would need a thread for
-// each.
+// How long the file `head` may lag behind a flush. Updating it after every flush would need the
+// thread every time.
 constexpr Duration kNoteFlushedWait = std::chrono::milliseconds(10);
 // Dropped blobs whose records one write removes.
 constexpr size_t kFreedAtOnce = 16'384;

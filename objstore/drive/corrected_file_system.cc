@@ -1,3 +1,4 @@
+// Patches the corrected bytes into the data read from the underlying files.
 #include "objstore/drive/corrected_file_system.h"
 
 namespace strata::drive {

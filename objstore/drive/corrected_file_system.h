@@ -1,4 +1,4 @@
-// A read-only view of files in which flipped bits read right (flipped_bits.h).
+// A read-only file system wrapper that corrects known flipped bits on read (flipped_bits.h).
 #pragma once
 
 #include <vector>

@@ -1,4 +1,4 @@
-// What is in a drive's folder before it is opened, and its identity file.
+// Locks and examines a drive's folder before it is opened, and repairs or discards its index.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Durability: what a drive has done with a change when it says that the change has ended.
+// Durability modes: whether a drive flushes a change before it acknowledges it.
 #pragma once
 
 #include <cstddef>

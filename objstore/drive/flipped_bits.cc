@@ -1,3 +1,4 @@
+// Locates a flipped bit from a checksum mismatch, in each kind of index file.
 #include "objstore/drive/flipped_bits.h"
 
 #include <algorithm>

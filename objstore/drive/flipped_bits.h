@@ -1,4 +1,4 @@
-// Single flipped bits in the files that an index needs in order to open.
+// Finds and corrects single flipped bits in the files that an index needs in order to open.
 //
 // A checksum tells which bit is wrong if only one is: CRC32C by its remainder, a short header by
 // trying each. One bit is found in each table, each record of the manifest, each header and list of

@@ -1,3 +1,4 @@
+// Estimates each table's garbage, and runs the merges and segment cleaning that pay off.
 #include "objstore/drive/garbage.h"
 
 #include <algorithm>
@@ -91,7 +92,7 @@ Result<bool> GarbageCollector::merge_tables(Tolerance tolerated) {
     total += garbage;
   }
   if (total < tolerated.bytes_min) return false;
-  std::ranges::sort(worth, std::greater());  // the first make room for the others
+  std::ranges::sort(worth, std::greater());  // the first make space for the others
   bool merged = false;
   for (const auto& [garbage, i] : worth) {
     const Status done =
@@ -132,11 +133,11 @@ Status GarbageCollector::checkpoint_and_merge(uint64_t table_bytes_max) {
 
 Result<bool> GarbageCollector::step(Urgency urgency) {
   const Tolerance tolerated = tolerance(urgency);
-  // Segments first: those without a live value make room for all else.
+  // Segments first: those without a live value make space for all else.
   const Result<uint64_t> cleaned = cleaner_.step(tolerated);
   lacked_room_ = !cleaned.ok() && cleaned.error().code == Code::kNoSpace;
   if (!cleaned.ok() && !lacked_room_) {
-    // Damage to the places keeps every segment, but not the garbage of the other tables.
+    // Damage to the locations keeps every segment, but not the garbage of the other tables.
     if (cleaned.error().code == Code::kCorrupt) (void)merge_tables(tolerated);
     return cleaned.error();
   }

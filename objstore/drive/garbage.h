@@ -1,11 +1,12 @@
-// GarbageCollector: decides what of an index is worth rewriting to free space, and rewrites it.
+// GarbageCollector: frees space in an index by rewriting the tables and segments that hold enough
+// garbage.
 //
 // What was deleted takes space in two places: in a table, until a merge brings the deletion and the
 // record together; and in a segment, until its other values have moved (segment_cleaner.h). Each is
 // rewritten only when a fixed share of it is garbage, so the work is in proportion to the garbage.
 // The garbage is read from the index, so what a crash or an older program left is found too.
 //
-// Thread rule: one thread at a time, but for dropped(). Every other call may block.
+// Thread rule: one thread at a time, except dropped(). Every other call may block.
 #pragma once
 
 #include <array>
@@ -25,11 +26,11 @@ class GarbageCollector {
     dropped_bytes_ += bytes;
     cleaner_.dropped(bytes);
   }
-  // False when nothing was worth doing; kNoSpace when something was, and there is no room for it.
+  // False when nothing was worth doing; kNoSpace when something was, and there is no space for it.
   [[nodiscard]] Result<bool> step(Urgency urgency);
-  // Index::merge, if there is room for it; else kNoSpace.
+  // Index::merge, if there is space for it; else kNoSpace.
   [[nodiscard]] Status merge_rows(std::string_view from, std::string_view to);
-  // For an index that lives on its reserve: writes out and merges every table that has room.
+  // For an index that lives on its reserve: writes out and merges every table that has space.
   [[nodiscard]] Status squeeze();
 
  private:

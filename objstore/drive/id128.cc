@@ -1,3 +1,4 @@
+// Converts Id128 to and from hex, and from index keys.
 #include "objstore/drive/id128.h"
 
 #include "common/codec/text.h"

@@ -1,3 +1,4 @@
+// Formats and parses the text of an identity file.
 #include "objstore/drive/identity.h"
 
 #include <fmt/format.h>

@@ -39,9 +39,9 @@ struct MemberRecord {
   Id128 slot;
   Id128 drive;
   uint64_t weight = 1;  // 1 to kWeightMax
-  // A slot whose drive is gone for good, which somebody has said: what nobody else holds is lost.
-  // The slot's own id stands for the drive then, which no drive has, so that one which turns up
-  // after all is refused.
+  // Whether an operator has declared the slot's drive lost, along with the data that only it held.
+  // `drive` then holds the slot's id, which no drive has, so the old drive is refused if it
+  // reappears.
   [[nodiscard]] bool is_lost() const noexcept { return drive == slot; }
   void lose() noexcept { drive = slot; }
   friend bool operator==(const MemberRecord&, const MemberRecord&) = default;
@@ -53,8 +53,8 @@ struct Identity {
   uint32_t format = kDriveFormat;
   uint32_t replicas = 0;
   uint64_t layout = 1;                // the number of the lists below
-  std::vector<MemberRecord> members;  // in an order that only additions and departures change
-  std::vector<MemberRecord> next;     // the members when the move under way ends; else empty
+  std::vector<MemberRecord> members;  // in an order that only additions and removals change
+  std::vector<MemberRecord> next;     // the members when the move in progress ends; else empty
   // Whether this drive is a member now, or will be. One that is not has left the cluster.
   [[nodiscard]] bool is_member() const;
   friend bool operator==(const Identity&, const Identity&) = default;
@@ -73,8 +73,8 @@ struct Identity {
 // Both files, one after the other, flushed.
 [[nodiscard]] Status write_identity(io::FileSystem& files, const std::string& path,
                                     const Identity& identity);
-// Compares both files with what they should be and writes anew those that differ: how many of
-// them were damaged, or gone.
+// Compares both files with what they should be and rewrites those that differ: how many of them
+// were damaged, or gone.
 [[nodiscard]] Result<uint32_t> repair_identity(io::FileSystem& files, const std::string& path,
                                                const Identity& identity);
 

@@ -1,4 +1,4 @@
-// The two files of a drive's identity: read, written, compared.
+// Reads, writes and repairs the two copies of a drive's identity file.
 #include <array>
 
 #include "common/base/log.h"

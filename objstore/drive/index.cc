@@ -1,3 +1,4 @@
+// Index: point lookups, the shared cache, and reads of values from segments.
 #include "objstore/drive/index.h"
 
 #include <rocksdb/cache.h>

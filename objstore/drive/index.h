@@ -1,8 +1,9 @@
-// Index: the ordered tables of one drive. RocksDB stays behind this file.
+// Index: the ordered key-value store of one drive, built on a log of segments and RocksDB. This
+// header exposes no RocksDB types.
 //
 // A write is one record in a segment (segment_format.h), and that is what makes it durable. RocksDB
 // gets it without a log of its own, and a start replays the records that its files lack. Values of
-// kData are not given to RocksDB: they stay in their record, and it keeps their place.
+// kData are not given to RocksDB: they stay in their record, and it keeps their location.
 //
 // Thread rule: const methods from any thread (a cursor by one at a time). The others are the
 // writer's: at first the thread that opened the index, then whichever has called take_writer. Every
@@ -28,15 +29,14 @@ namespace strata::drive {
 // deleted while the drive is being filled.
 enum class Table { kMeta, kRows, kData, kBlobs, kDropped, kLog, kGone, kPlaces };
 inline constexpr size_t kTables = 7;
-// RocksDB's tables. kPlaces, the places of kData's values, is for usage() and merge() only. To
+// RocksDB's tables. kPlaces, the locations of kData's values, is for usage() and merge() only. To
 // these two kData is what format 1 wrote: values that RocksDB holds.
 inline constexpr size_t kFamilies = 8;
 
 // The table's name in the index, and in docs/internals/drive-format.md.
 [[nodiscard]] std::string_view table_name(Table table) noexcept;
 
-// kMemory: answer only if no device needs to be asked: from the index's own cache or the page
-// cache.
+// kMemory: read only from the index's cache or the page cache, never from the device.
 enum class Tier { kMemory, kDisk };
 
 // Memory for records and index blocks that several drives share.
@@ -154,11 +154,10 @@ struct ValueFile {
 class Index {
  public:
   // kCorrupt with kReasonIndexDamaged when its files are damaged, its segments too: nothing that
-  // had been flushed is passed over.
-  // failed: called from any thread, more than once maybe, when a write in the background failed;
-  // nothing more can be written then, whatever the code.
-  // reserve: space for when the disk is full; null: the index fails then. All that is handed in
-  // outlives the index.
+  // had been flushed is skipped. failed: called from any thread, more than once maybe, when a write
+  // in the background failed; nothing more can be written then, whatever the code. reserve: space
+  // for when the disk is full; null: the index fails then. All that is handed in outlives the
+  // index.
   [[nodiscard]] static Result<std::unique_ptr<Index>> open(io::FileSystem& files,
                                                            const std::string& path,
                                                            IndexCache& cache,
@@ -197,7 +196,7 @@ class Index {
   [[nodiscard]] Result<Found> get(Table table, std::string_view key, Tier tier) const;
   // A value of kData, to be read in parts. It stays readable while this lives.
   class Value;
-  // Absent with Tier::kMemory: a device would have to be asked. kCorrupt: there is no such value.
+  // Absent with Tier::kMemory: it would need disk I/O. kCorrupt: there is no such value.
   [[nodiscard]] Result<std::optional<Value>> find_value(std::string_view key, Tier tier) const;
   // kNoCache: a walk over everything, which must not push out what readers want. It reads the
   // values of kData from the medium, and confirms its end by a second search.
@@ -228,7 +227,7 @@ class Index {
   // Notes in the file `head` how far the segments are flushed (log_head.h). By one thread at a
   // time, which need not be the writer.
   [[nodiscard]] Status note_flushed() const;
-  // The last write before it is closed in order. Writes the tables out if there is room for them,
+  // The last write before it is closed in order. Writes the tables out if there is space for them,
   // so that the next start has nothing to replay.
   void seal();
   // Read from the medium what a start needs beside the tables: CURRENT and the manifest, and the
@@ -254,15 +253,15 @@ class Index {
   [[nodiscard]] Result<TableUsage> usage(Table table) const;
   [[nodiscard]] std::vector<ValueFile> value_files() const;
 
-  // By number, missing ones with live values too; walks over the places of all values.
+  // By number, missing ones with live values too; walks over the locations of all values.
   [[nodiscard]] Result<std::vector<SegmentUsage>> segments() const;
 
   // Has the writer run a function.
   using AsWriter = std::function<Status(std::function<Status()>)>;
   // Whether a value of kData matches the checksum that it holds. Null: values have none.
   using ValueCheck = std::function<Status(std::string_view key, std::string_view value)>;
-  // The next ones free space, and may take long. One thread at a time; reads and writes go on.
-  // After kNoSpace or kCorrupt the index works as before.
+  // The following calls free space, and may take long. One thread at a time; reads and writes go
+  // on. After kNoSpace or kCorrupt the index works as before.
   //
   // Rewrites the table's files with keys from `from` to `to` (empty: to the last), without what was
   // deleted. Value files with no live value go.
@@ -288,10 +287,10 @@ class Index {
   // From any thread, and for good: merges end early, with kClosed.
   void stop_reclaiming() const;
 
-  // From any thread: closes the files, so that the index can be opened anew; from then on every
-  // call fails with kClosed. Waits for reads and cursors under way: kBusy, and a later call may
-  // succeed, when they have not ended by the deadline. No batch may live and no write may be under
-  // way.
+  // From any thread: closes the files, so that the index can be reopened; from then on every call
+  // fails with kClosed. Waits for reads and cursors in progress: kBusy, and a later call may
+  // succeed, when they have not ended by the deadline. No batch may live and no write may be in
+  // flight.
   [[nodiscard]] Status close(Deadline deadline);
 
  private:
@@ -308,7 +307,7 @@ class Index {
 class Index::Value {
  public:
   [[nodiscard]] uint64_t size() const noexcept { return file_ ? place_.bytes : bytes_.size(); }
-  // The range lies inside the value. False with Tier::kMemory: a device would have to be asked.
+  // The range lies inside the value. False with Tier::kMemory: it would need disk I/O.
   [[nodiscard]] Result<bool> read(uint64_t offset, MutableBytes out, Tier tier) const;
   // For a reader that asks the device by itself: copies the end of the range if that is in memory,
   // and says where the rest is.

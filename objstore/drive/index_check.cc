@@ -1,3 +1,4 @@
+// Computes an index file's CRC32C with direct reads, and compares it.
 #include "objstore/drive/index_check.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
-// Checking the files of an index: tables and values, each against the checksum of the whole file
-// that RocksDB keeps in its manifest; read directly from the medium, piece by piece.
+// IndexFileCheck: verifies a table or value file against the whole-file checksum in RocksDB's
+// manifest. It reads incrementally, from the medium.
 //
-// What no lookup has met is found by this: a block that nobody reads, a filter, a file's end.
+// This finds damage that lookups miss: in unread blocks, filters and footers.
 //
 // Thread rule: one thread at a time. Every call may block.
 #pragma once
@@ -24,7 +24,7 @@ class IndexFileCheck {
   [[nodiscard]] static Result<IndexFileCheck> open(io::FileSystem& files, const std::string& folder,
                                                    const IndexFile& file);
 
-  // The next MiB. True when that was the last and the file is good; kCorrupt with
+  // Reads the next MiB. True when that was the last and the file is good; kCorrupt with
   // kReasonIndexDamaged when it is not.
   [[nodiscard]] Result<bool> step();
   // Read since open, and the CRC32C of that.

@@ -1,5 +1,5 @@
-// Index: which segments hold how much, and emptying the value files of format 1. garbage.h decides
-// when.
+// Index: measures the live data in each segment, and empties the value files of format 1. garbage.h
+// decides when.
 #include <algorithm>
 #include <map>
 
@@ -12,7 +12,7 @@ namespace strata::drive {
 Result<std::vector<SegmentUsage>> Index::segments() const {
   const Use use(*impl_);
   TRY(use.status());
-  // Before the walk begins: the places of all values in earlier segments are there by then.
+  // Before the walk begins: the locations of all values in earlier segments are there by then.
   const SegmentPoint newest = impl_->writer->newest();
   TRY_ASSIGN(const std::vector<uint32_t> numbers, impl_->segments.numbers());
   std::map<uint32_t, SegmentUsage> found;

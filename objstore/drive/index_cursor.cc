@@ -1,4 +1,4 @@
-// Index: walks over a table.
+// Cursor: ordered iteration over a table of the index.
 #include <rocksdb/perf_context.h>
 #include <rocksdb/perf_level.h>
 

@@ -5,9 +5,9 @@ namespace strata::drive {
 
 // Moves the live values out of a complete segment, and proves that none is left.
 //
-// The first source is the walk over all places by which the segment was chosen. The second is the
-// segment's own records, with a look-up for each value; or, if they are damaged, a look-up for each
-// blob that the drive owns.
+// The first source is the walk over all locations by which the segment was chosen. The second is
+// the segment's own records, with a look-up for each value; or, if they are damaged, a look-up for
+// each blob that the drive owns.
 class Index::Evacuation {
  public:
   Evacuation(const Index& index, const SegmentUsage& segment, const AsWriter& as_writer,
@@ -50,7 +50,7 @@ class Index::Evacuation {
                  path() + " stays, because a walk and look-ups disagree on what is live in it");
   }
 
-  // Adds the value if its place is in this segment.
+  // Adds the value if its location is in this segment.
   Status add_if_here(std::string_view key, std::string_view stored, std::vector<Live>& live) const {
     if (impl_.reclaim_ends) return index_is_closing();
     TRY_ASSIGN(const Place place, decode_place(stored));
@@ -179,7 +179,7 @@ Status Index::remove_segment(const SegmentUsage& segment, const AsWriter& as_wri
   };
   TRY_ASSIGN(bool replayed, is_replayed(rocksdb::kPersistedTier));
   if (replayed) {
-    // Without the writer where that is enough: it may be waiting for the room that this makes.
+    // Without the writer where that is enough: it may be waiting for the space that this makes.
     TRY_ASSIGN(const bool needs_record, is_replayed(rocksdb::kReadAllTier));
     TRY(needs_record ? checkpoint(as_writer) : checkpoint());
     TRY_ASSIGN(replayed, is_replayed(rocksdb::kPersistedTier));

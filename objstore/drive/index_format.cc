@@ -1,3 +1,4 @@
+// Sets RocksDB's format options, and detects table files of a newer version.
 #include "objstore/drive/index_format.h"
 
 #include <fmt/format.h>

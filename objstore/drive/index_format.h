@@ -1,7 +1,7 @@
-// The format of an index's files: every option of RocksDB that reaches the disk has the value here
-// that RocksDB 7.8 reads, so the format does not follow the defaults of the library that is linked.
+// Pins the index's on-disk format. Every RocksDB option that affects it is set to a value that
+// RocksDB 7.8 can read, whatever the defaults of the linked version are.
 //
-// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+// It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
 
 #include <rocksdb/options.h>

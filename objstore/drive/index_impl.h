@@ -1,6 +1,6 @@
-// The open index of a drive, for the files that implement Index (index*.cc).
+// The private state of Index, shared by the files that implement it (index*.cc).
 //
-// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+// It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
 
 #include <rocksdb/db.h>
@@ -28,11 +28,10 @@
 
 namespace strata::drive {
 
-// RocksDB counts some hundred things for each lookup and write, on each thread that does not say
-// that nobody reads them: a twentieth of its time.
+// Turns off RocksDB's per-thread performance counters, which cost a twentieth of its time.
 void count_nothing();
 
-// For RecordCache: one that nobody has had, with room for a number for each table.
+// Returns an unused range of RecordCache key spaces, with one for each table.
 [[nodiscard]] uint64_t new_cache_space();
 
 [[nodiscard]] constexpr bool has_range_removals(Table table) {
@@ -86,7 +85,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   std::optional<std::string> last_old_key;
   // Where nothing is written: the records that RocksDB's files lack.
   std::unique_ptr<rocksdb::WriteBatchWithIndex> overlay;
-  // Rows and places that requests have read, or are likely to; null where nothing is written.
+  // Rows and locations that requests have read, or are likely to; null where nothing is written.
   std::shared_ptr<RecordCache> records;
   const uint64_t cache_space = new_cache_space();
   mutable std::atomic<bool> has_cached{false};
@@ -101,7 +100,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   rocksdb::WriteBatch writes;      // its memory is used again
   SegmentPoint replay_from{0, 0};  // as RocksDB was last told
   uint32_t checkpointed = 0;       // the segment at whose beginning a checkpoint was last begun
-  // Reads, writes and cursors under way; whoever comes when it is closing goes again.
+  // Counts active reads, writes and cursors. New ones back out once `closing` is set.
   std::atomic<size_t> uses{0};
   std::atomic<bool> closing{false};
   Mutex mutex;  // only for the wait on `unused`

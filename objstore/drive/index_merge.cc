@@ -1,4 +1,5 @@
-// Index: how much of it is garbage, and the merges that remove it. garbage.h decides when.
+// Index: table usage statistics, and the merges (RocksDB compactions) that remove garbage.
+// garbage.h decides when.
 #include <rocksdb/table_properties.h>
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Rewrites values in batches for the segment cleaner, and verifies the new copies.
 #include "objstore/drive/index_mover.h"
 
 #include <fmt/format.h>

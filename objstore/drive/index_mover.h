@@ -1,4 +1,4 @@
-// Index::Mover: writes values anew, at the end of the newest segment, and reads each copy back.
+// Index::Mover: relocates live values to the end of the newest segment, and reads each copy back.
 //
 // It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
@@ -13,7 +13,7 @@
 namespace strata::drive {
 
 [[nodiscard]] Error index_is_closing();
-// Why a file stays.
+// The error for a file that cannot be removed because it holds a bad value.
 [[nodiscard]] Error has_bad_value(const std::string& file, std::string_view key,
                                   const Error& error);
 
@@ -35,7 +35,7 @@ class Index::Mover {
 
  private:
   using Values = std::vector<Moved>;
-  // Leaves those that it has written, with their new places.
+  // Leaves those that it has written, with their new locations.
   [[nodiscard]] static Status write(Impl& index, Values& values);
   [[nodiscard]] static Result<bool> is_still_there(const Impl& index, const Moved& one);
 

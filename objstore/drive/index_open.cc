@@ -1,4 +1,4 @@
-// Index: opening it, to write or to read.
+// Opens a drive's index, for writing or read-only.
 #include <rocksdb/version.h>
 
 #include <algorithm>
@@ -98,7 +98,7 @@ Status Index::Impl::open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& c
   CHECK(handles.size() == numbers.size());
   for (size_t i = 0; i < numbers.size(); ++i) tables[numbers[i]] = handles[i];
   // What the log of format 1 held is in no segment, so no replay would miss it. The manifest names
-  // its tables before the places, and the places before there is a segment or a head.
+  // its tables before the locations, and the locations before there is a segment or a head.
   if ((found || !segments_before.empty()) && !lenient && table(Table::kPlaces) == nullptr) {
     return Error(Code::kCorrupt, kReasonIndexDamaged,
                  "the manifest in " + path + " has lost its end: it is older than the segments");

@@ -1,3 +1,4 @@
+// Builds RocksDB's options, and forwards its log messages and background errors.
 #include "objstore/drive/index_options.h"
 
 #include <rocksdb/cache.h>
@@ -65,7 +66,7 @@ constexpr size_t kTableFileBytes = 16 * kMiB;
 constexpr uint64_t kMergeDivisor = 64;
 constexpr uint64_t kMergeFilesMin = 4;
 constexpr uint64_t kMergeFilesMax = 25;
-// The manifest grows with every merge; from this size on it is written anew.
+// The manifest grows with every merge; from this size on it is rewritten.
 constexpr size_t kManifestBytesMax = 64 * kMiB;
 
 // In the text of RocksDB's errors for a full disk.
@@ -80,7 +81,7 @@ class ForwardingLogger final : public rocksdb::Logger {
   void Logv(const char* format, va_list arguments) override {
     std::array<char, 512> line{};
     std::vsnprintf(line.data(), line.size(), format, arguments);
-    // Merging that waits for room says so every second.
+    // Merging that waits for space says so every second.
     if (std::strstr(line.data(), kNoSpaceText) != nullptr) return;
     log::warning("drive.index", {{"path", path_}, {"text", std::string_view(line.data())}});
   }

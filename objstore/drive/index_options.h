@@ -1,6 +1,6 @@
-// How RocksDB is set up for an index: tables, buffers, files, what it may write in the background.
+// RocksDB tuning for an index: column families, buffer and file sizes, and background writes.
 //
-// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+// It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
 
 #include <rocksdb/options.h>

@@ -1,4 +1,4 @@
-// Index: what a start replays.
+// Index: replays the segment log into the tables at startup.
 //
 // Every write gives the tables a ReplayPoint with its changes. The records between its two ends may
 // be in some tables already, so they are applied all at once or not at all: an old record never

@@ -1,3 +1,4 @@
+// Parses the record headers of a RocksDB blob file.
 #include "objstore/drive/index_values.h"
 
 #include <algorithm>

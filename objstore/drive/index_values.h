@@ -1,5 +1,5 @@
-// The value files (RocksDB's blob files) in which format 1 keeps small blobs. RocksDB reads them
-// and removes one when nothing refers to it; to empty one, its keys are needed.
+// Lists the keys in the value files (RocksDB's blob files) in which format 1 keeps small blobs.
+// RocksDB reads them and removes one when nothing refers to it; to empty one, its keys are needed.
 #pragma once
 
 #include <string>

@@ -1,4 +1,4 @@
-// Index: reading all that a start needs.
+// Index: verifies the manifest, the table files and the log records that a start needs.
 #include <algorithm>
 
 #include "objstore/drive/index_impl.h"

@@ -1,4 +1,4 @@
-// Index: batches, and their way into a segment and into RocksDB.
+// Index: the write path, which appends a batch to a segment and applies it to RocksDB.
 #include <utility>
 
 #include "objstore/drive/index_impl.h"
@@ -152,7 +152,7 @@ rocksdb::Status Index::Impl::write_tables(const ReplayPoint& point, bool may_blo
   return written;
 }
 
-// Of all families by name: RocksDB then picks those with changes while no write is under way.
+// Of all families by name: RocksDB then picks those with changes while no write is in flight.
 rocksdb::Status Index::Impl::flush_tables(bool wait) const {
   rocksdb::FlushOptions flush;
   flush.allow_write_stall = true;

@@ -1,3 +1,4 @@
+// Describes identity files and index records field by field.
 #include "objstore/drive/inspect.h"
 
 #include <fmt/format.h>

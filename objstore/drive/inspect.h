@@ -1,5 +1,5 @@
-// What is on a drive, described for people: identity, records, blob files. Reads only, and trusts
-// nothing: damage is described, never followed.
+// Human-readable descriptions of a drive's identity, records and blob files. The functions only
+// read, and treat all input as untrusted: they describe damage and never follow it.
 #pragma once
 
 #include <optional>
@@ -21,7 +21,7 @@ struct RecordDescription {
   Description description;
   // What --key compares: a blob's id in hex, a sequence in decimal, a name; a row's key as it is.
   std::string label;
-  std::optional<std::string> row_value;  // of a good row; its meaning is the object room's
+  std::optional<std::string> row_value;  // of a good row; objstore/object interprets it
 };
 [[nodiscard]] RecordDescription describe_record(RecordSeed seed, Table table, std::string_view key,
                                                 std::string_view record);

@@ -1,4 +1,4 @@
-// A blob's file, looked at block by block.
+// Describes a blob file for inspection, verifying it block by block.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -18,7 +18,7 @@ Result<ByteVector> read_there(io::File& file, uint64_t offset, uint64_t bytes) {
 }
 
 // The padded length of the data in a file of so many bytes; nullopt: no blob has such a file. For
-// files whose footer cannot be believed: there is at most one answer, as the table grows with the
+// files whose footer cannot be believed: there is at most one solution, as the table grows with the
 // data.
 std::optional<uint64_t> padded_length(uint64_t file_bytes) {
   if (file_bytes % kBlobAlignment != 0) return std::nullopt;

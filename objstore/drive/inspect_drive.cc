@@ -1,3 +1,4 @@
+// Counts and verifies a drive's tables and blob files for the inspection summary.
 #include "objstore/drive/inspect_drive.h"
 
 #include <fmt/format.h>
@@ -145,7 +146,7 @@ Status DriveInspection::count_table(Table table, bool verify, Totals& totals) {
       totals.agreed = decode_log(seed_, sequence, record)->agreed;
     }
     if (table == Table::kMeta && good) {
-      // Numbers and marks say how the drive stands; a worker's notes are listed with the table.
+      // Numbers and marks say how the drive stands; a worker's records are listed with the table.
       const std::string* value = one.description.find("value");
       if (value != nullptr) totals.numbers.emplace_back(one.label, *value);
       if (key == kFillingName) totals.numbers.emplace_back(one.label, "yes");
@@ -189,7 +190,7 @@ Status DriveInspection::look_at_blob_folder(const std::string& folder, bool veri
     const auto id = Id128::from_hex(name);
     const auto wanted = id ? totals.files_wanted.find(*id) : totals.files_wanted.end();
     if (wanted == totals.files_wanted.end()) {
-      ++totals.files_unowned;  // a write under way, or what a crash left: the next start removes it
+      ++totals.files_unowned;  // a write in flight, or what a crash left: the next start removes it
       continue;
     }
     if (verify) {
@@ -208,7 +209,7 @@ Status DriveInspection::look_at_blob_folder(const std::string& folder, bool veri
   return {};
 }
 
-// One of the two is enough; the next start of a server writes the other anew.
+// One of the two is enough; the next start of a server writes the other again.
 void DriveInspection::look_at_identity(Totals& totals) {
   for (const std::string_view name : {kIdentityName, kIdentityCopyName}) {
     const std::string path = io::join_path(path_, name);
@@ -222,7 +223,7 @@ void DriveInspection::look_at_identity(Totals& totals) {
   }
 }
 
-// The files of the index, whole. Those that a server has removed since are tried anew.
+// The files of the index, whole. Those that a server has removed since are tried again.
 void DriveInspection::verify_index(Totals& totals) {
   Status verified = index_->verify();
   for (int i = 1; i < kOpenTries && !verified.ok(); ++i) {

@@ -1,6 +1,5 @@
-// A whole drive, looked at without a lock and without writing: beside a server that has it open,
-// too. What it shows is the drive at the moment of open; what the server does meanwhile is not
-// taken for damage.
+// DriveInspection: inspects a whole drive read-only and without a lock, even while a server has it
+// open. It shows the state at open(), and does not mistake the server's later changes for damage.
 //
 // Thread rule: one thread at a time; every call may block.
 #pragma once

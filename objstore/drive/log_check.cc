@@ -1,3 +1,4 @@
+// Scans write-ahead logs to tell a torn tail from damage, and truncates the tail.
 #include "objstore/drive/log_check.h"
 
 #include <fmt/format.h>
@@ -36,7 +37,7 @@ class LogWalk {
         if (!zeros_at_) zeros_at_ = offset + at;
         break;
       }
-      // Where the next one begins is not known any more: any place may be it.
+      // Where the next one begins is not known any more: any offset may be it.
       if (!bad_at_) bad_at_ = offset + at;
       in_record_ = false;
       ++at;

@@ -1,4 +1,4 @@
-// Whether the write-ahead log that format 1 has left was damaged after it had been flushed.
+// Detects damage to flushed records in the RocksDB write-ahead log of a format 1 drive.
 //
 // A crash leaves a log whose end is torn; RocksDB reads up to the first bad record and takes what
 // follows for never written. That is right for a tear, and silent loss when a flushed record has
@@ -31,7 +31,7 @@ struct TornEnd {
   uint64_t offset = 0;
 };
 
-// kCorrupt, naming file and place, when flushed records of the logs in this folder are bad; else
+// kCorrupt, naming file and offset, when flushed records of the logs in this folder are bad; else
 // the torn end that a crash left, if it did. A folder that is missing or has no logs is fine. May
 // block.
 [[nodiscard]] Result<std::optional<TornEnd>> check_logs(io::FileSystem& files,

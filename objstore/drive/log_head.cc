@@ -1,3 +1,4 @@
+// Encodes, reads and updates the file `head`, the flushed position of the segment log.
 #include "objstore/drive/log_head.h"
 
 #include "common/digest/checksum.h"

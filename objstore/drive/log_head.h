@@ -33,7 +33,7 @@ struct LogHead {
 
 class LogHeadFile {
  public:
-  // Makes the file say this, flushed. On a disk without room for it there is no file afterwards,
+  // Makes the file say this, flushed. On a disk without space for it there is no file afterwards,
   // and note() does nothing. reserve: may be null.
   [[nodiscard]] Status open(io::FileSystem& files, const std::string& index_path,
                             ReserveFile* reserve, const LogHead& head);

@@ -1,3 +1,4 @@
+// Scans the manifest's records for damage and for a torn tail.
 #include "objstore/drive/manifest_check.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Whether an index's manifest, the list of its tables, is whole.
+// Verifies an index's manifest, which is RocksDB's list of table files.
 //
 // It is flushed record by record. RocksDB passes over a record that is all zeros (its write was
 // lost), and takes one whose length reaches beyond the end of the file for the end. It would then

@@ -1,3 +1,4 @@
+// Removes dispensable index files on a full disk, and keeps a spare file for the next start.
 #include "objstore/drive/open_room.h"
 
 #include <algorithm>
@@ -98,7 +99,7 @@ Result<bool> make_room_to_open(io::FileSystem& files, const std::string& index_p
   for (const std::string& name : *names) {
     // Earlier releases left RocksDB's options there, which nothing reads.
     if (name == kReserveFileName || name.starts_with("OPTIONS-")) {
-      (void)files.remove_file(io::join_path(index_path, name));  // there may be room without it
+      (void)files.remove_file(io::join_path(index_path, name));  // there may be space without it
     }
   }
   if (!logs.newest.empty()) TRY(cut_zeros(files, logs.newest));

@@ -1,4 +1,4 @@
-// Room to open an index on a full disk.
+// Frees enough space to open an index on a full disk.
 //
 // An opening writes a new manifest and begins a log. Where there is next to no space left, the
 // index has some itself: files that only save time, and the zeros at the end of a log of format 1.
@@ -24,7 +24,7 @@ inline constexpr uint64_t kLeftFreeBytes = 512 * kKiB;
                                              ReserveFile& reserve);
 
 // Keeps a small file of zeros in the index's folder, which only make_room_to_open gives up. So a
-// drive whose reserve is used up has room for one more opening on a full disk.
+// drive whose reserve is used up has space for one more opening on a full disk.
 [[nodiscard]] Status reserve_room_to_open(io::FileSystem& files, const std::string& index_path);
 
 }  // namespace strata::drive

@@ -1,3 +1,4 @@
+// Schedules and paces garbage collection and the merges of ranges with many deleted rows.
 #include "objstore/drive/reclaimer.h"
 
 #include <pthread.h>
@@ -12,8 +13,8 @@
 namespace strata::drive {
 namespace {
 
-// A merge writes whole files anew, however few rows were deleted: it rests so many times as long as
-// it took.
+// A merge writes whole files again, however few rows were deleted: it rests so many times as long
+// as it took.
 constexpr int kRestsPerMerge = 9;
 // The same for garbage on a busy drive, up to a limit.
 constexpr int kRestsPerStep = 3;

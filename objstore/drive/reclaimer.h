@@ -1,12 +1,12 @@
-// Reclaimer: clears, on a thread of its own, what the index keeps of things that are gone.
+// Reclaimer: a drive's background thread that frees the space of deleted data in its index.
 //
 // RocksDB merges files when enough new ones were written, which after deletes may be never. So
 // after the start and after removals the reclaimer runs the GarbageCollector, until that finds
 // nothing more on an idle drive.
 //
-// Those who list the same range again and again, as the front of a queue, walk over every row that
-// was deleted there since the last merge. So scans report what they walked over, and when that has
-// become more work than a merge, the range is merged.
+// Repeated scans of one range, such as the front of a queue, walk over every row that was deleted
+// there since the last merge. So scans report what they walked over, and when that has become more
+// work than a merge, the range is merged.
 //
 // Thread rule: every method from any thread; none blocks. The destructor waits for the work to end
 // early.
@@ -48,11 +48,11 @@ class Reclaimer {
   void begin();
   // Small blobs of so many bytes were removed from the index.
   void dropped(uint64_t bytes) noexcept { collector_.dropped(bytes); }
-  // GarbageCollector::squeeze, soon; asked again while that is under way, once more.
+  // GarbageCollector::squeeze, soon; asked again while that is in progress, once more.
   void ask();
   // A scan of the rows in [from, to) (empty: to the last) walked over so many deleted ones.
   void walked_over(uint64_t deleted, std::string_view from, std::string_view to);
-  // All that scans have said, since the start.
+  // The total that scans have reported since startup.
   [[nodiscard]] uint64_t deleted_passed() const noexcept { return deleted_passed_.load(); }
 
  private:

@@ -1,3 +1,4 @@
+// The record cache's sharded hash table and ring buffers.
 #include "objstore/drive/record_cache.h"
 
 #include <algorithm>

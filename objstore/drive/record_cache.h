@@ -1,4 +1,4 @@
-// RecordCache: records that were read or written lately, by their key.
+// RecordCache: an in-memory cache of recently read or written index records.
 //
 // A look-up in RocksDB visits a filter, an index and a block for each level, even when all of them
 // are in memory, and takes longer the more keys there are. This takes two reads of memory.
@@ -43,11 +43,12 @@ class RecordCache {
   struct Miss {
     uint64_t changes = 0;
   };
-  // Absent: it is there, and `value` has it.
+  // On a hit, sets `value` and returns nullopt.
   [[nodiscard]] std::optional<Miss> find(const Key& key, std::string& value);
-  // With what was read after the miss. Does nothing if the record may have changed since the miss.
+  // Caches the value that was read after a miss. Does nothing if the record may have changed since
+  // the miss.
   void fill(const Key& key, std::string_view value, Miss miss);
-  // After each change of the record. value: absent if it is gone, or is not to be kept.
+  // Call it after each change of the record. value: absent if it is gone, or is not to be kept.
   void changed(const Key& key, std::optional<std::string_view> value);
 
  private:

@@ -1,3 +1,4 @@
+// Encodes, checksums and decodes row, blob, log and metadata records.
 #include "objstore/drive/record_format.h"
 
 #include <fmt/format.h>

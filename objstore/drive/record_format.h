@@ -1,4 +1,4 @@
-// The records in a drive's index: encoding, and decoding that trusts nothing.
+// The encoding of the records in a drive's index. The decoders treat their input as untrusted.
 //
 // Every record starts with a checksum that covers the cluster, the kind of record, its key and its
 // content, so that a record found under the wrong key or from another cluster is not taken for
@@ -74,7 +74,7 @@ struct LogRecord {
 [[nodiscard]] Result<uint64_t> decode_number(RecordSeed seed, std::string_view name,
                                              std::string_view record);
 
-// Numbers and a text kept under a name: what a worker remembers.
+// Numbers and a text kept under a name: a worker's persistent state.
 struct Note {
   std::vector<uint64_t> numbers;  // at most kNoteNumbersMax
   std::string text;

@@ -1,3 +1,4 @@
+// Shrinks the reserve file for writes that lack space, and regrows it in the background.
 #include "objstore/drive/reserve_file.h"
 
 #include <pthread.h>
@@ -17,7 +18,7 @@ namespace {
 // Pieces in which space is given up and allocated again: at least this much, and this part of all.
 constexpr uint64_t kPieceBytesMin = 64 * kKiB;
 constexpr uint64_t kPieceDivisor = 32;
-// What is allocated at a time: a write that needs room waits no longer than for that.
+// What is allocated at a time: a write that needs space waits no longer than for that.
 constexpr uint64_t kAllocatedBytesMax = 8 * kMiB;
 constexpr uint64_t kDiskBlockBytes = 4 * kKiB;
 constexpr Duration kWaitForRoom = std::chrono::milliseconds(20);
@@ -155,7 +156,7 @@ Status ReserveFile::check_folder() const {
 }
 
 // Half of what is free at most: what frees space needs some too. And only its part, because a
-// delete needs room on every drive of the filesystem.
+// delete needs space on every drive of the filesystem.
 bool ReserveFile::allocate_some() {
   const auto free = wiring_.files.space(io::parent_path(wiring_.path));
   if (!free.ok() || !check_folder().ok()) return false;
@@ -193,7 +194,7 @@ void ReserveFile::start_thread() {
   auto thread = strata::start_thread("keeping room for an index", [this] { work(); });
   if (!thread.ok()) {
     log::warning("drive.reserve", {{"path", wiring_.path}, {"error", thread.error().message}});
-    return;  // the next write that needs room tries again
+    return;  // the next write that needs space tries again
   }
   working_ = true;
   thread_ = std::move(thread).value();
@@ -211,7 +212,7 @@ void ReserveFile::work() {
       wiring_.lacking();
       lock.lock();
     }
-    // Whoever needs room goes first.
+    // Whoever needs space goes first.
     changed_.wait_for(lock, got_some ? kBetweenPieces : kAllocateEvery,
                       [this]() REQUIRES(mutex_) { return stopping_ || should_ask(); });
   }

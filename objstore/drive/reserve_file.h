@@ -1,15 +1,15 @@
-// ReserveFile: disk space that a drive holds for its own index, in a file that is nothing but
-// space.
+// ReserveFile: a preallocated file whose space is released to the drive's index when the disk is
+// full.
 //
-// Free space can be taken by anybody: another program, a volume. An index that finds no room in the
-// middle of a write has failed, and its drive with it. So a drive keeps some space allocated. A
+// Free space can be taken by anybody: another program, a volume. An index that finds no space in
+// the middle of a write has failed, and its drive with it. So a drive keeps some space allocated. A
 // write of the index that finds the disk full gets a piece of it and is done again. When all of it
-// is used, the write waits until there is room: it never fails for lack of space, except while the
+// is used, the write waits until there is space: it never fails for lack of space, except while the
 // store starts or the drive is closed: nobody can delete anything then.
 //
-// What was used is allocated again, in the background, as soon as there is room; it goes before new
-// data (io::SpaceShare::set_lacking). Until then the index is asked to make room itself: what it
-// writes out of memory lets old logs go, and merging clears away what was deleted.
+// What was used is allocated again, in the background, as soon as there is space; it goes before
+// new data (io::SpaceShare::set_lacking). Until then the index is asked to make space itself: what
+// it writes out of memory lets old logs go, and merging clears away what was deleted.
 //
 // Thread rule: any thread.
 #pragma once
@@ -38,10 +38,10 @@ inline constexpr size_t kReserveFileBytesMin = 2 * kMiB;
 
 class ReserveFile {
  public:
-  // What a write is for. The log can use all of the space, tables that are written out from memory
-  // all but an eighth. The drive's small files can use all of it, and fail instead of waiting. So
-  // does merging of tables, which has nothing of it, but for what is asked for to win space back
-  // (MergeToReclaim): up to half. These are parts of bytes_at_most().
+  // The kind of write, which sets its share of bytes_at_most(). The log may use all of it, and
+  // memtable flushes all but an eighth. The drive's small files may use all of it, but fail instead
+  // of waiting. Merges also fail instead of waiting, and get none, except up to half under
+  // MergeToReclaim.
   enum class Use : uint8_t { kLog, kTable, kFile, kMerge };
 
   struct Wiring {
@@ -50,7 +50,7 @@ class ReserveFile {
     uint64_t bytes = 0;     // how large it is to be
     io::SpaceShare& share;  // of the drive
     // Called when the log has used some of the space, and now and then while a write waits for
-    // room; may block.
+    // space; may block.
     std::function<void()> lacking;
   };
   // Uses what an earlier run left of the file.
@@ -59,20 +59,20 @@ class ReserveFile {
   ReserveFile(const ReserveFile&) = delete;
   ReserveFile& operator=(const ReserveFile&) = delete;
 
-  // The drive serves: from now on writes wait when there is no room.
+  // The drive serves: from now on writes wait when there is no space.
   void begin();
   // Creates the file, which may block, and allocates what is lacking in the background. Not before
-  // the store has started: that takes room, too.
+  // the store has started: that takes space, too.
   void hold();
   // The drive is being closed: writes wait no more, those that do fail, and nothing is allocated
-  // anew. What is left of the space can still be used.
+  // again. What is left of the space can still be used.
   void end();
 
   // Some space was freed: takes what is lacking before others do. May block.
   void refill();
 
-  // Calls write() until it ends with something other than kNoSpace, or there is no room to be had.
-  // It is called anew after a failure, so it must do the same thing again. bytes: about what it
+  // Calls write() until it ends with something other than kNoSpace, or there is no space to be had.
+  // It is called again after a failure, so it must do the same thing again. bytes: about what it
   // allocates.
   template <typename Write>
   [[nodiscard]] Status with_room(Use use, uint64_t bytes, Write write) {
@@ -91,7 +91,7 @@ class ReserveFile {
   [[nodiscard]] uint64_t bytes_at_most() const noexcept { return most_.load(); }
   // Whether so many bytes may be allocated ahead of any need; if so, they count as written.
   [[nodiscard]] bool may_allocate_ahead(uint64_t bytes) const;
-  // Whether a write waits for room.
+  // Whether a write waits for space.
   [[nodiscard]] bool is_waited_for() const noexcept;
   // Whether space was so short at the opening that nothing should be written that can be done
   // without.
@@ -132,7 +132,7 @@ class ReserveFile {
 
   const Wiring wiring_;
   std::atomic<uint64_t> left_{0};      // changed with mutex_ held
-  std::atomic<int64_t> waited_at_{0};  // when a write last found no room: ticks of the clock
+  std::atomic<int64_t> waited_at_{0};  // when a write last found no space: ticks of the clock
   std::atomic<uint64_t> reclaims_{0};
   std::atomic<bool> scarce_{false};
   Mutex mutex_;

@@ -1,3 +1,4 @@
+// Defines rocksdb::crc32c::Extend, overriding the library's symbol.
 #include "objstore/drive/rocksdb_crc32c.h"
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// RocksDB's CRC32C, made fast.
+// Replaces RocksDB's CRC32C with a faster implementation.
 //
 // RocksDB checks its log, its values and whole files by CRC32C: in all each small object passes
 // through it nine times before three copies are stored. Packaged builds are made for any x86-64 and
@@ -10,7 +10,7 @@
 
 namespace strata::drive {
 
-// Whoever opens an index calls it, so that the linker takes the definition along.
+// Call it when opening an index, so that the linker keeps the replacement.
 void bring_fast_crc32c() noexcept;
 
 }  // namespace strata::drive

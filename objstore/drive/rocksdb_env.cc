@@ -1,3 +1,4 @@
+// Implements RocksDB's file interfaces over io::FileSystem.
 #include "objstore/drive/rocksdb_env.h"
 
 #include <rocksdb/file_system.h>
@@ -333,7 +334,7 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   IOStatus GetTestDirectory(const IOOptions&, std::string*, IODebugContext*) override {
     return IOStatus::NotSupported("there is no test directory");
   }
-  // Its own log goes to ours: see index.cc.
+  // Its own log goes to ours: see index_options.cc.
   IOStatus NewLogger(const std::string&, const IOOptions&, std::shared_ptr<rocksdb::Logger>* result,
                      IODebugContext*) override {
     result->reset();

@@ -1,6 +1,6 @@
-// RocksDB on our one seam to files, so that crash and fault tests reach the index too.
+// A RocksDB Env on top of io::FileSystem, so that crash and fault tests cover the index too.
 //
-// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+// It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
 
 #include <rocksdb/env.h>
@@ -47,9 +47,8 @@ template <typename Open>
   }
 }
 
-// What RocksDB understands of our errors, and the way back: kNoSpace and kBusy come through it.
-// Damage, and a file that another one names and that is not there, is kCorrupt with
-// kReasonIndexDamaged.
+// Convert between Error and RocksDB's status. kNoSpace and kBusy survive the round trip. Damage,
+// and a file that another one names and that is not there, is kCorrupt with kReasonIndexDamaged.
 [[nodiscard]] rocksdb::IOStatus to_io_status(const Error& error);
 [[nodiscard]] rocksdb::IOStatus to_io_status(const Status& status);
 [[nodiscard]] Error to_error(const rocksdb::Status& status, std::string_view what);
@@ -74,7 +73,7 @@ class CachedReadsOnly {
 [[nodiscard]] bool an_index_awaits_a_descriptor() noexcept;
 
 // Whether the job that this thread of RocksDB began last is a flush, not a merge. On a full disk a
-// flush waits for room, and a merge fails. The index's listener sets it.
+// flush waits for space, and a merge fails. The index's listener sets it.
 inline thread_local bool thread_flushes = false;
 // Whether that job has ended all writing to its index.
 inline thread_local bool thread_failed_for_good = false;

@@ -1,4 +1,4 @@
-// Our errors as RocksDB understands them, and the way back.
+// Converts between Error and RocksDB's status codes.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// An iterator that skips deleted ranges by confirming each key with a lookup.
 #include "objstore/drive/rocksdb_iterator.h"
 
 #include <rocksdb/snapshot.h>

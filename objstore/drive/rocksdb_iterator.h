@@ -1,4 +1,4 @@
-// Iterators that report every error.
+// RocksDB iterators that work around a bug which hides read errors.
 //
 // The code by which RocksDB before 8.7 skips deleted ranges drops errors: a walk then leaves out
 // the rest of a level and ends well. It does so even in a table without such a range. So iterators

@@ -1,7 +1,7 @@
-// RocksDB's thread rests for a second after a job has failed, before it would try again. Here only
-// a merge that found no room is tried again, and closing the index would wait for that rest.
+// A RocksDB Env that skips the one-second backoff after a failed background job. Only a merge that
+// ran out of space is retried here, and the backoff would delay closing the index.
 //
-// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+// It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
 
 #include <rocksdb/env.h>

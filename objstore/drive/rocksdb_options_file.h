@@ -5,7 +5,7 @@
 // takes most of the time of opening a small index. Version 7 does without the file if it is
 // refused. Later versions may fail to open then, so they get one in memory.
 //
-// Only .cc files of this room include it: RocksDB stays behind the room's wall.
+// It needs RocksDB's headers, so only .cc files of this folder include it.
 #pragma once
 
 #include <rocksdb/env.h>

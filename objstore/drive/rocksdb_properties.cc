@@ -1,3 +1,4 @@
+// Locates a table file's properties block, and verifies its checksum.
 // Source: RocksDB, table/format.cc, for table format 5.
 #include "objstore/drive/rocksdb_properties.h"
 

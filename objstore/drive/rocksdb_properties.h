@@ -1,3 +1,5 @@
+// Verifies the properties block of a table file before RocksDB reads it.
+//
 // RocksDB parses the block of a table's properties before it compares the block's checksum. Debian
 // builds it with assertions, so one flipped bit there would end the process at every start.
 //

@@ -1,3 +1,4 @@
+// Runs RocksDB's block verification on a single table file.
 #include "objstore/drive/rocksdb_table_check.h"
 
 #include <rocksdb/options.h>

@@ -1,4 +1,4 @@
-// One table file of RocksDB against the checksums of its blocks, without its index being open.
+// Verifies the block checksums of one RocksDB table file, without opening its index.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
+// Ranks segments and value files by cost and benefit, and empties the best.
 #include "objstore/drive/segment_cleaner.h"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
-// SegmentCleaner: decides which files with small blobs are worth emptying, and empties them.
+// SegmentCleaner: frees space by moving the live small blobs out of files with enough garbage.
 //
 // What a segment holds beside its live values is garbage. How much that is, is found by a walk over
-// the places of all values, so nothing has to be counted across a crash. The walk is made when as
-// much may have died since the last one as pays for it.
+// the locations of all values, so nothing has to be counted across a crash. The walk is made when
+// as much may have died since the last one as pays for it.
 //
-// Thread rule: one thread at a time, but for dropped(). Every other call may block.
+// Thread rule: one thread at a time, except dropped(). Every other call may block.
 #pragma once
 
 #include <atomic>
@@ -41,13 +41,13 @@ struct CleaningWiring {
 
 class SegmentCleaner {
  public:
-  // wiring: outlives this.
+  // deps: outlives this.
   explicit SegmentCleaner(const CleaningWiring& wiring) : wiring_(wiring) {}
 
   // Small blobs of so many bytes were removed. Without this they count as of the mean size.
   void dropped(uint64_t bytes) noexcept { dropped_bytes_ += bytes; }
   // The garbage that it has freed: 0 when nothing was worth doing. kNoSpace when something was, and
-  // there is no room for it.
+  // there is no space for it.
   [[nodiscard]] Result<uint64_t> step(Tolerance tolerated);
 
  private:
@@ -62,7 +62,7 @@ class SegmentCleaner {
   [[nodiscard]] Status survey();
   [[nodiscard]] std::vector<Candidate> candidates(Tolerance tolerated) const;
   [[nodiscard]] Status empty(const Candidate& file);
-  // False: there is no room for it.
+  // False: there is no space for it.
   [[nodiscard]] Result<bool> empty_newest(uint32_t number, Tolerance tolerated);
 
   const CleaningWiring& wiring_;

@@ -1,3 +1,4 @@
+// Caches open segment files, and reads segments with direct I/O.
 #include "objstore/drive/segment_files.h"
 
 #include <fcntl.h>

@@ -1,4 +1,5 @@
-// Reading an index's segments: through the page cache for requests, from the medium for checks.
+// Read access to an index's segment files: through the page cache for requests, from the medium for
+// checks.
 #pragma once
 
 #include <list>
@@ -35,7 +36,7 @@ class SegmentFiles {
   void prefetch(uint32_t number, uint64_t from, uint64_t to);
   // This one is being written, and those before it are complete.
   void set_newest(uint32_t number);
-  // Who has it open can still read it.
+  // Readers that have the file open can still read it.
   [[nodiscard]] Status remove(uint32_t number);
   void close_all();
 
@@ -53,7 +54,7 @@ class SegmentFiles {
   uint64_t removals_ GUARDED_BY(mutex_) = 0;
 };
 
-// Reads segments past the page cache, a window at a time: for walks from front to back.
+// Reads segments bypassing the page cache, a window at a time: for walks from front to back.
 //
 // Thread rule: one thread at a time. Every call may block.
 class MediumReader {

@@ -1,3 +1,4 @@
+// Encodes and decodes segment record headers, operations and value locations.
 #include "objstore/drive/segment_format.h"
 
 #include <fmt/format.h>

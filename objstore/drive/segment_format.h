@@ -1,4 +1,5 @@
-// What is in a segment: the records of an index's writes, with the values of kData. No I/O here.
+// The on-disk format of a segment: a log file with one record for each write to the index,
+// including the values of kData. No I/O here.
 //
 //   record   header, operations, values, zeros up to a multiple of 8
 //

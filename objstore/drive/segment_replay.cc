@@ -1,3 +1,4 @@
+// Walks the records of segments, and classifies a bad one as a torn tail or as damage.
 #include "objstore/drive/segment_replay.h"
 
 #include <fmt/format.h>

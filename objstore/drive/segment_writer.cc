@@ -1,3 +1,4 @@
+// Buffers, preallocates, writes and flushes the newest segment.
 #include "objstore/drive/segment_writer.h"
 
 #include <algorithm>

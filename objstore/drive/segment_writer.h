@@ -1,4 +1,4 @@
-// SegmentWriter: appends records to the newest segment of an index, past the page cache.
+// SegmentWriter: appends records to the newest segment of an index, bypassing the page cache.
 //
 // It writes whole blocks from memory of its own. The block that the segment ends in is written
 // again with the next record, with the same bytes in front, so a torn write leaves what had been
@@ -63,7 +63,7 @@ class SegmentWriter {
     Bytes bytes;
   };
   [[nodiscard]] Blocks unwritten();
-  // False: there was no room, and write_out has to do it.
+  // False: there was no space, and write_out has to do it.
   [[nodiscard]] Result<bool> wrote(const Status& outcome);
 
   // What has been written out is on stable media when it returns.

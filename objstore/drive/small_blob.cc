@@ -1,3 +1,4 @@
+// Computes the checksums of small blobs, and reads and verifies their ranges.
 #include "objstore/drive/small_blob.h"
 
 #include <fmt/format.h>
@@ -114,7 +115,7 @@ Result<bool> SmallRead::run(const Index& index, RecordSeed seed, Tier tier, Muta
   const MutableBytes own(own_.get(), own_bytes);
   header_ = own.first(header_bytes);
   data_ = lent ? buffer.first(bytes_) : own.subspan(header_bytes);
-  // One read where header and data are neighbours, on the disk and here.
+  // One read where header and data are adjacent, on the disk and here.
   const bool together = !lent && offset_ == 0;
   if (!together) {
     TRY_ASSIGN(const bool known, value->read(0, header_, tier));

@@ -1,4 +1,4 @@
-// Small blobs, which are values of the index's table kData: their record, and checked reads of it.
+// The record format and verified reads of small blobs, which are stored in the index's table kData.
 //
 // The record is a header of checksums and then the blob. Up to kWholeBlobBytesMax one checksum
 // covers all of it. A longer blob has one for each block, so that a range is read alone.
@@ -37,7 +37,7 @@ class SmallRead {
   [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
 
   // Reads into `buffer`, which outlives this; empty, or a blob without blocks: into memory of its
-  // own. False with Tier::kMemory: a device would have to be asked. kCorrupt: the copy is bad.
+  // own. False with Tier::kMemory: it would need disk I/O. kCorrupt: the copy is bad.
   [[nodiscard]] Result<bool> run(const Index& index, RecordSeed seed, Tier tier,
                                  MutableBytes buffer = {});
   // After false: the one read of the device that is lacking, if it is known. check() follows it.

@@ -1,3 +1,4 @@
+// Probes a drive's folder with a test file, and classifies errors from opening it.
 #include "objstore/drive/usable.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
-// Whether a drive's folder can be used as of now, and which errors say that it cannot although the
-// drive did not fail: a filesystem that is read-only, a folder without permission or with a file in
-// its place, a full disk, a process without file descriptors. Such a drive waits, and is taken back
-// when it can be used (replica/return_watch.h).
+// Tests whether a drive's folder is usable, and tells transient errors from a failed drive.
+// Transient are a read-only filesystem, missing permission, a file where the folder should be, a
+// full disk, and a lack of file descriptors. Such a drive waits, and rejoins when it is usable
+// (objstore/replica/members/return_watch.h).
 //
 // Thread rule: any thread, one that may block.
 #pragma once
@@ -17,9 +17,8 @@ namespace strata::drive {
 // one that holds a drive: nothing is written to what its path means otherwise.
 [[nodiscard]] Status check_usable(io::FileSystem& files, const std::string& path);
 
-// Whether the error, met while the drive in this folder was opened, may pass without anybody's
-// word. One of the device itself does when it was of reading: what is written there now must
-// arrive.
+// Whether an error from opening this drive can clear without an operator's decision. A device error
+// qualifies unless a test write also fails with kIo.
 [[nodiscard]] bool may_pass(const Error& error, io::FileSystem& files, const std::string& path);
 
 }  // namespace strata::drive

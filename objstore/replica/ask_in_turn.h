@@ -1,8 +1,9 @@
-// Asking drives for the same thing, on threads that may block: the first that has it is enough. One
-// that keeps the asker waiting is not waited for alone: the next one is asked too (suspects.h).
+// Hedged reads: tries the drives in order, on pool threads, until one returns the data. If a drive
+// is slow, the next one is read concurrently (suspects.h).
 //
 // Thread rule: inside a task on an event loop. The function runs on threads of the pool, on several
-// at once, and may still run when the task has ended: it owns what it uses, the store aside.
+// at once, and may still run when the task has ended: it must own everything it uses, except the
+// store.
 #pragma once
 
 #include <chrono>
@@ -22,18 +23,18 @@
 
 namespace strata::replica {
 
-// What came of it: a value, or none from anybody. `bad` are those that answered with an error.
+// The value, if any drive returned one. `bad` lists the drives that returned an error.
 template <typename T>
 struct Asked {
   std::optional<T> value;
-  size_t member = 0;  // whose value it is
+  size_t member = 0;  // the drive that returned the value
   std::vector<BadCopy> bad;
-  bool timed_out = false;  // some did not answer within the drives' time
+  bool timed_out = false;  // a drive exceeded the drive timeout
 };
 
 namespace detail {
 
-// Where the answers arrive, from any thread.
+// Collects the results of the drives' reads, from any thread.
 template <typename T>
 class Answers {
  public:
@@ -62,14 +63,14 @@ class Answers {
     arrived_.pop_front();
     return first;
   }
-  // False when there is an answer already; else the completion is set with the next one.
+  // False if a result is already waiting. Otherwise `woken` is set when the next one arrives.
   [[nodiscard]] bool wait_on(async::Completion<bool>& woken) {
     const MutexLock lock(mutex_);
     if (!arrived_.empty()) return false;
     waiter_ = &woken;
     return true;
   }
-  // Those whose drive is being read now: not those that wait for a thread.
+  // The drives being read now, excluding reads that still wait for a thread.
   [[nodiscard]] std::vector<size_t> running() const {
     const MutexLock lock(mutex_);
     return running_;
@@ -122,7 +123,7 @@ inline void note_waiting(Core& core, const std::vector<size_t>& members) {
 
 }  // namespace detail
 
-// In the order of `drives`. An error of one sends the question to the next.
+// Calls `ask` for `drives` in order, moving on after an error or a delay.
 template <typename T>
 async::Task<Asked<T>> ask_in_turn(Core& core, std::vector<size_t> drives,
                                   std::function<Result<T>(size_t)> ask) {
@@ -131,7 +132,7 @@ async::Task<Asked<T>> ask_in_turn(Core& core, std::vector<size_t> drives,
   Asked<T> asked;
   size_t next = 0;
   size_t waiting = 0;
-  bool patient = false;  // everybody has been asked, and those that do not answer are known
+  bool patient = false;  // all drives have been tried, and the slow ones marked
   for (;;) {
     if (waiting == 0 && next == drives.size()) co_return asked;
     if (waiting == 0) {
@@ -162,7 +163,7 @@ async::Task<Asked<T>> ask_in_turn(Core& core, std::vector<size_t> drives,
     const std::vector<size_t> late = answers->running();
     detail::note_waiting(core, late);
     patient = next == drives.size();
-    // One that waits for a thread would not be faster elsewhere.
+    // A read that waits for a thread would be no faster on another drive.
     if (patient || late.empty()) continue;
     detail::ask_one<T>(core, drives[next++], answers, ask);
     ++waiting;
@@ -170,7 +171,7 @@ async::Task<Asked<T>> ask_in_turn(Core& core, std::vector<size_t> drives,
   }
 }
 
-// For whoever got no value: why.
+// The error to report when hedged_read returned no value.
 template <typename T>
 Error nobody_has_it(const Core& core, const Asked<T>& asked, uint64_t placement,
                     std::string_view what) {

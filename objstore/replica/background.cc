@@ -1,3 +1,4 @@
+// Counts background jobs, runs them on the pool, and drains them.
 #include "objstore/replica/background.h"
 
 #include <memory>
@@ -10,7 +11,7 @@ class Background::Job final : public async::BlockingPool::Job {
   void execute() noexcept override {
     const std::unique_ptr<Job> self(this);
     work_();
-    work_ = nullptr;  // what it holds goes before the owner may
+    work_ = nullptr;  // release its captures before the owner can be destroyed
     owner_.leave();
   }
 

@@ -1,5 +1,5 @@
-// Background: work that nobody waits for (removing files, healing), counted so that it can be
-// waited for at the end, and bounded.
+// Background: a bounded set of fire-and-forget jobs on the blocking pool (file removal, repairs),
+// which shutdown can wait for.
 //
 // Thread rule: every method from any thread; drain outside the pool.
 #pragma once
@@ -20,14 +20,14 @@ class Background {
   Background(const Background&) = delete;
   Background& operator=(const Background&) = delete;
 
-  // Runs it on the pool; false, and not run, when too many are waiting.
+  // Queues the job. Returns false without running it if too many are pending.
   bool run(std::function<void()> work);
-  // The same however many wait: for work that somebody waits for.
+  // Like run(), but ignores the limit. For work that a caller waits for.
   void insist(std::function<void()> work);
   // Counts something that runs elsewhere, from enter until leave; leave from any thread.
   void enter();
   void leave();
-  // Until everything started so far, and what it started, has ended.
+  // Blocks until all jobs have ended, including jobs that they started.
   void drain();
 
  private:

@@ -1,3 +1,4 @@
+// Opens blob files for uploads, and sizes their preallocation.
 #include "objstore/replica/blob_lane.h"
 
 #include <algorithm>

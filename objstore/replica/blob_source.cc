@@ -1,3 +1,4 @@
+// Streams small blobs from the index; larger ones go to file_source.h.
 #include "objstore/replica/blob_source.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Reading blobs: every block is checked on this read; a bad copy sends the reader to the next drive
-// and is healed.
+// Streams a blob from the local drives. Every read verifies its blocks, fails over to the next
+// drive on a bad copy, and starts a repair of that copy.
 #pragma once
 
 #include <memory>

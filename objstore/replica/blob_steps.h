@@ -1,4 +1,5 @@
-// The files of a ReplicaBlobWriter, and the steps in which all drives write them at once.
+// Internals of ReplicaBlobWriter: its file on each drive, and the parallel I/O steps on these
+// files.
 //
 // Only replica_blob_writer.cc includes it.
 #pragma once
@@ -12,7 +13,7 @@
 
 namespace strata::replica {
 
-// One drive's file. `writer` belongs to the lanes (opening is awaited before any other step),
+// One drive's file. `writer` belongs to the streams (opening is awaited before any other step),
 // `status` to the blob's writer.
 struct ReplicaBlobWriter::File {
   size_t member = 0;
@@ -21,14 +22,14 @@ struct ReplicaBlobWriter::File {
   uint64_t allocated_bytes = 0;  // touched on the drives' loop only
 };
 
-// All of them. Whoever lets go of it last removes the files, unless a commit owns them.
+// The files on all drives. The destructor removes them, unless a commit has adopted the blob.
 struct ReplicaBlobWriter::Files {
   Core& core;
   drive::Id128 id;
   std::optional<uint64_t> expected_bytes;
   std::atomic<bool> adopted{false};
   std::vector<File> all;
-  std::vector<size_t> copied_to;  // seats that came later
+  std::vector<size_t> copied_to;  // instances that came later
   bool gives_way = false;         // it has set Core::upload_gives_way
   Files(Core& owner, const drive::Id128& blob) : core(owner), id(blob) {}
   Files(const Files&) = delete;
@@ -46,14 +47,15 @@ struct ReplicaBlobWriter::Files {
   }
 };
 
-// Something done on every drive at the same time, a lane each; of a write the witness has the last.
+// One operation on all drives in parallel, with a stream for each. In a write, the observer gets
+// one more stream, the last.
 struct ReplicaBlobWriter::Step {
   Step(StepKind what, size_t lanes)
       : kind(what), left(lanes), ended(lanes), results(lanes), unneeded(lanes) {}
   StepKind kind;
   Run run;
   Bytes padded;                     // in its buffer
-  std::vector<io::SpaceHold> room;  // for kWrite: of each drive's lane, which releases it
+  std::vector<io::SpaceHold> room;  // for kWrite: of each drive's stream, which releases it
   uint64_t first_block = 0;
   uint64_t size_bytes = 0;
   std::vector<uint64_t> checksums;  // for kFinish: all of them
@@ -67,7 +69,7 @@ struct ReplicaBlobWriter::Step {
   std::vector<bool> unneeded;  // set before the start: the drive has failed before
   async::Completion<bool> done;
 
-  // Only after `done`: every lane has ended then, so no result changes any more.
+  // Only after `done`: every stream has ended then, so no result changes any more.
   [[nodiscard]] const Status& result_of(size_t lane) const NO_THREAD_SAFETY_ANALYSIS {
     return results[lane];
   }
@@ -78,12 +80,12 @@ struct ReplicaBlobWriter::Step {
     ended[lane] = true;
     results[lane] = std::move(result);
     if (--left > 0) return;
-    // Nobody needs it any more, and the next step may be long in coming.
+    // Free the buffer now: the next step may be a long time away.
     if (!given_up) run = Run();
     announce();
   }
 
-  // The lanes that have not ended are not waited for any more; their drives go out of service.
+  // The streams that have not ended are not waited for any more; their drives go out of service.
   void give_up(const Files& files) {
     const MutexLock lock(mutex);
     if (announced) return;
@@ -96,7 +98,7 @@ struct ReplicaBlobWriter::Step {
       drive.take_out(drive::unanswered(files.core.drive_answer_max));
       results[lane] = drive.health();
     }
-    // A witness needs no drive, so it will not be long.
+    // The observer does no disk I/O, so it will finish soon.
     if (left == 0) announce();
   }
 
@@ -107,7 +109,7 @@ struct ReplicaBlobWriter::Step {
   }
 };
 
-// Gives a step up when the drives have had time enough.
+// Abandons a step after the drive timeout.
 class ReplicaBlobWriter::StepTimer final : public async::Timer {
  public:
   StepTimer(Step& step, const Files& files) : step_(step), files_(files) {

@@ -1,5 +1,5 @@
-// CommitCount: how many commits are under way, so that who has refused further ones
-// (Store::refuse_changes) can wait for these.
+// CommitCount: counts commits in flight, so that a caller of Store::refuse_changes can wait for
+// them.
 //
 // Thread rule: any thread.
 #pragma once
@@ -11,8 +11,8 @@ namespace strata::replica {
 
 class CommitCount {
  public:
-  // Lives as long as a commit; made before the commit asks whether changes are taken. Both are
-  // sequentially consistent: the commit sees the refusal, or whoever refuses sees the commit.
+  // Counts one commit. Create it before checking whether the store accepts changes. Both accesses
+  // are sequentially consistent, so either the commit sees the refusal or any() sees the commit.
   class During {
    public:
     explicit During(CommitCount& commits) noexcept : commits_(commits) {

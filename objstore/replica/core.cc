@@ -1,3 +1,4 @@
+// Selects drives for reads and writes, frees dropped blobs, and times out stuck drives.
 #include "objstore/replica/core.h"
 
 #include <fmt/format.h>
@@ -9,15 +10,14 @@
 namespace strata::replica {
 
 namespace {
-// How often the drives are looked at, for each time that one may take to answer.
+// Health checks per drive timeout.
 constexpr int kLooksPerAnswer = 8;
 
 bool contains(const std::vector<size_t>& list, size_t number) {
   return std::ranges::find(list, number) != list.end();
 }
 
-// The drive's own word on whether it may hold rows that are not its own. One that does not answer
-// may.
+// Whether the drive is marked as holding misplaced rows. True if the mark cannot be read.
 bool may_have_strays(const Member& member) {
   if (!member.in_service()) return false;
   const auto mark = member.drive->has_mark(drive::kStraysName);
@@ -110,7 +110,7 @@ void Core::look_at_drives() {
   for (size_t i = 0; i < seats(); ++i) {
     if (!seat(i).drive || !drive(i).committer().stuck(drive_answer_max)) continue;
     if (drive(i).waits_for_room()) {
-      drive(i).committer().tell_overdue();  // it goes on as soon as there is some
+      drive(i).committer().tell_overdue();  // it resumes when there is space
       continue;
     }
     drive(i).take_out(drive::unanswered(drive_answer_max));

@@ -1,4 +1,5 @@
-// Core: what the parts of a ReplicaSet share. Owned by the ReplicaSet, which outlives every part.
+// Core: the state shared by the parts of a ReplicaSet: drives, membership view, commit order and
+// buffers. The ReplicaSet owns it and outlives every part.
 //
 // Thread rule: const after construction, apart from members that have a rule of their own.
 #pragma once
@@ -31,22 +32,22 @@
 
 namespace strata::replica {
 
-// Repairs under way at once; a copy met beyond that is repaired when it is met again.
+// Limit on concurrent repairs. A bad copy beyond it is repaired when it is next found.
 inline constexpr size_t kHealsMax = 64;
 // Drives opened in the life of a store, each return and replacement counted.
 inline constexpr size_t kSeatsMax = kSuspectSeatsMax;
 
-// One opening of one drive's folder, or a member that has none. It never changes once a view names
-// it, and stays as long as the store: who has its number may use it, and is told kIo or kClosed
-// once the drive is gone.
+// One opening of a drive's folder, or a placeholder for a missing member. It is immutable once a
+// view names it and lives as long as the store, so its number is always safe to use. Calls fail
+// with kIo or kClosed once the drive is gone.
 struct Seat {
   std::string path;
   std::string state;                    // why there is no drive
   std::unique_ptr<drive::Drive> drive;  // or null
-  bool away_waits = false;              // the same of one without a drive: it has not failed
+  bool away_waits = false;              // the value of waits() if there is no drive
   [[nodiscard]] bool in_service() const noexcept { return drive && drive->in_service(); }
-  // It has not failed, and is taken back when it can be used: its folder is missing, or was, or
-  // something hinders that may pass.
+  // Whether the drive has not failed and rejoins automatically: its folder is or was missing, or it
+  // had a transient error.
   [[nodiscard]] bool waits() const noexcept { return drive ? drive->waits() : away_waits; }
 };
 
@@ -74,30 +75,30 @@ struct Core {
   // The loop on which blob files and small commits are written; it is always running.
   [[nodiscard]] async::EventLoop& drive_loop() const { return drive_thread->loop(); }
 
-  // Seats: from any thread. A number from in_service() or a view's place that was in service once
-  // has a drive.
+  // Any thread. An instance has a drive if its number comes from in_service(), or from an
+  // assignment that was ever in service.
   [[nodiscard]] const Seat& seat(size_t number) const { return *seats_[number]; }
   [[nodiscard]] drive::Drive& drive(size_t number) const { return *seats_[number]->drive; }
-  // The number that the next seat will get, and the seat itself: by one thread at a time.
+  // The number of the next instance. Only one thread at a time may add instances.
   [[nodiscard]] size_t next_seat() const { return seat_count_.load(); }
   [[nodiscard]] bool has_free_seat() const { return next_seat() < kSeatsMax; }
   void add_seat(Seat seat);
   [[nodiscard]] size_t seats() const { return seat_count_.load(); }
 
-  // The view of now; views stay as long as the store.
+  // The current view. Old views stay valid as long as the store.
   [[nodiscard]] const View& view() const { return *view_.load(std::memory_order_acquire); }
-  // The next view; with the order's lock held (Order::locked, or in the first step of begin).
+  // Installs a new view. Requires the order's lock (Order::locked, or `ready` in Order::begin).
   void set_view(std::unique_ptr<const View> view);
 
-  // The placement's drives from which may be read, the preferred one first, suspects last.
+  // The placement's readable drives: the preferred one first, suspects last.
   [[nodiscard]] std::vector<size_t> in_service(uint64_t hash) const;
-  // All drives from which may be read, in ascending order.
+  // All readable drives, in ascending order.
   [[nodiscard]] std::vector<size_t> serving() const;
-  // Whether drives hold, or lack, other things than the members of now say.
+  // Whether data may be distributed differently from the current member list.
   [[nodiscard]] bool is_moving() const { return view().next.has_value() || view().strays; }
-  // The placement's drives to which changes go: those, and the ones that are being filled.
+  // The placement's drives that receive changes: the readable ones and those being filled.
   [[nodiscard]] std::vector<size_t> writers(uint64_t hash) const;
-  // Whether those who can do with little memory should.
+  // Whether callers should fall back to small buffers.
   [[nodiscard]] bool memory_is_tight() const { return memory != nullptr && memory->is_tight(); }
   [[nodiscard]] size_t quorum() const { return view().current.placement.quorum(); }
   [[nodiscard]] bool all_in_service(const View& view) const;
@@ -107,13 +108,13 @@ struct Core {
   // A stamp, then random bits: ids grow, so that the index takes small blobs one behind the other,
   // without a search, and has nothing to merge.
   [[nodiscard]] drive::Id128 new_blob_id();
-  // Whether a blob of that size has room on all of these drives: those on one filesystem share it.
+  // Whether a blob of that size fits on all of these drives: those on one filesystem share it.
   [[nodiscard]] Status check_fits(const std::vector<size_t>& seats, uint64_t bytes) const;
-  // Asks the drives that are suspect whether they answer by now, in the background.
+  // Probes the suspect drives in the background.
   void probe_suspects();
   // "too few drives are in service for this: ...", with kReasonTooFewDrives.
   [[nodiscard]] Error too_few_drives(uint64_t hash) const;
-  // The same for what all drives are asked for; `what` begins the message.
+  // The same error for an operation that spans all placements. `what` begins the message.
   [[nodiscard]] Error too_few_drives_for_all(std::string_view what) const;
 
   const drive::Id128 cluster;
@@ -158,10 +159,10 @@ struct Core {
   std::atomic<size_t> seat_count_{0};
   std::vector<std::unique_ptr<const View>> views_;  // guarded by the order's lock
   std::atomic<const View*> view_{nullptr};
-  // Ends what waits for drives that do not answer, and takes them out of service.
+  // Takes unresponsive drives out of service, and fails the operations that wait for them.
   void look_at_drives();
   void probe(size_t seat);
-  // Why the place cannot be read from; empty if it can.
+  // Why the member is not readable; empty if it is.
   [[nodiscard]] std::string why_not(const Place& place) const;
   std::optional<DriveWatch> watch_;
 };

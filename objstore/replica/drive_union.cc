@@ -1,3 +1,4 @@
+// Finds the newest copy of each key among incomplete drives, and copies it to the others.
 #include "objstore/replica/drive_union.h"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
-// The union of drives that are each incomplete, as after a salvage of most of them: every drive
-// gets the newest copy of each row and blob that any drive of the placement has.
+// Recovery by merging drives that are each incomplete, as after a salvage of most of them: every
+// drive gets the newest copy of each row and blob that any drive of the placement has.
 //
-// That an incomplete drive lacks something says nothing. So a copy is removed only if a complete
-// drive has seen its change and lacks it, or if a drive lacks it whose log names a later change
-// that the holder has missed.
+// Absence from an incomplete drive does not prove a deletion. So a copy is removed only if a
+// complete drive has seen its change and lacks it, or if a drive lacks it whose log names a later
+// change that the holder has missed.
 //
 // Thread rule: one thread, before any drive takes changes.
 #pragma once

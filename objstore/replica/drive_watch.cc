@@ -1,3 +1,4 @@
+// Starts and stops the timer of the periodic drive check.
 #include "objstore/replica/drive_watch.h"
 
 #include <future>

@@ -1,3 +1,4 @@
+// Reads blob files from the page cache, with zero copy where possible, or by hedged disk reads.
 #include "objstore/replica/file_source.h"
 
 #include <algorithm>
@@ -26,14 +27,14 @@ constexpr uint64_t kPassedBytesMin = 4 * drive::kBlockBytes;
 struct Lane {
   Lane(Core& owner, size_t drive) : core(owner), member(drive) {}
 
-  // The data of these blocks, checked; into buffer. nullopt: a device would have to be asked.
+  // The data of these blocks, checked; into buffer. nullopt: it would need disk I/O.
   Result<std::optional<Bytes>> read_cached(uint64_t first, uint64_t count) {
     return read(first, count, [this](uint64_t offset, MutableBytes out) {
       return reader->file().read_cached(offset, out);
     });
   }
-  // Puts these bytes of the blocks into the pipe, which is empty; as checked. False: a device would
-  // have to be asked, or the system cannot do it. `end`: up to where the blob will be read.
+  // Puts these bytes of the blocks into the pipe, which is empty; as checked. False: it would need
+  // disk I/O, or the system cannot do it. `end`: up to where the blob will be read.
   Result<bool> pass_cached(uint64_t first, uint64_t count, uint64_t skip, uint64_t bytes,
                            uint64_t end, async::PagePipe& pipe) {
     TRY_ASSIGN(const bool known, know_table(first, count, [this](uint64_t at, MutableBytes out) {
@@ -124,7 +125,7 @@ struct Lane {
   }
 };
 
-// A lane, with what was just read into its buffer.
+// A stream, with what was just read into its buffer.
 struct LanePiece {
   std::shared_ptr<Lane> lane;
   Bytes data;
@@ -182,7 +183,7 @@ class FileSource final : public ByteSource {
       TRY_ASSIGN(piece.data, piece.lane->read_now(blob, first, count));
       return piece;
     };
-    lane_.reset();  // until it has answered it may be in use
+    lane_.reset();  // until it has responded it may be in use
     std::vector<size_t> drives = drives_;
     core_.suspects.order(drives);
     auto asked = co_await ask_in_turn<LanePiece>(core_, std::move(drives), std::move(ask));
@@ -276,8 +277,8 @@ class FileSource final : public ByteSource {
   uint64_t end_;
   uint64_t run_blocks_ = kCachedBlocks;
   std::vector<size_t> drives_;  // without those whose copy was found bad
-  MemoryLease memory_;          // for the lane's buffer
-  std::shared_ptr<Lane> lane_;  // holds piece_; null while nobody has answered
+  MemoryLease memory_;          // for the stream's buffer
+  std::shared_ptr<Lane> lane_;  // holds piece_; null while nobody has responded
   Bytes piece_;
   std::unique_ptr<async::PagePipe> pipe_;
   bool passes_ = true;  // pages may be sent as they lie in the page cache

@@ -1,4 +1,4 @@
-// Reading a blob that has a file of its own on each drive, in runs of checked blocks.
+// Streams a large blob from its file on one of the drives, in runs of verified blocks.
 #pragma once
 
 #include <memory>

@@ -1,6 +1,7 @@
-// Guesses: where a change notes what it has seen (Mutation::seen), it may also begin with a guess.
-// The commit finds out, and a wrong one costs another attempt. Stores for which a read is dear
-// offer it.
+// AbsenceHint: predicts that a row does not exist yet, so that a writer can skip reading it.
+//
+// The writer puts the assumption into Mutation::seen. The commit checks it, and a wrong prediction
+// costs a retry. Stores whose reads are expensive implement this interface.
 #pragma once
 
 namespace strata::replica {
@@ -8,7 +9,7 @@ namespace strata::replica {
 class Guesses {
  public:
   virtual ~Guesses() = default;
-  // Whether a row that somebody is about to write is probably not there yet.
+  // Whether the next row to be written is probably new.
   [[nodiscard]] virtual bool probably_new() noexcept = 0;
   virtual void learn(bool was_new) noexcept = 0;
 };

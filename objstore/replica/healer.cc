@@ -1,3 +1,4 @@
+// Schedules read repairs, and keeps them from overwriting newer changes.
 #include "objstore/replica/healer.h"
 
 #include <fmt/format.h>
@@ -13,10 +14,10 @@ namespace {
 using drive::Table;
 using drive::Tier;
 
-// How long a repair waits for the changes that were under way when the damage was met.
+// How long a repair waits for the changes that were in flight when the damage was met.
 constexpr Duration kSettleWait = std::chrono::seconds(10);
 
-// The mark that a repair is under way; removed with the last job that holds it.
+// The mark that a repair is in progress; removed with the last job that holds it.
 class Claim {
  public:
   Claim(Core& core, std::string name) : core_(core), name_(std::move(name)) {}
@@ -154,7 +155,7 @@ void heal_file_now(Core& core, size_t member, uint64_t placement, const drive::B
   }
 }
 
-// Too many open files, or too much under way: the copy itself may be as good as ever.
+// Too many open files, or too much in progress: the copy itself may be as good as ever.
 bool says_nothing(const BadCopy& copy) {
   return copy.error.code == Code::kBusy;
 }
@@ -181,7 +182,7 @@ void heal_row(Core& core, const std::vector<BadCopy>& bad, uint64_t placement,
   report_bad(core, bad, "row", key);
   for (const BadCopy& copy : bad) {
     if (says_nothing(copy)) continue;
-    // A copy that is not the drive's own is removed in time, and must not be made anew.
+    // A copy that is not the drive's own is removed in time, and must not be rebuilt.
     if (!core.view().current.holds(copy.member, placement)) continue;
     std::shared_ptr<Claim> mark = claim(core, copy.member, "row/" + key);
     if (!mark) continue;

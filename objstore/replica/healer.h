@@ -1,5 +1,4 @@
-// Healing: a copy that was found bad is replaced from a good one, in the background. Nothing is
-// taken from a copy that was not verified.
+// Read repair: replaces a bad copy of a row or blob with a verified good one, in the background.
 //
 // Thread rule: from any thread.
 #pragma once
@@ -17,14 +16,14 @@ struct BadCopy {
   Error error;
 };
 
-// Each counts and logs the bad copies and, unless a repair of them is already under way, starts
+// Each counts and logs the bad copies and, unless a repair of them is already in progress, starts
 // one. They are called once a good copy has been read somewhere.
 void heal_row(Core& core, const std::vector<BadCopy>& bad, uint64_t placement,
               const std::string& key);
 void heal_blob(Core& core, const std::vector<BadCopy>& bad, uint64_t placement,
                const drive::BlobName& blob);
 
-// Counts and logs only: nobody has a good copy.
+// Only counts and logs, for when no drive has a good copy.
 void report_bad(Core& core, const std::vector<BadCopy>& bad, std::string_view kind,
                 std::string_view name);
 

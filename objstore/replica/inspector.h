@@ -1,5 +1,5 @@
-// Inspector: what every drive of a placement has of a row or a blob, read and verified now. For
-// receipts: a reader of the store never needs to know.
+// Inspector: the interface for reading and verifying every replica of a row or blob on demand. It
+// serves verification receipts; ordinary reads do not need it.
 //
 // Thread rule: from any thread that may block; not from a pool thread that others wait for.
 #pragma once
@@ -47,7 +47,7 @@ class Inspector {
  public:
   virtual ~Inspector() = default;
 
-  // Every copy of the row, after all changes that were under way have ended. kTimeout when they do
+  // Every copy of the row, after all changes that were in flight have ended. kTimeout when they do
   // not.
   [[nodiscard]] virtual Result<std::vector<CopyReport>> row(const std::string& placement,
                                                             const std::string& key) = 0;
@@ -65,9 +65,9 @@ class Inspector {
   // Reads all that a start needs of each drive in service. go_on: false ends it with kClosed.
   [[nodiscard]] virtual Result<std::vector<DriveDamage>> damaged_drives(
       const std::function<bool()>& go_on) = 0;
-  // Whether a change may be answered before it is flushed.
+  // Whether commits may be acknowledged before they are flushed.
   [[nodiscard]] virtual bool is_relaxed() const = 0;
-  // While it lives, blobs that are dropped stay.
+  // As Store::pin.
   [[nodiscard]] virtual std::unique_ptr<ReadPin> pin() = 0;
 };
 

@@ -1,5 +1,5 @@
-// Waiting for a lease that another process has. Without a source of its own, so that rooms that
-// know only the interface of a store need nothing else of this one.
+// Acquires a lease, with backoff while another process holds it. Header-only, so that users of the
+// Store interface need not link an implementation.
 #pragma once
 
 #include <fmt/format.h>
@@ -18,7 +18,7 @@ namespace strata::replica {
 // Longer than the lease of a process that died.
 inline constexpr Duration kLeasePatience = std::chrono::seconds(40);
 
-// kBusy if the others keep it for that long.
+// kBusy if the lease is still held after kLeaseWaitMax.
 [[nodiscard]] inline async::Task<Result<std::unique_ptr<Lease>>> wait_for_lease(Gateways& others,
                                                                                 std::string name) {
   constexpr Duration kPauseFirst = std::chrono::milliseconds(2);

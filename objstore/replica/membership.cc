@@ -1,3 +1,4 @@
+// Validates the drives' identities, creates a new store, and assigns folders to members.
 #include "objstore/replica/membership.h"
 
 #include <fmt/format.h>
@@ -27,7 +28,7 @@ drive::Id128 new_id(RandomSource& random) {
   return id;
 }
 
-// Whether a folder in this state is passed over, as a drive that is missing. What somebody else has
+// Whether a folder in this state is skipped, as a drive that is missing. What somebody else has
 // open, wrote with a newer program or filled with other things was named by mistake.
 bool is_passed_over(const Error& error) {
   return error.code != Code::kConflict && error.code != Code::kUnsupported &&
@@ -77,8 +78,8 @@ Status check_pair(const Folder& one, const Folder& other) {
   return {};
 }
 
-// The identity that speaks for the cluster: the one with the newest list of members. nullopt when
-// every folder is empty.
+// The authoritative identity: the one with the newest list of members. nullopt when every folder is
+// empty.
 Result<std::optional<drive::Identity>> true_identity(const std::vector<Folder>& folders,
                                                      const ReplicaSetOptions& options) {
   const Folder* newest = nullptr;
@@ -164,7 +165,7 @@ void leave_out(Members& members, const Folder& folder, std::string why) {
       {folder.option->path, std::move(why), folder.found.identity.has_value()});
 }
 
-// Finds each drive's place by its id.
+// Finds each drive's slot by its id.
 void place_known_folders(Members& members, std::vector<Folder>& folders, drive::IndexCache& cache) {
   const auto find = [](std::vector<Member>& list, const drive::Id128& id) {
     return std::ranges::find_if(list, [&](const Member& m) { return m.record.drive == id; });
@@ -207,8 +208,8 @@ void open_again_with_room(Members& members, std::vector<Folder>& folders,
   }
 }
 
-// An empty folder in the place of a missing member: as the same drive if nothing was ever written,
-// else as a new drive, so that the missing one is refused when it comes back.
+// Puts an empty folder into the slot of a missing member: as the same drive if nothing was ever
+// written, else as a new drive, so that the missing one is refused when it comes back.
 Status fill_place(Members& members, Member& member, size_t number, Folder& folder, bool unborn,
                   drive::IndexCache& cache, RandomSource& random) {
   if (!unborn) {
@@ -218,12 +219,12 @@ Status fill_place(Members& members, Member& member, size_t number, Folder& folde
   const drive::Identity identity = members.identity_of(member.record.drive);
   TRY(drive::write_identity(folder.found.lock.files(), folder.option->path, identity));
   open_member(member, folder, identity, number, cache);
-  // Until it has been filled it must not speak for the cluster.
+  // Until it has been filled it must not be authoritative.
   if (member.drive && !unborn) TRY(member.drive->set_mark(drive::kFillingName, true));
   return {};
 }
 
-// Gives empty folders the places of missing drives.
+// Gives empty folders the slots of missing drives.
 Status place_other_folders(Members& members, std::vector<Folder>& folders, bool fill,
                            drive::IndexCache& cache, RandomSource& random) {
   const bool unborn = never_served(members);

@@ -1,4 +1,5 @@
-// Membership: which folders are the cluster's drives, and what to say when they are not.
+// Opens a store's drives at startup: matches the given folders to the recorded members, and
+// explains mismatches. Also declares the options of a ReplicaSet.
 #pragma once
 
 #include <functional>
@@ -24,34 +25,34 @@ struct ReplicaSetOptions {
   std::vector<DriveFolderOption> drives;  // 1 to drive::kDrivesMax
   // Copies of everything: 1 to the number of drives. Fixed when the cluster is made.
   uint32_t replicas = 3;
-  // Whether to refuse drives that keep another number of copies; else `replicas` is only for a
-  // cluster that is being made.
+  // If true, drives with a different replica count are refused. Otherwise `replicas` applies only
+  // to a new cluster.
   bool replicas_asked = true;
   // An empty folder given together with drives of a cluster takes the place of a missing drive and
   // is filled from the others. Off by default: a folder may be empty because nothing is mounted.
   bool fill_empty_drives = false;
-  // Drives, by id or the first digits of it, that are away for good: what only they had is lost. It
-  // is written down, so that they are refused when they turn up; an id that is not a member's any
-  // more is passed over.
+  // Ids or id prefixes of drives that are permanently gone; data that only they held is lost. The
+  // decision is stored, so these drives are refused if they reappear. Ids of former members are
+  // ignored.
   std::vector<std::string> accept_loss{};
   // A drive that takes longer for a write or a flush goes out of service.
   Duration drive_answer_max = drive::kDriveAnswerMax;
-  // A read that waits longer for a drive is asked of another one too.
+  // A read that takes longer is also sent to another drive.
   Duration read_wait_max = kReadWaitMax;
   size_t index_cache_bytes = 64 * kMiB;  // shared by all drives
-  // What each drive's index gathers before it writes tables; 0: as much as is good for speed.
+  // Write buffer size of each drive's index; 0: sized for speed.
   size_t index_write_bytes = 0;
   MemoryAccount* memory = nullptr;  // for buffers of requests; outlives the store; null: no limit
-  // Of every drive. Nothing of it is written down: another start may choose otherwise.
+  // Applies to all drives. It is not stored, so it may differ between starts.
   drive::Durability durability = drive::Durability::kStrict;
   // The free space of the filesystems, shared with others who write to them; null: one of its own.
   std::shared_ptr<io::SpaceLedger> ledger{};
-  // The most that each drive holds for its index (reserve_file.h).
+  // Size limit of each drive's reserve file (reserve_file.h).
   uint64_t reserve_file_bytes_max = drive::kReserveFileBytes;
   // Longer blobs get files. From drive::kWholeBlobBytesMax to this default.
   uint64_t small_blob_bytes_max = drive::kSmallBlobBytesMax;
   // Called with the folder of each drive that has been drained or replaced, when it has left, and
-  // once more by a start that is given it all the same. From a thread that may block; null: nobody.
+  // once more by a start that is given it all the same. From a thread that may block; may be null.
   std::function<void(const std::string& path)> drive_left{};
   WorkerOptions workers;
 };
@@ -59,7 +60,7 @@ struct ReplicaSetOptions {
 // Why a member has no drive.
 enum class Away : uint8_t {
   kMissing,  // no folder of it was found
-  kWaiting,  // its folder is there, and something hinders that may pass (drive/usable.h)
+  kWaiting,  // its folder exists, but gave a transient error (drive/usable.h)
   kFailed,
 };
 
@@ -85,13 +86,13 @@ struct Members {
   uint32_t replicas = 0;
   uint64_t layout = 1;
   std::vector<Member> all;                // in the order in which the identities list them
-  std::vector<drive::MemberRecord> next;  // the members after the move under way, or empty
+  std::vector<drive::MemberRecord> next;  // the members after the move in progress, or empty
   std::vector<Member> incoming;           // drives of `next` that are not members yet
   std::vector<LeftOut> left_out;
-  uint64_t rebuilt = 0;           // drives whose damaged index was made anew just now
+  uint64_t rebuilt = 0;           // drives whose damaged index was rebuilt just now
   uint64_t repaired_at_open = 0;  // as Drive::repaired_at_open has it
 
-  // What the drive's identity file has to say.
+  // The expected content of the drive's identity file.
   [[nodiscard]] drive::Identity identity_of(const drive::Id128& drive) const;
 };
 
@@ -101,11 +102,11 @@ struct Members {
 [[nodiscard]] Result<Members> open_members(const ReplicaSetOptions& options,
                                            drive::IndexCache& cache, RandomSource& random);
 
-// Writes down in the member what hinders its drive, and whether that may pass.
+// Records in the member why its drive cannot be used, and whether the error is transient.
 void note_trouble(Member& member, io::FileSystem& files, const Error& error);
-// What the state of a member says that is lost.
+// The status text of a member that was declared lost.
 [[nodiscard]] std::string lost_state(const drive::MemberRecord& record);
-// The least that names a drive by the beginning of its id.
+// The shortest id prefix that may name a drive.
 inline constexpr size_t kIdPrefixMin = 4;
 
 // The weight of a drive in this folder.

@@ -1,3 +1,4 @@
+// Chooses the drives for a scan, merges their cursors, and fails over on errors.
 #include "objstore/replica/merged_scan.h"
 
 #include <algorithm>
@@ -12,7 +13,7 @@ namespace {
 // A page of a listing, and a little.
 constexpr size_t kRowsLikely = 1024;
 
-// One drive's place in the scan.
+// One drive's position in the scan.
 struct Walk {
   size_t member;
   drive::Cursor cursor;

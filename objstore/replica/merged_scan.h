@@ -1,4 +1,4 @@
-// Scanning rows over drives that each hold a part of them.
+// Scans a range of rows by merging the indexes of several drives.
 //
 // Thread rule: any thread that may block.
 #pragma once
@@ -8,10 +8,10 @@
 
 namespace strata::replica {
 
-// Any N - R + 1 of N drives hold every row between them, any drive of a placement all rows of that.
-// Rows in order, each once, the newest. kReasonTooFewDrives when too few are in service.
-// A drive that cannot be read is left for another one. A scan of all placements for one row asks
-// whether a range is empty, and a bucket is deleted on the answer: every drive has to agree.
+// Returns the newest copy of each row, in key order. Any N - R + 1 of N drives together hold all
+// rows, and any drive of a placement holds all of that placement's. kReasonTooFewDrives if too few
+// are in service. An unreadable drive is replaced by another. A one-row scan of all placements is
+// the emptiness test before a bucket is deleted, so every drive must agree on it.
 [[nodiscard]] Result<std::vector<Row>> merged_scan(Core& core, const ScanRequest& request);
 
 }  // namespace strata::replica

@@ -1,5 +1,5 @@
-// The placement of the rows that say where a move stands (objstore/transfer/move_marks.h). A store
-// that refuses changes still takes those of these rows: they are how the refusal ends.
+// The placement of the rows that record a migration's state (objstore/transfer/move_marks.h).
+// Store::refuse_changes exempts them, because changing them is how the refusal ends.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
-// NarrowingPin: a pin that can be told what its reader needs. Until then it holds every blob that
-// is dropped, as any ReadPin does. A store that can free the others meanwhile gives such pins.
+// NarrowingPin: a ReadPin that can be restricted to the blobs its reader needs. Until then it holds
+// every dropped blob. A store returns such pins if it can free the other blobs early.
 #pragma once
 
 #include <vector>
@@ -10,7 +10,7 @@ namespace strata::replica {
 
 class NarrowingPin : public ReadPin {
  public:
-  // Once at most.
+  // Releases all blobs except these. Call it at most once.
   virtual void hold_only(std::vector<BlobId> blobs) = 0;
 };
 

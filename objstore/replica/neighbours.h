@@ -1,5 +1,6 @@
-// Neighbours: questions to all processes that serve a store, on which nothing depends. Unlike with
-// Gateways::call, who is silent is left out after a short wait, and is not cut off.
+// PeerQueries: best-effort queries to all processes that serve a store. Unlike Coordinator::call,
+// it skips an unresponsive peer after a short wait and does not fence it, so correctness must not
+// depend on the replies.
 //
 // Thread rule: any thread; ask() on an event loop.
 #pragma once
@@ -16,11 +17,11 @@ namespace strata::replica {
 class Neighbours {
  public:
   virtual ~Neighbours() = default;
-  // What this process says to a question. It runs on a thread of the store's and must not wait.
-  // An empty function takes it back; the one before may still be running then.
+  // reply() sets this process's handler for a topic. It runs on a thread of the store and must not
+  // block. An empty function removes it; the old handler may still be running afterwards.
   using Reply = std::function<std::string(const std::string& question)>;
   virtual void reply(std::string topic, Reply reply) = 0;
-  // The replies that came in time and are not empty, that of this process too.
+  // Returns the non-empty replies that arrived in time, including this process's own.
   [[nodiscard]] virtual async::Task<Result<std::vector<std::string>>> ask(std::string topic,
                                                                           std::string question) = 0;
 };

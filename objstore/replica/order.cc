@@ -1,3 +1,4 @@
+// Advances the agreed and durable sequences, wakes waiters, and decides how far logs are trimmed.
 #include "objstore/replica/order.h"
 
 #include <algorithm>

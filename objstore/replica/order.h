@@ -1,8 +1,9 @@
-// Order: the one order of changes. Gives out sequences, knows which changes are still under way,
-// and lets readers wait until what they saw can no longer be lost.
+// Order: the total order of commits. It assigns sequence numbers, tracks the changes in flight, and
+// lets readers wait until the data they saw can no longer be lost.
 //
-// A sequence is an epoch (one a start of the store) in its high bits and a counter. So a number is
-// never given out twice, even when a drive that was away comes back with changes nobody else saw.
+// A sequence is an epoch (one per start of the store) in its high bits and a counter. So a number
+// is never given out twice, even when a drive that was away comes back with changes nobody else
+// saw.
 //
 // Thread rule: every method from any thread; the awaitable ones from an event loop.
 #pragma once
@@ -34,7 +35,7 @@ inline constexpr uint32_t kCounterBits = 40;
 // Log entries kept behind the agreed point even when every drive is there, so that drives that
 // stopped at slightly different points find each other's entries.
 inline constexpr uint64_t kLogKept = 32'768;
-// The most that is kept for a drive that is away; beyond, it is compared as a whole.
+// Limit on the log kept for an absent drive. Beyond it, that drive needs a full comparison.
 inline constexpr uint64_t kLogSpanMax = 1'000'000;
 
 class Order {
@@ -78,9 +79,9 @@ class Order {
   [[nodiscard]] uint64_t last() const noexcept { return next_.load() - 1; }
   // The sequence of the last change that was numbered.
   [[nodiscard]] uint64_t last_change() const;
-  // The last change under way that deletes this row, or 0.
+  // The last change in flight that deletes this row, or 0.
   [[nodiscard]] uint64_t deleting(std::string_view key) const;
-  // The last change under way that deletes anything, or 0.
+  // The last change in flight that deletes anything, or 0.
   [[nodiscard]] uint64_t deleting_any() const;
 
  private:

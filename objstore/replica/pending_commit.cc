@@ -1,3 +1,4 @@
+// Chooses a commit's drives, reserves space on them, and counts the quorum.
 #include "objstore/replica/pending_commit.h"
 
 #include <algorithm>

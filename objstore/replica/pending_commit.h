@@ -1,4 +1,4 @@
-// PendingCommit: one commit between its submission and the last drive's answer.
+// PendingCommit: tracks one commit from its submission until the last drive has completed it.
 #pragma once
 
 #include <atomic>
@@ -17,10 +17,9 @@ class PendingCommit final : public drive::PendingChange {
   PendingCommit(Core& core, drive::Change change, Outcome& outcome)
       : core_(core), change_(std::move(change)), outcome_(outcome) {}
 
-  // Numbers the change and hands it to the drives of the view. False, and nothing has happened,
-  // when that is not the view any more or a drive has left it; kBusy, kNoSpace or kIo, and nothing
-  // has happened, when a queue or a disk is full or too few drives are in service; else the outcome
-  // will be set.
+  // Assigns the change its sequence and queues it on the view's drives; the outcome is set later.
+  // Returns false if the view is outdated or a drive has left it, and kBusy, kNoSpace or kIo for a
+  // full queue, a full disk or too few drives. In these cases the call has no effect.
   [[nodiscard]] static Result<bool> submit(const std::shared_ptr<PendingCommit>& commit,
                                            const View& view);
 
@@ -38,7 +37,7 @@ class PendingCommit final : public drive::PendingChange {
     io::SpaceHold room{};  // until the change has ended there
   };
   void choose_targets(const View& view);
-  // False: a drive that is being filled has none, and has gone out of service.
+  // False: a drive that is being filled has no space, and has gone out of service.
   [[nodiscard]] Result<bool> hold_room();
   [[nodiscard]] bool can_do_without(size_t seat) const;
   [[nodiscard]] Target* target_of(size_t seat);
@@ -46,8 +45,8 @@ class PendingCommit final : public drive::PendingChange {
 
   Core& core_;
   drive::Change change_;
-  Outcome& outcome_;                   // of whoever waits, until it is set
-  std::atomic<bool> answered_{false};  // it has been, or is being
+  Outcome& outcome_;                   // the waiter's; valid until it is set
+  std::atomic<bool> answered_{false};  // or is being set now
   std::vector<Target> targets_;        // fixed before the first drive gets the change
   std::atomic<size_t> flushed_{0};
   std::atomic<size_t> left_{0};

@@ -1,3 +1,4 @@
+// Counts read pins by generation, and frees the blobs that none of them holds.
 #include "objstore/replica/pins.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// PinBoard: which dropped blobs must still be kept because a reader came before the drop.
+// PinTracker: defers freeing a dropped blob until all ReadPins older than the drop are released.
 //
 // Thread rule: every method from any thread.
 #pragma once
@@ -27,7 +27,7 @@ class PinBoard {
   explicit PinBoard(std::function<void(std::vector<DroppedBlobs>)> free) : free_(std::move(free)) {}
 
   [[nodiscard]] std::unique_ptr<ReadPin> pin();
-  // A moment, and whether every pin that was there before it has gone.
+  // mark() names the present; released_since() tells whether all pins older than a mark are gone.
   [[nodiscard]] uint64_t mark();
   [[nodiscard]] bool released_since(uint64_t mark) const;
   // Frees at once if no pin lives, else when the last one that lives now has gone.

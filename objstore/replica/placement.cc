@@ -1,3 +1,4 @@
+// Weighted rendezvous hashing in fixed-point arithmetic.
 #include "objstore/replica/placement.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Placement: which slots hold what, by rendezvous hashing of the placement's name with each slot's
-// id, weighted by capacity. A slot that goes or comes moves only what it holds itself.
+// Placement: maps data to drive slots, by rendezvous hashing of the placement's name with each
+// slot's id, weighted by capacity. A slot that goes or comes moves only what it holds itself.
 //
 // A slot's draw is -log2(h) / weight for its hash h in (0, 1); the smallest draws win (CRUSH calls
 // it straw2). All of it is integer arithmetic, so that every machine decides alike; with equal

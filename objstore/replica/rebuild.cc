@@ -1,3 +1,4 @@
+// Decides whether a damaged index is corrected, discarded or kept.
 #include "objstore/replica/rebuild.h"
 
 #include <fmt/format.h>
@@ -18,7 +19,7 @@ io::FileSystem* files_of(const ReplicaSetOptions& options, const Member& member)
   return nullptr;
 }
 
-// It knows a state of its own, and what it knows can be read.
+// Whether the drive's content is consistent and readable.
 bool is_good(const Member& member) {
   if (!member.in_service()) return false;
   const auto filling = member.drive->filling();
@@ -120,7 +121,7 @@ void rebuild(const ReplicaSetOptions& options, Members& members, size_t number,
 }  // namespace
 
 void rebuild_damaged(const ReplicaSetOptions& options, Members& members, drive::IndexCache& cache) {
-  // A mark is the word of one read: what a repair finds good is kept.
+  // The mark rests on a single read, so an index that the repair finds good is kept.
   for (const size_t number : marked_members(options, members)) {
     repair_in_place(options, members, number, cache);
   }

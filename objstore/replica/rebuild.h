@@ -1,6 +1,6 @@
-// Rebuilding: a drive whose index files are damaged has single flipped bits corrected. If that is
-// not enough, it gets a new, empty index and is filled from the other drives, when these can be
-// relied on without it.
+// Repairs or rebuilds a drive's damaged index at startup. Single flipped bits are corrected first.
+// If that is not enough, the drive gets an empty index and is filled from the other drives,
+// provided that these are reliable without it.
 //
 // Thread rule: one thread, before any drive takes changes.
 #pragma once

@@ -1,3 +1,4 @@
+// Copies records and blobs to a drive in recovery, or removes them, in batches.
 #include "objstore/replica/reconcile.h"
 
 #include <algorithm>
@@ -70,8 +71,8 @@ Status Reconciler::row_from(const std::string& key, const std::vector<size_t>& s
   return write_if_large();
 }
 
-// Every speaker's copy is damaged. If the row has changed since the target's time, the target gets
-// the damage too: an error is right, its older version or its "absent" is not.
+// Every authoritative copy is damaged. If the row has changed since the target's time, the target
+// gets the damage too: an error is right, its older version or its "absent" is not.
 Status Reconciler::damaged_row(const std::string& key, size_t source) {
   bool changed = false;
   const Status read =

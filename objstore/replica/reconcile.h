@@ -1,5 +1,5 @@
-// Reconciler: makes single rows, blobs and log entries of one drive what they are on the drives
-// that speak for them.
+// Reconciler: during recovery, makes individual rows, blobs and log entries of one drive match the
+// authoritative drives (recovery.h).
 //
 // Thread rule: one thread, before any drive takes changes.
 #pragma once
@@ -14,16 +14,16 @@
 
 namespace strata::replica {
 
-// Where each drive stood when recovery began; by member number.
+// The state of a drive's log when recovery began. Vectors of it are indexed by member.
 struct Standing {
   bool present = false;
-  bool filling = false;  // not a state of its own: never speaks, filled while the store serves
+  bool filling = false;  // inconsistent: never authoritative, filled while the store serves
   uint64_t position = 0;
   uint64_t agreed = 0;
   uint64_t log_start = 0;
 };
 
-// What becomes of a blob that the target has no room for.
+// What to do with a blob that does not fit on the target.
 enum class NoRoom : uint8_t {
   kEndsIt,     // kNoSpace: the drive can be filled later
   kLeavesOut,  // the drive is needed now: it lacks the bytes until a read or a scrub brings it
@@ -40,14 +40,14 @@ class Reconciler {
         no_room_(no_room),
         batch_(drive(target).index().batch()) {}
 
-  // Members of the placement that stand furthest and may speak, the preferred one first. Empty when
-  // nobody may.
+  // The placement's authoritative members: the eligible ones with the highest log position, the
+  // preferred one first. Empty if none is eligible.
   [[nodiscard]] std::vector<size_t> speakers(uint64_t placement) const;
   [[nodiscard]] bool belongs(uint64_t placement) const;
 
   [[nodiscard]] Status row(const std::string& key, uint64_t placement);
   [[nodiscard]] Status blob(const drive::Id128& id, uint64_t placement);
-  // The same, as they are on these drives.
+  // Like row() and blob(), but with explicit source drives.
   [[nodiscard]] Status row_from(const std::string& key, const std::vector<size_t>& sources);
   [[nodiscard]] Status blob_from(const drive::Id128& id, const std::vector<size_t>& sources);
   // The target's log gets the entry, or loses it.
@@ -58,9 +58,9 @@ class Reconciler {
   void begin_log_anew();
   [[nodiscard]] drive::Batch& batch() noexcept { return batch_; }
 
-  // Writes what has gathered.
+  // Writes the batch.
   [[nodiscard]] Status write();
-  // Writes what has gathered, once there is much of it, marking the drive first.
+  // Writes the batch if it is large, after marking the drive as being filled.
   [[nodiscard]] Status write_if_large();
   // Writes the rest, without the mark, and removes files that no record owns any more.
   [[nodiscard]] Status finish();

@@ -1,3 +1,4 @@
+// Compares the drives' logs, catches up the drives that lag, and begins a new epoch.
 #include "objstore/replica/recovery.h"
 
 #include <fmt/format.h>
@@ -144,7 +145,7 @@ bool Recovery::nobody_speaks_any_more() const {
 }
 
 // No drive is to be waited for, and too many are incomplete or lost: salvages have left them so.
-// Drives that are empty, or whose log is damaged, take the operator's word.
+// Drives that are empty, or whose log is damaged, need the operator's decision.
 bool Recovery::only_a_union_knows() const {
   const bool enough = enough_speak();
   const auto is_lost = [](const Member& member) { return member.record.is_lost(); };
@@ -361,7 +362,7 @@ Status Recovery::by_comparison(size_t target) {
 
 // Logs first: a comparison ends the log of the drive that was compared.
 void Recovery::bring_up_all(uint64_t furthest) {
-  if (placement_.replicas() == 1) return;  // each speaks for what it holds
+  if (placement_.replicas() == 1) return;  // each drive is authoritative
   std::vector<size_t> to_compare;
   const auto must = [this](size_t target, const Status& up) {
     if (up.ok()) return;
@@ -377,12 +378,12 @@ void Recovery::bring_up_all(uint64_t furthest) {
   };
   for (size_t i = 0; i < standing_.size(); ++i) {
     if (!usable(i) || standing_[i].filling) continue;
-    if (standing_[i].position == furthest) continue;  // it speaks for all that it holds
+    if (standing_[i].position == furthest) continue;  // it is authoritative
     if (!logs_reach(i)) {
       to_compare.push_back(i);
       continue;
     }
-    // Without room for it now, it is filled while the store serves, if the others are enough.
+    // Without space for it now, it is filled while the store serves, if the others are enough.
     auto done = by_log(i, NoRoom::kEndsIt);
     if (lacks_room(done) && !can_do_without(i)) done = by_log(i, NoRoom::kLeavesOut);
     if (!done.ok() && !lacks_room(done)) must(i, done.error());

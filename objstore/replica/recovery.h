@@ -1,20 +1,20 @@
-// Recovery: makes the drives agree before the store serves.
+// Recovery: brings the drives into agreement at startup, before the store serves.
 //
-// After a crash, or when a drive was away, drives stand at different points of the order, and a
-// drive may have changes that nobody else has. For every placement the drive of it that stands
-// furthest *speaks*: it has every change that succeeded, because success needs a majority and every
-// drive in service, and because each drive applies a prefix of the changes meant for it.
+// After a crash or a drive's absence, drives have different log positions, and one may have changes
+// that no other has. For each placement, the drive with the highest position is authoritative. It
+// has every successful change, because success needs a majority and every drive in service, and
+// because each drive applies a prefix of the changes meant for it.
 //
-// For every other drive of the placement the rows and blobs named by recent log entries (its own
-// and the others') are made what they are on the one that speaks: copied, or removed. Entries up to
-// a drive's agreed point need no look. A drive for which some log does not reach back that far, or
-// that was being filled when the store stopped, or whose log is damaged at its end, is filled while
-// the store serves (resync.h); only
-// when too few others would be left to know what is true is it compared with them before.
+// On the placement's other drives, the rows and blobs named by any drive's recent log entries are
+// copied from the authoritative drive, or removed. Entries up to a drive's agreed point are
+// skipped. A drive is instead filled while the store serves (resync.h) if some log does not reach
+// back that far, if it was being filled when the store stopped, or if the end of its log is
+// damaged. It is compared in full at startup only if too few other drives would remain to know the
+// true state.
 //
-// Drives whose loss somebody has accepted (drive::MemberRecord::is_lost) are not waited for: who
-// stands furthest of the others speaks. With one copy of everything each drive speaks for itself,
-// and a drive that is away only takes its own with it.
+// Recovery does not wait for drives that were declared lost (drive::MemberRecord::is_lost): the
+// most advanced of the others is authoritative. With one replica each drive is authoritative for
+// its own data, and a missing drive makes only that data unavailable.
 //
 // When no drive is to be waited for and too few are complete, as after a salvage of most of them,
 // each first gets what any of them has (drive_union.h).

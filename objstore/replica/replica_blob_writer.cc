@@ -1,3 +1,4 @@
+// Buffers an upload in runs of blocks, claims disk space, and writes the runs to all drives.
 #include "objstore/replica/replica_blob_writer.h"
 
 #include <fmt/format.h>
@@ -16,14 +17,14 @@ using async::Task;
 
 namespace {
 static_assert(drive::kSmallBlobBytesMax <= drive::kRunBytesMax);
-// Runs under way at once while memory is tight.
+// Runs in flight at once while memory is tight.
 constexpr size_t kTightRunsMax = 2;
 // A client that sent nothing between two looks has paused.
 constexpr Duration kPauseLook = std::chrono::milliseconds(250);
-// How often an upload without room looks whether a refused one has made some.
+// How often an upload that lacks space checks whether a refused upload has freed some.
 constexpr Duration kRoomLook = std::chrono::milliseconds(2);
 
-// Says that something is under way while it lives.
+// Says that something is in progress while it lives.
 class During {
  public:
   explicit During(bool& flag) noexcept : flag_(flag) { flag_ = true; }
@@ -306,7 +307,7 @@ void ReplicaBlobWriter::start_run(Run run, uint64_t bytes) {
 
 Task<Status> ReplicaBlobWriter::finish_in_memory() {
   const std::vector<size_t> members = core_.in_service(placement_);
-  // Its commit takes the room. One of a known length was asked about when it was begun.
+  // The commit reserves the space. A blob of known length was checked when it was created.
   if (size_bytes_ > expected_bytes_.value_or(0)) CO_TRY(core_.check_fits(members, size_bytes_));
   // Longer ones would push out of the page cache what is read often.
   if (!members.empty() && size_bytes_ <= drive::kWholeBlobBytesMax) read_from_ = members.front();
@@ -406,7 +407,7 @@ void ReplicaBlobWriter::disown() noexcept {
 
 void ReplicaBlobWriter::start_step(std::shared_ptr<Step> step) {
   const size_t lanes = files_->all.size();
-  if (step->unneeded.empty()) step->done.set(true);  // it has no lanes
+  if (step->unneeded.empty()) step->done.set(true);  // it has no streams
   for (size_t lane = 0; lane < lanes; ++lane) {
     step->unneeded[lane] = !files_->all[lane].status.ok();
   }

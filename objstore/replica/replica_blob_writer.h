@@ -1,8 +1,10 @@
-// ReplicaBlobWriter: one blob on its way to every drive of its placement.
+// ReplicaBlobWriter: the BlobWriter of a ReplicaSet, which writes a blob to every drive of its
+// placement.
 //
 // A blob that ends within its first run of blocks stays in memory and travels with the commit. For
-// a longer one files are written, each run to all drives at once, some runs under way while the
-// next one gathers. A drive that does not answer in time goes out of service, and the others go on.
+// a longer one files are written, each run to all drives at once, some runs in flight while the
+// next one gathers. A drive that does not respond in time goes out of service, and the others go
+// on.
 //
 // Memory for a run is taken when there is something to put into it. When the client then pauses,
 // the blocks that are whole are written to files, and what is left of the last one is all that is
@@ -20,7 +22,7 @@
 
 namespace strata::replica {
 
-// Runs under way at once: with the one that gathers, what an upload holds in memory.
+// Limit on runs in flight. These and the run being filled are an upload's memory use.
 inline constexpr size_t kRunsUnderWayMax = 4;
 
 class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
@@ -32,8 +34,8 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   [[nodiscard]] async::Task<Status> append(Bytes bytes) override;
   [[nodiscard]] async::Task<Result<BlobRef>> finish() override;
 
-  // Drives that were not there when the blob was begun get a copy of its file, so that it is on
-  // each of these seats that is in service. A drive that is being filled and cannot take it is out.
+  // Ensures that each of these instances that is in service has the blob's file, by copying it to
+  // drives that joined after the upload began. A joining drive that cannot take it leaves service.
   [[nodiscard]] async::Task<Status> reach(std::vector<size_t> seats);
   // For the commit that owns it: the blob, with its bytes if they live in the index. From then on
   // nothing is removed.
@@ -57,7 +59,7 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
                                           size_t lane);
   void start_opening();
   [[nodiscard]] async::Task<Status> open_files();
-  // Whether the bytes go to small_ while they are so many.
+  // Whether the blob is short enough to be kept in small_.
   [[nodiscard]] bool stays_short() const noexcept;
   [[nodiscard]] async::Task<Status> finish_in_memory();
   // Appends to the run that gathers; a full one is on its way when this returns.
@@ -81,7 +83,7 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   void look_later();
   // Starts the step on every drive.
   void start_step(std::shared_ptr<Step> step);
-  // Until at most this many steps are under way.
+  // Waits until at most this many steps are in flight.
   [[nodiscard]] async::Task<Status> await_steps(size_t left);
   [[nodiscard]] Status check_files();
   [[nodiscard]] bool is_on(size_t seat) const;
@@ -104,12 +106,12 @@ class ReplicaBlobWriter final : public BlobWriter, private async::Timer {
   ByteVector rest_;                       // instead, during a pause: less than a block
   async::EventLoop* looks_on_ = nullptr;  // the loop whose timer is set
   uint64_t looked_at_ = 0;                // size_bytes_ at the last look
-  bool gathering_ = false;                // gather or finish is under way
+  bool gathering_ = false;                // gather or finish is in progress
   std::vector<uint64_t> checksums_;       // of the blocks started, then of the run's that are whole
   std::shared_ptr<Files> files_;          // null while everything is in memory
-  std::vector<io::SpaceClaim> claims_;    // one a file
+  std::vector<io::SpaceClaim> claims_;    // one per file
   std::vector<io::SpaceHold> next_room_;  // the same: for the run that starts next
-  uint64_t held_until_ = 0;               // in a file: up to where runs have been given room
+  uint64_t held_until_ = 0;               // in a file: up to where runs have been given space
   std::deque<std::shared_ptr<Step>> steps_;
   bool opening_ = false;  // the first of them opens the files
   bool finished_ = false;

@@ -1,4 +1,5 @@
-// RunBuffers: memory for runs of blocks on their way to or from blob files, in three sizes.
+// RunBuffers: buffer pools in three sizes for blob file I/O. A run is a range of consecutive
+// blocks.
 //
 // Thread rule: any thread. It outlives its buffers.
 #pragma once
@@ -13,11 +14,11 @@ namespace strata::replica {
 
 class RunBuffers {
  public:
-  // Of whoever holds a buffer while memory is tight, or has little to put into it.
+  // The buffer sizes for short transfers, and for when memory is tight.
   static constexpr uint64_t kLeastBytes = drive::kBlockBytes;
   static constexpr uint64_t kFewBytes = 4 * drive::kBlockBytes;
 
-  // limit_bytes: of all memory; what is kept for later is a small part of it.
+  // limit_bytes: the total memory limit. The pools retain a small fraction of it.
   explicit RunBuffers(uint64_t limit_bytes)
       : least_(kLeastBytes, kept(limit_bytes, kLeastBytes)),
         few_(kFewBytes, kept(limit_bytes, kFewBytes)),

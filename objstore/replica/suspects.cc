@@ -1,3 +1,4 @@
+// Marks slow drives, orders drives for reading, and clears the mark after successful probes.
 #include "objstore/replica/suspects.h"
 
 #include <algorithm>

@@ -1,10 +1,9 @@
-// Suspects: which drives have kept readers waiting lately.
+// Suspects: tracks drives whose reads were slow recently, so that readers try them last.
 //
-// A read that waits longer than kReadWaitMax is asked of another drive too, and the drive that kept
-// it waiting becomes *suspect*: readers ask it last. It still takes every write and holds what it
-// holds. While it is suspect it is probed, past the page cache; it stops being suspect when
-// kSuspectWhile has passed since it last kept anybody waiting, and the last kProbesInTime probes
-// were answered in time.
+// A read that takes longer than kReadWaitMax is also sent to another drive, and the slow drive
+// becomes suspect. It still receives every write and keeps its data. A suspect drive is probed,
+// bypassing the page cache. It is cleared when kSuspectPeriod has passed since its last slow read
+// and the last kProbesInTime probes completed in time.
 //
 // Thread rule: any thread.
 #pragma once
@@ -19,7 +18,7 @@
 
 namespace strata::replica {
 
-// How long a read waits for one drive before it is asked of another one too.
+// How long a read waits for one drive before it is also sent to another drive.
 inline constexpr Duration kReadWaitMax = std::chrono::milliseconds(500);
 inline constexpr Duration kSuspectWhile = std::chrono::seconds(30);
 inline constexpr uint32_t kProbesInTime = 3;
@@ -35,7 +34,7 @@ class Suspects {
       : clock_(clock != nullptr ? *clock : own_clock_), read_wait_max_(read_wait_max) {}
 
   [[nodiscard]] Duration read_wait_max() const noexcept { return read_wait_max_; }
-  // The drive has not answered a read within read_wait_max. True if it becomes suspect by it.
+  // The drive has not completed a read within read_wait_max. True if it becomes suspect by it.
   bool kept_waiting(size_t seat);
   [[nodiscard]] bool is_suspect(size_t seat) const;
 
@@ -45,15 +44,15 @@ class Suspects {
   // Moves the drives that are better asked last to the end; the order is otherwise kept.
   void order(std::vector<size_t>& seats) const;
 
-  // The suspects that have no probe under way; each must be told how its probe ended.
+  // The suspects that have no probe in flight; each must be told how its probe ended.
   [[nodiscard]] std::vector<size_t> begin_probes();
-  // True if the drive is not suspect any more. in_time: it answered, and within read_wait_max.
+  // True if the drive is not suspect any more. in_time: it responded, and within read_wait_max.
   bool probe_ended(size_t seat, bool in_time);
   // The drive has left or is out: nobody asks it any more.
   void forget(size_t seat);
 
   [[nodiscard]] SteadyTime now() const { return clock_.steady_now(); }
-  // Reads that were asked of another drive too.
+  // Reads that were also sent to another drive.
   std::atomic<uint64_t> hedged_reads{0};
 
  private:
@@ -68,7 +67,7 @@ class Suspects {
   std::array<std::atomic<uint32_t>, kSuspectSeatsMax> reading_{};
   std::atomic<size_t> count_{0};  // of suspects_: readers need not lock while there are none
   mutable Mutex mutex_;
-  std::map<size_t, Suspect> suspects_ GUARDED_BY(mutex_);  // by seat
+  std::map<size_t, Suspect> suspects_ GUARDED_BY(mutex_);  // by instance
 };
 
 }  // namespace strata::replica

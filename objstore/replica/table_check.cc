@@ -1,3 +1,4 @@
+// Verifies a drive's table files incrementally, and detects lost segments.
 #include "objstore/replica/table_check.h"
 
 #include <algorithm>

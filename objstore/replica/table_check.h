@@ -1,6 +1,6 @@
-// TableCheck: reads every table file of a drive's index from the medium, and compares its checksum.
-// It asks no cursor and no cache, so it is a second witness that a walk over the drive missed
-// nothing, and that a look-up which found nothing is right.
+// TableCheck: verifies the checksum of every table file of a drive's index, reading from the
+// medium. It uses no cursor or cache, so it independently confirms that a scan missed nothing and
+// that a negative lookup was right.
 //
 // Thread rule: one thread at a time. Every call may block.
 #pragma once
@@ -17,8 +17,8 @@ class TableCheck {
   // The drive outlives this.
   explicit TableCheck(const drive::Drive& drive) : drive_(drive) {}
 
-  // About a MiB more, which is added to `bytes`. True when all files have been read and are good.
-  // kBusy says nothing of the drive: the step may be made again.
+  // Reads about one more MiB, and adds the amount to `bytes`. True when all files have been read
+  // and are good. kBusy says nothing of the drive: the step may be made again.
   [[nodiscard]] Result<bool> step(uint64_t& bytes);
 
  private:
@@ -29,10 +29,11 @@ class TableCheck {
   std::optional<drive::IndexFileCheck> file_;
 };
 
-// Whether a segment with live values is missing or cut short. Walks over the places of all values.
+// Whether a segment with live values is missing or cut short. Walks over the locations of all
+// values.
 [[nodiscard]] Result<bool> has_lost_values(const drive::Drive& drive);
 
-// Whether another drive may be emptied on this one's word: its tables verify, and its segments hold
+// Whether this drive is reliable enough to refill another: its tables verify, and its segments hold
 // every value. A drive with damaged tables gets the mark of Drive::note_index_damage.
 [[nodiscard]] bool is_sound(drive::Drive& drive);
 

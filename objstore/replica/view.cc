@@ -1,3 +1,4 @@
+// Lookups and coverage checks on a list of members.
 #include "objstore/replica/view.h"
 
 #include <algorithm>

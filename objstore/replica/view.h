@@ -1,6 +1,5 @@
-// View: who holds what, as of now: the members, the drives that stand in for them, and what each
-// may be used for. A view never changes; another one takes its place, under the lock of the order
-// of changes, so that every change is given to the drives of exactly one view.
+// View: an immutable snapshot of the membership: the members, their drives, and each drive's role.
+// It is replaced under the lock of Order, so every change goes to the drives of exactly one view.
 #pragma once
 
 #include <optional>
@@ -18,7 +17,7 @@ enum class Role : uint8_t {
   kServing,
 };
 
-// A member, and the opening of a drive (Core::seat) that stands for it, in service or not.
+// Binds a member to the drive instance (Core::instance) that represents it, in service or not.
 struct Place {
   drive::MemberRecord member;
   size_t seat = 0;
@@ -29,10 +28,10 @@ struct Place {
 struct Plan {
   Plan(std::vector<Place> members, size_t replicas);
   [[nodiscard]] bool holds(size_t seat, uint64_t hash) const;
-  // The place of this seat, or null.
+  // The assignment of this instance, or null.
   [[nodiscard]] const Place* place_of(size_t seat) const;
-  // Whether so many of the members know together all that is stored: one of them is in every
-  // placement, or nobody who is away may come back.
+  // Whether any `serving` members together hold all data: every placement includes one of them, or
+  // no absent member can return.
   [[nodiscard]] bool knows_all(size_t serving) const;
   // Whether nothing of this placement is left: all its drives are lost.
   [[nodiscard]] bool is_lost(uint64_t hash) const;
@@ -44,7 +43,7 @@ struct Plan {
 struct View {
   uint64_t layout = 1;  // the number in the identities
   Plan current;
-  // The members after the move under way. Its drives are given every change from its begin on.
+  // The members after the move in progress. Its drives are given every change from its begin on.
   std::optional<Plan> next;
   bool next_counted = false;  // a success waits for the drives of `next` too
   // Some drive may hold rows that are not its own: a scan looks at whose each row is.

@@ -1,4 +1,4 @@
-// How the store's own workers behave.
+// Options of the local store's background workers: the scrub and the orphan sweep.
 #pragma once
 
 #include "common/base/deadline.h"

@@ -1,3 +1,4 @@
+// Recovers small blobs from their copies, and copies blob files block by block.
 #include "objstore/salvage/blob_bytes.h"
 
 #include <fmt/format.h>

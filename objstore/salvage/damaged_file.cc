@@ -1,3 +1,4 @@
+// Buffered reads that substitute zeros for unreadable pages.
 #include "objstore/salvage/damaged_file.h"
 
 #include <algorithm>

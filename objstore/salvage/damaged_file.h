@@ -1,4 +1,4 @@
-// A file of the old drive, read so that a fault costs only the bytes where it is.
+// DamagedFile: reads a file of the old drive so that an I/O error loses only the affected pages.
 //
 // Thread rule: one thread at a time. Every call may block.
 #pragma once

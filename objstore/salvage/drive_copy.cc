@@ -1,3 +1,4 @@
+// Copies the surviving rows, blobs and log entries to the new drive, and works out what is lost.
 #include "objstore/salvage/drive_copy.h"
 
 #include <algorithm>
@@ -53,7 +54,7 @@ class DriveCopy {
     });
   }
 
-  // The notes of the scrub are not copied: it has verified nothing of the new drive.
+  // The scrub's progress records are not copied: it has verified nothing of the new drive.
   Status read_mark(const KeyTraces& traces, const Verdict& verdict) {
     if (!verdict.record) return {};
     if (traces.key == drive::kFillingName && verdict.holes.empty()) filling_ = *verdict.record;
@@ -296,7 +297,7 @@ class DriveCopy {
       TRY(index_.put(Table::kLog, drive::encode_log_key(last_sequence_),
                      drive::encode_log(seed_, marker)));
     }
-    // Bad bytes alone do not keep it from speaking: reads of them go to another drive.
+    // Bad bytes alone do not keep it from being authoritative: reads of them go to another drive.
     TRY_ASSIGN(const bool may_have_filled, may_have_lost_mark(drive::kFillingName));
     if (job_.identity.replicas > 1 && (in_doubt || may_have_filled) && !filling_) filling_ = "1";
     result_.filling = filling_.has_value();

@@ -1,4 +1,5 @@
-// Writes the index and the blob files of the new drive from the traces, and tells the losses.
+// The second phase of a salvage: writes the new drive's index and blob files from the surviving
+// records (traces.h), and reports the losses.
 #pragma once
 
 #include "objstore/salvage/blob_bytes.h"

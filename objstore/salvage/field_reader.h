@@ -1,4 +1,4 @@
-// The numbers and texts of RocksDB's formats (util/coding.h), read from bytes that may be anything.
+// FieldReader: parses RocksDB's integers and strings (util/coding.h) from untrusted bytes.
 #pragma once
 
 #include <cstdint>

@@ -1,3 +1,4 @@
+// Batches writes to a new index, and checks the free space.
 #include "objstore/salvage/index_writer.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// A new index that is written in large batches by one thread, and flushed at the end.
+// IndexWriter: bulk-loads a new index from one thread, and flushes it at the end.
 #pragma once
 
 #include <memory>
@@ -15,7 +15,7 @@ class IndexWriter {
   [[nodiscard]] static Result<std::unique_ptr<IndexWriter>> create(io::FileSystem& files,
                                                                    const std::string& path);
 
-  // kNoSpace while there is still some: RocksDB would wait for room for ever.
+  // kNoSpace before the disk is completely full: RocksDB would wait for space for ever.
   [[nodiscard]] Status put(drive::Table table, std::string_view key, std::string_view first,
                            std::string_view second = {});
   // From here on index() shows what was put. synced: and it is durable.

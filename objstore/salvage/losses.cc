@@ -1,3 +1,4 @@
+// The message text for each kind of loss.
 #include "objstore/salvage/losses.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Losses in words.
+// Builds the human-readable reports of the data that a salvage could not recover.
 #pragma once
 
 #include "objstore/salvage/salvage.h"

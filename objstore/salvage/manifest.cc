@@ -1,3 +1,4 @@
+// Decodes and applies the version edits of a possibly damaged manifest.
 // Source: RocksDB's db/version_edit.cc.
 #include "objstore/salvage/manifest.h"
 

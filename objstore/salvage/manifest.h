@@ -18,11 +18,11 @@ struct ListedTable {
   uint64_t first_write = 0;  // the least and the greatest TableEntry::write_number
   uint64_t last_write = 0;
   uint64_t size_bytes = 0;
-  uint64_t damages_before = 0;  // places in the manifest in front of its record
+  uint64_t damages_before = 0;  // damaged ranges of the manifest before its record
 };
 
 struct Manifest {
-  uint64_t damages = 0;                    // places where records are lost
+  uint64_t damages = 0;                    // ranges where records are lost
   bool whole = false;                      // else all below is what its readable records say
   std::map<uint64_t, ListedTable> tables;  // by the number of the file
   // By family: its tables have what the write-ahead logs with lower numbers have.

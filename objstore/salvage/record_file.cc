@@ -1,3 +1,4 @@
+// Reassembles RocksDB's log fragments into records, and reports the bytes skipped.
 #include "objstore/salvage/record_file.h"
 
 #include "objstore/drive/log_fragment.h"

@@ -1,4 +1,4 @@
-// Reads the records of a manifest or a write-ahead log of RocksDB, and goes on behind damage.
+// Reads the records of a manifest or a write-ahead log of RocksDB, skipping damaged ranges.
 #pragma once
 
 #include <functional>

@@ -1,3 +1,4 @@
+// Decodes row keys and values into labels and blob references.
 #include "objstore/salvage/row_names.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// What a salvage needs to know of rows: the blobs that they refer to, and their names for people.
+// Interprets rows for a salvage: the blobs that they refer to, and their human-readable names.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
+// Checks and locks both folders, runs the survey and the copy, and writes the new identity.
 #include "objstore/salvage/salvage.h"
 
 #include <fmt/format.h>

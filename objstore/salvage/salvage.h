@@ -45,7 +45,7 @@ struct Salvaged {
   uint64_t blobs = 0;  // that are whole
   uint64_t blob_bytes = 0;
   uint64_t losses = 0;
-  bool filling = false;  // it does not speak for the cluster until others have filled it
+  bool filling = false;  // it is not authoritative until others have filled it
   // The manifest is damaged or old, and nothing else proves that no table file is gone.
   bool unproven = false;
   std::vector<std::string> damage{};  // to files of the index, whether or not it cost anything

@@ -1,3 +1,4 @@
+// Runs the steps of the survey, and decides which damage the other source makes up for.
 #include "objstore/salvage/survey.h"
 
 #include <fmt/format.h>

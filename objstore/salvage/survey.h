@@ -1,5 +1,5 @@
-// The survey: one pass over the files of the old index. What can be read becomes traces; what
-// cannot is described here.
+// The survey, the first phase of a salvage: one pass over the old index's files. Readable records
+// go to Traces, and Survey describes the unreadable ranges.
 //
 // An index has two sources. Its tables hold the state up to some record. Its history, the segments
 // and before them the write-ahead logs of format 1, holds every record that has not been removed

@@ -1,5 +1,5 @@
-// The survey of what format 1 has left: write-ahead logs and value files.
-// Sources: RocksDB's db/write_batch.cc and db/blob/blob_log_format.h.
+// Scans the write-ahead logs and value files of format 1 for salvageable records. Sources:
+// RocksDB's db/write_batch.cc and db/blob/blob_log_format.h.
 #include <fmt/format.h>
 
 #include <algorithm>

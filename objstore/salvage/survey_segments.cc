@@ -1,4 +1,4 @@
-// The survey of the segments: all of them, also those that a start does not replay any more.
+// Scans all segments for salvageable records, including segments that a start no longer replays.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -96,7 +96,7 @@ class SegmentSurvey {
                                 {number_, static_cast<uint32_t>(at)});
   }
 
-  // A header is valid only at its own place, so none is found inside of a value.
+  // A header is valid only at its own offset, so none is found inside of a value.
   uint64_t next_header(uint64_t at) {
     while (at < size_ && !header_at(at)) at += drive::kRecordAlignment;
     return at;

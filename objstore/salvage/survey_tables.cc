@@ -1,4 +1,4 @@
-// The survey of the manifest and the table files.
+// Scans the manifest and the table files for salvageable records and lost key ranges.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -292,8 +292,8 @@ Status survey_tables(SurveyJob& job) {
     TRY_ASSIGN(DamagedFile file, job.open(name));
     job.survey.manifest = read_manifest(file);
     TRY(file.status());
-    // Segments are made only after it names the places. Without those it was cut, perhaps in front
-    // of the tables that an upgrade made of format 1's log.
+    // Segments are made only after it names the locations. Without those it was cut, perhaps in
+    // front of the tables that an upgrade made of format 1's log.
     const bool has_places =
         job.survey.manifest.log_numbers.contains(static_cast<uint64_t>(Table::kPlaces));
     if (!has_places && std::ranges::any_of(job.names, is_segment)) {

@@ -1,3 +1,4 @@
+// Finds and decodes the intact blocks of a damaged RocksDB table file.
 // Sources: RocksDB's table/block_based/block_builder.cc, data_block_footer.cc and table/format.cc.
 //
 //   block   entries, u32 for each restart point, [hash index], u32 count, u8 compression, u32 sum
@@ -62,7 +63,7 @@ struct BlockExtent {
   uint64_t bytes = 0;  // with the trailer
 };
 
-// Follows the lengths of the entries up to the first restart point, which is 0. Most places that
+// Follows the lengths of the entries up to the first restart point, which is 0. Most offsets that
 // are not the beginning of a block fail at their first bytes.
 std::optional<BlockExtent> measure_entries(DamagedFile& file, uint64_t at, uint64_t end) {
   BlockExtent extent;
@@ -136,7 +137,7 @@ std::optional<BlockRun> run_of_block(DamagedFile& file, uint64_t at, uint64_t en
   return run;
 }
 
-// It takes the place of the runs that have later keys, if it is longer than they are together.
+// It replaces the runs that have later keys, if it is longer than they are together.
 void keep_in_order(std::vector<BlockRun>& kept, BlockRun run) {
   size_t staying = kept.size();
   for (uint64_t bytes = 0; staying > 0 && kept[staying - 1].last_key > run.first_key; --staying) {

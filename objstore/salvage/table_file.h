@@ -43,7 +43,7 @@ struct TableVisitor {
   std::function<void(uint64_t from, uint64_t to)> skipped;
 };
 // Walks the first `data_bytes` of the file. Returns where the last good block ends. Of good blocks
-// that are out of order with each other, the lesser part counts as being in a wrong place.
+// that are out of order with each other, the lesser part counts as being misplaced.
 [[nodiscard]] Result<uint64_t> read_table(DamagedFile& file, uint64_t data_bytes,
                                           const TableVisitor& visitor);
 

@@ -1,3 +1,5 @@
+// Stores a salvage's traces in a temporary index, and reads them back by key.
+//
 // A trace's key is the key with 0xff behind each NUL, two NULs, a letter for the kind of trace, and
 // what orders the traces of that kind. Its value is the struct as it is in memory, then the text.
 #include "objstore/salvage/traces.h"

@@ -1,4 +1,4 @@
-// Traces: all that the files of the old drive say about each key, sorted by key.
+// Traces: every surviving version of and reference to each key on the old drive, sorted by key.
 //
 // They are kept in a temporary index, so that memory does not grow with the drive and each file is
 // read once.

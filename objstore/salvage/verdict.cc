@@ -1,3 +1,5 @@
+// Chooses between a key's table entry and its log record, and finds holes that may hide a newer
+// one.
 #include "objstore/salvage/verdict.h"
 
 #include <algorithm>

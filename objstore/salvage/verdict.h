@@ -1,4 +1,5 @@
-// What becomes of a key, judged by its traces and by what the survey found damaged. No I/O here.
+// Decides which version of a key a salvage keeps, from its traces and the damage found. No I/O
+// here.
 #pragma once
 
 #include <optional>

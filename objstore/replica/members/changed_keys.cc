@@ -1,3 +1,4 @@
+// Collects the keys named by the drives' change logs after a given sequence.
 #include "objstore/replica/members/changed_keys.h"
 
 #include <algorithm>

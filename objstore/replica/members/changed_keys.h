@@ -1,7 +1,7 @@
-// ChangedKeys: what a drive that was away may lack, or have that nobody else does, by the logs of
-// changes: so that it need not be compared with the others as a whole.
+// ChangedKeys: the keys in which a returning drive may differ from the others, taken from the
+// change logs, so that it needs no full comparison.
 //
-// Thread rule: one that may block.
+// Thread rule: a thread that may block.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@ struct ChangedKeys {
   std::vector<std::string> rows;
 };
 
-// Of the changes after `agreed`, up to which the drive at this seat agrees with the others.
+// The keys changed after `agreed`, up to which the drive at this instance agrees with the others.
 // `sources` serve, and know together all that was stored. nullopt when a log does not reach back so
 // far, or too much has changed.
 [[nodiscard]] Result<std::optional<ChangedKeys>> changed_keys(Core& core, size_t seat,

@@ -1,3 +1,4 @@
+// Writes identities and stray marks to the drives when the membership changes.
 #include "objstore/replica/members/identities.h"
 
 #include <algorithm>
@@ -47,8 +48,9 @@ Status write_identities(const Core& core, const View& view, const View& before) 
     if (!one.ok()) failure = one;
     if (one.ok() && before.current.place_of(place.seat) != nullptr) ++written;
   }
-  // A start needs all members but fewer than a quorum, those that are lost aside: it meets one of
-  // so many. With one copy of everything it does with fewer, and the newest list of members counts.
+  // A start tolerates fewer than a quorum of missing members, not counting lost ones, so it sees at
+  // least one of this many drives. With one replica it needs fewer, and uses the newest member
+  // list.
   const auto left = static_cast<size_t>(std::ranges::count_if(
       before.current.places, [](const Place& place) { return !place.member.is_lost(); }));
   if (written >= std::min(before.current.placement.quorum(), left)) return {};

@@ -1,4 +1,4 @@
-// The members as the drives' identity files say it.
+// Persists a view's member list in the drives' identity files.
 //
 // Thread rule: one thread at a time, one that may block.
 #pragma once

@@ -1,3 +1,4 @@
+// Decides for each key of a backfill whether to copy or remove it, and applies the result.
 #include "objstore/replica/members/join.h"
 
 #include <algorithm>
@@ -15,7 +16,7 @@ using drive::Table;
 namespace {
 // What is shown until all is done: how many keys there are is an estimate.
 constexpr uint64_t kAlmostPercent = 99;
-// How long a step waits for the changes that were under way when the join began.
+// How long a step waits for the changes that were in flight when the join began.
 constexpr Duration kAgreeWait = std::chrono::seconds(5);
 }  // namespace
 
@@ -39,8 +40,8 @@ bool Join::wants(uint64_t placement) const {
   return view.next && view.next->holds(seat_, placement);
 }
 
-// Every other copy is damaged. Without one of these the drive would answer with an older version,
-// or that there is no such row. A move waits instead (move_check.h).
+// Every other copy is damaged. Without one of these the drive would return an older version, or no
+// row. A move waits instead (move_check.h).
 bool Join::needs_damaged_row(const Seen& seen) const {
   if (!seen.here) {
     // Its placement is not known: only a drive that holds everything is sure to be meant.

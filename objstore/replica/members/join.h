@@ -1,4 +1,4 @@
-// Join: makes one drive hold what it is to hold, while the store serves.
+// Join: backfills one drive with the rows and blobs that it should hold, while the store serves.
 //
 // The drive is given every change from before the join begins, so there is a sequence S0 behind
 // which it misses nothing. All that has ended up to S0 is then compared, key by key, with the
@@ -10,8 +10,8 @@
 // is compared and written is decided on the drive's own writing thread, between changes. A join
 // that is cut short begins again, and finds most of it done.
 //
-// Of a drive that was away for a while, and whose own state is whole, only the keys are compared
-// that the logs of changes name since then, if all logs reach back so far (changed_keys.h).
+// For a returning drive whose own state is consistent, only the keys in the change logs are
+// compared, if all logs reach back far enough (changed_keys.h).
 //
 // Thread rule: one thread at a time, one that may block; percent() from any thread.
 #pragma once
@@ -36,9 +36,9 @@ inline constexpr size_t kJoinItemsMax = 512;
 
 class Join {
  public:
-  // for_next: for what the drive is to hold after the move under way, else for what it holds now.
-  // The view gives it the changes already. The drive remembers what is deleted from now on.
-  // agreed: up to which change the drive has a state of its own that agrees with the others'.
+  // for_next: for what the drive is to hold after the move in progress, else for what it holds now.
+  // The view gives it the changes already. The drive remembers what is deleted from now on. agreed:
+  // up to which change the drive has a state of its own that agrees with the others'.
   [[nodiscard]] static Result<std::unique_ptr<Join>> begin(
       Core& core, size_t seat, bool for_next, std::optional<uint64_t> agreed = std::nullopt);
 
@@ -71,7 +71,7 @@ class Join {
     std::string key;
     uint64_t number = 0;  // of keys seen before it
     std::optional<std::string> here;
-    std::vector<std::pair<size_t, std::string>> there;  // by seat, among the drives that serve
+    std::vector<std::pair<size_t, std::string>> there;  // by instance, among the drives that serve
   };
   struct Apply;
   // A blob's file on its way.
@@ -107,7 +107,7 @@ class Join {
   // kBusy when there are too many open files for it.
   [[nodiscard]] Status begin_file(Item item, uint64_t number, const std::vector<size_t>& from);
   [[nodiscard]] Status copy_small(const std::vector<size_t>& from, Item& item);
-  // The file under way comes one piece further; true when the item is to be applied.
+  // Copies the next piece of the current file. True when the item is ready to apply.
   [[nodiscard]] Result<bool> copy_on();
   [[nodiscard]] Result<Stepped> step_of_copy();
   [[nodiscard]] Result<Stepped> step_of_keys();
@@ -125,7 +125,7 @@ class Join {
   drive::Table table_ = drive::Table::kBlobs;
   std::string from_;  // the first key not looked at yet
   bool table_done_ = false;
-  std::unique_ptr<Copying> copying_;  // null when no file is under way
+  std::unique_ptr<Copying> copying_;  // null when no file is in progress
   uint64_t bytes_ = 0;                // read and written in this step
   uint64_t keys_seen_ = 0;
   std::atomic<uint32_t> percent_{0};

@@ -1,4 +1,4 @@
-// How the bytes of blobs come to a drive that is filled.
+// Join: copies blob data to the drive being backfilled.
 #include <algorithm>
 
 #include "common/base/log.h"
@@ -40,8 +40,8 @@ Status Join::copy_small(const std::vector<size_t>& from, Item& item) {
   return unread;
 }
 
-// All that have it are opened now: so it stays readable though it be dropped meanwhile, which
-// leaves nothing to own it, and no pin is held from step to step.
+// Open the file on all sources now, so that it stays readable if the blob is dropped meanwhile. No
+// pin is held between steps, and nothing owns the copy of a dropped blob.
 Status Join::begin_file(Item item, uint64_t number, const std::vector<size_t>& from) {
   auto copying = std::make_unique<Copying>();
   for (const size_t source : from) {
@@ -81,8 +81,7 @@ Result<bool> Join::copy_on() {
       return copied;
     }
     if (copied.error().code == Code::kNoSpace || copied.error().code == Code::kBusy) return copied;
-    // Another one goes on with it, from the block that this one failed at; which may do better
-    // behind it.
+    // The next source resumes at the block that failed. This one may still supply later blocks.
     report_bad_source(now.sources.front().seat, blob, copied.error());
     std::ranges::rotate(now.sources, now.sources.begin() + 1);
     note_if_unread(now.unread, blob, copied.error());

@@ -1,4 +1,4 @@
-// Which drives a join reads from, and the keys in which the joining drive differs from them.
+// Join: chooses the source drives of a backfill, and finds the keys in which the target differs.
 #include <algorithm>
 
 #include "common/base/log.h"
@@ -101,7 +101,7 @@ Result<std::vector<Join::Seen>> Join::gather(const std::vector<size_t>& sources)
     ++keys_seen_;
     // Records of one version are alike byte for byte; without strays each source is an owner.
     if (same && !strays) continue;
-    // It would be removed here: not on the word of the walks alone.
+    // The key would be removed, so confirm the result of the scans by lookups.
     if (seen.here && seen.there.size() == (serves ? 1 : 0)) TRY(look_up_there(sources, seen));
     bytes += seen.there.empty() ? 0 : seen.there.front().second.size();
     found.push_back(std::move(seen));

@@ -1,3 +1,4 @@
+// Sends a marker to all drives and waits for it; runs tasks on a drive's committer.
 #include "objstore/replica/members/milestone.h"
 
 #include <algorithm>

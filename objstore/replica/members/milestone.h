@@ -1,4 +1,5 @@
-// Milestones: a point in the order of changes that every drive in service has reached.
+// Barriers for membership changes: wait until every drive in service has reached a point in the
+// commit order.
 //
 // Thread rule: threads that may block, never a committer's or an event loop's.
 #pragma once

@@ -1,3 +1,4 @@
+// Verifies the tables, keys and blob data of a move in bounded steps.
 #include "objstore/replica/members/move_check.h"
 
 #include <fmt/format.h>
@@ -58,7 +59,7 @@ void MoveCheck::begin() {
   unreadable_.clear();
 }
 
-// One word for both could give up, unseen, bodies that a salvage would get back.
+// Accepting both at once could silently give up blobs that a salvage would recover.
 bool MoveCheck::accept_loss(size_t seat) {
   if (!blamed_.contains(seat)) return false;
   (held_by_tables_ ? bad_tables_accepted_ : loss_accepted_) = true;
@@ -150,7 +151,7 @@ Status MoveCheck::check_tables(uint64_t& bytes) {
   return {};
 }
 
-// Look-ups are answered from memory. A start needs the files.
+// Look-ups are served from memory. A start needs the files.
 Status MoveCheck::check_gaining_index(uint64_t& bytes) {
   const size_t seat = unproven_.back();
   drive::Drive& drive = core_.drive(seat);
@@ -176,8 +177,8 @@ Status MoveCheck::check_gaining_index(uint64_t& bytes) {
   return {};
 }
 
-// A drive whose walk stops is no witness, though the walk may go on behind the damage. Once bad
-// tables are accepted, it is enough that the others know the keys which it misses.
+// A drive whose walk stops is not trusted as a source, though the walk may go on behind the damage.
+// Once bad tables are accepted, it is enough that the others know the keys which it misses.
 void MoveCheck::walk(uint64_t& bytes) {
   UnionWalk all(core_, witnesses_, *walked_, from_);
   std::optional<std::string> key = all.next_key();
@@ -323,7 +324,7 @@ void MoveCheck::note_unreadable(Key key, const std::vector<size_t>& seats, const
   if (!std::exchange(key.reported, true)) {
     report_bad(core_, {BadCopy{seats.front(), error}}, kind, shown);
   }
-  // What held the move before may have been mended.
+  // What held the move before may have been repaired.
   if (unreadable_.empty()) blamed_.clear();
   blamed_.insert(seats.begin(), seats.end());
   unreadable_.push_back(std::move(key));

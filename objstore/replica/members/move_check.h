@@ -1,12 +1,12 @@
-// MoveCheck: the second witness of a move. When the joins say that they have copied everything, and
-// before any drive leaves or is swept, it proves so in another way:
+// MoveCheck: verifies that a move between drives has copied everything, before any drive leaves or
+// is swept. It is independent of the joins that did the copying, and checks that:
 //   - the table files of the drives that serve have their checksums, so no walk ended early. With
 //     other copies it is enough that the drives with sound tables know everything;
 //   - every key of these drives is looked up on each drive that gains it;
 //   - every body that was copied is read back, and is copied again if it is bad;
 //   - the drives that gain something have, on the medium, all that a start needs.
-// What no drive has a good copy of holds the move: until it can be read, is deleted, or an operator
-// accepts its loss.
+// Data with no good copy blocks the move until it is readable or deleted, or an operator accepts
+// its loss.
 //
 // Thread rule: one thread at a time, one that may block.
 #pragma once
@@ -28,15 +28,15 @@ inline constexpr size_t kUnreadableMax = 1000;
 
 class MoveCheck {
  public:
-  // gaining: Join::begun_at by seat. These drives still remember what is deleted.
+  // gaining: Join::begun_at by instance. These drives still remember what is deleted.
   MoveCheck(Core& core, std::map<size_t, uint64_t> gaining);
 
   enum class Verdict : uint8_t { kNoneYet, kComplete, kCopyAgain };
-  // A bounded piece; what it reads is added to `bytes`. kCorrupt while the move is held; the next
-  // steps look again at what holds it.
+  // Does a bounded amount of work, and adds the amount read to `bytes`. kCorrupt while damage
+  // blocks the move; later steps check that damage again.
   [[nodiscard]] Result<Verdict> step(uint64_t& bytes);
-  // The move goes on in spite of what holds it now: damaged tables, or else what cannot be read.
-  // False unless this drive is one that holds it.
+  // Lets the move proceed despite its current blocker: damaged tables, or else unreadable data.
+  // False unless this drive has some of that damage.
   [[nodiscard]] bool accept_loss(size_t seat);
 
  private:
@@ -86,7 +86,7 @@ class MoveCheck {
   std::vector<Key> unreadable_;
   std::set<size_t> blamed_;  // drives with damage that holds the move
   std::string table_damage_;
-  size_t table_damage_on_ = 0;  // a seat
+  size_t table_damage_on_ = 0;  // an instance
   bool held_by_tables_ = false;
   bool bad_tables_accepted_ = false;
   bool loss_accepted_ = false;

@@ -1,3 +1,4 @@
+// Validates and begins the addition, drain or replacement of a drive.
 #include "objstore/replica/members/moves.h"
 
 #include <fmt/format.h>
@@ -106,7 +107,7 @@ Result<drive::DriveFolder> Moves::look_at_new(const DriveFolderOption& folder) {
                   folder.path));
 }
 
-// For the seat that is added next.
+// For the instance that is added next.
 Result<std::unique_ptr<drive::Drive>> Moves::open_drive(const DriveFolderOption& folder,
                                                         drive::DriveFolder found,
                                                         const drive::Identity& identity) {

@@ -1,5 +1,5 @@
-// Moves: the commands that change who the members are. Each begins a move, which the resync worker
-// carries through, or lets a drive back in.
+// Moves: the operations that add, drain, replace and return drives. Each either readmits a drive or
+// begins a move: a redistribution of data that the resync worker carries out.
 //
 // One move at a time. It begins with its list of members written on the drives, so that a restart
 // goes on with it.
@@ -34,7 +34,7 @@ class Moves {
  private:
   // "drive PATH (ID)"
   [[nodiscard]] std::string called(const Place& place) const;
-  // The member or drive on its way in that is called that: its id, the beginning of it, its path.
+  // Finds a member or an incoming drive by id, id prefix or path.
   [[nodiscard]] Result<Place> find(const std::string& which) const;
   [[nodiscard]] Status check_no_move() const REQUIRES(resync_.members_mutex());
   // kIo when what is only on this drive, which is not in service, could be missed without it.
@@ -55,14 +55,14 @@ class Moves {
   [[nodiscard]] Status give_up_move() REQUIRES(resync_.members_mutex());
   [[nodiscard]] Status check_room_without(const Place& leaving) const;
   // A drive that is out of service closes its files and unlocks its folder, so that what is there
-  // is read anew. kBusy when something under way does not end.
+  // is read again. kBusy when something in progress does not end.
   [[nodiscard]] Status let_go(const Place& place) REQUIRES(resync_.members_mutex());
   // The same for the drive that was at this path, and for the one whose identity is there now.
   [[nodiscard]] Status let_go_of(const DriveFolderOption& folder) REQUIRES(resync_.members_mutex());
   // Whether the folder of a drive that comes back may be used, and for whom.
   [[nodiscard]] Result<Place> place_of_returned(const DriveFolderOption& folder,
                                                 const drive::DriveFolder& found) const;
-  // The drive that was just opened stands in for the one at the old seat.
+  // The drive that was just opened stands in for the one at the old instance.
   [[nodiscard]] Status reseat(size_t old_seat, size_t new_seat, Role role, bool strays)
       REQUIRES(resync_.members_mutex());
 

@@ -1,4 +1,4 @@
-// Drives that come back, and those that never will.
+// Moves: returns an absent drive to service, or declares it lost.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -102,7 +102,7 @@ Status Moves::bring_back(const DriveFolderOption& folder, OlderCopy older_copy) 
   if (!core_.has_free_seat()) {
     return Error(Code::kBusy, "drives came and went too often; restart strata");
   }
-  // What it is filled from must be all that is true, or it would wait for ever.
+  // Its sources must hold all data, or the join would wait forever.
   const bool can_be_filled = core_.view().current.knows_all(core_.serving().size());
   Error cannot(Code::kConflict,
                fmt::format("too many drives are out of service to bring {} up to date; "
@@ -144,8 +144,7 @@ Status Moves::bring_back(const DriveFolderOption& folder, OlderCopy older_copy) 
   TRY_ASSIGN(const bool strays, opened->has_mark(drive::kStraysName));
   TRY(opened->change_identity(identity_of(core_, now, identity.drive)));
   core_.add_seat({folder.path, {}, std::move(opened)});
-  // What it holds is a state of its own, of the members of now: only what changed since is
-  // compared.
+  // Its content is consistent and matches the current members, so only later changes are compared.
   const bool is_whole =
       !was_filling && !strays && !now.strays && !now.next && position.sequence > 0;
   if (is_whole) resync_.came_back(number, position.agreed);

@@ -1,3 +1,4 @@
+// Opens the local store, and implements its reads, scans and commits.
 #include "objstore/replica/members/replica_set.h"
 
 #include <fmt/format.h>
@@ -33,7 +34,7 @@ std::string BlobId::to_hex() const {
 
 namespace {
 
-// Changes of the members that one commit outlasts.
+// How often a commit is retried after a change of the view.
 constexpr size_t kViewChangesMax = 64;
 
 drive::BlobName name_of(const BlobRef& ref) {
@@ -68,7 +69,7 @@ Status check_mutation(const Mutation& mutation) {
   return {};
 }
 
-// The change without its place in the order. From here on the blobs belong to the commit: if its
+// Builds the change, without a sequence yet. From here on the blobs belong to the commit: if its
 // outcome is in doubt they must stay.
 drive::Change to_change(Mutation& mutation) {
   drive::Change change;
@@ -276,7 +277,7 @@ Task<Result<std::optional<Row>>> ReplicaSet::get(std::string placement, std::str
   }
   if (!asked.bad.empty()) heal_row(core, asked.bad, hash, key);
   FoundRow row = std::move(*asked.value);
-  // What was seen may not be flushed everywhere yet; nobody shall learn of it before.
+  // Do not reveal a change before it is flushed on all its drives.
   if (!row) {
     co_await core.order.until_agreed(std::max(deleting, core.order.deleting(key)));
     co_return std::optional<Row>();

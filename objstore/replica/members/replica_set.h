@@ -1,11 +1,11 @@
-// ReplicaSet: several drives of this machine as one Store.
+// ReplicaSet: the Store that replicates its data across local drives.
 //
-// A commit gets its place in the order of changes and goes to the committers of all its drives
-// under one lock, so that every drive applies a prefix of the changes meant for it. It succeeds
-// when every drive of its placement that is in service has flushed it, and a majority has. Reads
-// take one verified copy, and wait when what they saw is not yet flushed everywhere.
+// A commit gets its sequence and goes to the committers of all its drives under one lock, so that
+// every drive applies a prefix of the changes meant for it. It succeeds when every drive of its
+// placement that is in service has flushed it, and a majority has. Reads take one verified copy,
+// and wait when what they saw is not yet flushed everywhere.
 //
-// Thread rule: open, and the destructor, outside event loops and the pool, with no task under way.
+// Thread rule: open, and the destructor, outside event loops and the pool, with no task in flight.
 #pragma once
 
 #include <memory>
@@ -52,32 +52,31 @@ class ReplicaSet final : public Store {
   // drops blobs may name one of these placements for all.
   [[nodiscard]] std::string group_of(const std::string& placement) const;
 
-  // What works in the background, for whoever runs it: they live as long as this.
+  // The background workers, for the caller to schedule. They live as long as the store.
   [[nodiscard]] std::vector<worker::Job> workers();
-  // Of the drives together: it stays while they come and go.
+  // The store's id, which does not change when drives are added or removed.
   [[nodiscard]] std::string id() const;
   [[nodiscard]] Scrub& scrub() { return *scrub_; }
   [[nodiscard]] Inspector& inspector() { return *inspector_; }
-  // Drives that come and go while the store serves; docs/guides/drives.md has the whole of it. Each
-  // begins what it says, which the resync worker then carries through; a restart in between loses
-  // nothing. One at a time; they may block. Errors say what to do. `which` is the drive's id, the
-  // beginning of it, or its path.
+  // Online membership changes (docs/guides/drives.md). Each call begins an operation that the
+  // resync worker completes, also across a restart. One runs at a time, and the calls may block.
+  // Errors say what to do. `which` is a drive's id, id prefix or path.
   //
   // An empty folder becomes one more drive; kNoSpace and the like say nothing of the others.
   [[nodiscard]] Status add_drive(DriveFolderOption folder);
-  // Everything moves off the drive, then it leaves. Of a drive that is only on its way in: gives up
-  // that move.
+  // Moves all data off the drive, then removes it. For a drive still being added, cancels that
+  // move.
   [[nodiscard]] Status drain_drive(const std::string& which);
-  // An empty folder takes the drive's place, filled from all the others and from the old one if it
-  // is in service.
+  // Replaces the drive with an empty folder, which is filled from all drives in service, including
+  // the old one.
   [[nodiscard]] Status replace_drive(const std::string& which, DriveFolderOption folder);
-  // A drive that was away or out comes back, is compared with the others, and serves; with one copy
-  // of everything it serves at once. Of a drive that is being drained: it stays.
+  // Readmits an absent or failed drive. It serves after a comparison with the others, or at once
+  // with one replica. For a drive being drained, cancels the drain.
   [[nodiscard]] Status return_drive(const DriveFolderOption& folder);
-  // A drive that is away or out, and gone for good: nobody waits for it any more, what only it had
-  // reads as absent, and it is refused when it turns up after all. Its slot is then to be drained
-  // or given another drive. kConflict for a drive that is in service, unless a move waits for
-  // damage on it: that then goes on without what cannot be read.
+  // Declares an absent or failed drive permanently lost: nothing waits for it, data that only it
+  // held reads as absent, and it is refused if it reappears. Its slot should then be drained or get
+  // a new drive. kConflict for a drive in service, unless damage on it blocks a move: the move then
+  // proceeds without the unreadable data.
   [[nodiscard]] Status accept_drive_loss(const std::string& which);
   // Fills drives and moves data. Outlived by the store; one thread at a time calls its step().
   [[nodiscard]] worker::Worker& resync();
@@ -89,7 +88,7 @@ class ReplicaSet final : public Store {
   void settle();
   // The same for the merges of the drives' tables, of which every start begins some. For tests.
   void wait_for_merges();
-  // What is done every few seconds: drives that are suspect are asked whether they answer by now.
+  // Probes the suspect drives now, as is done every few seconds anyway.
   void probe_suspects();
   [[nodiscard]] bool commits_under_way() const noexcept { return commits_.any(); }
   // Synced batches written by all drives: commits per flush is what group commit gains.

@@ -1,3 +1,4 @@
+// Drives the joins, promotes filled drives, switches the member list, and sweeps strays.
 #include "objstore/replica/members/resync.h"
 
 #include <fmt/format.h>
@@ -119,7 +120,7 @@ Result<worker::Step> Resync::step() {
 
 Result<worker::Step> Resync::next_piece() {
   close_left();
-  // A drive that went out of service joins anew when it comes back.
+  // A drive that went out of service joins again when it comes back.
   {
     const MutexLock lock(mutex_);
     std::erase_if(joins_, [&](const auto& entry) { return !core_.seat(entry.first).in_service(); });
@@ -274,7 +275,7 @@ Status Resync::switch_members() {
     const Place* was = before.current.place_of(place.seat);
     place.role = was != nullptr ? was->role : Role::kServing;
   }
-  // On the drives first, those that leave included: who starts with any majority of them must know.
+  // Persist first, on departing drives too: a start with any majority must find the new list.
   TRY(write_identities(core_, *after, before));
   std::vector<size_t> leaving;
   for (const Place& place : before.current.places) {

@@ -1,11 +1,11 @@
 // Resync: the worker that fills drives and moves data between them while the store serves.
 //
-// A drive that came back or is new to its place joins (join.h) and is then *promoted*: from a
-// milestone on every success waits for it, and once it has reached that point it serves. When
-// members change, the drives that gain something by it join for what they will hold; when all have,
-// and a check agrees (move_check.h), the view *switches* to the new members as a whole, the
-// identities first. What drives hold beyond their own is swept afterwards. Everything that a
-// restart must know is in the identities and in the drives' marks.
+// A drive that came back or is new to its slot joins (join.h) and is then *promoted*: from a
+// barrier on every success waits for it, and once it has reached that point it serves. When members
+// change, the drives that gain something by it join for what they will hold; when all have, and a
+// check agrees (move_check.h), the view *switches* to the new members as a whole, the identities
+// first. What drives hold beyond their own is swept afterwards. Everything that a restart must know
+// is in the identities and in the drives' marks.
 #pragma once
 
 #include <map>
@@ -21,7 +21,7 @@
 
 namespace strata::replica {
 
-// No limit unless somebody sets one: until a drive is filled there is a copy less of everything.
+// Unlimited by default, because redundancy is reduced until the drive is filled.
 inline constexpr uint64_t kResyncRate = 0;
 
 class Resync final : public worker::Worker {
@@ -38,9 +38,9 @@ class Resync final : public worker::Worker {
 
   // How far the drive's joining is, in percent; nullopt: it has not begun. From any thread.
   [[nodiscard]] std::optional<uint32_t> percent(size_t seat) const;
-  // Of the move under way as a whole.
+  // Of the move in progress as a whole.
   [[nodiscard]] uint32_t move_percent() const;
-  // The damage that the move under way waits for, and what to do; empty: none. From any thread.
+  // The damage that the move in progress waits for, and what to do; empty: none. From any thread.
   [[nodiscard]] std::string hindrance() const;
 
   // Held while the members change: by a step, and by whoever changes them.
@@ -51,7 +51,7 @@ class Resync final : public worker::Worker {
   void forget_sweep() REQUIRES(members_mutex_);
   // The joins of a move that has been given up.
   void forget_move() REQUIRES(members_mutex_);
-  // A drive came back to this seat that agrees with the others up to a change.
+  // A drive came back to this instance that agrees with the others up to a change.
   void came_back(size_t seat, uint64_t agreed) REQUIRES(members_mutex_) { agreed_[seat] = agreed; }
   // MoveCheck::accept_loss.
   [[nodiscard]] bool accept_unreadable(size_t seat) REQUIRES(members_mutex_);
@@ -76,7 +76,8 @@ class Resync final : public worker::Worker {
   [[nodiscard]] Result<worker::Step> sweep(bool& idle) REQUIRES(members_mutex_);
   // No change that was numbered before the members became what they are is still to be written.
   [[nodiscard]] Status settle_members() REQUIRES(members_mutex_);
-  // One step of the seat's join, which is begun if it is not under way; true when it is complete.
+  // One step of the instance's join, which is begun if it is not in progress; true when it is
+  // complete.
   [[nodiscard]] Result<bool> advance(size_t seat, bool for_next, uint64_t& bytes)
       REQUIRES(members_mutex_);
   [[nodiscard]] Status promote(size_t seat) REQUIRES(members_mutex_);
@@ -94,7 +95,7 @@ class Resync final : public worker::Worker {
     uint64_t mark;  // pins that came before it may still read there
   };
   std::vector<Left> left_ GUARDED_BY(members_mutex_);
-  std::map<size_t, uint64_t> agreed_ GUARDED_BY(members_mutex_);  // by seat, see came_back
+  std::map<size_t, uint64_t> agreed_ GUARDED_BY(members_mutex_);  // by instance, see came_back
   std::unique_ptr<StraySweep> sweep_ GUARDED_BY(members_mutex_);
   std::unique_ptr<MoveCheck> check_ GUARDED_BY(members_mutex_);
   uint64_t switched_at_ GUARDED_BY(members_mutex_) = 0;     // mark of the last switch

@@ -1,3 +1,4 @@
+// Polls the folders of absent drives, and readmits the drives that are back.
 #include "objstore/replica/members/return_watch.h"
 
 #include <fmt/format.h>

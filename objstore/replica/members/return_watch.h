@@ -1,11 +1,11 @@
-// ReturnWatch: the worker that notices when a drive's folder is gone, and takes back drives that
-// wait: a disk that was unmounted and mounted, a folder that was moved away and back, a filesystem
-// that was read-only and takes writes again.
+// ReturnMonitor: the worker that detects missing drive folders, and readmits drives once they are
+// usable again: a disk that was unmounted and mounted, a folder that was moved away and back, a
+// filesystem that was read-only and takes writes again.
 //
 // Only for drives that *wait* (Seat::waits): away or unusable at the start, or while they served,
-// without having failed. A drive that failed a write or a flush lies, for all that is known, and
-// stays out until somebody says otherwise (ReplicaSet::return_drive). Either way it joins like any
-// other: it is compared with the others before it serves.
+// without having failed. A drive that failed a write or a flush cannot be trusted, and stays out
+// until an operator returns it (ReplicaSet::return_drive). Either way it joins like any other: it
+// is compared with the others before it serves.
 //
 // A folder counts as back when it has the drive's identity, takes a file (drive/usable.h), and its
 // index looked the same twice in a row, so that one that is being copied there is not opened
@@ -51,7 +51,7 @@ class ReturnWatch final : public worker::Worker {
     std::vector<DriveFolderOption> folders;
   };
   [[nodiscard]] Missing look_at_drives() const;
-  // Whether one of them is in the folder, can be used and lies still.
+  // Whether one of them is in the folder, can be used and is no longer changing.
   [[nodiscard]] bool is_back(const DriveFolderOption& folder,
                              const std::vector<drive::Id128>& missing);
 

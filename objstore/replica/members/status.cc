@@ -1,3 +1,4 @@
+// Describes each drive's state, progress and free space.
 #include "objstore/replica/members/status.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The state of every drive, for people and programs.
+// Builds the StoreStatus of a ReplicaSet: the state of each drive.
 #pragma once
 
 #include "objstore/replica/core.h"

@@ -1,3 +1,4 @@
+// Finds and removes a drive's misplaced records in bounded steps.
 #include "objstore/replica/members/stray_sweep.h"
 
 #include "common/base/log.h"

@@ -1,4 +1,5 @@
-// StraySweep: removes from one drive what is not its own any more since members have moved.
+// StraySweep: after a membership change, removes the rows and blobs that no longer belong on a
+// drive.
 //
 // Thread rule: one thread, one that may block.
 #pragma once
@@ -11,7 +12,7 @@ namespace strata::replica {
 
 inline constexpr size_t kSweepKeysMax = 1000;
 
-// Only while no move is under way, and when no reader is left that may still look there.
+// Only while no move is in progress, and when no reader is left that may still look there.
 class StraySweep {
  public:
   StraySweep(Core& core, size_t seat) : core_(core), seat_(seat) {}

@@ -1,3 +1,4 @@
+// Walks each drive's blob folders, and removes old files that have no record.
 #include "objstore/replica/scrub/orphan_sweep.h"
 
 #include <algorithm>
@@ -90,8 +91,8 @@ bool OrphanSweep::may_own(const drive::Drive& drive, const drive::Id128& id) con
          !raw_record(drive, drive::Table::kDropped, id.key()).empty();
 }
 
-// A writer lives until the commit that owns its blob has ended: so who asks for the writer first
-// and for the record then misses neither.
+// A writer lives until the commit that owns its blob has ended: checking the writer first and the
+// record second cannot miss both.
 Result<bool> OrphanSweep::is_orphan(const drive::Drive& drive,
                                     const drive::Drive::BlobEntry& entry) const {
   if (entry.id && may_own(drive, *entry.id)) return false;

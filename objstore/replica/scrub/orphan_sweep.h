@@ -1,5 +1,5 @@
 // OrphanSweep: removes files of blobs that no record owns, while the store serves. They are left
-// behind by writers whose file could not be removed, and by copies that were called off.
+// behind by writers whose file could not be removed, and by copies that were cancelled.
 //
 // A file stays if a record on any drive owns it, or did until a moment ago and a reader may still
 // need it; if its blob's writer lives; if its record is damaged; and while it is young. Small blobs

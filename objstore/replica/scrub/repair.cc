@@ -1,3 +1,4 @@
+// Checks a record and the log for newer changes, then applies a repair.
 #include "objstore/replica/scrub/repair.h"
 
 #include <algorithm>

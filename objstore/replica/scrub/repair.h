@@ -1,5 +1,5 @@
-// Repair: one record of one drive is written anew or removed on the drive's own writing thread, if
-// nothing has changed it since it was judged.
+// Conditional repair of one record: rewrites or removes it on the drive's committer thread, unless
+// it has changed since the scrub read it.
 //
 // Thread rule: from a thread that may block; not a committer's.
 #pragma once
@@ -24,19 +24,19 @@ inline constexpr size_t kRepairLogEntriesMax = 50'000;
 // Whether that text says that too many files were open, and so nothing of the record.
 [[nodiscard]] bool was_not_read(std::string_view raw);
 
-// The second witness before the bytes of a blob go that look-ups found no record of: a walk over
-// the drive's records finds none either, and no other drive has one that is meant for this drive
-// too. What cannot be read may be such a record.
+// Confirms a negative lookup before a blob's data is removed: a scan of this drive finds no record
+// either, and no other drive has one that belongs here too. Unreadable data counts as such a
+// record.
 [[nodiscard]] bool is_owned_nowhere(const Core& core, size_t member, const std::string& key);
 
 struct RecordRepair {
   size_t member = 0;
   drive::Table table = drive::Table::kRows;
   std::string key;
-  std::string judged;                 // raw_record when it was judged
+  std::string judged;                 // raw_record when it was observed
   std::optional<std::string> record;  // what it shall be; absent: it is removed
-  // The record was judged when every change up to this sequence had ended; a later change of it in
-  // the drive's log calls the repair off. 0: what `judged` says is enough.
+  // The record was observed when every change up to this sequence had ended; a later change of it
+  // in the drive's log calls the repair off. 0: what `observed` says is enough.
   uint64_t judged_at = 0;
 };
 enum class Repaired { kDone, kCalledOff };

@@ -1,3 +1,4 @@
+// Reads each drive's copy of a row or blob, and reports its state.
 #include "objstore/replica/scrub/replica_inspector.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The inspector of a ReplicaSet.
+// ReplicaInspector: verifies every replica of a row or blob on the local drives, on demand.
 #pragma once
 
 #include "objstore/replica/core.h"

@@ -1,3 +1,4 @@
+// Schedules and paces scrub passes, and saves their progress.
 #include "objstore/replica/scrub/scrub.h"
 
 #include <fmt/format.h>
@@ -64,7 +65,7 @@ std::vector<size_t> Scrub::members() const {
 // Where the last pass stood: the drive that knows most of it. One that was away knows less.
 void Scrub::load() {
   loaded_ = true;
-  // Before they are used, and replaced by others: else nobody is told of one that is damaged.
+  // Verify the saved records before they are used and overwritten, or damage would go unreported.
   UnionWalk notes(core_, members(), Table::kMeta, "");
   while (const std::optional<std::string> name = notes.next_key()) {
     judge_.note(*name, notes.take(*name));
@@ -131,7 +132,7 @@ Result<worker::Step> Scrub::step() {
       .bytes = bytes, .more = more, .wait = std::min(kBetweenRoundsMax, until_next_pass())};
 }
 
-// A pass that is under way may be past them, so a new one begins.
+// A pass that is in progress may be past them, so a new one begins.
 void Scrub::look_for_lost_values(const std::vector<size_t>& drives) {
   if (core_.replicas == 1 || blobs_.file_under_way() || index_.file_under_way()) return;
   for (const size_t member : drives) {

@@ -1,11 +1,11 @@
 // Scrub: reads and verifies everything on every drive in service, replaces bad copies from good
 // ones, and copies what a drive lacks.
 //
-// A pass goes through the notes, the log, the dropped blobs, the rows and the blobs, each on all
-// drives at once, key by key; then through the files of each drive's index. It is spread over the
-// period; a pass that was asked for is not. Where it stands, and when each range of keys was last
-// verified, is kept on the drives themselves, so that it goes on there after a restart. A drive
-// that has lost a segment, or the end of one, causes a new pass at once.
+// A pass goes through the metadata records, the log, the dropped blobs, the rows and the blobs,
+// each on all drives at once, key by key; then through the files of each drive's index. It is
+// spread over the period; a pass that was asked for is not. Where it stands, and when each range of
+// keys was last verified, is kept on the drives themselves, so that it goes on there after a
+// restart. A drive that has lost a segment, or the end of one, causes a new pass at once.
 //
 // Thread rule: as Worker; counts() and verified() from any thread.
 #pragma once
@@ -31,7 +31,7 @@
 
 namespace strata::replica {
 
-// What a pass may take unless somebody sets another rate.
+// The default rate limit of a pass.
 inline constexpr uint64_t kScrubRate = 32 * kMiB;
 
 class Scrub final : public worker::Worker {
@@ -52,7 +52,7 @@ class Scrub final : public worker::Worker {
   [[nodiscard]] Duration period() const noexcept { return period_; }
 
  private:
-  // A range under way on one drive.
+  // A range in progress on one drive.
   struct OpenRange {
     ScrubPart part = ScrubPart::kNone;
     std::string from;
@@ -99,7 +99,7 @@ class Scrub final : public worker::Worker {
   std::set<size_t> looked_at_;  // by look_for_lost_values, once after each opening of a drive
   uint64_t bytes_unsaved_ = 0;
   SteadyTime saved_at_{};
-  std::string blob_key_;  // of the file under way
+  std::string blob_key_;  // of the file in progress
 
   mutable Mutex mutex_;
   worker::Progress shown_ GUARDED_BY(mutex_);

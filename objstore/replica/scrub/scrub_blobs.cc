@@ -1,3 +1,4 @@
+// Verifies small blobs and blob files, and removes small blobs that have no record.
 #include "objstore/replica/scrub/scrub_blobs.h"
 
 #include <algorithm>
@@ -23,7 +24,7 @@ void BlobVerifier::begin_run(const std::vector<size_t>& members, std::string_vie
   }
 }
 
-// A record that cannot be read is the judge's matter.
+// A record that cannot be read is left to RecordVerifier.
 std::optional<drive::BlobRecord> BlobVerifier::owned(size_t member, const drive::Id128& id) const {
   if (!core_.drive(member).in_service()) return std::nullopt;
   auto record = core_.drive(member).blob_record(id);

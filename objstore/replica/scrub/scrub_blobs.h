@@ -1,5 +1,5 @@
-// Verifying the bytes of owned blobs on every drive that owns them: small ones beside their
-// records, large ones in files that are read from the medium, a MiB at a time.
+// BlobVerifier: the part of the scrub that verifies blob data on every drive that owns it. Small
+// blobs are checked with their records; files are read from the medium, a MiB at a time.
 //
 // Thread rule: one thread, which may block.
 #pragma once
@@ -31,7 +31,7 @@ class BlobVerifier {
   void end_run() { walks_.clear(); }
 
   [[nodiscard]] bool file_under_way() const noexcept { return work_ != nullptr; }
-  // Reads a piece of the file under way.
+  // Reads a piece of the file in progress.
   void step_file();
   // Read since the last call.
   [[nodiscard]] uint64_t take_bytes() noexcept { return std::exchange(bytes_, 0); }

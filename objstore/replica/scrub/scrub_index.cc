@@ -1,3 +1,4 @@
+// Verifies each drive's identity and index files, and marks a damaged index for rebuilding.
 #include "objstore/replica/scrub/scrub_index.h"
 
 #include <fmt/format.h>

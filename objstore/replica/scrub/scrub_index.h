@@ -1,9 +1,8 @@
-// The scrub's last part: what belongs to no record. All that a start of each drive reads: the files
-// that say who it is, the index's manifest, the records that it would replay, and the tables,
-// whole.
+// IndexVerifier: the last part of a scrub pass, which verifies the files that a drive needs to
+// open: its identity, the manifest, the records to replay, and whole table files.
 //
 // A damaged file of an index cannot be replaced while it is in use: the drive is marked, and its
-// index is made anew from the other drives at the next start. Reads that meet the damage meanwhile
+// index is rebuilt from the other drives at the next start. Reads that meet the damage meanwhile
 // are served by others. A damaged record that a start would replay is made needless at once: the
 // tables are written out.
 //
@@ -26,7 +25,7 @@ class IndexVerifier {
       : core_(core), counts_(std::move(counts)) {}
 
   // The first thing on any of the drives whose name is not before `from`, or a piece of it. Gives
-  // the name of what comes next: `from` again while a file is under way; nullopt at the end.
+  // the name of what comes next: `from` again while a file is in progress; nullopt at the end.
   [[nodiscard]] std::optional<std::string> step(const std::vector<size_t>& drives,
                                                 const std::string& from);
   [[nodiscard]] bool file_under_way() const noexcept { return work_.has_value(); }

@@ -1,3 +1,4 @@
+// Encodes, stores and looks up the scrub's position and verified ranges.
 #include "objstore/replica/scrub/scrub_marks.h"
 
 namespace strata::replica {

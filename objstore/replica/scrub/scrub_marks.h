@@ -1,5 +1,5 @@
-// What the scrub remembers on each drive: where a pass stands, and when each range of keys was last
-// verified there. Kept as notes in the table kMeta (docs/internals/drive-format.md).
+// The scrub's persistent progress on each drive: the position of the pass, and when each key range
+// was last verified. Stored as metadata records in kMeta (docs/internals/drive-format.md).
 //
 // Thread rule: reading from any thread that may block; writing on a committer's thread.
 #pragma once
@@ -27,11 +27,11 @@ enum class ScrubPart : uint8_t {
 [[nodiscard]] std::string_view part_name(ScrubPart part) noexcept;
 
 struct ScrubPosition {
-  int64_t started_ms = 0;           // of the pass under way; 0: none is
+  int64_t started_ms = 0;           // of the pass in progress; 0: none is
   int64_t finished_ms = 0;          // of the last whole pass
   int64_t finished_started_ms = 0;  // when that one had begun
   uint64_t finished_bytes = 0;      // what it read
-  bool hurried = false;             // somebody wants it now: it is not spread over the period
+  bool hurried = false;             // explicitly requested, so not spread over the period
   ScrubPart part = ScrubPart::kNone;
   std::string next;  // the first key of the part that has not been verified
   uint64_t bytes = 0;

@@ -1,3 +1,4 @@
+// Finds the correct version of a record, and repairs the replicas that differ.
 #include "objstore/replica/scrub/scrub_records.h"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ namespace {
 
 using drive::Table;
 
-// How long a judgement waits for the changes that are under way.
+// How long a comparison waits for the changes that are in flight.
 constexpr Duration kRecordAgreedWait = std::chrono::seconds(10);
 
 std::string_view kind_of(Table table) {
@@ -123,7 +124,7 @@ void RecordJudge::blob(const std::string& key, const std::vector<HeldCopy>& copi
   owned(Table::kBlobs, key, copies);
 }
 
-// The quick look: everything good and everywhere, as nearly always.
+// Fast path: every replica is present and good.
 void RecordJudge::owned(Table table, const std::string& key, const std::vector<HeldCopy>& copies) {
   if (std::ranges::any_of(copies, is_unread)) return;
   std::optional<Facts> best;
@@ -155,8 +156,8 @@ void RecordJudge::owned(Table table, const std::string& key, const std::vector<H
   if (!std::ranges::all_of(targets, is_good)) settle(table, key, best->placement);
 }
 
-// The careful look. What is read before `judged_at` is taken, and is still so after every change up
-// to it has ended, is not the trace of a change under way.
+// Slow path. A difference that is read before `observed_at` is taken, and persists after all
+// changes up to it have ended, was not caused by a change in flight.
 void RecordJudge::settle(Table table, const std::string& key, uint64_t placement) {
   if (!core_.order.wait_until_agreed(core_.order.last(), Deadline::after(kRecordAgreedWait)))
     return;
@@ -267,7 +268,7 @@ void RecordJudge::put(Table table, const std::string& key, const Judged& target,
 }
 
 // The data first, then the record that owns it; in the background, as blobs may be large. What is
-// called off leaves data that no record owns, which the sweeps remove.
+// cancelled leaves data that no record owns, which the sweeps remove.
 void RecordJudge::copy_blob(const std::string& key, size_t target, const Judged& truth,
                             uint64_t judged_at) {
   const drive::Id128 id = *drive::Id128::from_key(key);
@@ -358,7 +359,7 @@ void RecordJudge::dropped(const std::string& key, const std::vector<HeldCopy>& c
   if (!bad.empty()) repair_from(Table::kDropped, key, bad, good, "dropped");
 }
 
-// Each drive has its own; what it should be is known here, or is made anew by its owner.
+// Each drive has its own; what it should be is known here, or is rebuilt by its owner.
 void RecordJudge::note(const std::string& name, const std::vector<HeldCopy>& copies) {
   const bool is_log_start = name == drive::kLogStartName;
   const bool is_scrub =

@@ -1,4 +1,5 @@
-// Judging the copies of one record: which are good, which drive lacks one, what is to be done.
+// RecordVerifier: the part of the scrub that compares the replicas of one record, and repairs bad,
+// stale and missing ones.
 //
 // A drive that lacks a record that another has may be right: the record was deleted. Its log says
 // so if it reaches back far enough. Without a log that says anything a record that at least half of
@@ -19,7 +20,7 @@
 
 namespace strata::replica {
 
-// Gives the target the blob's bytes anew, from whichever other drive has a good copy; may take
+// Gives the target the blob's bytes again, from whichever other drive has a good copy; may take
 // long. judged_at: as in RecordRepair.
 [[nodiscard]] Status copy_data(Core& core, const drive::BlobName& name, uint64_t placement,
                                size_t target, uint64_t judged_at);

@@ -1,3 +1,4 @@
+// Merges the drives' cursors, and falls back to lookups where a cursor fails.
 #include "objstore/replica/scrub/union_walk.h"
 
 namespace strata::replica {

@@ -1,6 +1,6 @@
-// UnionWalk: one walk over a table of several drives at once, key by key, with each drive's copy.
+// UnionWalk: iterates over one table on several drives in key order, yielding each drive's copy.
 //
-// A drive whose index cannot be read at some place is asked for the other drives' keys one by one,
+// A drive whose index cannot be read at some key is asked for the other drives' keys one by one,
 // until its walk works again.
 //
 // Thread rule: one thread; blocks. Short-lived: its cursors keep what they see from being freed.
@@ -34,7 +34,7 @@ class UnionWalk {
   // Of all records taken so far.
   [[nodiscard]] uint64_t bytes() const noexcept { return bytes_; }
   // Drives whose walk stopped at damage and has not gone on since: keys that only they have may
-  // have been passed over.
+  // have been skipped.
   [[nodiscard]] std::vector<HeldCopy> stopped() const;
 
  private:
