@@ -1,3 +1,4 @@
+// Builds blob ids and reserves their ranges in this server's registration.
 #include "objstore/cluster/blob_names.h"
 
 #include "common/base/log.h"
@@ -42,7 +43,7 @@ async::Task<void> BlobNames::close() {
     if (open_.empty()) {
       op.erase(registration_name(gateway_));
     } else {
-      // Nobody is to wait for an answer.
+      // Peers must not wait for this server to respond.
       const Registration left{said_.address, *open_.begin(), stated_,
                               std::string(ceph::LifeSign::kEnded)};
       op.set(registration_name(gateway_), render_registration(left));

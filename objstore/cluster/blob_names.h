@@ -1,8 +1,7 @@
-// BlobNames: ids for bodies, such that what a dead gateway left behind can be found.
+// BlobIdAllocator: allocates blob ids so that a dead server's orphaned blobs can be found.
 //
-// An id has the gateway's number and a counter. Before the gateway uses a number of the counter, it
-// has said in the cluster that it may. So whatever a dead one wrote and no row refers to has a
-// number from its last statement.
+// An id consists of the server's number and a counter. A server reserves counter values in its
+// Registration before using them, so all its orphans lie in the range that it registered last.
 //
 // Thread rule: any thread; tasks on any event loop.
 #pragma once
@@ -26,13 +25,13 @@ class BlobNames {
 
   BlobNames(const ceph::Pool& pool, const Line& line) : pool_(pool), line_(line) {}
 
-  // The first statement; again after this process has got another number. What has begun before has
-  // been cut off then, and is looked for by others.
+  // Makes the first reservation. Called again after this server rejoins under a new number; its
+  // earlier writes are fenced by then, and peers clean them up.
   [[nodiscard]] async::Task<Status> open();
-  // Nothing was left behind: the statement goes. Otherwise the reclaimer of another gateway looks.
+  // Removes the registration if no orphans remain. Otherwise a peer's reclaimer looks for them.
   [[nodiscard]] async::Task<void> close();
 
-  // Of a body that will surely lie beside its row: there is nothing to find after a death.
+  // An id for a blob that is certain to be stored inline with its row, and so cannot be orphaned.
   [[nodiscard]] replica::BlobId next_small() noexcept;
   [[nodiscard]] async::Task<Result<replica::BlobId>> next();
   // Objects of that body may exist without a row, from begin until end.
@@ -47,7 +46,7 @@ class BlobNames {
   async::KeyMutex stating_;
   Mutex mutex_;
   uint64_t gateway_ GUARDED_BY(mutex_) = 0;
-  Registration said_ GUARDED_BY(mutex_);  // but for the numbers
+  Registration said_ GUARDED_BY(mutex_);  // except for its range
   uint64_t next_ GUARDED_BY(mutex_) = 1;
   uint64_t stated_ GUARDED_BY(mutex_) = 1;  // numbers below it may be used
   std::set<uint64_t> open_ GUARDED_BY(mutex_);

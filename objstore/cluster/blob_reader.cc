@@ -1,3 +1,4 @@
+// Reads small blobs from their shard, and large ones from stripe objects with read-ahead.
 #include "objstore/cluster/blob_reader.h"
 
 #include <algorithm>
@@ -16,7 +17,7 @@ namespace strata::cluster {
 namespace {
 
 constexpr size_t kPiecesAhead = 4;
-constexpr int kLooksMax = 1000;  // for a shard that is being divided
+constexpr int kLooksMax = 1000;  // for a shard that is being split
 
 Error damaged(Core& core, const replica::BlobId& blob) {
   ++core.corrupt_found;
@@ -59,7 +60,7 @@ async::Task<Result<std::string>> read_small(Core& core, uint64_t placement, repl
   co_return Error(Code::kBusy, "the shard is being divided; try again");
 }
 
-// A stretch of one stripe, on its way.
+// A read in flight of part of one stripe.
 struct Piece {
   BufferPool::Buffer buffer;
   uint64_t stripe = 0;
@@ -130,7 +131,7 @@ class StripeSource final : public async::ByteSource {
     ahead_.pop_front();
     auto& read = current_->read;
     CO_TRY(co_await read);
-    // Whoever wants more than one piece mostly wants all.
+    // A reader that wants a second piece usually wants all of them.
     window_ = std::min(window_ * 2, kPiecesAhead);
     const uint64_t start = current_->stripe * kStripeBytes + current_->offset;
     const uint64_t stop = std::min(end_, start + current_->length);
@@ -148,7 +149,7 @@ class StripeSource final : public async::ByteSource {
  private:
   async::Task<Status> ask() {
     while (asked_ < end_ && ahead_.size() < window_) {
-      // Room for what is ahead is taken only where it is left over.
+      // Read-ahead uses only spare memory.
       if (memory_.bytes() == 0) {
         CO_TRY_ASSIGN(memory_, co_await async::take_memory(core_.memory, kPieceBytes));
       } else if (!ahead_.empty() &&
@@ -172,7 +173,7 @@ class StripeSource final : public async::ByteSource {
   }
 
   Core& core_;
-  // The others keep a dropped body only for those whom they know by this connection.
+  // Peers keep a dropped blob only for readers registered under this connection.
   const std::shared_ptr<ceph::PoolConnection> connection_;
   const replica::BlobRef blob_;
   uint64_t asked_;

@@ -1,4 +1,4 @@
-// Reading a body from the cluster: every block is checked before it is given out.
+// Reads a blob from RADOS, verifying each block's checksum before returning it.
 #pragma once
 
 #include <memory>

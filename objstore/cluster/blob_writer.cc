@@ -1,3 +1,4 @@
+// Buffers a blob into checksummed stripes, writes them in parallel, and removes abandoned ones.
 #include "objstore/cluster/blob_writer.h"
 
 #include <algorithm>
@@ -27,7 +28,7 @@ std::string block_sums(std::string_view object, Bytes stripe) {
   return sums;
 }
 
-// The objects of a large body. Whoever lets go of it last removes them, unless they are to stay.
+// The objects of a large blob. Dropping the last reference removes them, unless they are kept.
 struct BodyWriter::Body {
   Body(Core& owner, const replica::BlobId& id, ceph::Kept how) : core(owner), blob(id), kept(how) {}
   Body(const Body&) = delete;
@@ -43,7 +44,7 @@ struct BodyWriter::Body {
     if (removed.ok()) {
       core.names.end(blob);
     } else {
-      // It stays among those that another gateway looks for when this one has left.
+      // It stays among those that a peer looks for when this one has left.
       log::warning("cluster.body", {{"error", removed.error().to_string()}});
     }
   }

@@ -1,4 +1,4 @@
-// BodyWriter: a body on its way into the cluster.
+// BodyWriter: writes a blob to RADOS.
 //
 // Up to kSmallBytesMax it stays in memory and travels with the commit; a larger one is written in
 // objects of kStripeBytes, some at the same time.
@@ -35,10 +35,10 @@ class BodyWriter final : public replica::BlobWriter {
   [[nodiscard]] uint64_t placement() const noexcept { return placement_; }
   [[nodiscard]] const replica::BlobRef& ref() const noexcept { return ref_; }
   [[nodiscard]] std::string_view small_bytes() const noexcept { return as_text(buffer_); }
-  // A row refers to it now: its objects stay. Or one may do so, which is not known: they stay too,
-  // until this gateway has left and another one looks.
+  // Keeps the blob's objects because a row refers to it. If `sure` is false the commit's outcome is
+  // unknown, and a peer checks for an orphan after this server has left.
   void keep(bool sure);
-  // All of it goes over one connection: what was written before another one began is not safe.
+  // The whole blob uses one connection: after a reconnect, earlier writes may have been reclaimed.
   [[nodiscard]] const std::shared_ptr<ceph::PoolConnection>& connection() const noexcept {
     return connection_;
   }

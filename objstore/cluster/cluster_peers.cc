@@ -1,3 +1,4 @@
+// Adapts the Coordinator's coroutines to blocking callers and handlers.
 #include "objstore/cluster/cluster_peers.h"
 
 #include "common/async/blocking_pool.h"
@@ -54,7 +55,7 @@ class ClusterPeers final : public worker::Peers {
 
   replica::Gateways& others_;
   async::LoopThreads& loops_;
-  // Of its own: the threads of any other pool may all be waiting for answers themselves.
+  // A dedicated pool: all threads of any other may be waiting for peers' responses.
   async::BlockingPool answering_{"peers", 2};
 };
 

@@ -1,4 +1,4 @@
-// The locks and calls of common/worker/peers.h, as leases and calls of a store's gateways.
+// Implements the blocking locks and calls of common/worker/peers.h on top of a store's Coordinator.
 #pragma once
 
 #include <memory>
@@ -10,7 +10,7 @@
 namespace strata::cluster {
 
 // others: null for a store that no other process uses. It and the loops outlive the result, whose
-// answers are taken back before it is destroyed.
+// handlers must be removed before it is destroyed.
 [[nodiscard]] std::unique_ptr<worker::Peers> make_peers(replica::Gateways* others,
                                                         async::LoopThreads& loops);
 

@@ -1,3 +1,4 @@
+// The polling thread that builds a StoreStatus from Ceph's health, pools and live servers.
 #include "objstore/cluster/cluster_status.h"
 
 #include <algorithm>
@@ -11,7 +12,7 @@
 namespace strata::cluster {
 namespace {
 
-// While no room is known the cluster is asked every time, so that room is used soon.
+// While no free space is known, every tick polls, so that new space is used soon.
 constexpr std::chrono::seconds kStatusTick{1};
 constexpr int kTicksToLook = 5;
 constexpr NotifyPatience kCountedWithin{std::chrono::seconds(1), std::chrono::seconds(10)};
@@ -65,8 +66,8 @@ void StatusWatch::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-// One that was killed stays registered for a while, so those are counted that answer. Nobody is
-// cut off for being silent here.
+// Counts the servers that respond, since a killed one stays registered for a while. Silent servers
+// are not fenced here.
 async::Task<Status> StatusWatch::count_gateways(uint64_t& gateways) {
   ReadOp op(*core_.pool);
   op.read_names_after(std::string(), 2);
@@ -110,7 +111,7 @@ Status StatusWatch::ask(ceph::PoolConnection& connection, Seen& next) {
   cluster.findings = health.findings;
   cluster.drives = health.osds;
   cluster.drives_up = health.osds_up;
-  // First, as it notes whether the cluster's drives answer.
+  // First, because it records whether the OSDs respond.
   TRY(core_.run(count_gateways(cluster.gateways)));
   return ask_pools(connection, next);
 }

@@ -1,8 +1,7 @@
-// StatusWatch: what the cluster says of itself, asked every few seconds, so that who wants to know
-// need not wait for a monitor.
+// StatusMonitor: polls and caches Ceph's health and pool usage every few seconds, so that callers
+// never wait for a Ceph monitor.
 //
-// The pools in use stand in the status where a machine's drives would: with their space, and
-// whether they are full.
+// The status lists the pools in use as its drives, with their space and whether they are full.
 //
 // Thread rule: start and stop by one thread; now() from any thread.
 #pragma once
@@ -25,7 +24,7 @@ class StatusWatch {
   StatusWatch(const StatusWatch&) = delete;
   StatusWatch& operator=(const StatusWatch&) = delete;
 
-  // Asks once, and then from time to time.
+  // Polls once, then periodically.
   [[nodiscard]] Status start();
   void stop();
   [[nodiscard]] replica::StoreStatus now() const;

@@ -1,3 +1,4 @@
+// Row reads, scans and commits as RADOS operations on index shards.
 #include "objstore/cluster/cluster_store.h"
 
 #include <fmt/format.h>
@@ -23,7 +24,7 @@ namespace {
 
 using async::Task;
 
-// How long a request waits for a shard that is being divided.
+// How long a request waits for a shard that is being split.
 constexpr Duration kDivisionPatience = std::chrono::seconds(60);
 
 Status check_mutation(const replica::Mutation& mutation) {
@@ -146,7 +147,7 @@ Result<std::unique_ptr<ClusterStore>> ClusterStore::open(ClusterStoreOptions opt
 ClusterStore::~ClusterStore() {
   status_->stop();
   core_->background.drain();
-  // Where the cluster does not answer, another gateway finds what this one leaves.
+  // If the cluster does not respond, a peer cleans up after this server.
   if (core_->line.number() != 0 && core_->pool->now()->answers) {
     core_->run_later([this] { return core_->names.close(); });
     core_->background.drain();
@@ -180,7 +181,7 @@ Task<Result<std::optional<replica::Row>>> ClusterStore::get(std::string placemen
     const Shard& shard = list->of(hash);
     ReadOp op(*core_->pool);
     op.read_named({name});
-    // Whoever reads a row mostly wants the small body that it names.
+    // Prefetch the small blob, which the reader of a row usually wants next.
     op.read_after(bodies, bodies, 1);
     const int answer = co_await op.run(shard.object());
     if (answer == kAnswerAbsent) {
@@ -263,7 +264,7 @@ Task<Result<replica::Sequence>> ClusterStore::commit(replica::Mutation mutation)
     const BodyWriter& body = body_of(writer);
     CHECK(body.finished() && body.placement() == hash,
           "a commit owns finished blobs of its own placement");
-    // Others may have removed what was written before this process was cut off.
+    // Others may have removed what was written before this process was fenced.
     if (body.connection() != connection) co_return cluster_error(kAnswerCutOff, {});
   }
   const Deadline end = Deadline::after(kDivisionPatience);

@@ -1,8 +1,9 @@
-// ClusterStore: a pool of a Ceph cluster as the Store of several processes.
+// ClusterStore: the Store implementation on a Ceph pool, which several servers can share.
 //
 // See README.md for how it works, and objstore/replica/store.h for what it promises.
 //
-// Thread rule: open, and the destructor, outside event loops and the pool, with no task under way.
+// Thread rule: open, and the destructor, outside event loops and the pool, with no task in
+// progress.
 #pragma once
 
 #include <atomic>
@@ -28,22 +29,22 @@ class StatusWatch;
 
 struct ClusterStoreOptions {
   std::string pool;
-  // For large bodies, from now on and for all gateways. Empty: as the pool has recorded it.
+  // For large bodies, from now on and for all servers. Empty: as the pool has recorded it.
   std::string data_pool{};
   std::string volume_pool{};        // is shown in the status too; or empty
   MemoryAccount* memory = nullptr;  // for what requests hold; null: without a limit
-  // What the placements of the server's own records begin with. A full pool takes their small
-  // bodies: deleting a volume, for one, may have to change a record first. Empty: there are none.
+  // The placement prefix of the server's own records. A full pool takes their small bodies:
+  // deleting a volume, for one, may have to change a record first. Empty: there are none.
   std::string own_placements{};
   // The placement of one such record that a full pool takes whatever its size.
   std::string forced_placement{};
-  // A shard with more entries than this is divided; sooner where Ceph is set to warn sooner.
+  // A shard with more entries than this is split; sooner where Ceph is set to warn sooner.
   uint64_t shard_entries_max = 60'000;
 };
 
 class ClusterStore final : public replica::Store, public replica::Guesses {
  public:
-  // Joins the gateways of the pool, or is the first. Connects as ceph::Cluster does. The blocking
+  // Joins the servers of the pool, or is the first. Connects as ceph::Cluster does. The blocking
   // pool and the clock outlive it.
   [[nodiscard]] static Result<std::unique_ptr<ClusterStore>> open(ClusterStoreOptions options,
                                                                   async::BlockingPool& blocking,
@@ -68,10 +69,10 @@ class ClusterStore final : public replica::Store, public replica::Guesses {
   void learn(bool was_new) noexcept override;
 
   [[nodiscard]] replica::Neighbours& neighbours() noexcept { return *neighbours_; }
-  // Before a request is judged by what this process remembers: see Line::admit.
+  // Call before checking a request against cached state: see CephCoordinator::admit.
   [[nodiscard]] async::Task<Status> admit();
   [[nodiscard]] bool commits_under_way() const noexcept { return commits_.any(); }
-  // What works in the background, for whoever runs it: they live as long as this.
+  // The background jobs, for the caller to schedule. They live as long as this.
   [[nodiscard]] std::vector<worker::Job> workers();
 
  private:

@@ -1,3 +1,4 @@
+// Opens the pool, runs background tasks, and names and removes stripe objects.
 #include "objstore/cluster/core.h"
 
 #include <fmt/format.h>
@@ -12,7 +13,7 @@ namespace strata::cluster {
 namespace {
 
 constexpr uint64_t kRemovedAtOnce = 16;
-// For drives that do not answer. Ceph replaces one that is down in some 25 seconds.
+// Timeout for unresponsive OSDs. Ceph fails over from one that is down in about 25 seconds.
 constexpr std::chrono::seconds kPatience{30};
 
 async::detail::Detached run_counted(replica::Background& background,

@@ -1,4 +1,4 @@
-// Core: what the parts of a ClusterStore share. It outlives them.
+// Core: the state shared by the components of a ClusterStore. It outlives them.
 #pragma once
 
 #include <algorithm>
@@ -33,7 +33,7 @@ inline constexpr uint64_t kStripeBytes = 4 * kMiB;  // one object of a larger bo
 inline constexpr uint64_t kBlockBytes = 64 * kKiB;  // has a checksum of its own
 inline constexpr uint64_t kPieceBytes = kMiB;       // is read at once
 
-// Small bodies that were read together with their rows, for the reader who asks next.
+// Caches small blobs that were fetched with their rows, for the read that usually follows.
 class NearBodies {
  public:
   void put(const replica::BlobId& blob, std::string bytes) {
@@ -67,10 +67,11 @@ struct Core {
        std::unique_ptr<async::LoopThread> the_thread, const io::Clock& the_clock,
        MemoryAccount* account);
 
-  // kClosed while this process is away from the others (Line::serves).
+  // kClosed while this process is fenced (Line::serves).
   [[nodiscard]] Status check_serves() const;
 
-  // Greater than all before it here, and about the time, so that those of other gateways are close.
+  // Strictly increasing on this server, and based on the wall clock so that peers' values are
+  // close.
   [[nodiscard]] uint64_t next_sequence() noexcept {
     const auto now = static_cast<uint64_t>(
         std::chrono::duration_cast<std::chrono::microseconds>(clock.wall_now().time_since_epoch())
@@ -83,7 +84,7 @@ struct Core {
     return next;
   }
 
-  // Runs the task on a loop of the store's; nobody waits for it but the end of the store.
+  // Runs the task in the background on the store's event loop. Only shutdown waits for it.
   void run_later(std::function<async::Task<void>()> task);
   // Runs it there, and waits. Not on an event loop.
   [[nodiscard]] Status run(async::Task<Status> task);
@@ -99,7 +100,7 @@ struct Core {
   BufferPool pieces{kPieceBytes, 16};
   std::atomic<uint64_t> corrupt_found{0};
   std::atomic<bool> full{false};  // the cluster takes no new data into the pool or its data pool
-  std::atomic<bool> has_data_pool{false};  // as far as this gateway knows
+  std::atomic<bool> has_data_pool{false};  // as far as this server knows
   async::BlockingPool& blocking;
   replica::Background background;
   Line line;

@@ -1,3 +1,4 @@
+// Records and opens the data pool, and keeps out servers too old to support one.
 #include "objstore/cluster/data_pool.h"
 
 #include <fmt/format.h>
@@ -11,14 +12,14 @@
 namespace strata::cluster {
 namespace {
 
-// The highest bit of the gateway's number, which is below 2^48.
+// The highest bit of the server's number, which is below 2^48.
 constexpr size_t kDataPoolByte = sizeof(uint64_t);
 constexpr std::byte kDataPoolBit{0x80};
 constexpr const char* kDataPoolTopic = "data-pool";
 constexpr std::string_view kKnowsDataPools = "known";
 constexpr int kMarkTriesMax = 10;
 
-// An older gateway would take bodies in the data pool for lost.
+// An older server would take bodies in the data pool for lost.
 async::Task<Status> check_all_know_data_pools(Core& core) {
   std::string topic = kDataPoolTopic;
   CO_TRY_ASSIGN(const auto answers, co_await core.line.ask(std::move(topic), std::string()));
@@ -29,7 +30,7 @@ async::Task<Status> check_all_know_data_pools(Core& core) {
                   "first, and add --data-pool then");
 }
 
-// With this version of the list of shards no older gateway starts.
+// With this version of the list of shards no older server starts.
 async::Task<Status> keep_older_gateways_out(Core& core) {
   Status published;
   for (int tries = 0; tries < kMarkTriesMax; ++tries) {
@@ -59,7 +60,7 @@ async::Task<Status> record_data_pool(Core& core, std::string name) {
   op.create(true);
   op.set_attribute(ceph::kDataPoolAttribute, name);
   const int answer = co_await op.run(ceph::kDataPoolObject);
-  // Another gateway may have been quicker: the caller compares.
+  // A peer may have won the race: the caller compares.
   if (answer < 0 && answer != -EEXIST) co_return cluster_error(answer, "recording the data pool");
   co_return Status();
 }

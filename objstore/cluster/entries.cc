@@ -1,3 +1,4 @@
+// Order-preserving escaping of row keys, and the checksums of omap values.
 #include "objstore/cluster/entries.h"
 
 #include <fmt/format.h>

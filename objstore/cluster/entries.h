@@ -1,10 +1,10 @@
-// What lies in the omap of a shard: names, and values that can be checked.
+// Encodes the keys and checksummed values in a shard's omap.
 //
 //   r ROW               a row; ROW is its key without NULs, in the same order
 //   b PLACEMENT BLOB    the bytes of a small body
 //   o BLOB              a large body that a row refers to
 //   d BLOB              a body that was dropped, and may still be read
-//   c NUMBER            names that a commit changed while the shard is divided
+//   c NUMBER            names that a commit changed while the shard is being split
 //
 // PLACEMENT is a hash in 16 hex digits, BLOB an id in 32. A value begins with a checksum over its
 // name and all the rest, the hash of its placement, and the sequence of its commit.
@@ -33,7 +33,7 @@ inline constexpr char kChangeKind = 'c';
 [[nodiscard]] std::string row_name(std::string_view key);
 [[nodiscard]] std::optional<std::string> key_of_row(std::string_view name);
 [[nodiscard]] std::string body_name(uint64_t placement, const replica::BlobId& blob);
-// What the bodies of one placement begin with.
+// The common prefix of one placement's small blobs.
 [[nodiscard]] std::string bodies_of(uint64_t placement);
 [[nodiscard]] std::string blob_name(char kind, const replica::BlobId& blob);
 // Of any name that ends with a blob's id.
@@ -41,10 +41,10 @@ inline constexpr char kChangeKind = 'c';
 
 // A name after which `name` and all later ones come; few others do.
 [[nodiscard]] std::string name_before(std::string_view name);
-// What every name in [from, to) begins with; `to` may be empty, for no end.
+// The common prefix of all names in [from, to); `to` may be empty, for no end.
 [[nodiscard]] std::string common_start(std::string_view from, std::string_view to);
 
-// A list of names, as commits note what they change.
+// Encodes and decodes the list of changed names that commits log during a split.
 void append_name(std::string& list, std::string_view name);
 [[nodiscard]] Result<std::vector<std::string>> names_of(std::string_view list);
 

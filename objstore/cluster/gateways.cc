@@ -1,3 +1,4 @@
+// CephCoordinator: the watch, leases, incoming calls, and rejoining after being fenced.
 #include "objstore/cluster/gateways.h"
 
 #include <fmt/format.h>
@@ -19,7 +20,7 @@ namespace {
 constexpr Duration kAnswerMax = std::chrono::seconds(4);
 static_assert(kAnswerMax < ceph::Silences::kQuestionMax);
 // How long a confirmation of the watch counts. A call that came just before it may still be lost
-// with its answer.
+// with its response.
 constexpr Duration kConfirmedFor = std::chrono::seconds(10);
 static_assert(kAnswerMax + kConfirmedFor < ceph::kSilenceMax);
 // Ceph replaces a drive that is down in some 25 seconds.
@@ -97,7 +98,7 @@ class Line::HeldLease final : public replica::Lease {
   std::shared_ptr<Held> held_;
 };
 
-// A call that is being answered: acknowledged once, at the latest when its time is up.
+// An incoming call. It is acknowledged once, at the latest when its handler times out.
 class Line::Notified final : public async::Timer {
  public:
   Notified(const Watch& watch, uint64_t notify)
@@ -169,8 +170,8 @@ void Line::leave() {
 }
 
 Status Line::watch(std::shared_ptr<ceph::PoolConnection> connection) {
-  // The object must be there before it is watched. And a watch waits for ever where the cluster
-  // does not answer: this does not.
+  // The object must exist before it is watched. Creating it also times out on an unresponsive
+  // cluster, where a watch would hang.
   TRY(run_on(ground_.loop, make_object(connection, kObject)));
   auto next = std::make_unique<Watch>(Watch{*this, std::move(connection)});
   const ceph::PoolConnection& over = *next->connection;
@@ -186,13 +187,13 @@ Status Line::watch(std::shared_ptr<ceph::PoolConnection> connection) {
 void Line::unwatch(std::unique_ptr<Watch> watch) {
   if (!watch) return;
   if (!watch->connection->answers) {
-    // That would take long. It stays for the little that is left to do.
+    // Unwatching would block for long, so leak the watch.
     [[maybe_unused]] const Watch* const stays = watch.release();
     return;
   }
   const ceph::PoolConnection& over = *watch->connection;
   over.api.unwatch2(over.handle, watch->cookie);
-  // What is being taken in now still uses it.
+  // Callbacks in progress still use the watch.
   over.api.watch_flush(over.cluster->handle());
 }
 
@@ -276,13 +277,13 @@ void Line::watch_again() {
   log::warning("cluster.watch",
                {{"what", "the watch on the other gateways was lost"},
                 {"now", watching.ok() ? "it is back" : watching.error().to_string()}});
-  // Whoever called meanwhile has cut this process off, so what it knows is right. This is for the
-  // call that was under way.
+  // A call that completed meanwhile would have fenced this server, so its caches are valid. The
+  // resync covers a call that was still in flight.
   if (!watching.ok()) return;
   watch_returned_ = std::chrono::steady_clock::now();
   hear_everything();
   note_listening();
-  // A commit that got no answer may have been carried out.
+  // A commit that got no response may have been applied.
   owes_news_ = true;
 }
 
@@ -298,7 +299,7 @@ Status Line::come_back() {
     listening_ = false;
     hears_until_ = SteadyTime();
   }
-  // What was decided by what this process knew ends; its operations are refused.
+  // Drain the operations that rely on stale state; Ceph rejects their requests.
   hear_everything();
   TRY_ASSIGN(const std::unique_ptr<ceph::Pool> fresh, ground_.connect());
   std::unique_ptr<Watch> before;
@@ -308,7 +309,7 @@ Status Line::come_back() {
     before = std::move(watch_);
   }
   unwatch(std::move(before));
-  // Listens before it remembers anything.
+  // Watch before caching anything.
   TRY(watch(fresh->now()));
   number_ = fresh->cluster().number();
   pool_.renew(*fresh);
@@ -425,7 +426,7 @@ void Line::take(const Watch& watch, uint64_t notify, uint64_t from, std::string 
     const auto prompt = replies_.find(topic);
     if (prompt != replies_.end()) reply = prompt->second;
     const auto slow = topics_.find(topic);
-    // Who calls does himself what his call is about.
+    // The sender skips its own handler: it does that work itself.
     if (slow != topics_.end() && slow->second.answer && from != number_) {
       answer = slow->second.answer;
       ++slow->second.running;
@@ -436,7 +437,7 @@ void Line::take(const Watch& watch, uint64_t notify, uint64_t from, std::string 
     return;
   }
   ground_.background.enter();
-  // A function that is posted can be copied.
+  // A posted function must be copyable.
   ground_.loop.post([this, answer = std::move(answer), topic = std::move(topic),
                      text = std::move(text), raw = notified.release()] {
     answer_it(answer, topic, text, std::unique_ptr<Notified>(raw));

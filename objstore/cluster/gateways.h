@@ -1,12 +1,11 @@
-// Line: how the processes that serve one pool reach each other, through the cluster alone.
+// CephCoordinator: broadcasts, leases and fencing among the servers of one pool, using only RADOS.
 //
-// Each watches one object; a call is a notification that all watchers acknowledge. Who is
-// registered and does not is asked again until ceph::kSilenceMax has passed, and is cut off from
-// the cluster before the call ends. Leases are Ceph's locks on objects, renewed while their owner
-// lives.
+// All servers watch one object, and a call is a notify that every watcher acknowledges. A
+// registered peer that stays silent is retried for ceph::kSilenceMax, then fenced (blocklisted)
+// before the call returns. Leases are RADOS object locks, renewed while their owner lives.
 //
-// Who was cut off, because it stood still for a while, comes back as another gateway: what it had
-// under way fails, it forgets what it knew, and only then it uses a new connection.
+// A server that was fenced after a stall rejoins under a new number. Its operations in flight fail
+// and it drops its caches before it uses a new connection.
 //
 // Thread rule: join and leave by one thread, outside event loops; everything else from any thread.
 #pragma once
@@ -31,11 +30,11 @@
 
 namespace strata::cluster {
 
-// What a gateway says in the cluster, under its number in the object that all watch:
+// A server's membership record, stored under its number in the watched object:
 //
 //   FIRST-BLOB " " LAST-BLOB " " ADDRESS [" " LIFE-SIGN]
 struct Registration {
-  std::string address;  // for cutting it off
+  std::string address;  // for fencing it
   uint64_t first_blob = 0;
   uint64_t last_blob = 0;      // numbers of bodies that it may be writing: [first, last)
   std::string life_sign = {};  // ceph::LifeSign's text, or its kEnded
@@ -50,7 +49,7 @@ class Line final : public replica::Gateways {
  public:
   inline static const std::string kObject = "gateways";
 
-  // What answers run on, and what waits for them; all outlive this.
+  // The references outlive the coordinator. Handlers run on `loop`, tracked by `background`.
   struct Ground {
     ceph::Pool& pool;
     async::BlockingPool& blocking;
@@ -66,16 +65,16 @@ class Line final : public replica::Gateways {
 
   [[nodiscard]] Status join();
   void leave();
-  // Another one after the others have cut this process off.
+  // This server's number. It changes when the server rejoins after being fenced.
   [[nodiscard]] uint64_t number() const noexcept { return number_; }
-  // False after the others have cut this process off, until it has read again what it must know.
-  // Only the loop of the ground may use the store then.
+  // False from when this server is fenced until it has reloaded its state. Meanwhile only
+  // Deps::loop may use the store.
   [[nodiscard]] bool serves() const noexcept { return !away_; }
 
-  // Ends when this process is sure that no call has ended without it. The cluster confirms its
-  // watch every few seconds, and a confirmation counts for less time than the others wait before
-  // they cut a gateway off. So one that a broken network keeps from hearing of a revoked key stops
-  // serving before the revocation is answered. kBusy if that lasts.
+  // Waits until this server is sure that it has missed no completed call. Ceph confirms the watch
+  // every few seconds, and a confirmation expires sooner than peers fence a silent server. A
+  // partitioned server therefore stops serving before, say, a key revocation is acknowledged. kBusy
+  // on timeout.
   [[nodiscard]] async::Task<Status> admit();
 
   void answer(std::string topic, Answer answer) override;
@@ -83,16 +82,16 @@ class Line final : public replica::Gateways {
   [[nodiscard]] async::Task<Result<std::unique_ptr<replica::Lease>>> lease(
       std::string name) override;
 
-  // Questions that need no wait: answered at once, by the asker's own process too.
+  // Registers a non-blocking query handler. It also runs on the server that asks.
   using Reply = std::function<std::string(const std::string& text)>;
   void reply(std::string topic, Reply reply);
-  // By the number of the gateway. Who is silent has been cut off, and is not among them.
-  // A gateway may get the question more than once.
+  // Responses by server number. Silent peers have been fenced and are left out. A peer may receive
+  // the query more than once.
   using Answers = std::map<uint64_t, std::string>;
   [[nodiscard]] async::Task<Result<Answers>> ask(std::string topic, std::string text);
 
  private:
-  // The answer of one that lives but is not done.
+  // The response of a live peer whose handler has not finished.
   static constexpr std::string_view kNotYet = "not yet";
   // Stands for every topic, with an empty text. Nobody waits until that has been done.
   static constexpr std::string_view kEverything = "everything";
@@ -111,14 +110,14 @@ class Line final : public replica::Gateways {
   void take(const Watch& watch, uint64_t notify, uint64_t from, std::string message);
   async::detail::Detached answer_it(Answer answer, std::string topic, std::string text,
                                     std::unique_ptr<Notified> notified);
-  // Over that connection, in the place of the watch before.
+  // Replaces the current watch with one on this connection.
   [[nodiscard]] Status watch(std::shared_ptr<ceph::PoolConnection> connection);
   static void unwatch(std::unique_ptr<Watch> watch);
-  // As if others had called every topic; returns when that has been done.
+  // Runs every topic's handler as if a peer had called it, and waits for them.
   void hear_everything();
   // The same without the wait.
   void begin_to_hear_everything() REQUIRES(mutex_);
-  // The watch is there, and nothing from before it is remembered.
+  // Records that the watch is established and that no older cached state remains.
   void note_listening();
   [[nodiscard]] bool hears();
   // Renews leases, and the watch when it was lost.
@@ -131,13 +130,13 @@ class Line final : public replica::Gateways {
   // gateways_calls.cc
   using Registered = std::map<uint64_t, Registration>;  // by number
   [[nodiscard]] async::Task<Result<Registered>> registered();
-  // Cuts off those that are known to have ended, and gives the rest.
+  // Fences the peers known to have exited, and returns the rest.
   [[nodiscard]] async::Task<Result<Registered>> others_alive();
   [[nodiscard]] async::Task<Status> cut_off(uint64_t gateway, const char* why);
-  // Has all gateways read again what they remember.
+  // Tells all servers to reload their cached state.
   async::detail::Detached tell_news();
-  // Before this process says that it has started: so that gateways on other machines need not wait
-  // for the one whose place it takes.
+  // Called before start-up is reported, so that peers on other machines need not wait for this
+  // server's predecessor.
   [[nodiscard]] async::Task<Status> cut_off_ended();
 
   const Ground ground_;

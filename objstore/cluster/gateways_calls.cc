@@ -1,4 +1,4 @@
-// Line: calls to the other gateways, and what becomes of those that do not answer.
+// CephCoordinator: outgoing calls and queries, and fencing of peers that do not respond.
 #include <algorithm>
 #include <cerrno>
 
@@ -10,10 +10,10 @@
 namespace strata::cluster {
 namespace {
 
-// For gateways that answer but are not done, and for a cluster that carries no questions.
+// Timeouts for peers that respond but do not finish, and for a cluster that delivers no notify.
 constexpr Duration kNotDoneMax = std::chrono::seconds(32);
 constexpr Duration kAskingMax = std::chrono::seconds(60);
-// A question that nobody is waited for ends at once.
+// Paces retries: a notify returns at once if it has no watcher to wait for.
 constexpr Duration kAskEvery = std::chrono::milliseconds(250);
 constexpr uint64_t kRegisteredMax = 10'000;
 
@@ -27,7 +27,7 @@ async::Task<Status> Line::call(std::string topic, std::string text) {
     const Result<Answers> answers = co_await ask(topic, text);
     if (!answers.ok()) {
       told = answers.error();
-      // The change may have been made, and whoever tries again may find nothing left to do.
+      // The change may be committed, so a retry may find nothing to do and broadcast nothing.
       owes_news_ = true;
       break;
     }
@@ -66,11 +66,11 @@ async::Task<Result<Line::Registered>> Line::others_alive() {
 }
 
 async::Task<Result<Line::Answers>> Line::ask(std::string topic, std::string text) {
-  // Who is registered has listened since before. Who comes later knows nothing from before.
+  // A registered peer is already watching. A peer that joins later has no stale state.
   CO_TRY_ASSIGN(Registered awaited, co_await others_alive());
   const std::string message = topic + '\0' + text;
   const Deadline end = Deadline::after(kAskingMax);
-  // Of this question alone: Line::admit counts on the time since it was first sent.
+  // Tracked per query: admit() relies on the time since the query was first sent.
   ceph::Silences silences;
   Answers answers;
   while (true) {
@@ -104,7 +104,7 @@ async::Task<Status> Line::cut_off(uint64_t gateway, const char* why) {
     const MutexLock lock(mutex_);
     if (cut_off_.contains(gateway)) co_return Status();
   }
-  // Read again: one that has just left in good order is not cut off.
+  // Read again: one that has just left in good order is not fenced.
   const std::string name = registration_name(gateway);
   ReadOp read(pool_);
   read.read_named({name});
@@ -113,7 +113,7 @@ async::Task<Status> Line::cut_off(uint64_t gateway, const char* why) {
   if (read.named.empty()) co_return Status();
   CO_TRY_ASSIGN(Registration entry, parse_registration(read.named.front().value));
   const std::shared_ptr<ceph::PoolConnection> connection = pool_.now();
-  // Also if another gateway has done it: this one needs the cluster's map that says so.
+  // Even if a peer has already fenced it: this server needs the OSD map that says so.
   const auto fence = [&] { return connection->cluster->fence(entry.address); };
   CO_TRY(co_await ground_.blocking.run(fence));
   if (entry.life_sign != ceph::LifeSign::kEnded) {

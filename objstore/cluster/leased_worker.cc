@@ -1,3 +1,4 @@
+// Takes the worker's lease for the length of one pass.
 #include "objstore/cluster/leased_worker.h"
 
 namespace strata::cluster {

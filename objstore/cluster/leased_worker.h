@@ -1,4 +1,4 @@
-// LeasedWorker: a worker whose work one process of many does, where several serve the same store.
+// LeasedWorker: wraps a worker in a lease, so that only one of a store's servers runs it at a time.
 //
 // Thread rule: that of a Worker.
 #pragma once
@@ -27,7 +27,7 @@ class LeasedWorker final : public worker::Worker {
   worker::Worker& worker_;
   replica::Gateways& others_;
   async::LoopThreads& loops_;
-  std::unique_ptr<replica::Lease> lease_;  // while a pass is under way
+  std::unique_ptr<replica::Lease> lease_;  // while a pass is in progress
   std::atomic<bool> elsewhere_{false};
 };
 

@@ -1,3 +1,4 @@
+// A k-way heap merge over batched omap reads.
 #include "objstore/cluster/merged_rows.h"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ constexpr size_t kRowsAtOnceMin = 16;
 // Ceph gives at most 1,024 entries for one request, if nobody has configured less.
 constexpr size_t kRowsAtOnceMax = 1024;
 
-// Of a lane that has one.
+// The cursor must not be empty.
 constexpr auto kNextName = [](const auto* lane) -> std::string_view {
   return lane->entries[lane->at].name;
 };

@@ -1,4 +1,4 @@
-// MergedRows: rows of one range from all shards, in the order of their keys.
+// MergedRows: a range scan that merges the rows of all shards in key order.
 #pragma once
 
 #include <vector>
@@ -8,13 +8,13 @@
 
 namespace strata::cluster {
 
-// Used by one task, once. What it is given outlives it.
+// Used by one task, once. The arguments outlive it.
 class MergedRows {
  public:
   MergedRows(Core& core, const ShardList& list, const replica::ScanRequest& request);
 
   [[nodiscard]] async::Task<Result<std::vector<replica::Row>>> read();
-  // A shard that was not there any more: then read() says nothing.
+  // A shard that no longer exists, or null. If set, the result of read() is invalid.
   [[nodiscard]] const Shard* gone() const noexcept { return gone_; }
 
  private:
@@ -29,7 +29,7 @@ class MergedRows {
     [[nodiscard]] bool empty() const noexcept { return at == entries.size(); }
   };
   [[nodiscard]] async::Task<int> fill(Lane& lane);
-  // Reads for the lanes that have to be asked before the next row is known.
+  // Refills the empty cursors, without which the next row is unknown.
   [[nodiscard]] async::Task<Status> fill_empty();
 
   Core& core_;
@@ -40,7 +40,7 @@ class MergedRows {
   size_t rows_at_once_;
   std::vector<Lane> lanes_;
   std::vector<Lane*> empty_;
-  std::vector<Lane*> ready_;  // a heap, the lane with the least name first
+  std::vector<Lane*> ready_;  // a heap, the cursor with the least name first
   const Shard* gone_ = nullptr;
 };
 

@@ -1,4 +1,5 @@
-// Neighbourhood: replica::Neighbours over the object that all gateways watch.
+// CephPeerQueries: best-effort queries to peers over RADOS notify. Silent peers are skipped, not
+// fenced.
 #pragma once
 
 #include "objstore/cluster/core.h"

@@ -1,3 +1,4 @@
+// Wraps rados_aio_notify with a client-side timeout.
 #include "objstore/cluster/notify.h"
 
 #include <atomic>
@@ -10,7 +11,7 @@
 namespace strata::cluster {
 namespace {
 
-constexpr int kGaveUp = 1;  // no answer of the library's
+constexpr int kGaveUp = 1;  // not a librados return code
 
 // Outlives the task if that gives up: the library writes into it at the end.
 struct Notice {

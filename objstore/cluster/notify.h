@@ -1,4 +1,4 @@
-// notify: tells all watchers of an object something, and brings back what they answer.
+// RADOS notify as a coroutine: sends a message to an object's watchers and collects their replies.
 #pragma once
 
 #include <chrono>
@@ -17,8 +17,8 @@ struct NotifyPatience {
   std::chrono::milliseconds cluster{50'000};
 };
 
-// Waits for watchers that live and do not answer, but not for ever: they are among the silent then.
-// kBusy: the cluster itself does not answer.
+// Watchers that time out are listed in Replies::silent. kBusy if the cluster itself does not
+// respond.
 [[nodiscard]] async::Task<Result<Replies>> notify(std::shared_ptr<ceph::PoolConnection> connection,
                                                   std::string object, std::string message,
                                                   NotifyPatience patience = {});

@@ -1,3 +1,4 @@
+// The librados calls behind WriteOp and ReadOp, and the mapping of their errors.
 #include "objstore/cluster/operations.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,4 @@
-// One operation on a RADOS object, put together part by part; the cluster carries out all of it or
-// nothing.
+// WriteOp and ReadOp: builders for atomic compound operations on one RADOS object.
 //
 // Thread rule: one task at a time.
 #pragma once
@@ -22,11 +21,11 @@ struct Entry {
   std::string value;
 };
 
-// What the cluster answers: 0 or more, or -errno.
+// Converts a librados return code (-errno) to an Error.
 [[nodiscard]] Error cluster_error(int answer, std::string_view what);
 // For the client: the store takes no new data.
 [[nodiscard]] Error no_room_error();
-// No such object; a comparison did not hold; this client has been cut off.
+// No such object; a comparison did not hold; this client has been fenced.
 inline constexpr int kAnswerAbsent = -2;
 inline constexpr int kAnswerOther = -125;
 inline constexpr int kAnswerCutOff = -108;
@@ -45,7 +44,7 @@ class WriteOp {
   // For what is no record, such as the objects of a body.
   void kept(ceph::Kept how) noexcept { kept_ = how; }
 
-  // Comparisons, in the order in which they are made: the first that fails is the answer.
+  // Comparisons, in the order in which they are made: the first that fails gives the return code.
   void require_object();
   void require_attribute(const char* name, std::string_view value);
   // An empty value: that there is no such entry.
@@ -84,7 +83,7 @@ class ReadOp {
   // Each once at most.
   void read_named(std::vector<std::string> names);
   void read_after(const std::string& name, const std::string& start, uint64_t entries_max);
-  // Names without their values, in the place of read_after.
+  // Names without their values, instead of read_after.
   void read_names_after(const std::string& name, uint64_t entries_max);
   void read_bytes(uint64_t offset, MutableBytes out);
   void read_attributes();
@@ -98,7 +97,7 @@ class ReadOp {
   std::map<std::string, std::string, std::less<>> attributes;
 
  private:
-  // Without an answer the library's lists are not even empty: they can only be ended.
+  // After a failed operation, librados's iterators must not be read, only freed.
   void take(bool answered, rados_omap_iter_t rows, std::vector<Entry>& to);
   void take_attributes(bool answered);
   std::shared_ptr<ceph::PoolConnection> connection_;
@@ -113,7 +112,7 @@ class ReadOp {
   int results_[4] = {};
 };
 
-// If it is not there yet.
+// Creates the object unless it exists.
 [[nodiscard]] async::Task<Status> make_object(std::shared_ptr<ceph::PoolConnection> connection,
                                               std::string object);
 

@@ -1,3 +1,4 @@
+// Read pins, and the encoding of the reclaimer's query and its response.
 #include "objstore/cluster/readers.h"
 
 #include <fmt/format.h>
@@ -84,7 +85,7 @@ std::string Readers::answer(std::string_view question, uint64_t own) const {
   const std::string moments = fmt::format(" {} ", question.substr(0, blobs_at));
   const std::string name = fmt::format(" {}:", own);
   const size_t found = moments.find(name);
-  // Who is not named came after the bodies were dropped.
+  // A server that the query does not name joined after the blobs were dropped.
   if (found == std::string::npos) return std::string(kNoneNeeded);
   const size_t from = found + name.size();
   const std::string moment = moments.substr(from, moments.find(' ', from) - from);

@@ -1,15 +1,15 @@
-// Readers: which dropped bodies the reads of this gateway may still need, and how the reclaimer
-// asks for that.
+// ReadTracker: tracks which dropped blobs this server's reads may still need, and defines the
+// reclaimer's query for them.
 //
 // A read begins before its row is known, and may need any body then. Once it has the row, it needs
 // the bodies named there and no others.
 //
-//   question := (" " gateway ":" moment)* [" /" blob*]   blob: 32 hex digits
-//   answer   := "yes" | "no" | "but " blob+
+//   question := (" " server ":" moment)* [" /" blob*]   blob: 32 hex digits
+//   response := "yes" | "no" | "but " blob+
 //
-// "yes": no read from before the gateway's moment needs any of the bodies; "but": any except these.
-// Older gateways send no bodies, and pass over those that they are sent: their question is about
-// all bodies, and so is their answer.
+// "yes": no read from before the server's moment needs any of the bodies; "but": any except these.
+// Older servers send no bodies, and pass over those that they are sent: their question is about all
+// bodies, and so is their response.
 //
 // Thread rule: any thread.
 #pragma once
@@ -33,14 +33,14 @@ using BlobSet = std::set<replica::BlobId>;
 
 class Readers {
  public:
-  // This outlives it.
+  // The tracker outlives the pin.
   [[nodiscard]] std::unique_ptr<replica::NarrowingPin> pin();
-  // Parts the reads that have begun from those that will.
+  // Returns a logical time that separates the reads begun so far from later ones.
   [[nodiscard]] uint64_t mark();
-  // own: the number of this gateway.
+  // own: the number of this server.
   [[nodiscard]] std::string answer(std::string_view question, uint64_t own) const;
 
-  // moments: what mark() gave, by gateway.
+  // moments: what mark() gave, by server.
   [[nodiscard]] static std::string question(const std::map<uint64_t, std::string>& moments,
                                             const BlobSet& blobs);
   // The bodies that are still needed; nothing if it may be any.

@@ -1,3 +1,4 @@
+// Scans the shards for dropped blobs, and the id ranges of dead servers for orphans.
 #include "objstore/cluster/reclaimer.h"
 
 #include <algorithm>
@@ -35,7 +36,7 @@ std::optional<uint64_t> shard_after(const ShardList& list, const Shard& shard) n
   return end == 0 ? std::nullopt : std::optional(end);
 }
 
-// The ids that a gateway may have made of these numbers.
+// The ids that a server may have made of these numbers.
 std::vector<replica::BlobId> blobs_named(uint64_t gateway, uint64_t first, uint64_t last,
                                          bool has_data_pool) {
   std::vector<replica::BlobId> blobs;
@@ -107,7 +108,7 @@ async::Task<Status> Reclaimer::work() {
       co_return Status();
     }
   }
-  // Also after a step that failed half-way, or in which this gateway did not hear its own question.
+  // Also after a step that failed half-way, or in which this server did not hear its own question.
   if (!moments_.contains(core_.line.number())) {
     std::string topic = kMomentTopic;
     CO_TRY_ASSIGN(moments_, co_await core_.line.ask(std::move(topic), std::string()));
@@ -133,7 +134,7 @@ async::Task<Status> Reclaimer::find_dropped() {
     op.read_after(std::max(start, after_), start, kDroppedAtOnce);
     const int answer = co_await op.run(shard.object());
     if (answer == kAnswerAbsent) {
-      // It was divided: the next pass has its halves.
+      // It was split: the next pass has its halves.
       CO_TRY(co_await core_.shards.look_again(list, shard));
     } else if (answer < 0) {
       co_return cluster_error(answer, "looking for dropped bodies");
@@ -161,7 +162,7 @@ async::Task<Result<bool>> Reclaimer::spare_what_is_read() {
   CO_TRY_ASSIGN(const auto answers, co_await core_.line.ask(std::move(topic), std::move(text)));
   const uint64_t own = core_.line.number();
   if (!moments_.contains(own) || !answers.contains(own)) co_return false;
-  // One that is gone reads nothing any more: it has left, or was cut off.
+  // One that is gone reads nothing any more: it has left, or was fenced.
   BlobSet read;
   for (const auto& [gateway, answer] : answers) {
     std::optional<BlobSet> needed = Readers::needed(answer);
@@ -180,7 +181,7 @@ async::Task<Status> Reclaimer::remove_one(const Dropped& dropped) {
     const Shard& shard = list->of(dropped.placement);
     WriteOp op(*core_.pool);
     op.require_object();
-    // While it is divided it stays as it is: that is for commits to note.
+    // Leave a shard alone during a split: only commits log their changes.
     op.require_attribute(kStateAttribute, kOpen);
     op.erase(small ? body_name(dropped.placement, dropped.blob)
                    : blob_name(kOwnedKind, dropped.blob));
@@ -208,19 +209,19 @@ async::Task<Status> Reclaimer::remove_dropped() {
   co_return Status();
 }
 
-// Who has said what he may write, and does not listen any more.
+// A dead server has a registration but no longer watches.
 async::Task<Status> Reclaimer::find_dead() {
   ReadOp op(*core_.pool);
   op.read_after(std::string(), std::string(), kNamesAtOnce);
   const int answer = co_await op.run(Line::kObject);
   if (answer < 0) co_return cluster_error(answer, "looking for dead gateways");
   if (op.after.size() < 2) co_return Status();
-  // After they were read, so that who has just come is there. Who does not answer is cut off.
+  // Ask after reading the registrations, so that new peers respond too. Silent ones are fenced.
   std::string topic = kMomentTopic;
   CO_TRY_ASSIGN(const auto alive, co_await core_.line.ask(std::move(topic), std::string()));
   for (const Entry& entry : op.after) {
     const uint64_t gateway = gateway_of(entry.name);
-    // This one is silent too while its watch is lost, but it is not cut off and goes on writing.
+    // This one is silent too while its watch is lost, but it is not fenced and goes on writing.
     if (gateway == 0 || gateway == core_.line.number() || alive.contains(gateway)) continue;
     CO_TRY_ASSIGN(Registration left, parse_registration(entry.value));
     CO_TRY(co_await clean_after(gateway, std::move(left)));
@@ -245,7 +246,7 @@ async::Task<Status> Reclaimer::clean_after(uint64_t gateway, Registration left) 
       ReadOp op(*core_.pool);
       op.read_named(names);
       const int answer = co_await op.run(shard.object());
-      // It is being divided: another time.
+      // It is being split: another time.
       if (answer == kAnswerAbsent) co_return Status();
       if (answer < 0) co_return cluster_error(answer, "looking for a dead gateway's bodies");
       for (const Entry& entry : op.named) owned.insert(entry.name);

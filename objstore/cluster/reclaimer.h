@@ -1,8 +1,8 @@
-// Reclaimer: removes bodies that were dropped, once no gateway can be reading them, and what dead
-// gateways left behind.
+// Reclaimer: the garbage collector. Removes dropped blobs once no server can be reading them, and
+// the orphans of dead servers.
 //
-// One gateway at a time does it. It goes through the shards, some dropped bodies at a time. For
-// these it asks all gateways for a moment, and removes those that no read from before its moment
+// One server at a time does it. It goes through the shards, some dropped bodies at a time. For
+// these it asks all servers to mark a moment, and removes those that no read from before its moment
 // needs (readers.h). The others are left for the next pass.
 #pragma once
 

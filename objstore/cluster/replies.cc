@@ -1,3 +1,4 @@
+// Decodes notify replies and server registrations.
 #include "objstore/cluster/replies.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// What a notification of RADOS brings back.
+// Parses the reply buffer of a RADOS notify.
 //
 //   u32 count, (u64 client, u64 watch, u32 length, bytes)*   who acknowledged, with what
 //   u32 count, (u64 client, u64 watch)*                       who did not

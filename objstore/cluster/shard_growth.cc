@@ -1,3 +1,4 @@
+// Counts the entries of shards and runs the copy rounds of a split.
 #include "objstore/cluster/shard_growth.h"
 
 #include <fmt/format.h>
@@ -45,7 +46,7 @@ async::Task<Status> set_state(const ceph::Pool& pool, std::string object, std::s
   co_return Status();
 }
 
-// Of a division that will never end.
+// Of a split that will never end.
 async::Task<Status> remove_halves(const ceph::Pool& pool, std::string state) {
   for (size_t at = state.find(' '); at != std::string::npos; at = state.find(' ', at + 1)) {
     const uint64_t id =
@@ -125,7 +126,7 @@ worker::Progress ShardGrowth::progress() const {
   return progress;
 }
 
-// Only after as many new entries as would be too many in several gateways together.
+// Only after as many new entries as would be too many in several servers together.
 bool ShardGrowth::due(const Shard& shard) const {
   return shard.lower != 0 || shard.state != kOpen || *shard.written >= entries_max_ / 8;
 }
@@ -144,15 +145,15 @@ async::Task<Status> ShardGrowth::work() {
     next_counted_ = next == 0 ? kAllCounted : next;
   }
   if (chosen == nullptr) {
-    // A gateway that gets no requests must learn of divisions too: it may be the one that reclaims,
-    // or the only one left to finish them.
+    // A server that gets no requests must learn of splits too: it may be the one that reclaims, or
+    // the only one left to finish them.
     Status read = co_await core_.shards.open();
     co_return read;
   }
   more_ = true;
   uint64_t entries = 0;
   if (chosen->lower == 0 && chosen->state == kOpen) {
-    // A division takes the shard's space once more.
+    // A split takes the shard's space once more.
     more_ = !core_.full;
     if (!more_) co_return Status();
     chosen->written->store(0);
@@ -179,7 +180,7 @@ async::Task<Result<uint64_t>> ShardGrowth::count(const Shard& shard) {
     ReadOp op(*core_.pool);
     op.read_names_after(after, kEntriesAtOnce);
     const int answer = co_await op.run(shard.object());
-    if (answer == kAnswerAbsent) co_return uint64_t{0};  // another gateway has divided it
+    if (answer == kAnswerAbsent) co_return uint64_t{0};  // a peer has split it
     if (answer < 0) co_return cluster_error(answer, "counting a shard");
     entries += op.after.size();
     if (!op.more || op.after.empty()) co_return entries;
@@ -231,7 +232,7 @@ async::Task<Status> ShardGrowth::divide(uint64_t id) {
     co_return copied;
   }
   const Status published = co_await core_.shards.publish(with_halves(*core_.shards.list(), id));
-  // Somebody who waited for it may have been quicker.
+  // Somebody who waited for it may have won the race.
   if (!published.ok() && published.error().code != Code::kConflict) co_return published;
   ++divided_;
   log::info("cluster.shard", {{"divided", id}, {"shards", core_.shards.list()->shards.size()}});
@@ -304,7 +305,7 @@ async::Task<Result<size_t>> ShardGrowth::copy_changes(const Division& division, 
       for (; next != changed.end() && names.size() < kEntriesAtOnce; ++next) names.push_back(*next);
       CO_TRY(co_await copy_named(division, std::move(names)));
     }
-    // What is changed again after it was read has a note of its own.
+    // What is changed again after it was read has a log entry of its own.
     const int forgotten = co_await done.run(division.shard.object());
     if (forgotten == kAnswerOther) {
       co_return Error(Code::kConflict, "another gateway divides the shard");

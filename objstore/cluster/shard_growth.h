@@ -1,9 +1,9 @@
-// ShardGrowth: divides a shard that has many entries into two, while all gateways serve.
+// ShardSplitter: the background worker that splits an oversized index shard in two, online.
 //
-// The list says that the shard is being divided, and into which. Its entries are copied; commits
-// meanwhile also note what they change, and that is copied again. When little is left the shard is
-// closed for the rest, and removed; the list names the two in its place. A division that was
-// interrupted begins anew, or is finished by whoever finds the shard gone.
+// The shard list records the split and the two new shards. Entries are copied while commits log the
+// names that they change, and those are copied again. When few are left, the shard is closed for
+// the last round, removed, and replaced in the list. An interrupted split starts over, or is
+// finished by the server that finds the shard gone.
 #pragma once
 
 #include <atomic>
@@ -34,17 +34,18 @@ class ShardGrowth final : public worker::Worker {
     uint64_t middle = 0;    // the first hash of the upper half
     std::string dividing;   // the state of the shard while its entries are copied
     std::string closed;     // and at the end
-    std::string abandoned;  // that of a division which was interrupted
+    std::string abandoned;  // that of a split which was interrupted
   };
   [[nodiscard]] async::Task<Status> work();
   [[nodiscard]] bool due(const Shard& shard) const;
   [[nodiscard]] async::Task<Result<uint64_t>> count(const Shard& shard);
   [[nodiscard]] async::Task<Status> divide(uint64_t id);
-  // Names new halves, in the shard and in the list. Absent: there is nothing to divide any more.
+  // Names new halves, in the shard and in the list. Absent: there is nothing to split any more.
   [[nodiscard]] async::Task<Result<std::optional<Division>>> announce(uint64_t id);
   [[nodiscard]] async::Task<Status> copy(const Division& division);
   [[nodiscard]] async::Task<Status> copy_all(const Division& division);
-  // What commits noted since the last time; how many of them there were.
+  // Copies the entries that commits have logged since the last round. Returns the number of
+  // commits.
   [[nodiscard]] async::Task<Result<size_t>> copy_changes(const Division& division,
                                                          std::string state);
   [[nodiscard]] async::Task<Status> copy_named(const Division& division,

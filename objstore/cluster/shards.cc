@@ -1,3 +1,4 @@
+// Parses, publishes and refreshes the shard list, and recovers abandoned splits.
 #include "objstore/cluster/shards.h"
 
 #include <fmt/format.h>
@@ -21,7 +22,7 @@ constexpr std::string_view kListHeadWithDataPool = "strata shards 2\n";
 constexpr std::string_view kNoShardList = "no_shard_list";
 constexpr size_t kListBytesMax = 8 * kMiB;
 constexpr Duration kDividingPause = std::chrono::milliseconds(3);
-// A shard that is closed for longer has been left so.
+// A shard that stays closed for longer counts as abandoned.
 constexpr Duration kClosedMax = std::chrono::seconds(10);
 
 std::vector<std::string_view> words_of(std::string_view line) {
@@ -176,7 +177,7 @@ async::Task<Result<ShardList>> Shards::read() const {
 }
 
 async::Task<Status> Shards::open() {
-  // The first gateway makes this object after the list: a pool that has it is not new.
+  // The first server makes this object after the list: a pool that has it is not new.
   ReadOp probe(pool_);
   probe.read_attributes();
   const int used = co_await probe.run(Line::kObject);
@@ -197,7 +198,7 @@ async::Task<Status> Shards::open() {
     make.write(as_bytes(text));
     make.set_attribute(kEditionAttribute, std::to_string(first.edition));
     const int answer = co_await make.run(kListObject);
-    // Another gateway may have been quicker: it made the same shards.
+    // A peer may have won the race: it made the same shards.
     if (answer < 0 && answer != -EEXIST)
       co_return cluster_error(answer, "making the list of shards");
     list = co_await read();
@@ -253,7 +254,7 @@ async::Task<Status> Shards::wait_for_division(ShardList list, uint64_t id, std::
     }
     if (now - closed_since_ < kClosedMax) co_return Status();
   }
-  // Whoever divided it finds that, and somebody begins anew.
+  // The splitting server will notice, and the split starts over.
   const std::string going_on = std::string(kDividing) + state.substr(kClosed.size());
   WriteOp op(pool_);
   op.require_object();

@@ -1,4 +1,4 @@
-// Shards: which object has the rows of which placements.
+// Shards: the shard map, which assigns each placement to the RADOS object that holds its rows.
 //
 // A shard has the placements whose hashes lie in one range. The list of shards is an object of its
 // own; a copy of it is out of date only when a shard that it names is gone.
@@ -26,17 +26,17 @@ inline constexpr size_t kShardsAtFirst = 16;
 inline constexpr size_t kShardsMax = 65536;
 
 // What a shard says in the attribute of that name: "open", or a word and the ids of the halves that
-// its entries go to. Each division has halves of its own, so one that was given up, and goes on
-// later, finds another state and changes nothing.
+// its entries go to. Each split has halves of its own, so one that was given up, and goes on later,
+// finds another state and changes nothing.
 inline constexpr const char* kStateAttribute = "state";
 inline constexpr std::string_view kOpen = "open";
-inline constexpr std::string_view kDividing = "dividing ";  // commits also note what they change
+inline constexpr std::string_view kDividing = "dividing ";  // commits also log what they change
 inline constexpr std::string_view kClosed = "closed ";      // for the moment before it is removed
 
 struct Shard {
   uint64_t id = 0;
   uint64_t first = 0;  // hash
-  uint64_t lower = 0;  // the shards that have its entries once it is gone; 0: it is not divided
+  uint64_t lower = 0;  // the shards that have its entries once it is gone; 0: it is not split
   uint64_t upper = 0;
   std::string state = std::string(kOpen);  // as it was when it was last looked at
   // Entries that this process has written to it since it was last counted.
@@ -46,10 +46,10 @@ struct Shard {
 };
 [[nodiscard]] std::string shard_object(uint64_t id);
 
-// The list at one moment. Never changed once it is shown.
+// The list at one moment. Never changed once it is published.
 struct ShardList {
   uint64_t edition = 0;
-  bool with_data_pool = false;  // version 2, which gateways that know no data pools refuse
+  bool with_data_pool = false;  // version 2, which servers that know no data pools refuse
   std::vector<Shard> shards;    // by first hash; the first begins at 0
   [[nodiscard]] const Shard& of(uint64_t hash) const noexcept;
 };
@@ -57,7 +57,7 @@ struct ShardList {
 [[nodiscard]] uint64_t end_of(const ShardList& list, const Shard& shard) noexcept;
 // Where its upper half begins.
 [[nodiscard]] uint64_t middle_of(const ShardList& list, const Shard& shard) noexcept;
-// With the halves in the place of the shard.
+// The list with the shard replaced by its halves.
 [[nodiscard]] ShardList with_halves(const ShardList& list, uint64_t id);
 [[nodiscard]] std::string render_shards(const ShardList& list);
 [[nodiscard]] Result<ShardList> parse_shards(std::string_view text);
@@ -72,8 +72,9 @@ class Shards {
     const MutexLock lock(mutex_);
     return now_;
   }
-  // After a shard of the list of then was gone, or had another state: looks, waits a little where
-  // somebody divides it, and ends a division for one that died. False: all is as it was.
+  // Call when a shard of the list `then` is missing or in an unexpected state. Reloads the list,
+  // waits briefly for a split in progress, and ends a dead server's split. False if nothing
+  // changed.
   [[nodiscard]] async::Task<Result<bool>> look_again(std::shared_ptr<const ShardList> then,
                                                      const Shard& shard);
   // Replaces the list, if it still is the edition before. kConflict if not.

@@ -1,3 +1,4 @@
+// The readiness and start-up summary lines of a Ceph store.
 #include "objstore/cluster/status_words.h"
 
 #include <fmt/format.h>

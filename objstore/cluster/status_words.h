@@ -1,4 +1,4 @@
-// The status of a store on a cluster, for people. Each takes one whose `cluster` is set.
+// Formats the status of a Ceph store as text. StoreStatus::cluster must be set.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace strata::cluster {
 
-// "ready", and what must be known besides; or why it is not.
+// "ready" with any warnings, or the reason why the store is not ready.
 [[nodiscard]] std::string readiness_words(const replica::StoreStatus& store);
 // For the start-up lines: "ceph:strata: HEALTH_OK, 3 of 3 drives up, ...".
 [[nodiscard]] std::string summary_words(const replica::StoreStatus& store);

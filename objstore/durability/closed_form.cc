@@ -1,3 +1,4 @@
+// Builds and solves the per-object and whole-system Markov chains.
 #include "objstore/durability/closed_form.h"
 
 #include <algorithm>

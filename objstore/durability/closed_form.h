@@ -1,12 +1,12 @@
-// The chance of loss from two Markov chains.
+// Computes the annual probability of data loss from two Markov chains.
 //
-// One object: of its R copies, so many can be read, so many are bad and nobody knows, so many went
-// with their drive. Failures, latent errors, scrubs and rebuilds move copies between the three; the
-// object is lost when none can be read.
+// One object: each of its R copies is readable, has a latent error, or is on a failed drive.
+// Failures, latent errors, scrubs and rebuilds move copies between the three; the object is lost
+// when none can be read.
 //
-// Any object: so many of the N drives have failed. Each object lies on R drives, every choice of R
-// being equally likely (rendezvous placement). A further failure loses what has no other readable
-// copy; a latent error loses what had its last one there.
+// Any object: the state is how many of the N drives have failed. Each object lies on R drives,
+// every choice of R being equally likely (rendezvous placement). A further failure loses what has
+// no other readable copy; a latent error loses what had its last one there.
 //
 // All times are exponential here, with the right means. A repair of one drive does not slow down
 // that of another.

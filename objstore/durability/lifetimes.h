@@ -1,4 +1,4 @@
-// How long drives live, and sampling of it under a hazard that has been raised.
+// The Weibull drive lifetime distribution and the random number generator of the simulation.
 #pragma once
 
 #include <cmath>

@@ -1,3 +1,4 @@
+// Absorption probability by uniformisation, and mean time to loss by state elimination.
 #include "objstore/durability/markov.h"
 
 #include <algorithm>

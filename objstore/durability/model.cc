@@ -1,3 +1,4 @@
+// Validates the model's parameters and derives repair times and error rates.
 #include "objstore/durability/model.h"
 
 #include <fmt/format.h>

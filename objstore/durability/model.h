@@ -1,4 +1,4 @@
-// What a durability question is made of, and the rates that follow from it.
+// The parameters of the data loss model, their bounds, and the rates derived from them.
 //
 // Time is in years of 365.25 days, unless a name says seconds. The chances that come out are for
 // one year. docs/reference/durability.md has the assumptions and where the numbers come from.
@@ -20,9 +20,9 @@ inline constexpr double kCapacityBytesMin = 1e6;
 inline constexpr double kObjectsMax = 1e15;
 inline constexpr double kYearSeconds = 365.25 * 86'400;
 
-// Who takes over the content of a drive that failed.
+// Where a failed drive's data is rebuilt.
 enum class Repair {
-  kReplace,  // one new drive in its place: as fast as that drive is written
+  kReplace,  // one replacement drive: as fast as that drive is written
   kSpread,   // all drives that are left, each a share: half of their speed reads, half writes
 };
 

@@ -1,3 +1,4 @@
+// Runs the trials and computes their means and confidence intervals.
 #include "objstore/durability/monte_carlo.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The chance of loss by simulation, drive by drive and event by event.
+// Estimates the annual probability of data loss by discrete-event Monte Carlo simulation.
 //
 // Losses are far too rare to wait for. Importance sampling makes failures likelier exactly while
 // they matter: before the first one, and while something waits for its repair; each trial carries
@@ -31,7 +31,7 @@ struct MonteCarloOptions {
   [[nodiscard]] Status check() const;
 };
 
-// A chance, with the bounds between which it is with a confidence of 95 %.
+// A probability with its 95% confidence interval.
 struct Estimate {
   double chance = 0;
   double low = 0;

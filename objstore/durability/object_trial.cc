@@ -1,3 +1,4 @@
+// ObjectTrial: simulates one year of a single object's replicas, with failure biasing.
 #include <algorithm>
 #include <cmath>
 
@@ -10,7 +11,7 @@ ObjectTrial::ObjectTrial(const Model& model, const MonteCarloOptions& options, D
       options_(options),
       dice_(dice),
       lifetime_(model.afr, options.shape),
-      // Where drives fail many times a year anyway, each repair needs less of a push.
+      // Where drives fail many times a year anyway, each repair needs less bias.
       exposure_(std::min(1.0, 1 / (model.replicas * model.afr))),
       copies_(model.replicas) {}
 
@@ -52,7 +53,7 @@ ObjectTrial::Raise ObjectTrial::raise_until(double horizon) const {
     failure += lifetime_.hazard(now_ - copy.drive_born, horizon - copy.drive_born);
     latent += model_.latent_rate() * (horizon - now_);
   }
-  // With everything good the push is for the whole year, however much of it is left.
+  // With everything good the bias is for the whole year, however much of it is left.
   const bool all_good = std::all_of(copies_.begin(), copies_.end(),
                                     [](const Copy& c) { return c.state == State::kGood; });
   const double wanted = (all_good ? horizon - now_ : 1.0) * exposure_;

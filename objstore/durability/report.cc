@@ -1,3 +1,4 @@
+// Option parsing and the text, JSON and Markdown output of `strata durability`.
 #include "objstore/durability/report.h"
 
 #include <fmt/format.h>

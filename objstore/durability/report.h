@@ -1,5 +1,5 @@
-// `strata durability` without the command line: its arguments as text become a question, the
-// question an answer, the answer text, JSON or a table. Pure.
+// The logic of `strata durability`: parses its option values, computes the report and formats it as
+// text, JSON or a table. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -37,7 +37,7 @@ struct DurabilityQuestion {
   Model model;
   durability::MonteCarloOptions simulation;
 };
-// kInvalidArgument names the option and what would be good.
+// kInvalidArgument names the option and its valid values.
 [[nodiscard]] Result<DurabilityQuestion> parse_durability(const DurabilityArguments& arguments);
 
 struct DurabilityAnswer {

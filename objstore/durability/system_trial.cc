@@ -1,3 +1,4 @@
+// SystemTrial: simulates one year of failures and rebuilds across all drives.
 #include <algorithm>
 #include <cmath>
 

@@ -1,5 +1,6 @@
-// One simulated year: of one object's copies, and of all drives. A trial's result is its weight: 0
-// if nothing was lost; else true over raised probability of what happened (see monte_carlo.h).
+// Monte Carlo trials, each one simulated year: of one object's copies, and of all drives. A trial's
+// result is its weight: 0 if nothing was lost; else true over raised probability of what happened
+// (see monte_carlo.h).
 //
 // Thread rule: one thread at a time.
 #pragma once
@@ -54,7 +55,7 @@ class ObjectTrial {
   double log_weight_ = 0;
 };
 
-// All drives. What their failures lose is not drawn but reckoned (Placement), and adds up.
+// All drives. The loss from each failure is computed (Placement) instead of sampled, and summed.
 class SystemTrial {
  public:
   SystemTrial(const Model& model, const MonteCarloOptions& options, Dice& dice);

@@ -1,3 +1,4 @@
+// Encodes envelopes, and wraps and unwraps data keys.
 #include "objstore/encryption/envelope.h"
 
 #include <array>
@@ -25,7 +26,7 @@ void put_text(std::string& out, std::string_view text) {
   out += text;
 }
 
-// Reads what put_text wrote; fails for good at the first thing that is not there.
+// Reads what put_text wrote; fails permanently at the first thing that is not there.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) noexcept : left_(bytes) {}
@@ -56,7 +57,7 @@ class Reader {
   bool ok_ = true;
 };
 
-// What the wrapping vouches for: each field with its length, so that none can flow into the next.
+// The associated data of the wrapping. Fields are length-prefixed to keep them unambiguous.
 std::string vouched(const Envelope& envelope, std::string_view bucket, std::string_view key) {
   std::string text(1, static_cast<char>(envelope.method));
   put_text(text, envelope.key_name);
@@ -125,7 +126,7 @@ crypto::Secret make_data_key(Envelope& envelope, const crypto::Secret& wrapping_
   const MutableBytes salt = MutableBytes(wrapped).first(kWrapSaltBytes);
   random.fill(salt);
   crypto::AesGcm cipher(wrap_key(wrapping_key, as_text(salt)));
-  // The key was derived for this one message: its nonce needs not be another's.
+  // The key is derived for this one message, so a fixed nonce is safe.
   cipher.seal(crypto::Nonce{}, as_bytes(vouched(envelope, bucket, key)), data_key.bytes(),
               MutableBytes(wrapped).subspan(kWrapSaltBytes));
   envelope.wrapped = as_text(wrapped);

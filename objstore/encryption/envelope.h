@@ -1,9 +1,9 @@
-// Envelope: how an object's bytes are encrypted, as its record keeps it. Holds the data key only
-// wrapped; nothing in it is secret.
+// Envelope encryption: the encryption metadata in an object's record, with its wrapped data key.
+// Nothing in an Envelope is secret.
 //
-// wrapped := salt:16 ciphertext:32 tag:16 under HMAC-SHA256(wrapping key, label salt), and vouches
-// for the method, the key's name and generation, the context, bucket and key. Thread rule: any
-// thread.
+// wrapped := salt:16 ciphertext:32 tag:16 under HMAC-SHA256(wrapping key, label salt), and
+// authenticates the method, the key's name and generation, the context, bucket and key. Thread
+// rule: any thread.
 #pragma once
 
 #include <cstdint>
@@ -29,11 +29,11 @@ inline constexpr size_t kContextBytesMax = 4 * kKiB;
 
 struct Envelope {
   Method method = Method::kS3;
-  std::string key_name;    // in the key file; empty for a customer's
-  std::string generation;  // of that key
-  std::string key_text;    // as answers name the key, an id or ARN; of a customer's a hash or none
-  std::string context;     // the encryption context as sent, for kKms
-  std::string customer_md5;  // of the customer's key, base64 as sent: answers repeat it
+  std::string key_name;      // in the key file; empty for a customer's
+  std::string generation;    // of that key
+  std::string key_text;      // id or ARN shown in responses; for SSE-C a hash, or empty
+  std::string context;       // the encryption context as sent, for kKms
+  std::string customer_md5;  // of the customer's key, base64 as sent: echoed in responses
   bool bucket_key = false;   // as asked for; every object has a data key of its own all the same
   std::string wrapped;
 

@@ -1,4 +1,4 @@
-// The text of the key file: see key_ring.h for its grammar.
+// Parses and writes the text of the key file. key_ring.h has the grammar.
 #include <fmt/format.h>
 
 #include "common/codec/http_date.h"

@@ -1,4 +1,4 @@
-// Where the text of a KeyRing is kept.
+// KeyStorage: the interface through which a KeyRing is persisted, and KeyFile, which implements it.
 //
 // Thread rule: by one thread at a time; may block.
 #pragma once

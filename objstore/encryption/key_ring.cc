@@ -1,3 +1,4 @@
+// Loads, creates and rotates master keys; also implements KeyFile.
 #include "objstore/encryption/key_ring.h"
 
 #include <fmt/format.h>

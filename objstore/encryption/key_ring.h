@@ -2,7 +2,7 @@
 // processes of a shared store find them.
 //
 // A key has a name and generations; the newest wraps, all of them open. Only a reset takes any out:
-// an object may still need it. The file is lost means the objects are lost: keep a copy of it.
+// an object may still need it. Losing the file loses the objects: keep a copy of it.
 //
 //   file := "strata keys 1" NL (line NL)* "check " sha256-hex NL
 //   line := "key " name " " generation " " created " " base64-of-32-bytes
@@ -10,10 +10,10 @@
 // The generation has 16 hex digits, the time is ISO 8601, the check is over all lines before it.
 // The file is replaced as a whole and flushed before a new key is used.
 //
-// Other processes may add keys to the same place. A change is a compare-and-swap, and a key that is
-// not in memory is looked for in the place before it counts as missing.
+// Other processes may add keys to the same storage. A change is a compare-and-swap, and a key that
+// is not in memory is looked for in the storage before it counts as missing.
 //
-// Thread rule: any thread. What is marked "blocks" uses the place: never on an event loop.
+// Thread rule: any thread. What is marked "blocks" uses the storage: never on an event loop.
 #pragma once
 
 #include <atomic>
@@ -48,7 +48,7 @@ struct MasterKey {
   crypto::Secret secret;
 };
 
-// What may be told of a key.
+// The non-secret attributes of a key.
 struct KeyInfo {
   std::string name;
   std::string generation;  // the newest
@@ -59,14 +59,14 @@ struct KeyInfo {
 class KeyRing {
  public:
   // Reads the file, or makes one with the keys for SSE-S3 and for SSE-KMS by default. kCorrupt with
-  // advice for a file that is damaged: nothing is made over it. files and clock outlive this,
-  // random too and is fit for secrets.
+  // advice for a file that is damaged: it is never overwritten. files and clock outlive this,
+  // random too and is cryptographically secure.
   [[nodiscard]] static Result<std::unique_ptr<KeyRing>> open(io::FileSystem& files,
                                                              std::string path,
                                                              const io::Clock& clock,
                                                              RandomSource& random);
-  // Reads the place and makes nothing. A ring without keys stands for keys that are lost: it makes
-  // none at first use, which the old file would replace when it is put back.
+  // Reads the storage and creates no keys. An empty ring means that the keys are lost. It creates
+  // none on first use, since restoring the old file would destroy them.
   [[nodiscard]] static Result<std::unique_ptr<KeyRing>> load(std::unique_ptr<KeyPlace> place,
                                                              const io::Clock& clock,
                                                              RandomSource& random);
@@ -81,7 +81,7 @@ class KeyRing {
   // Blocks.
   [[nodiscard]] Status reload();
 
-  // The newest generation in the place. make: a name that is not there is created; else it is
+  // The newest generation in the storage. make: a name that is not there is created; else it is
   // kInvalidArgument/KMS.NotFoundException. Blocks.
   [[nodiscard]] Result<MasterKey> key_to_wrap(std::string_view name, bool make);
   // kIo/no_such_encryption_key, never kNotFound: the data that needs it exists. Blocks unless the
@@ -94,7 +94,8 @@ class KeyRing {
   [[nodiscard]] bool has(std::string_view name) const;
 
   // A new name. kAlreadyExists; kInvalidArgument for a name outside 1 to 256 of a-z A-Z 0-9 / _ -;
-  // kTooLarge past kKeysMax. Where the keys are lost this begins anew, with the usual keys. Blocks.
+  // kTooLarge past kKeysMax. Where the keys are lost this begins anew, with the default keys.
+  // Blocks.
   [[nodiscard]] Status create(std::string_view name);
   // A new generation of a name that is there. Blocks.
   [[nodiscard]] Status rotate(std::string_view name);
@@ -102,7 +103,7 @@ class KeyRing {
   [[nodiscard]] Status remove_later_keys();
   // By name.
   [[nodiscard]] std::vector<KeyInfo> list() const;
-  // All of it, secret as it is, for another place. Wipe it after use.
+  // The serialized ring, secrets included, for copying to other storage. Wipe it after use.
   [[nodiscard]] std::string text() const;
 
  private:
@@ -120,7 +121,7 @@ class KeyRing {
   const std::string place_name_;  // for errors, which do not wait for changing_
   const io::Clock& clock_;
   RandomSource& random_;
-  Mutex changing_ ACQUIRED_BEFORE(mutex_);  // held while the place is used, which may take long
+  Mutex changing_ ACQUIRED_BEFORE(mutex_);  // held while the storage is used, which may take long
   std::atomic<uint64_t> changes_told_{0};
   std::atomic<uint64_t> changes_read_{0};
   mutable Mutex mutex_;

@@ -1,3 +1,4 @@
+// Encrypts and decrypts segments, and maps plaintext ranges to ciphertext ranges.
 #include "objstore/encryption/segments.h"
 
 #include <fmt/format.h>
@@ -143,7 +144,7 @@ async::Task<Result<Bytes>> OpenedSource::end() {
   co_return Bytes();
 }
 
-// The next `wanted` sealed bytes in one piece: where they lie, if they came so.
+// The next `wanted` sealed bytes in one piece, without a copy if they arrived contiguously.
 async::Task<Result<Bytes>> OpenedSource::gather(uint64_t wanted) {
   gathered_.clear();
   while (true) {

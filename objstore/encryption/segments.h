@@ -1,4 +1,5 @@
-// The form of sealed bytes: docs/internals/object-format.md has the grammar.
+// Streaming AES-GCM encryption of object data in 64 KiB segments. docs/internals/object-format.md
+// has the format.
 //
 //   sealed  := [salt:16] segment*           the salt only for a part of a multipart upload
 //   segment := ciphertext tag:16            of 64 KiB of plain bytes; the last has 1 to 64 KiB
@@ -51,7 +52,7 @@ class Sealer {
   // For a part: draws its salt, which comes out first.
   Sealer(const crypto::Secret& data_key, RandomSource& random);
 
-  // What of the sealed bytes is complete now; valid until the next call.
+  // Returns the ciphertext completed so far, valid until the next call.
   [[nodiscard]] Bytes update(Bytes plain);
   // The rest. Call once. Nothing if there were no bytes at all.
   [[nodiscard]] Bytes finish();

@@ -1,3 +1,4 @@
+// Finds the wrapping key for SSE-S3, SSE-KMS or SSE-C, with blocking lookups off the event loop.
 #include "objstore/encryption/vault.h"
 
 #include "common/async/completion.h"

@@ -1,7 +1,6 @@
-// What the object room asks of encryption: a data key for what is written, and the one of what is
-// read.
+// Vault: creates data keys for the objects being written, and unwraps them for reads.
 //
-// Thread rule: any event loop; random from any thread. What a task is given outlives it.
+// Thread rule: any event loop; random from any thread. A task's arguments outlive it.
 #pragma once
 
 #include <functional>
@@ -25,17 +24,17 @@ inline constexpr std::string_view kKeyNotApplicableReason = "encryption_key_not_
 // The key that came with a request (SSE-C). Never stored.
 struct CustomerKey {
   crypto::Secret secret;
-  std::string md5_base64;  // as the client sent it: answers repeat it
+  std::string md5_base64;  // as the client sent it: echoed in responses
 };
 
 inline const std::optional<CustomerKey> kNoCustomerKey;
 
-// How what is written shall be encrypted.
+// The encryption requested for a new object.
 struct Choice {
   Method method = Method::kS3;
   std::string key_name;   // of kKms: in the key file
   bool make_key = false;  // of kKms: the key is made if it is not there
-  std::string key_text;   // as answers name the key: of kKms, and of kCustomer where a wire has one
+  std::string key_text;   // shown in responses: for kKms, and for kCustomer in some APIs
   std::string context;
   bool bucket_key = false;
   std::optional<CustomerKey> customer;  // of kCustomer
@@ -44,7 +43,7 @@ struct Choice {
 class Vault {
  public:
   // keys: null where there is no key file; then only customers' keys work (kUnsupported else). Both
-  // outlive this; random is fit for secrets.
+  // outlive this; random is cryptographically secure.
   Vault(KeyRing* keys, RandomSource& random) : keys_(keys), random_(random) {}
 
   struct Protection {
@@ -59,7 +58,8 @@ class Vault {
 
   // The data key of what is stored with this envelope. kInvalidArgument/encryption_key_needed,
   // kInvalidArgument/encryption_key_not_applicable, kPermissionDenied/wrong_encryption_key,
-  // kIo/no_such_encryption_key, kCorrupt. An empty envelope is bytes in the clear: nothing.
+  // kIo/no_such_encryption_key, kCorrupt. An empty envelope means unencrypted data and yields
+  // nullopt.
   [[nodiscard]] async::Task<Result<std::optional<crypto::Secret>>> unlock(
       std::string_view envelope, const std::optional<CustomerKey>& customer,
       std::string_view bucket, std::string_view key) const;

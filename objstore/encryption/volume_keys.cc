@@ -1,3 +1,4 @@
+// Wraps and unwraps volume data keys in the envelope format of objects.
 #include "objstore/encryption/volume_keys.h"
 
 #include <fmt/format.h>
@@ -9,8 +10,8 @@
 namespace strata::encryption {
 namespace {
 
-// In the places of an object's bucket and key. No bucket is called so, so the key of an object does
-// not open as one of a volume.
+// Authenticated instead of an object's bucket and key. No bucket has this name, so an object's data
+// key cannot be unwrapped as a volume's.
 constexpr std::string_view kVolumeBucket = "";
 constexpr std::string_view kVolumePurpose = "volume";
 

@@ -13,7 +13,7 @@ inline constexpr std::string_view kVolumeKeyName = "aws/ebs";
 // Thread rule: any thread; making a key may write the key file.
 class VolumeKeys final : public crypto::DataKeys {
  public:
-  // Both outlive this; random is fit for secrets, and used from any thread.
+  // Both outlive this; random is cryptographically secure, and used from any thread.
   VolumeKeys(KeyRing& keys, RandomSource& random) noexcept : keys_(keys), random_(random) {}
 
   // A master key that is missing is made, as for objects.

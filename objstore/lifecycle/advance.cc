@@ -1,3 +1,4 @@
+// Moves the clock in steps and runs worker passes after each.
 #include "objstore/lifecycle/advance.h"
 
 #include <algorithm>
@@ -47,7 +48,7 @@ Status walk_days(LifecycleWorker& rules, std::chrono::seconds day, std::chrono::
 }  // namespace
 
 Status advance(const AdvanceGround& ground, std::chrono::seconds by, const MayGoOn& may_go_on) {
-  // Workers of its own: those in the background may be in the middle of a pass by an earlier time.
+  // Use separate workers: the background ones may be in a pass that began at an earlier time.
   LifecycleWorker rules(ground.store, ground.clock, ground.day, ground.run);
   std::optional<object::UploadExpiry> uploads;
   if (ground.upload_age)

@@ -1,4 +1,5 @@
-// Advancing the clock, with everything that becomes due on the way.
+// Advances the movable clock and runs the lifecycle rules and upload expiry that fall due
+// meanwhile.
 //
 // Thread rule: any thread that may block; not an event loop.
 #pragma once
@@ -12,7 +13,7 @@
 
 namespace strata::lifecycle {
 
-// What the workers of lifecycle rules and of unfinished uploads were made with.
+// The same arguments that the background LifecycleWorker and UploadExpiry were given.
 struct AdvanceGround {
   object::ObjectStore& store;
   io::MovableClock& clock;

@@ -1,3 +1,4 @@
+// The lifecycle pass over each bucket's versions, uploads and soft-deleted versions.
 #include "objstore/lifecycle/lifecycle_worker.h"
 
 #include <algorithm>
@@ -11,7 +12,7 @@ using object::BucketSetting;
 using settings::DueAction;
 
 constexpr size_t kStepEntries = 500;
-// What looking at one version or upload counts for: its row.
+// The I/O cost charged for examining one version's or upload's row.
 constexpr uint64_t kLookBytes = 1024;
 // How often it looks: what is due is done soon after.
 constexpr int kLooksInDay = 24;
@@ -34,8 +35,7 @@ std::string_view action_name(DueAction action) noexcept {
   return "nothing";
 }
 
-// Somebody else was faster, a lock holds the version, or its event has no room: not a failure of
-// the pass.
+// A lost race, an object lock or a full event backlog does not fail the pass.
 bool is_passed_over(const Error& error) noexcept {
   return error.code == Code::kNotFound || error.code == Code::kPreconditionFailed ||
          error.code == Code::kConflict || error.code == Code::kPermissionDenied ||
@@ -49,7 +49,7 @@ bool tells_of_restores(const object::BucketInfo& bucket) {
          });
 }
 
-// A restore ends and expires by the clock alone. Noting that in the version gives it its event.
+// Restores complete and expire by the clock alone. Recording that in the version raises the event.
 async::Task<Status> note_restore(object::ObjectStore& store, object::VersionName name,
                                  object::Restore seen, object::EventKind kind) {
   object::UpdateRequest update;
@@ -257,7 +257,7 @@ async::Task<Status> LifecycleWorker::judge(Held held, bool only_version) {
   co_return Status();
 }
 
-// A version is judged when the one after it is known: a delete marker counts by what is behind it.
+// Evaluation lags by one version: the action for a delete marker depends on what follows it.
 async::Task<Result<size_t>> LifecycleWorker::walk_versions() {
   object::ListVersionsRequest request;
   request.bucket = bucket_;
@@ -268,7 +268,7 @@ async::Task<Result<size_t>> LifecycleWorker::walk_versions() {
   const size_t seen = page.versions.size();
   for (object::ListedVersion& version : page.versions) {
     const bool same_key = version.info.key == last_key_;
-    // The marker "null" has moved up to a new version: these were judged already.
+    // The marker "null" has moved up to a new version: these were evaluated already.
     if (held_ && same_key && version.info.generation >= held_->version.info.generation) continue;
     if (held_) {
       const bool only = held_->version.latest && !same_key;
@@ -368,7 +368,7 @@ async::Task<Result<worker::Step>> LifecycleWorker::walk() {
   }
   if (!seen.ok()) {
     if (seen.error().code != Code::kNotFound) co_return std::move(seen).error();
-    place_ = Place::kBetweenBuckets;  // the bucket went meanwhile
+    place_ = Place::kBetweenBuckets;  // the bucket was deleted meanwhile
     co_return worker::Step{.bytes = 0, .more = true, .wait = {}};
   }
   const MutexLock lock(mutex_);

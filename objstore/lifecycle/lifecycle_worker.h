@@ -1,7 +1,7 @@
-// LifecycleWorker: walks the buckets that have a lifecycle configuration and does what is due, and
-// ends soft-deleted versions whose time is over.
+// LifecycleWorker: the background worker that applies buckets' lifecycle rules and purges expired
+// soft-deleted versions.
 //
-// Thread rule: as Worker; its steps run as tasks on an event loop that the roof chooses.
+// Thread rule: as Worker; its steps run as tasks on an event loop that the application chooses.
 #pragma once
 
 #include <functional>
@@ -35,7 +35,7 @@ class LifecycleWorker final : public worker::Worker {
   [[nodiscard]] worker::Progress progress() const override;
 
  private:
-  // A version that was listed and not judged yet: what comes after it may matter.
+  // A listed version that is not evaluated yet, because the result may depend on the next one.
   struct Held {
     object::ListedVersion version;
     size_t newer_noncurrent = 0;
@@ -49,7 +49,7 @@ class LifecycleWorker final : public worker::Worker {
   [[nodiscard]] async::Task<Result<size_t>> walk_versions();
   [[nodiscard]] async::Task<Result<size_t>> walk_uploads();
   [[nodiscard]] async::Task<Result<size_t>> walk_soft_deleted();
-  // What the bucket's documents say; false if it has no readable one.
+  // Loads the bucket's lifecycle rules. False if it has no readable ones.
   [[nodiscard]] bool take_configuration(const object::BucketInfo& bucket);
   [[nodiscard]] settings::Due due_for(const settings::VersionFacts& facts) const;
   [[nodiscard]] async::Task<Status> judge(Held held, bool only_version);
@@ -65,14 +65,14 @@ class LifecycleWorker final : public worker::Worker {
   const settings::DayLength day_;
   const RunOnLoop run_;
 
-  // By the worker's thread and the task that it waits for.
+  // Used only by the worker's thread and the task that it waits for.
   enum class Place { kBetweenBuckets, kVersions, kUploads, kSoftDeleted };
   bool in_pass_ = false;
   Place place_ = Place::kBetweenBuckets;
   std::string bucket_;
   settings::LifecycleConfiguration configuration_;
   settings::ConditionLifecycle conditions_;
-  bool restores_ = false;  // somebody wants to hear when they end
+  bool restores_ = false;  // restore events have a consumer
   std::string key_marker_;
   std::string version_marker_;
   std::string upload_marker_;

@@ -1,5 +1,5 @@
-// Changes in a store that other processes change too: what one decides by may be out of date when
-// it commits. Then it reads and decides again.
+// Retry loop for optimistic commits in a store that several servers share. If a peer changed the
+// rows that an operation read, the commit fails and the operation starts over.
 #pragma once
 
 #include "common/async/event_loop.h"
@@ -9,11 +9,11 @@
 
 namespace strata::object {
 
-// Each time another process was quicker, so that somebody gets on in every round.
+// An attempt is lost only when a peer's commit succeeds, so every round makes progress somewhere.
 inline constexpr int kAttemptsAgainstOthers = 200;
 
-// The first outcome of the attempt that is not kReasonRaced. It is a function without parameters
-// that returns a task; it outlives this, and what it changes may be changed again.
+// Returns the first result of `attempt` that is not kReasonRaced. `attempt` takes no parameters,
+// returns a task, outlives this call and must be safe to repeat.
 template <typename Attempt>
 auto until_not_raced(const Attempt& attempt) -> decltype(attempt()) {
   for (int left = kAttemptsAgainstOthers; left > 0; --left) {

@@ -1,4 +1,4 @@
-// Objects made of blocks that clients name: putting a block, and committing a list of them.
+// Block lists: stages named blocks and commits a list of them as an object.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -47,8 +47,8 @@ struct BlockSteps {
     co_return std::optional<UploadRecord>(std::move(record));
   }
 
-  // How blocks of the key are encrypted: as those that are there, or as asked. The first one says
-  // so before its bytes come, so that others that come at the same time are encrypted alike.
+  // Returns the encryption of the key's staged blocks, or the requested one. The first block
+  // records it before its data arrives, so that concurrent blocks are encrypted alike.
   async::Task<Result<std::string>> encryption_of(const PutBlockRequest& request) {
     CO_TRY_ASSIGN(const std::optional<UploadRecord> begun,
                   co_await read_begun(request.bucket, request.key, nullptr));
@@ -190,7 +190,7 @@ Segment extent_of(const std::string& name, const PartRecord& part) {
   return extent;
 }
 
-// No MD5 of the bytes, since nobody has seen them in order; but another for other bytes.
+// The ETag changes with the content, but is not its MD5: the data was never read in order.
 std::string composed_etag(const ObjectRecord& record) {
   const std::unique_ptr<digest::Hasher> md5 = digest::make_md5();
   for (const Segment& extent : record.segments) {
@@ -200,7 +200,7 @@ std::string composed_etag(const ObjectRecord& record) {
                      std::max<size_t>(record.segments.size(), 1));
 }
 
-// The blocks in the order of the request, out of those that are loose and those of the object.
+// The requested blocks in order, chosen from the uncommitted and committed ones.
 struct Choice {
   const CommitBlocksRequest& request;
   const LooseBlocks& loose;

@@ -1,3 +1,4 @@
+// The loop that reads a body and feeds the hashers, the cipher and the blob writer.
 #include "objstore/object/body_intake.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Taking in a body: one pass that counts, hashes and stores it.
+// Ingests a request body: counts, hashes, optionally encrypts and stores it in a single pass.
 #pragma once
 
 #include <memory>
@@ -22,7 +22,7 @@ struct Sealing {
   crypto::Secret data_key;
   encryption::Form form = encryption::Form::kObject;
   RandomSource* random = nullptr;  // for a part's salt; outlives the intake
-  // Else TakenBody::md5 is a keyed digest in its place, which tells nothing of the bytes.
+  // If false, IngestedBody::md5 is a keyed digest, which reveals nothing about the plaintext.
   bool keep_md5 = true;
 };
 
@@ -44,18 +44,18 @@ struct TakenBody {
 };
 
 // Reads the body to its end. Errors: the body's own; kTooLarge/entity_too_large past bytes_max;
-// kInvalidArgument/incomplete_body; the store's. After an error nothing is left behind. The
-// store, the bench and the body outlive the task.
+// kInvalidArgument/incomplete_body; the store's. After an error nothing is left behind. The store,
+// the batcher and the body outlive the task.
 [[nodiscard]] async::Task<Result<TakenBody>> take_body(replica::Store& store, Md5Bench& bench,
                                                        IntakePlan plan, async::ByteSource& body);
 
-// How a whole object is encrypted by the choice, with a data key of its own; its envelope for the
-// record is written. Nothing for no choice. Errors: the vault's.
+// Creates a data key for one object and writes its wrapped form to `envelope`. Returns nullopt
+// without a `choice`. Errors: the vault's.
 [[nodiscard]] async::Task<Result<std::optional<Sealing>>> object_sealing(
     const encryption::Vault& vault, const std::optional<encryption::Choice>& choice,
     std::string_view bucket, std::string_view key, std::string& envelope);
 
-// kTooLarge/entity_too_large: what a stated or real size past the limit is answered with.
+// kTooLarge/entity_too_large, for a declared or actual size over the limit.
 [[nodiscard]] Error entity_too_large(uint64_t bytes_max);
 
 }  // namespace strata::object

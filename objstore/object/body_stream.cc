@@ -1,3 +1,4 @@
+// Maps a byte range to blob reads, holes and encrypted segments.
 #include "objstore/object/body_stream.h"
 
 #include <algorithm>
@@ -55,7 +56,7 @@ BodyStream::BodyStream(replica::Store& store, std::unique_ptr<replica::ReadPin> 
     }
     start += segment.size_bytes;
   }
-  // The client decides how long this lives: other objects' blobs need not wait for that.
+  // A slow client can keep this stream open: narrow the pin so that other blobs can be freed.
   auto* const narrowing = dynamic_cast<replica::NarrowingPin*>(pin_.get());
   if (narrowing == nullptr) return;
   std::vector<replica::BlobId> blobs;

@@ -1,4 +1,4 @@
-// The bytes of an open version, streamed across its blobs.
+// BodyStream: streams a byte range of an object version across its blobs, decrypting if needed.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@
 namespace strata::object {
 
 // Opens one blob at a time and passes its pieces on as the store yields them. Holds the pin until
-// it dies, so that the version stays readable when it is replaced or deleted meanwhile.
+// it is destroyed, so that the version stays readable when it is replaced or deleted meanwhile.
 class BodyStream final : public async::ByteSource {
  public:
   // The extent lies inside the record (CHECK). The store outlives this. data_key: of a record that
@@ -39,7 +39,7 @@ class BodyStream final : public async::ByteSource {
   [[nodiscard]] async::Task<Result<Source>> open_run(Run run);
   // Opens the next run if none is open. False: there is none.
   [[nodiscard]] async::Task<Result<bool>> open_next();
-  // Notes a piece of the open run; an empty one ends it.
+  // Accounts for a piece of the open run; an empty piece ends the run.
   [[nodiscard]] Status count(uint64_t piece_bytes);
   [[nodiscard]] async::Task<Result<crypto::Secret>> key_of_part(Run run);
 
@@ -50,7 +50,7 @@ class BodyStream final : public async::ByteSource {
   bool parts_ = false;  // each blob is encrypted by itself
   std::vector<Run> runs_;
   size_t next_run_ = 0;
-  std::unique_ptr<async::ByteSource> open_;  // before pin_'s end: it is declared after it
+  std::unique_ptr<async::ByteSource> open_;  // declared after pin_, so destroyed before it
   uint64_t open_left_ = 0;
 };
 

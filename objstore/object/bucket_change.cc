@@ -1,3 +1,4 @@
+// The lease, marker row and broadcast that protect a bucket change from peers.
 #include "objstore/object/bucket_change.h"
 
 #include <fmt/format.h>
@@ -38,7 +39,7 @@ async::Task<Result<BucketChange>> BucketChange::begin(replica::Store& store, std
   if (!change.lease_) co_return std::move(change);
   change.bucket_ = std::move(bucket);
   change.mark_.key = rows::bucket_change(change.bucket_);
-  // No two are alike, so that the end of another change cannot be taken for the end of this one.
+  // The value is unique, so that the end of another change is not mistaken for this one's.
   change.mark_.value = fmt::format("{}", store.next_stamp().value());
   replica::Mutation mutation;
   mutation.placement = change.bucket_;
@@ -67,7 +68,7 @@ async::Task<void> BucketChange::give_up() {
   end_with(mutation);
   const Result<replica::Sequence> ended =
       co_await commit_without_event(*store_, std::move(mutation));
-  // Whoever waits for the bucket removes it then.
+  // On failure, a server that waits for the bucket removes the marker.
   if (!ended.ok() && ended.error().reason != replica::kReasonRaced) {
     log::warning("bucket.change", {{"bucket", bucket_}, {"error", ended.error().to_string()}});
   }
@@ -89,7 +90,7 @@ async::Task<Status> ChangeWait::next() {
   std::string name(kLeaseName);
   const Result<std::unique_ptr<replica::Lease>> lease =
       co_await store_.gateways()->lease(std::move(name));
-  // Whoever makes a change has the lease.
+  // A live server holds the lease throughout its change.
   if (!lease.ok()) co_return Status();
   replica::Mutation mutation;
   mutation.placement = bucket_;

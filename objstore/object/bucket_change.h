@@ -1,10 +1,9 @@
-// BucketChange: one process changes a bucket, and the others that serve the same store keep out of
-// it meanwhile.
+// BucketChange: keeps peers out of a bucket while this server changes or deletes it.
 //
-// A row says that the bucket is being changed. The others are told, end what they have under way in
-// the bucket and forget what they know of it; who asks for it again finds the row and waits until
-// it is gone. It goes with the commit of the change. That of a process that died is removed by
-// whoever gets its lease. In a store that no other process serves, all of this is nothing.
+// A marker row flags the bucket as changing. Peers are notified, finish their operations in the
+// bucket and drop it from their caches. Their next lookup finds the marker and waits until the
+// change's commit deletes it. A dead server's marker is removed by the next holder of the lease.
+// All of this is a no-op in a store without peers.
 #pragma once
 
 #include <memory>
@@ -17,21 +16,21 @@
 
 namespace strata::object {
 
-// What this process is told by others; the text is the bucket's name.
+// Broadcast topic for bucket changes. The payload is the bucket's name.
 inline constexpr std::string_view kBucketTopic = "bucket";
 
 // Thread rule: any event loop, by one task at a time.
 class BucketChange {
  public:
-  // kBusy if another process changes buckets for too long. The caller is inside no gate.
+  // kBusy if another process changes buckets for too long. The caller holds no per-bucket lock.
   [[nodiscard]] static async::Task<Result<BucketChange>> begin(replica::Store& store,
                                                                std::string bucket);
-  // Buckets come into being like this: nobody can be at work in one. Only the lease.
+  // For creating a bucket. Takes only the lease, since no peer can be using the bucket yet.
   [[nodiscard]] static async::Task<Result<BucketChange>> begin_new(replica::Store& store);
 
-  // Lets the commit of the change end it too.
+  // Adds the marker's deletion to the mutation that makes the change.
   void end_with(replica::Mutation& mutation) const;
-  // Nothing was changed: the others may go on. Not after a commit that succeeded.
+  // Removes the marker so that peers can continue. Do not call after a successful commit.
   [[nodiscard]] async::Task<void> give_up();
 
  private:
@@ -42,18 +41,18 @@ class BucketChange {
   replica::Row mark_;
 };
 
-// Waiting for the end of another process' change.
+// Waits for a peer to finish changing a bucket.
 class ChangeWait {
  public:
   ChangeWait(replica::Store& store, std::string bucket);
-  // A little while. kBusy when the patience ends.
+  // Sleeps briefly. kBusy once the total wait has timed out.
   [[nodiscard]] async::Task<Status> next();
 
  private:
   replica::Store& store_;
   std::string bucket_;
   Deadline end_;
-  Deadline look_;  // when to see whether the other one still lives
+  Deadline look_;  // when to check that the peer is still alive
   Duration pause_;
 };
 

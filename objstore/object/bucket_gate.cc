@@ -1,3 +1,4 @@
+// The FIFO wait queue of AsyncSharedMutex.
 #include "objstore/object/bucket_gate.h"
 
 #include <utility>

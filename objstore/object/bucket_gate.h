@@ -1,10 +1,9 @@
-// Which changes may happen in a bucket at the same time: commits share it, its creation and its
-// deletion have it alone.
+// Per-bucket reader-writer locks for coroutines. Commits hold a bucket's lock shared; creating,
+// reconfiguring or deleting the bucket holds it exclusively.
 //
-// Tasks queue in order of arrival and are resumed on their own loop; one that wants it alone holds
-// back those that come after it, so that a busy bucket can be deleted. Buckets share a fixed number
-// of gates, so two buckets may wait for each other: a task passes one gate at a time, and asks for
-// no other lock while it is inside.
+// Waiters queue in FIFO order and resume on their own event loop. An exclusive waiter blocks later
+// arrivals, so that a busy bucket can be deleted. Buckets hash to a fixed number of stripes and may
+// block each other, so a task holds one stripe at a time and takes no other lock meanwhile.
 #pragma once
 
 #include <array>
@@ -17,7 +16,7 @@
 
 namespace strata::object {
 
-// Thread rule: any event loop. A pass may be given back on another thread than it was taken on.
+// Thread rule: any event loop. A guard may be released on a different thread.
 class SharedGate {
  public:
   class Pass {
@@ -38,7 +37,7 @@ class SharedGate {
     bool alone_ = false;
   };
 
-  // Lives in the waiting coroutine's frame and is linked into the gate's queue while it waits.
+  // Lives in the waiting coroutine's frame and is linked into the lock's queue while it waits.
   class Awaiter {
    public:
     Awaiter(SharedGate& gate, bool alone) noexcept : gate_(gate), alone_(alone) {}
@@ -50,7 +49,7 @@ class SharedGate {
     friend class SharedGate;
     SharedGate& gate_;
     bool alone_;
-    // While it is in the queue, the gate's mutex guards these three.
+    // While it is in the queue, the owner's mutex_ guards these three.
     async::EventLoop* loop_ = nullptr;
     std::coroutine_handle<> waiter_;
     Awaiter* next_ = nullptr;
@@ -60,13 +59,13 @@ class SharedGate {
   SharedGate(const SharedGate&) = delete;
   SharedGate& operator=(const SharedGate&) = delete;
 
-  // SharedGate::Pass pass = co_await gate.share();
+  // AsyncSharedMutex::Guard guard = co_await mutex.lock_shared();
   [[nodiscard]] Awaiter share() noexcept { return {*this, false}; }
   [[nodiscard]] Awaiter alone() noexcept { return {*this, true}; }
 
  private:
   void leave(bool alone) noexcept;
-  // Lets in whoever may come in now.
+  // Resumes the waiters that can take the lock now.
   void admit() noexcept REQUIRES(mutex_);
 
   Mutex mutex_;

@@ -1,3 +1,4 @@
+// Creates, updates, deletes, lists and caches buckets.
 #include "objstore/object/buckets.h"
 
 #include <fmt/format.h>
@@ -17,7 +18,7 @@ BucketInfo info_of(std::string name, BucketRecord record) {
           std::make_shared<const BucketSettings>(std::move(record.settings))};
 }
 
-// Before a bucket is remembered: its commits go by them.
+// Parse the subscriptions before caching a bucket: its commits depend on them.
 Status read_subscriptions(BucketInfo& info) {
   TRY_ASSIGN(std::vector<Subscription> all, subscriptions_in(*info.settings));
   info.subscriptions.reset();
@@ -60,7 +61,7 @@ Buckets::~Buckets() {
 
 async::Task<void> Buckets::leave(std::string name) {
   if (name.empty()) {
-    // What others said was not heard for a while: whatever is under way ends, and is forgotten.
+    // Broadcasts may have been missed: drain all buckets and clear the cache.
     for (SharedGate& gate : gate_.all()) {
       const SharedGate::Pass pass = co_await gate.alone();
       for (const std::string& bucket : known_names()) {
@@ -100,7 +101,7 @@ void Buckets::forget(const std::string& name) {
 
 async::Task<Result<BucketInfo>> Buckets::find_inside(std::string name) {
   if (std::optional<BucketInfo> info = known(name)) co_return std::move(*info);
-  // Before the bucket itself: a change that ended in between is then in what is read.
+  // Check the marker first, so that the bucket's row includes any change that ends in between.
   CO_TRY(co_await check_no_change(store_, name));
   Result<BucketInfo> found = co_await find_to_change(std::move(name));
   co_return std::move(found);

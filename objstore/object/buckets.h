@@ -1,4 +1,4 @@
-// Buckets: their rows, which of them exist, and commits that are safe against their deletion.
+// Buckets: stores and caches bucket records, and serializes commits against bucket deletion.
 #pragma once
 
 #include <optional>
@@ -43,12 +43,12 @@ class Buckets {
   // By name.
   [[nodiscard]] async::Task<Result<std::vector<BucketInfo>>> list();
 
-  // A bucket as it is, for as long as this lives: it is not deleted and its settings stay.
+  // A bucket under its shared lock: it cannot be deleted or reconfigured while this lives.
   struct Visit {
     SharedGate::Pass pass;
     BucketInfo info;
   };
-  // While a visit lasts its task reads and commits, and waits for no other lock.
+  // While it holds the result, a task may read and commit but must not wait for another lock.
   [[nodiscard]] async::Task<Result<Visit>> visit(std::string bucket);
   // With the events of the change: see Outbox::commit.
   [[nodiscard]] async::Task<Status> commit(const Visit& visit, replica::Mutation mutation,
@@ -65,41 +65,42 @@ class Buckets {
   void remember(const BucketInfo& info);
   void forget(const std::string& name);
   [[nodiscard]] std::vector<std::string> known_names() const;
-  // From memory or the store. The caller is inside the bucket's gate. kReasonBucketChanging: he
-  // leaves it, waits, and comes again.
+  // Looks in the cache, then in the store. The caller holds the bucket's lock; on
+  // kReasonBucketChanging it must unlock, wait and retry.
   [[nodiscard]] async::Task<Result<BucketInfo>> find_inside(std::string name);
-  // The same for who changes the bucket, or makes it.
+  // The same, for the task that is changing or creating the bucket.
   [[nodiscard]] async::Task<Result<BucketInfo>> find_to_change(std::string name);
-  // Another process changes the bucket: nobody here is at work in it, or knows it, when this ends.
-  // An empty name: any bucket may have been changed.
+  // Called when a peer changes the bucket: waits for local operations in it and drops it from the
+  // cache. An empty name means all buckets.
   [[nodiscard]] async::Task<void> leave(std::string name);
   [[nodiscard]] async::Task<Status> remove_alone(std::string name, ObjectStore::Markers markers,
                                                  const BucketChange& change);
-  // Removes all delete markers, if the bucket holds nothing else. The caller is alone in it.
+  // Removes all delete markers, if the bucket holds nothing else. The caller holds its lock
+  // exclusively.
   [[nodiscard]] async::Task<Status> end_markers(std::string name);
-  // Over the rows that begin so, which are of objects: false where one is no delete marker.
+  // Walks the version rows with the prefix `head`. False if any is not a delete marker.
   [[nodiscard]] async::Task<Result<bool>> walk_markers(std::string head, bool end_them);
   using InfoChange = std::function<Status(BucketInfo& info)>;
   [[nodiscard]] async::Task<Status> change(std::string name, const InfoChange& edit);
   [[nodiscard]] async::Task<Status> change_alone(std::string name, const InfoChange& edit,
                                                  const BucketChange& change);
   [[nodiscard]] async::Task<Result<bool>> has_rows(std::string head);
-  // Writes a bucket's record anew. The caller is alone in the bucket's gate.
+  // Rewrites a bucket's record. The caller holds the bucket's lock exclusively.
   [[nodiscard]] async::Task<Status> replace(BucketInfo info, const BucketChange& change);
-  // How many there are. The caller is alone in administration_.
+  // The number of buckets. The caller holds administration_.
   [[nodiscard]] async::Task<Result<size_t>> count();
 
   replica::Store& store_;
   const io::Clock& clock_;
   Outbox outbox_;
   BucketGate gate_;
-  // Creation and deletion, one after the other: the number of buckets has a limit. In a store of
-  // several processes all changes of buckets. Passed before a bucket's own gate.
+  // Serializes creation and deletion, to enforce the limit on buckets; in a shared store, all
+  // bucket changes. Taken before a bucket's own lock.
   SharedGate administration_;
-  std::optional<size_t> count_;  // guarded by being alone in administration_; absent: to be counted
+  std::optional<size_t> count_;  // guarded by administration_; absent: must be recounted
 
-  // Buckets that exist. Entries come and go only inside the bucket's gate, so that none outlives
-  // its bucket; at most kBucketsMax.
+  // Buckets that exist. Entries change only under the bucket's lock, so that none outlives its
+  // bucket; at most kBucketsMax.
   mutable SharedMutex known_mutex_;
   std::unordered_map<std::string, BucketInfo> known_ GUARDED_BY(known_mutex_);
 };

@@ -1,3 +1,4 @@
+// Builds the events of an object change and matches them against subscriptions.
 #include "objstore/object/change.h"
 
 #include "objstore/object/records/archive.h"

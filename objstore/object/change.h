@@ -1,4 +1,5 @@
-// Change: what a commit does to an object, as far as events tell of it. Every commit says it.
+// Change: describes a commit's effect on an object, from which notification events are built. Every
+// commit supplies one.
 #pragma once
 
 #include <optional>
@@ -11,7 +12,7 @@
 namespace strata::object {
 
 struct Reason {
-  std::optional<EventKind> kind{};  // absent: no event tells of it
+  std::optional<EventKind> kind{};  // absent: the change raises no event
   const CauseSource* cause = nullptr;
 };
 
@@ -19,21 +20,21 @@ struct Reason {
 struct Change {
   Reason reason{};
   std::string_view key{};
-  const ObjectRecord* version = nullptr;  // as it is afterwards, or the one that goes
-  // What was current, where `version` takes its place.
+  const ObjectRecord* version = nullptr;  // the new state, or the removed version
+  // The previous current version, if `version` replaces it.
   const MaybeRecord* before = nullptr;
 };
 
-// Of parts, blocks, uploads, snapshots that go, and what was deleted before.
+// For commits of parts, blocks and uploads, and removals of snapshots or soft-deleted versions.
 inline constexpr Change kNoChange{};
 
-// For buckets, notes and what goes with them: no object changes.
+// For commits that change no object, such as those of buckets and metadata records.
 [[nodiscard]] inline async::Task<Result<replica::Sequence>> commit_without_event(
     replica::Store& store, replica::Mutation mutation) {
   return store.commit(std::move(mutation));
 }
 
-// In their order, without sequencers.
+// The change's events in order. Their sequencers are not set yet.
 [[nodiscard]] std::vector<Event> events_of(const BucketInfo& bucket, const Change& change,
                                            WallTime now);
 [[nodiscard]] bool is_wanted(const Event& event, const Subscription& subscription) noexcept;

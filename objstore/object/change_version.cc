@@ -1,5 +1,5 @@
-// Changes of a version in place: tags, access control list, retention, legal hold. And what of a
-// bucket decides over its versions.
+// In-place updates of a version (tags, ACL, retention, legal hold), and a bucket's versioning and
+// object lock settings.
 #include <fmt/format.h>
 
 #include "objstore/object/again.h"

@@ -1,3 +1,4 @@
+// Composite and full-object checksums of multipart uploads, and checksum errors.
 #include "objstore/object/checksums.h"
 
 #include <fmt/format.h>

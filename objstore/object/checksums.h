@@ -1,4 +1,4 @@
-// The checksums kept with objects and parts, and how those of parts make one of the whole.
+// Validates the checksums stored with objects and parts, and combines part checksums into one.
 #pragma once
 
 #include <optional>
@@ -11,18 +11,18 @@
 
 namespace strata::object {
 
-// S3 computes this one of every body that comes without a checksum.
+// S3 computes this checksum for every body that is sent without one.
 inline constexpr digest::ChecksumAlgorithm kDefaultChecksum = digest::ChecksumAlgorithm::kCrc64Nvme;
 
 // Reason (kInvalidArgument): the checksums of an upload, its parts and its completion do not go
 // together.
 inline constexpr std::string_view kReasonChecksumType = "checksum_type_mismatch";
 
-// What a caller hands in to be stored: at most kChecksumsMax, each of its algorithm's length.
+// Validates checksums to be stored: at most kChecksumsMax, each of its algorithm's length.
 // kInvalidArgument otherwise.
 [[nodiscard]] Status check_checksums(const std::vector<StoredChecksum>& checksums);
 
-// The one of this algorithm, or null.
+// The checksum with this algorithm, or null.
 [[nodiscard]] const StoredChecksum* find_checksum(const std::vector<StoredChecksum>& checksums,
                                                   digest::ChecksumAlgorithm algorithm) noexcept;
 
@@ -31,14 +31,15 @@ struct PartChecksum {
   uint64_t size_bytes = 0;
 };
 
-// Of the parts' values, one after the other. Parts: at least one.
+// The checksum of the concatenated part checksums. Needs at least one part.
 [[nodiscard]] StoredChecksum composite_checksum(digest::ChecksumAlgorithm algorithm,
                                                 std::span<const PartChecksum> parts);
-// Of the parts' bytes, one after the other. The algorithm combines (CHECK). Parts: at least one.
+// The checksum of the concatenated part data. Needs a combinable algorithm (CHECK) and at least one
+// part.
 [[nodiscard]] StoredChecksum full_object_checksum(digest::ChecksumAlgorithm algorithm,
                                                   std::span<const PartChecksum> parts);
 
-// kInvalidArgument/checksum_type_mismatch, in S3's words. actual: absent for none.
+// kInvalidArgument/checksum_type_mismatch, with S3's message. actual: absent for none.
 [[nodiscard]] Error checksum_type_mismatch(digest::ChecksumAlgorithm expected,
                                            std::optional<digest::ChecksumAlgorithm> actual);
 

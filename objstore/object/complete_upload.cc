@@ -1,4 +1,4 @@
-// complete_upload: the parts become an object, in one commit.
+// ObjectStore::complete_upload: turns an upload's parts into an object in one commit.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@ static_assert(kPartNumberMax + 2 <= replica::kMutationRowsMax, "one commit ends 
 
 namespace {
 
-// The same request again, after its first answer was lost: the object it made is still there.
+// Detects a retry after a lost response: the object that the upload created still exists.
 bool already_done(const ObjectRecord& current, const UploadId& id,
                   const std::vector<CompletePart>& parts) {
   if (!current.upload_id || current.upload_id->raw != id.raw) return false;
@@ -103,7 +103,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
   Extras nobodys;
   CO_TRY(check_replacement(request.conditions, current, request.key, nobodys));
 
-  // Before the parts, so that one that comes later is noticed.
+  // Read the marker before the parts, so that a later part makes the commit fail.
   std::string parts_mark = rows::upload_parts_mark(request.bucket, request.key, id);
   if (store.gateways() != nullptr) {
     CO_TRY(co_await read_row(mutation.placement, parts_mark, &mutation));

@@ -1,3 +1,4 @@
+// Checks the client's part list against the stored parts, and computes the ETag and checksums.
 #include "objstore/object/completion.h"
 
 #include <fmt/format.h>
@@ -18,8 +19,7 @@ Error invalid_part(const CompletePart& named, std::string_view why) {
       fmt::format("part {} {} (ETag {})", named.number, why, named.etag.substr(0, kShownBytesMax)));
 }
 
-// What the client says of a part against what is stored. A COMPOSITE upload wants to hear every
-// part's checksum again.
+// Compares the client's part with the stored one. A COMPOSITE upload must repeat each checksum.
 Status check_part(const UploadRecord& upload, const CompletePart& named, const PartRecord& stored) {
   if (ascii_lower(named.etag) != codec::to_hex(std::string_view(stored.md5))) {
     return invalid_part(named, "has another ETag: upload it again or name the right one");

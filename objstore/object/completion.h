@@ -1,5 +1,5 @@
-// How stored parts become the record of one object: the rules of CompleteMultipartUpload, without
-// any reading or writing.
+// The rules of CompleteMultipartUpload: validates the part list and builds the object's record. No
+// I/O.
 #pragma once
 
 #include <span>
@@ -23,8 +23,8 @@ struct Assembly {
   std::vector<replica::BlobRef> unused;  // of parts that the client left out
 };
 
-// The named parts, whose order is right, out of the rows that the upload has. Errors,
-// kInvalidArgument with
+// Builds the record from `parts`, already checked for order, and the upload's part rows. Fails with
+// kInvalidArgument and one of
 //   invalid_part_order  a number is left out where every part has a checksum
 //   invalid_part      a part that is not there, or whose ETag or checksum is another
 //   entity_too_small  a part but the last under kPartBytesMin

@@ -1,4 +1,4 @@
-// Objects whose bytes change in place: sparse ones, and those that grow.
+// Appends, page writes, clears and resizes of objects that change in place.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,7 +23,7 @@ namespace {
 
 using ChangeKind = ChangeBytesRequest::Kind;
 
-// Another text after each change, which is no MD5.
+// A new ETag for each change. It is not an MD5.
 std::string changed_etag(const std::string& before, std::string_view what, size_t extents) {
   const std::string next = digest::md5(as_bytes(before + std::string(what)));
   return fmt::format("{}-{}", codec::to_hex(std::string_view(next)), std::max<size_t>(extents, 1));
@@ -66,10 +66,10 @@ struct ByteSteps {
   ObjectStore::Impl& impl;
 
   struct Joined {
-    std::shared_ptr<replica::BlobWriter> writer;  // null: nothing was worth it
+    std::shared_ptr<replica::BlobWriter> writer;  // null: no compaction was needed
     replica::BlobRef blob;
   };
-  // Puts what is worth it into one blob, before there is one more.
+  // Compacts small extents into one blob, if worthwhile, before another is added.
   async::Task<Result<Joined>> join(const ChangeBytesRequest& request, ObjectRecord& record,
                                    const std::optional<crypto::Secret>& data_key,
                                    const replica::Mutation& mutation) {

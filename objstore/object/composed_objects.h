@@ -1,8 +1,8 @@
-// ComposedObjects: objects that clients put together from what they sent before, and snapshots.
+// ComposedObjects: block lists, appendable and sparse objects, and object snapshots, as in Azure's
+// block, append and page blobs.
 //
-// An object is made of blocks that the client names; or it grows by appending; or its pages are
-// written in any order, and those that never were take no space. The first is a new version, the
-// other two change the current version in place.
+// Committing a list of named blocks creates a new version. Appends and page writes change the
+// current version in place. Unwritten pages take no space.
 //
 // Guarantees: as ObjectStore. Thread rule: every method from any event loop.
 #pragma once
@@ -19,7 +19,7 @@
 
 namespace strata::object {
 
-// Of one key, before they make an object.
+// Per key.
 inline constexpr size_t kLooseBlocksMax = 100'000;
 
 struct PutBlockRequest {
@@ -32,9 +32,9 @@ struct PutBlockRequest {
 };
 
 enum class BlockPlace : uint8_t {
-  kCommitted,    // the current version has it
-  kUncommitted,  // it was put since
-  kLatest,       // the second if there is one, else the first
+  kCommitted,    // part of the current version
+  kUncommitted,  // uploaded but not yet committed
+  kLatest,       // uncommitted if present, else committed
 };
 struct BlockChoice {
   std::string name;
@@ -46,8 +46,8 @@ struct CommitBlocksRequest {
   Attributes attributes;
   Extras extras;
   Conditions conditions;
-  std::vector<BlockChoice> blocks;  // in the order of the object; at most kExtentsMax
-  bool behind_current = false;      // after all bytes of the current version, which must be there
+  std::vector<BlockChoice> blocks;          // in the order of the object; at most kExtentsMax
+  bool behind_current = false;              // append to the current version, which must exist
   std::vector<StoredChecksum> checksums{};  // of the whole, as the client states them; not verified
   const CauseSource* cause = nullptr;
 };
@@ -89,7 +89,7 @@ struct SnapshotRequest {
   std::string bucket;
   std::string key;
   Conditions conditions;  // may edit what the snapshot carries
-  // In the place of the object's own; absent: those stay.
+  // Replaces the object's metadata in the snapshot; absent: it is copied.
   std::optional<std::vector<std::pair<std::string, std::string>>> metadata;
   const CauseSource* cause = nullptr;
 };
@@ -99,21 +99,21 @@ class ComposedObjects {
   // The store outlives this.
   explicit ComposedObjects(ObjectStore& store);
 
-  // kInvalidArgument/invalid_part for a name of another length than the others have.
+  // kInvalidArgument/invalid_part if the name's length differs from that of the key's other blocks.
   [[nodiscard]] async::Task<Result<PartInfo>> put_block(PutBlockRequest request,
                                                         async::ByteSource& body);
-  // kInvalidArgument/invalid_part for a block that is not where it was looked for. All other blocks
-  // of the key go.
+  // kInvalidArgument/invalid_part if a block is not in its BlockSource. Discards the key's unlisted
+  // blocks.
   [[nodiscard]] async::Task<Result<ObjectInfo>> commit_blocks(CommitBlocksRequest request);
   // kNotFound/no_such_key if there is neither an object nor a block.
   [[nodiscard]] async::Task<Result<BlockLists>> list_blocks(VersionName name);
-  // The blocks that belong to no object yet go; success if there are none.
+  // Discards the key's uncommitted blocks. Succeeds if there are none.
   [[nodiscard]] async::Task<Status> discard_blocks(std::string bucket, std::string key);
 
-  // An upload that ObjectStore::create_upload began, to be continued at its end.
+  // Opens an upload from ObjectStore::create_upload for appending.
   [[nodiscard]] GrowingUpload growing(UploadName name);
 
-  // An object whose bytes can be changed.
+  // Creates a zero-filled object that change_bytes() can modify.
   [[nodiscard]] async::Task<Result<ObjectInfo>> create_sparse(CreateSparseRequest request);
   // body: null where nothing is written. kConflict/not_composed for an object that was uploaded.
   [[nodiscard]] async::Task<Result<ObjectInfo>> change_bytes(ChangeBytesRequest request,

@@ -1,3 +1,4 @@
+// Parses entity tag lists and checks ETag, date and generation preconditions.
 #include "objstore/object/conditions.h"
 
 #include <fmt/format.h>
@@ -48,7 +49,7 @@ std::optional<EntityTag> next_tag(std::string_view& list) noexcept {
   return tag;
 }
 
-// Of nothing both numbers are 0.
+// Both numbers are 0 for a missing object.
 Status check_generations(const Conditions& conditions, const Validators& current, bool read) {
   if (conditions.if_generation && *conditions.if_generation != current.generation) {
     return failed("on the generation");
@@ -114,7 +115,7 @@ Status check_write_conditions(const Conditions& conditions,
                               const std::optional<Validators>& current) {
   TRY(check_generations(conditions, current.value_or(Validators{}), false));
   if (conditions.if_match) {
-    // As S3: what is not there is missing, rather than another than expected.
+    // As in S3, a missing object is "not found", not a failed precondition.
     if (!current) {
       return Error(Code::kNotFound, reason::kNoSuchKey, "there is no object for If-Match to match");
     }

@@ -1,4 +1,4 @@
-// Conditions of a request against the current version: RFC 9110, section 13.
+// Evaluates request preconditions (If-Match and the like) against a version: RFC 9110, section 13.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,7 @@
 
 namespace strata::object {
 
-// What a version is compared by.
+// The attributes of a version that preconditions test.
 struct Validators {
   std::string_view etag;  // without quotes
   WallTime modified{};
@@ -30,10 +30,11 @@ struct Validators {
 
 [[nodiscard]] bool if_range_holds(const IfRange& condition, const Validators& current) noexcept;
 
-// Of a read for a copy, which never answers "not modified": S3 has 412 for all source conditions.
+// Maps an error of reading a copy's source. S3 returns 412 for all failed source conditions, never
+// "not modified".
 [[nodiscard]] Error as_source_error(Error error);
 
-// For a write over the current version, or over none, or for its removal: whatever does not hold is
+// For a write or delete; `current` is absent if there is no object. A failed condition is
 // kPreconditionFailed.
 [[nodiscard]] Status check_write_conditions(const Conditions& conditions,
                                             const std::optional<Validators>& current);

@@ -1,4 +1,4 @@
-// copy: the bytes of one object become another, here, without the client.
+// ObjectStore::copy: server-side copy of an object.
 #include <fmt/format.h>
 
 #include "common/base/parse.h"

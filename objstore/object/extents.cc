@@ -1,3 +1,4 @@
+// Splices and diffs extent lists, and chooses the ranges to compact.
 #include "objstore/object/extents.h"
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Changes of a list of extents: see records/record_extents.h. Rules without I/O.
+// Edits, compares and compacts the extent list of a composed object (records/record_extents.h). No
+// I/O.
 #pragma once
 
 #include <cstdint>
@@ -12,30 +13,30 @@ namespace strata::object {
 
 using Extents = std::vector<Segment>;
 
-// Puts the extent in the place of what is at [first, first + extent.size_bytes), which lies inside
-// the object (CHECK) or begins at its end.
+// Overwrites the range [first, first + extent.size_bytes), which lies inside the object (CHECK) or
+// begins at its end.
 void put_extent(Extents& extents, uint64_t first, Segment extent);
-// Cuts the object off, or adds a hole.
+// Truncates the object, or extends it with a hole.
 void resize_extents(Extents& extents, uint64_t size_bytes);
 
-// The runs that were written, in order; those that touch are one.
+// The written ranges in order, with adjacent ones merged.
 [[nodiscard]] std::vector<Extent> written_runs(const Extents& extents, Extent within);
 
 struct ChangedRun {
   Extent run;
   bool cleared = false;  // it was written once, and is a hole now
 };
-// What of `now` is not as it was `before`, as far as blobs tell: the same bytes written again
-// count.
+// The ranges of `now` that differ from `before`. Compares blob references, so rewriting the same
+// bytes counts as a change.
 [[nodiscard]] std::vector<ChangedRun> changed_runs(const Extents& before, const Extents& now,
                                                    Extent within);
 
-// A run whose extents are better joined before another one comes, so that their number stays small:
-// the last ones, if a writer appends little by little, or those around `first`.
+// A range to compact before the next write, to keep the number of extents small: the tail after
+// many small appends, or the extents around `first`.
 [[nodiscard]] std::optional<Extent> worth_joining_at_end(const Extents& extents);
 [[nodiscard]] std::optional<Extent> worth_joining_around(const Extents& extents, uint64_t first);
-// What a range is once all that was written of it lies in one blob, which holds the whole range.
-// fill: holes become bytes too.
+// The extents of `range` after it has been compacted into `blob`, which covers the whole range.
+// With `fill`, holes become data too.
 [[nodiscard]] Extents joined(const Extents& extents, Extent range, const replica::BlobRef& blob,
                              bool fill);
 

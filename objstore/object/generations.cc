@@ -1,5 +1,5 @@
-// What protocols with generations need: a version by its number, and changes in place that hold to
-// conditions.
+// Operations for APIs with generation numbers: lookup by generation and conditional metadata
+// updates.
 #include <fmt/format.h>
 
 #include <utility>
@@ -16,7 +16,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::find_generation(std::string bucket,
                                                              uint64_t generation) {
   Impl& impl = *impl_;
   CO_TRY(check_names(bucket, key));
-  // A version that is replaced between the two looks is in the second place by then.
+  // A version replaced between the two reads is found by the second.
   CO_TRY_ASSIGN(MaybeRecord found, co_await impl.read_current(bucket, key));
   if (found && found->stamp.value() != generation) {
     std::string row_key = rows::version(bucket, key, replica::Sequence(generation));

@@ -1,3 +1,4 @@
+// Appends parts to a resumable upload and maintains its offset and running MD5.
 #include "objstore/object/growing_upload.h"
 
 #include <utility>
@@ -13,7 +14,7 @@ namespace strata::object {
 
 namespace {
 
-// What a client waits for without giving up.
+// As much as can be reread before a client times out.
 constexpr uint64_t kReadAgainBytesMax = kGiB;
 
 Error overtaken() {
@@ -136,7 +137,7 @@ Result<UploadProgress> GrowingUpload::grown(const std::optional<UploadProgress>&
     if (recorded_ || replaced) return overtaken();
     return with_part(part_bytes);
   }
-  // What a broken connection had brought may be stored while the client sends it again, and more.
+  // Data from a broken connection may be committed while the client is resending it with more.
   const bool is_next = now->parts == progress_.parts && !replaced;
   const bool outgrows = now->parts == progress_.parts + 1 && replaced && *replaced < part_bytes;
   if ((is_next || outgrows) && now->bytes == progress_.bytes + replaced.value_or(0)) {

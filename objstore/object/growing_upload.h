@@ -1,10 +1,10 @@
-// GrowingUpload: an upload whose bytes come in order, in parts that clients do not know of.
+// ResumableUpload: a sequential upload, stored as multipart parts that the client does not see.
 //
-// How far it is, and the MD5 so far, are in the upload's record and change in the commit of each
-// part. So any request continues it: after a restart, and at any server of a shared store. Of two
+// The offset and the running MD5 are in the upload's record and change in the commit of each part.
+// Any request can therefore resume it: after a restart, and at any server of a shared store. Of two
 // parts that begin at the same byte one is kept: the first, or a longer one while no other follows.
 //
-// Thread rule: one task at a time, on any event loop. What is passed outlives the task.
+// Thread rule: one task at a time, on any event loop. The arguments outlive the task.
 #pragma once
 
 #include <cstdint>
@@ -35,22 +35,22 @@ class GrowingUpload {
  public:
   GrowingUpload(ObjectStore::Impl& impl, UploadName name) : impl_(impl), name_(std::move(name)) {}
 
-  // Reads how far it is: before all else, and after kReasonOvertaken.
+  // Reads the upload's progress. Call it first, and again after kReasonOvertaken.
   [[nodiscard]] async::Task<Status> look();
   [[nodiscard]] uint64_t bytes() const noexcept { return progress_.bytes; }
   [[nodiscard]] uint32_t parts() const noexcept { return progress_.parts; }
 
-  // One more part. at_end may refuse it. probably_all: it is expected to be the only one, whose own
-  // MD5 is then the object's.
+  // Appends one part, which `at_end` may reject. probably_all: it is expected to be the only one,
+  // whose own MD5 is then the object's.
   [[nodiscard]] async::Task<Status> append(async::ByteSource& body, ChecksumsAtEnd at_end,
                                            bool probably_all);
-  // The same from another object. Of the request only what it says of the source counts.
+  // Appends a part copied from another object. Uses only the request's source members.
   [[nodiscard]] async::Task<Status> append_copy(CopyPartRequest request);
 
-  // Raw, of all bytes. Empty where more than a GiB would have to be read again for it: of parts
-  // that were copied, or stored by an older release.
+  // The raw MD5 of all bytes. Empty if more than a GiB would have to be reread, which happens with
+  // parts that were copied or were stored by an older release.
   [[nodiscard]] async::Task<Result<std::string>> md5();
-  // The bytes become the object. Of the request its conditions, checksums and cause count.
+  // Creates the object. Uses only the request's conditions, checksums and cause.
   [[nodiscard]] async::Task<Result<ObjectInfo>> complete(CompleteRequest request);
 
  private:
@@ -59,8 +59,8 @@ class GrowingUpload {
   [[nodiscard]] async::Task<Result<Stored>> read_stored();
   // Makes md5_ that of all bytes, if it can.
   [[nodiscard]] async::Task<Status> catch_up_md5();
-  // What the record says once the part counts. now: what it says; replaced: the size of the part
-  // that has this one's number.
+  // The progress to record with a new part. `now` is the recorded progress, `replaced` the size of
+  // an existing part with the same number.
   [[nodiscard]] Result<UploadProgress> grown(const std::optional<UploadProgress>& now,
                                              std::optional<uint64_t> replaced,
                                              uint64_t part_bytes) const;
@@ -72,7 +72,7 @@ class GrowingUpload {
   UploadProgress progress_;
   bool recorded_ = false;  // the record has progress_; else it was counted from the parts
   bool encrypted_ = false;
-  std::unique_ptr<digest::Md5> md5_;  // of all bytes, and those of a part under way; or null
+  std::unique_ptr<digest::Md5> md5_;  // of all bytes, and those of a part in progress; or null
 };
 
 }  // namespace strata::object

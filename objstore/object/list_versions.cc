@@ -9,8 +9,8 @@
 namespace strata::object {
 namespace {
 
-// A deletion that came in between may hide a version from both scans: then the page is read again,
-// and after that it is what it is.
+// A concurrent delete can hide a version from both scans. The page is then reread, up to this
+// limit, and the last attempt is returned as it is.
 constexpr int kAttempts = 5;
 constexpr size_t kRowsMin = 16;
 constexpr size_t kRowsMax = 1000;
@@ -63,7 +63,7 @@ class OlderVersions {
   bool at_end_ = false;
 };
 
-// One attempt at a page. What it is given outlives it.
+// One attempt at a page. The arguments outlive it.
 class VersionsPage {
  public:
   // after: with the key marker, the stamp of the version to go on behind.
@@ -101,7 +101,7 @@ class VersionsPage {
   }
 
  private:
-  // Whether there is more than the page may hold: called when there is one more.
+  // Called for each further entry: whether it would overflow the page.
   bool full() {
     if (page_.versions.size() + page_.common_prefixes.size() < entries_max_) return false;
     page_.truncated = true;
@@ -112,7 +112,7 @@ class VersionsPage {
 
   // The keys and common prefixes of the page, and one more, from the rows of current versions. All
   // of them before the first row of an older version: a version that is replaced meanwhile is then
-  // seen in either place, or in both.
+  // seen by either scan, or by both.
   async::Task<Status> read_keys(std::vector<ListingWalk::Entry>& keys) {
     std::string from = listing_start(request_.prefix, request_.delimiter, request_.key_marker);
     if (after_ && from == request_.key_marker + '\x01') from = request_.key_marker;

@@ -1,4 +1,4 @@
-// list: a page of a bucket's objects.
+// ObjectStore::list: one page of a bucket's current objects.
 #include <algorithm>
 
 #include "objstore/object/listing_walk.h"
@@ -35,7 +35,7 @@ std::string_view last_name(const ListPage& page) {
   return std::max<std::string_view>(key, page.common_prefixes.back());
 }
 
-// The entry more than the page may hold has told that there is a next one.
+// An entry beyond the page's limit shows that there is a next page.
 void end_before_last(ListPage& page) {
   if (!page.objects.empty() && last_name(page) == page.objects.back().key) {
     page.objects.pop_back();

@@ -1,3 +1,4 @@
+// Batched row scans for listings, with seeks past common prefixes.
 #include "objstore/object/listing_walk.h"
 
 #include <algorithm>
@@ -57,8 +58,8 @@ ListingWalk::ListingWalk(replica::Store& store, std::string head, std::string pr
   if (!can_begin_a_key(prefix_)) at_end_ = true;
 }
 
-// More and more, since the rows may turn out not to be wanted, but not more than are left to want.
-// A batch that was mostly passed over makes the next one smaller.
+// Batches grow, since rows may be filtered out, up to the number of entries still wanted. A batch
+// that was mostly skipped makes the next one smaller.
 size_t ListingWalk::rows_for_next_batch() const {
   if (passed_over_ * 2 > batch_.size()) return std::max(rows_wanted_ / 2, kRowsMin);
   const size_t more = std::min(rows_wanted_ * 2, kRowsMax);

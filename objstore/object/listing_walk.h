@@ -1,4 +1,4 @@
-// Walking over the rows of a bucket in key order, with everything under a delimiter rolled up.
+// ListingWalk: iterates over a bucket's rows in key order, rolling keys up into common prefixes.
 //
 // An entry is a key, or a common prefix: the text up to and including the first delimiter after
 // the listing's prefix. Entries come in byte order of their names, and a common prefix once: the
@@ -16,9 +16,9 @@
 
 namespace strata::object {
 
-// Where, among row names without their head, a listing goes on whose last entry was `after`: an
-// entry is passed over if its name is not greater. So an `after` inside a common prefix passes over
-// that prefix too, which makes any entry's name fit to continue from.
+// The row name (without its prefix) at which a listing resumes after the entry `after`. Entries
+// that do not sort after it are skipped, including a common prefix that contains it, so any entry's
+// name is a valid marker.
 [[nodiscard]] std::string listing_start(std::string_view prefix, std::string_view delimiter,
                                         std::string_view after);
 
@@ -30,7 +30,7 @@ class ListingWalk {
     replica::Row row;  // of a key
   };
 
-  // The same without a copy of anything: it lives until the next call.
+  // An Entry as views, valid until the next call.
   struct Step {
     enum class Kind { kKey, kCommonPrefix, kFetch, kEnd };  // kFetch: fetch() has to come first
     Kind kind = Kind::kEnd;
@@ -38,7 +38,7 @@ class ListingWalk {
     replica::Row* row = nullptr;  // of a key; may be moved away, which ends `name`
   };
 
-  // Whether a row counts: where one does not, no common prefix is made of it.
+  // Row filter. A rejected row produces no common prefix.
   using Counts = Result<bool> (*)(const replica::Row& row);
 
   // head: what every row of the walk begins with. start: see listing_start. The store outlives

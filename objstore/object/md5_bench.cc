@@ -1,3 +1,4 @@
+// The worker threads and the inline batching of Md5Batcher.
 #include "objstore/object/md5_bench.h"
 
 #include <pthread.h>
@@ -12,7 +13,7 @@
 namespace strata::object {
 namespace {
 
-// What is done of each text before others may join.
+// Bytes hashed per stream before others may join the batch.
 constexpr size_t kAtOnceBytes = 16 * kKiB;
 
 // Of the tasks that wait in add_here().
@@ -63,7 +64,7 @@ void Md5Bench::Text::show(Bytes bytes, std::function<void()> seen) {
 async::Task<void> Md5Bench::Text::add_here(Bytes bytes) {
   rests_of_turn.push_back({&md5_, bytes});
   co_await async::in_step();
-  add_rests_of_turn();  // the first to go on does it for all
+  add_rests_of_turn();  // the first task to resume hashes for all
 }
 
 bool Md5Bench::take(Text& text) {
@@ -122,7 +123,7 @@ void Md5Bench::run() {
     lock.unlock();
     for (const std::function<void()>& tell : seen) tell();
     seen.clear();
-    ended.clear();  // here, since the last one to hold a text may be told to let it go
+    ended.clear();  // here, since this may drop the last reference to a stream
     lock.lock();
   }
 }

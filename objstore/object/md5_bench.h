@@ -1,4 +1,4 @@
-// Md5Bench: the MD5s of bodies that arrive at the same time, computed side by side.
+// Md5Batcher: multi-buffer MD5, which hashes concurrently uploaded bodies together on one thread.
 //
 // An entity tag is an MD5, which costs more than all else that is done to a large body. One MD5
 // keeps a core busy without using all of it, so several on one thread take little longer than one.
@@ -20,22 +20,22 @@
 
 namespace strata::object {
 
-// Thread rule: any thread. It outlives its texts; when it is destroyed, all that they were shown
-// has been seen.
+// Thread rule: any thread. It outlives its streams, and all submitted pieces must have been hashed
+// before it is destroyed.
 class Md5Bench {
  public:
-  // A piece from here on is worth a change of thread.
+  // Pieces of at least this size are worth handing to a worker thread.
   static constexpr size_t kShownBytesMin = 32 * kKiB;
 
-  // Made by text(). The text of one MD5, shown piece by piece, by one thread at a time.
+  // The input of one MD5, from new_stream(). Fed piece by piece, by one thread at a time.
   class Text final : public replica::BlobWitness, public std::enable_shared_from_this<Text> {
    public:
     explicit Text(Md5Bench& bench) : bench_(bench) {}
     void show(Bytes bytes, std::function<void()> seen) override;
-    // In place of show(), for all of a text that is shorter than that: on this thread, side by
-    // side with the others of this turn of the loop. The bytes outlive the task.
+    // Replaces observe() for a whole body below kOffloadBytesMin. Hashes it on this thread, batched
+    // with the others of this event loop iteration. The bytes outlive the task.
     [[nodiscard]] async::Task<void> add_here(Bytes bytes);
-    // The raw digest. Once, after everything that was shown has been seen.
+    // The raw digest. Call once, after all submitted pieces have been hashed.
     [[nodiscard]] std::string finish() { return md5_.finish(); }
 
    private:
@@ -57,13 +57,13 @@ class Md5Bench {
   [[nodiscard]] std::shared_ptr<Text> text() { return std::make_shared<Text>(*this); }
 
  private:
-  // What a thread works on: the front pieces of these texts.
+  // One thread's batch: the front piece of a stream in each SIMD lane.
   struct Lanes;
-  // False: the system gives no thread.
+  // False if no thread can be started.
   [[nodiscard]] bool take(Text& text) REQUIRES(mutex_);
   void run();
   void fill(Lanes& lanes) REQUIRES(mutex_);
-  // The analysis cannot see that the bench of the text is this one.
+  // Thread safety analysis cannot see that the stream belongs to this batcher.
   [[nodiscard]] std::list<Text::Piece>& pieces_of(Text& text)
       REQUIRES(mutex_) NO_THREAD_SAFETY_ANALYSIS {
     return text.pieces_;
@@ -73,7 +73,7 @@ class Md5Bench {
   Mutex mutex_;
   std::condition_variable wanted_;
   std::deque<std::shared_ptr<Text>> waiting_ GUARDED_BY(mutex_);
-  size_t idle_ GUARDED_BY(mutex_) = 0;  // threads that wait for a text
+  size_t idle_ GUARDED_BY(mutex_) = 0;  // threads that wait for a stream
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::vector<std::thread> threads_ GUARDED_BY(mutex_);  // started when they are first needed
 };

@@ -1,3 +1,4 @@
+// Retention and legal hold checks, and the stored form of a bucket's lock configuration.
 #include "objstore/object/object_lock.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The object store's frame: its parts and the methods that only pass on.
+// ObjectStore's construction, metadata records and forwarding methods.
 #include "objstore/object/object_store.h"
 
 #include "objstore/object/records/row_keys.h"

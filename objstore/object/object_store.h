@@ -1,4 +1,5 @@
-// ObjectStore: what an object store does. Every rule here would be shared by a second protocol.
+// ObjectStore: the protocol-independent interface to buckets, objects, versions and multipart
+// uploads. The S3, GCS and Azure APIs are built on it.
 //
 // Guarantees: a success is durable on the replicas; a reader sees one complete version; operations
 // on one key are linearizable, conditional ones included; a listing shows only what can be read.
@@ -30,8 +31,8 @@
 
 namespace strata::object {
 
-// What a body turned out to be, once all of it has been read and verified by its source. The caller
-// fills it: the checksums that arrive in a trailer are known only then.
+// Callback that supplies the body's checksums after it has been read and verified. Checksums sent
+// in a trailer are not known earlier.
 using ChecksumsAtEnd = std::function<Result<std::vector<StoredChecksum>>()>;
 
 struct PutRequest {
@@ -43,8 +44,8 @@ struct PutRequest {
   std::optional<uint64_t> size_bytes;            // if known: a body of another length is an error
   ChecksumsAtEnd checksums;                      // may be empty: called once the body has ended
   std::optional<encryption::Choice> encryption;  // absent: stored in the clear
-  // As ObjectInfo::etag, from whoever knows one that follows from the bytes: it saves the MD5.
-  // Empty: the MD5 is the ETag.
+  // A content-derived ETag that the caller already has, formatted as ObjectInfo::etag. It saves
+  // computing the MD5. Empty: the ETag is the MD5.
   std::string etag{};
   const CauseSource* cause = nullptr;  // for its event, here and below; null: the server itself
   bool by_form = false;
@@ -56,11 +57,11 @@ struct GetRequest {
   std::optional<std::string> version_id;  // absent: the current one
   Conditions conditions;
   std::optional<ByteRange> range;
-  std::optional<IfRange> if_range;      // where it does not hold, the range is not asked for
+  std::optional<IfRange> if_range;      // if it fails, the range is ignored
   std::optional<uint32_t> part_number;  // 1-based; excludes range
-  // The key of what was stored under a customer's key; must not come with anything else.
+  // Required for an object stored with SSE-C, and rejected for any other.
   std::optional<encryption::CustomerKey> customer_key;
-  bool from_archive = false;  // read even what needs a restore: the caller sees to that
+  bool from_archive = false;  // skip the restore check, which the caller does itself
 };
 
 // An open version: its record and, for a GET, its bytes.
@@ -99,10 +100,10 @@ struct CopyResult {
 
 // What becomes of a key's snapshots when its object is removed.
 enum class Snapshots : uint8_t {
-  kFollow,  // they go where the object goes for good, and stay behind a delete marker
+  kFollow,  // removed with the object, but kept behind a delete marker
   kForbid,  // kConflict/has_snapshots while there is one
-  kRemove,  // they go too
-  kOnly,    // they go, and the object stays
+  kRemove,  // removed too
+  kOnly,    // only the snapshots are removed
 };
 
 struct RemoveRequest {
@@ -111,7 +112,7 @@ struct RemoveRequest {
   std::optional<std::string> version_id;     // absent: what is current is deleted
   Conditions conditions;                     // on what is removed
   std::string owner;                         // of a delete marker, should one be made
-  bool bypass_governance = false;            // the caller may, and asks for it
+  bool bypass_governance = false;            // requested and authorized
   Snapshots snapshots = Snapshots::kFollow;  // without a version
   const CauseSource* cause = nullptr;
 };
@@ -148,13 +149,13 @@ struct ListRequest {
   size_t keys_max = kListKeysMax;
   std::string from{};  // nothing before this one; itself is listed
 };
-// Moving a page leaves its objects' texts where they are.
+// Move-only. The views in `objects` stay valid across a move.
 struct ListPage {
   std::vector<ListedObject> objects;         // in byte order of the key
   std::vector<std::string> common_prefixes;  // likewise; together at most keys_max
   bool truncated = false;
   std::string next;                // the `after` of the next page, when truncated
-  std::vector<replica::Row> rows;  // where the objects' texts are; never grows beyond its capacity
+  std::vector<replica::Row> rows;  // backs the views in `objects`; never reallocated
 
   ListPage() = default;
   ListPage(ListPage&&) noexcept = default;
@@ -217,7 +218,7 @@ struct CopyPartResult {
   PartInfo part;
   std::string source_version_id;
 };
-// What there is of a version and its parts.
+// Asks for a version's metadata and a page of its parts.
 struct ObjectPartsRequest {
   VersionName name;
   uint32_t after_number = 0;
@@ -254,7 +255,7 @@ struct CompleteRequest {
   std::optional<encryption::CustomerKey> customer_key;
   // For protocols whose uploads have no parts that clients know of.
   bool any_part_size = false;         // else kPartBytesMin is asked of all but the last
-  std::vector<StoredChecksum> known;  // of the whole, from who saw every byte: kept with it
+  std::vector<StoredChecksum> known;  // of the whole object, computed by the caller; stored
   const CauseSource* cause = nullptr;
 };
 struct ListPartsPage {
@@ -282,24 +283,24 @@ struct ListUploadsPage {
 struct CreateBucketRequest {
   std::string name{};
   std::string region{};
-  std::string owner{};  // the account's number; empty: the account of the first start
+  std::string owner{};  // the account's number; empty: the account created at first start
   BucketSettings settings{};
 };
 
-// A change of what is said of a version, in place.
+// An in-place update of a version's metadata.
 struct UpdateRequest {
   VersionName name;
   Conditions conditions;  // on that version
-  // Makes the change; an error calls it off. Runs under the key's lock: it must not wait.
+  // Makes the change; an error cancels it. Runs under the key's lock: it must not block.
   std::function<Status(Attributes& attributes, Extras& extras)> edit;
-  bool bypass_governance = false;  // the caller may, and asks for it
-  bool unseen = false;             // nothing changes that clients compare: no metageneration more
+  bool bypass_governance = false;  // requested and authorized
+  bool unseen = false;             // invisible to clients: the metageneration stays
   bool from_archive = false;       // the edit may make readable what needs a restore
   const CauseSource* cause = nullptr;
   std::optional<EventKind> event = EventKind::kMetadata;  // absent: it has none
 };
 
-// Edits all of a bucket's settings at once; an error calls it off.
+// Edits all of a bucket's settings at once; an error cancels it.
 using BucketEdit = std::function<Status(const BucketInfo& bucket, BucketSettings& settings)>;
 
 struct WipeRequest;  // wipe.h
@@ -308,48 +309,48 @@ class Outbox;        // outbox.h
 class ObjectStore {
  public:
   // The store, clock, random source and keys outlive this. Where something is encrypted, random is
-  // fit for secrets and safe from any thread. keys: null where there is no key file.
+  // cryptographically secure and safe from any thread. keys: null where there is no key file.
   ObjectStore(replica::Store& store, const io::Clock& clock, RandomSource& random,
               encryption::KeyRing* keys = nullptr);
   ~ObjectStore();
   ObjectStore(const ObjectStore&) = delete;
   ObjectStore& operator=(const ObjectStore&) = delete;
 
-  // Before anything is served. Where they hold, reading or copying the bytes of an archived version
+  // Call before serving. Where the rules apply, reading or copying the bytes of an archived version
   // fails with offline_error() until it is restored.
   void set_archive_rules(ArchiveRules rules);
   [[nodiscard]] const ArchiveRules& archive_rules() const noexcept;
-  // The events of changes, until they are delivered.
+  // The queue of undelivered notification events.
   [[nodiscard]] Outbox& outbox() noexcept;
 
   // kAlreadyExists if it is there: bucket_already_owned_by_you, or bucket_already_exists if it is
   // another owner's.
   [[nodiscard]] async::Task<Status> create_bucket(CreateBucketRequest request);
-  // From memory, but for the first time.
+  // Cached after the first call.
   [[nodiscard]] async::Task<Result<BucketInfo>> bucket(std::string name);
   [[nodiscard]] async::Task<Result<std::vector<BucketInfo>>> list_buckets();
-  // Ends its unfinished uploads. kConflict/bucket_not_empty while it holds an object or, on wires
-  // that know of delete markers, one of these.
+  // Aborts the bucket's unfinished uploads. kConflict/bucket_not_empty if it holds an object or,
+  // with Markers::kCount, a delete marker.
   enum class Markers { kCount, kGoToo };
   [[nodiscard]] async::Task<Status> delete_bucket(std::string name,
                                                   Markers markers = Markers::kCount);
-  // The bucket belongs to this account from now on; its objects stay whose they are.
+  // Transfers the bucket to this account. Its objects keep their owners.
   [[nodiscard]] async::Task<Status> give_bucket(std::string name, std::string owner);
-  // One configuration document of a bucket; nothing removes it. kTooLarge past
-  // kBucketSettingBytesMax; the check's own error. Whoever asks for the bucket after success sees
-  // the change; requests under way may still act on what was before.
+  // Sets one configuration document of a bucket; nullopt removes it. kTooLarge past
+  // kBucketSettingBytesMax; the check's own error. Later lookups see the change; requests in flight
+  // may still use the old settings.
   [[nodiscard]] async::Task<Status> set_bucket_setting(std::string bucket, BucketSetting kind,
                                                        std::optional<std::string> document,
                                                        BucketCheck check = {});
   // Several documents in one change.
   [[nodiscard]] async::Task<Status> edit_bucket(std::string bucket, BucketEdit edit);
 
-  // Removes all buckets and notes with all that they hold, locked or not, but for what the request
+  // Removes all buckets, objects (locked or not) and metadata records, except for what the request
   // keeps. Other changes wait. The request outlives the task.
   [[nodiscard]] async::Task<Status> wipe(const WipeRequest& request);
 
-  // A document of the whole store, for a wire that keeps settings of its own: by a short name, at
-  // most kBucketSettingBytesMax. Absent: there is none.
+  // Reads a store-wide metadata record, such as an API's service settings. Names are short; values
+  // have at most kBucketSettingBytesMax. Absent: no such record.
   [[nodiscard]] async::Task<Result<std::optional<std::string>>> note(std::string name);
   // Compare-and-swap: kBusy/raced, and nothing is changed, unless the document is still `before`.
   [[nodiscard]] async::Task<Status> replace_note(std::string name,
@@ -361,29 +362,29 @@ class ObjectStore {
   [[nodiscard]] async::Task<Result<ObjectInfo>> put(PutRequest request, async::ByteSource& body);
   [[nodiscard]] async::Task<Result<OpenObject>> get(GetRequest request);
   [[nodiscard]] async::Task<Result<OpenObject>> head(GetRequest request);
-  // What there is of a version without its bytes, a delete marker too; no conditions.
+  // The metadata of a version or delete marker. Checks no conditions.
   [[nodiscard]] async::Task<Result<ObjectInfo>> describe(VersionName name);
   // Without a version: removes the object, or hides it behind a delete marker where the bucket is
-  // or was versioned. With one: removes it for good; the next newest becomes current. Removing
-  // what is not there succeeds. kPermissionDenied/object_locked for what may not go yet.
+  // or was versioned. With one: removes it permanently; the next newest becomes current. Removing
+  // what is not there succeeds. kPermissionDenied/object_locked for a protected version.
   [[nodiscard]] async::Task<Result<Removal>> remove(RemoveRequest request);
-  // The current version, without more to say.
+  // Shorthand for removing the current version.
   [[nodiscard]] async::Task<Status> remove(std::string bucket, std::string key,
                                            Conditions conditions);
   [[nodiscard]] async::Task<Result<CopyResult>> copy(CopyRequest request);
   [[nodiscard]] async::Task<Result<ListPage>> list(ListRequest request);
   [[nodiscard]] async::Task<Result<ListVersionsPage>> list_versions(ListVersionsRequest request);
 
-  // What was removed and is kept for a while: soft_deleted.h. kNotFound/no_such_key for what is not
-  // there. Ending one frees its bytes before its time.
+  // Soft-deleted versions: see soft_deleted.h. kNotFound/no_such_key for a missing one. Purging
+  // frees a version's data even before it expires.
   [[nodiscard]] async::Task<Result<ListSoftDeletedPage>> list_soft_deleted(
       ListSoftDeletedRequest request);
   [[nodiscard]] async::Task<Result<ObjectInfo>> find_soft_deleted(SoftDeletedName name);
   [[nodiscard]] async::Task<Result<ObjectInfo>> restore(RestoreRequest request);
   [[nodiscard]] async::Task<Status> end_soft_deleted(SoftDeletedName name);
 
-  // Versions are kept from now on, or not any more; never goes back to kNever.
-  // kConflict/invalid_bucket_state: suspended under object lock.
+  // Enables or suspends versioning; never goes back to kNever. kConflict/invalid_bucket_state:
+  // suspended under object lock.
   [[nodiscard]] async::Task<Status> set_versioning(std::string bucket, Versioning versioning);
 
   // The version of this generation; kNotFound/no_such_key if it is gone or a delete marker.
@@ -392,20 +393,20 @@ class ObjectStore {
   // The current version, if that upload made it; kNotFound/no_such_upload otherwise.
   [[nodiscard]] async::Task<Result<ObjectInfo>> made_by_upload(std::string bucket, std::string key,
                                                                std::string upload_id);
-  // Attributes, tags, access control list and holds as the edit leaves them; when an event-based
-  // hold ended is noted here. Retention: the errors of set_retention.
+  // Applies the request's edit to attributes, tags, ACL and holds, and records when an event-based
+  // hold was released. A retention change fails as in set_retention.
   [[nodiscard]] async::Task<Result<ObjectInfo>> update(UpdateRequest request);
   // Keeps the CRC32C (raw) that a reader computed of that version's bytes, as later_crc32c. Nothing
-  // else changes. kPreconditionFailed if the bytes are others by now. `read` outlives the task.
+  // else changes. kPreconditionFailed if the bytes have changed since. `read` outlives the task.
   [[nodiscard]] async::Task<Status> keep_crc32c(std::string bucket, const ObjectInfo& read,
                                                 std::string value);
-  // Changes of one version in place: its bytes, id and time stay. Their answer is the version as
-  // it is then.
+  // In-place updates of one version, which keep its data, id and time. They return the updated
+  // version.
   [[nodiscard]] async::Task<Result<ObjectInfo>> set_tags(VersionName name, Tags tags,
                                                          const CauseSource* cause = nullptr);
   [[nodiscard]] async::Task<Result<ObjectInfo>> set_acl(VersionName name, std::string acl,
                                                         const CauseSource* cause = nullptr);
-  // Only the name is recorded: where the bytes are stays.
+  // Records only the class's name; the data does not move.
   [[nodiscard]] async::Task<Result<ObjectInfo>> set_storage_class(
       VersionName name, std::string storage_class, const CauseSource* cause = nullptr);
   // kInvalidArgument/bucket_without_object_lock; kPermissionDenied/object_locked for a retention
@@ -416,7 +417,7 @@ class ObjectStore {
                                                               const CauseSource* cause = nullptr);
   [[nodiscard]] async::Task<Result<ObjectInfo>> set_legal_hold(VersionName name, bool hold,
                                                                const CauseSource* cause = nullptr);
-  // Turns object lock on, for good, or changes the default retention. kConflict/
+  // Turns object lock on, permanently, or changes the default retention. kConflict/
   // invalid_bucket_state where versions are not kept.
   [[nodiscard]] async::Task<Status> set_object_lock(std::string bucket,
                                                     LockConfiguration configuration);
@@ -426,7 +427,7 @@ class ObjectStore {
                                                           async::ByteSource& body);
   // kInvalidArgument/invalid_copy_range for a range that is not inside the source.
   [[nodiscard]] async::Task<Result<CopyPartResult>> copy_part(CopyPartRequest request);
-  // Errors of a read for what is no object.
+  // Fails like a read if the name refers to no object.
   [[nodiscard]] async::Task<Result<ObjectPartsPage>> object_parts(ObjectPartsRequest request);
   [[nodiscard]] async::Task<Result<ListPartsPage>> list_parts(std::string bucket, std::string key,
                                                               std::string upload_id,
@@ -437,7 +438,7 @@ class ObjectStore {
   [[nodiscard]] async::Task<Status> abort_upload(std::string bucket, std::string key,
                                                  std::string upload_id);
 
-  struct Impl;  // for the files of this room only
+  struct Impl;  // for the files of this library only
 
  private:
   friend class ComposedObjects;

@@ -1,4 +1,4 @@
-// get and head: one consistent version, whole or in part.
+// ObjectStore::get and head: open one consistent version, whole or in part.
 #include <fmt/format.h>
 
 #include "common/async/in_step.h"
@@ -34,7 +34,7 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_version(const GetReques
 
 namespace {
 
-// The bytes that are asked for. A range whose If-Range does not hold is taken from the request.
+// Resolves the requested bytes. Removes the range from the request if its If-Range fails.
 Result<Extent> extent_asked(const ObjectRecord& record, GetRequest& request) {
   if (request.if_range && !if_range_holds(*request.if_range, validators_of(record))) {
     request.range.reset();
@@ -44,7 +44,7 @@ Result<Extent> extent_asked(const ObjectRecord& record, GetRequest& request) {
   return Extent{0, record.size_bytes};
 }
 
-// Takes the texts of the record and of the request.
+// Moves the strings out of the record and the request.
 OpenObject opened(ObjectRecord& record, GetRequest& request, Extent extent,
                   std::unique_ptr<async::ByteSource> body) {
   OpenObject open{.info = record.take_info(std::move(request.key)),

@@ -1,4 +1,4 @@
-// put: one key, one commit.
+// ObjectStore::put: stores a single-request upload in one commit.
 #include "common/codec/text.h"
 #include "objstore/object/body_intake.h"
 #include "objstore/object/checksums.h"
@@ -12,7 +12,7 @@ namespace strata::object {
 
 namespace {
 
-// Of a smaller body the conditions are asked once, when it is there.
+// For smaller bodies, preconditions are checked only once, after the upload.
 constexpr uint64_t kWorthAsking = 64 * kKiB;
 
 }  // namespace
@@ -39,7 +39,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::put(PutRequest request, async::Byte
   CO_TRY(check_attributes(request.attributes));
   CO_TRY(check_extras(request.extras));
   CO_TRY_ASSIGN(const BucketInfo& bucket, co_await impl.buckets.find(request.bucket));
-  // What already fails now would fail after gigabytes too.
+  // Fail early instead of after receiving gigabytes.
   CO_TRY(check_lock_request(bucket, impl.clock.wall_now(), request.extras));
   if (request.size_bytes.value_or(kWorthAsking) >= kWorthAsking) {
     CO_TRY(co_await impl.check_conditions_early(request.bucket, request.key, request.conditions));

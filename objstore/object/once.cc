@@ -1,3 +1,4 @@
+// RunOnce: takes the lease, runs the job and records its edition.
 #include "objstore/object/once.h"
 
 #include "common/base/log.h"

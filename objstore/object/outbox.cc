@@ -1,3 +1,4 @@
+// Numbers and commits event rows, and keeps the per-target backlog counters.
 #include "objstore/object/outbox.h"
 
 #include <fmt/format.h>
@@ -166,11 +167,11 @@ std::optional<Outbox::Numbers> Outbox::take_due(const std::string& target) {
   const uint64_t to = line.under_way.empty() ? last_number_ + 1 : *line.under_way.begin();
   if (!line.due || *line.due >= to) {
     line.woken = false;
-    // All is delivered, whatever was counted.
+    // Everything is delivered, even if the counter disagrees.
     if (!line.due && line.under_way.empty()) lines_.erase(target);
     return std::nullopt;
   }
-  // What ended behind a commit that is under way is due when that one ends, which is from there.
+  // Rows after a commit in flight become due again when it ends, starting from its number.
   const Numbers due{*line.due, to};
   line.due.reset();
   return due;

@@ -1,8 +1,8 @@
-// Outbox: puts the events of a change into its commit, a row for each subscription that wants one,
-// and knows for each target how many rows wait and from which number on.
+// Outbox: a transactional outbox for bucket notifications. It adds one row per event and matching
+// subscription to the commit of the change, and tracks each target's backlog and first due row.
 //
-// Numbers grow with time, and always for one key. Commits end in another order, so who reads the
-// rows asks here what is due, and keeps no position of its own.
+// Row numbers increase with time, strictly so for one key. Commits finish out of order, so the
+// dispatcher asks the outbox which rows are due instead of keeping a cursor.
 //
 // Thread rule: every method from any thread.
 #pragma once
@@ -29,13 +29,12 @@ class Outbox {
 
   [[nodiscard]] replica::Store& store() const noexcept { return store_; }
 
-  // Whether a change in this bucket may have an event that somebody wants.
+  // Whether a change in this bucket may have a subscriber or listener.
   [[nodiscard]] bool concerns(const BucketInfo& bucket) const noexcept {
     return bucket.subscriptions != nullptr || listened_.load(std::memory_order_relaxed);
   }
-  // The caller has the key's lock. kBusy/event_backlog, and nothing is changed, if a target has as
-  // many events waiting as it may, unless the change removes something. The bucket outlives the
-  // task.
+  // The caller has the key's lock. kBusy/event_backlog, and nothing is changed, if a target has a
+  // full backlog, unless the change removes something. The bucket outlives the task.
   [[nodiscard]] async::Task<Status> commit(const BucketInfo& bucket, replica::Mutation mutation,
                                            Change change);
   // An event of the kind kTest, in a commit of its own.
@@ -44,10 +43,10 @@ class Outbox {
 
   void set_limit(uint64_t events) noexcept { limit_ = events; }
   [[nodiscard]] uint64_t limit() const noexcept { return limit_; }
-  // Is called when something is due, and then not until take_due() has found nothing. It must not
-  // wait, nor call this.
+  // `wake` is called when rows become due, and not again until take_due() has found nothing. It
+  // must not block or call the outbox.
   void set_wake(std::function<void(const std::string& target)> wake);
-  // Is shown each event after its commit while `listened` holds. Set before anything is served.
+  // `tap` receives each committed event while set_listened(true) is in effect. Set before serving.
   void set_tap(std::function<void(const Event& event)> tap) { tap_ = std::move(tap); }
   void set_listened(bool listened) noexcept { listened_ = listened; }
 
@@ -55,8 +54,8 @@ class Outbox {
     uint64_t from = 0;
     uint64_t to = 0;  // exclusive
   };
-  // Rows with these numbers may wait, and no commit of this process is under way among them. They
-  // are the caller's to see to: they are not due again. Absent: nothing is due.
+  // Claims a range of row numbers that may hold events and has no local commit in flight. The range
+  // is not returned again. Absent: nothing is due.
   [[nodiscard]] std::optional<Numbers> take_due(const std::string& target);
   // Rows from this number on have to be looked at (again).
   void make_due(const std::string& target, uint64_t from);
@@ -67,9 +66,9 @@ class Outbox {
     uint64_t first = 0;
     uint64_t last = 0;
   };
-  // All that a walk over the rows found, by target.
+  // Reports the result of a full scan of the event rows, by target.
   void counted(const std::map<std::string, Found>& found);
-  // A commit failed that may still have happened: only a walk can tell.
+  // True if a failed commit may still have been applied. Only a scan can tell.
   [[nodiscard]] bool has_doubts() const noexcept { return doubts_; }
 
   struct Backlog {
@@ -90,7 +89,7 @@ class Outbox {
     bool refusing = false;
     bool woken = false;  // and has not found since that nothing is due
   };
-  // A row to be.
+  // An event row that is about to be written.
   struct Entry {
     const Event* event;
     const Subscription* subscription;

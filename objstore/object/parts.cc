@@ -1,4 +1,4 @@
-// The parts of an upload: taking one in.
+// Uploads, copies and stores the parts of a multipart upload.
 #include "objstore/object/parts.h"
 
 #include <fmt/format.h>
@@ -125,7 +125,7 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
   record.modified = clock.wall_now();
   mutation.puts.push_back({std::move(row_key), encode(record)});
   if (store.gateways() != nullptr) {
-    // No two are the same; nobody waits for it, so parts of one upload go to several processes.
+    // The marker is unique and written unconditionally, so servers can take parts in parallel.
     mutation.puts.push_back({rows::upload_parts_mark(target.bucket, target.key, id),
                              fmt::format("{:016x}", random_u64())});
   }
@@ -136,7 +136,7 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
 
 namespace {
 
-// A part that comes with another key than its upload, or with none, is a mistake and no intrusion.
+// A part with a wrong or missing SSE-C key is a bad request, not an access violation.
 Error as_part_error(Error error) {
   if (error.reason == encryption::kKeyNeededReason) {
     error.message =

@@ -1,4 +1,4 @@
-// The parts of an upload as they are stored.
+// Decodes the part rows of a multipart upload and validates part numbers.
 #pragma once
 
 #include "objstore/object/object_store.h"

@@ -1,3 +1,4 @@
+// The Range header parser, and bounds checks for ranges and part numbers.
 #include "objstore/object/ranges.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Which bytes of a version a read asks for.
+// Parses Range headers and resolves a range or part number to an offset and length.
 #pragma once
 
 #include <optional>
@@ -15,8 +15,8 @@ struct Extent {
   uint64_t length = 0;
 };
 
-// One range in bytes, as the header Range has it. nullopt for an empty text, what is not
-// well-formed and several ranges: then the whole object is the answer.
+// Parses a Range header with one byte range. Returns nullopt if it is empty, malformed or has
+// several ranges; the whole object is then served.
 [[nodiscard]] std::optional<ByteRange> parse_range(std::string_view field) noexcept;
 
 // A range against a size. kOutOfRange/invalid_range, with the size in the message, if it selects

@@ -1,3 +1,4 @@
+// Verifies an object's row and blobs on each drive, retrying if the object changes.
 #include "objstore/object/receipt.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// A durability receipt: every copy of an object, read and verified now, drive by drive.
+// Durability receipts: reads and verifies every replica of an object, and reports on each drive.
 //
 // Thread rule: from any thread that may block.
 #pragma once

@@ -1,4 +1,4 @@
-// remove: an object goes, or is hidden behind a delete marker; a version goes for good.
+// ObjectStore::remove: deletes an object or version, or adds a delete marker.
 #include <fmt/format.h>
 
 #include "objstore/object/again.h"
@@ -50,8 +50,7 @@ Removal removal_of(const ObjectRecord& record) {
   return {record.version_id, record.marks.delete_marker};
 }
 
-// What it takes to end the current version: the newest of the others takes its place. Those rows
-// outlive the call.
+// Removes the current version and promotes the newest older one. The rows outlive the call.
 Status end_current(const RemoveRequest& request, const ObjectRecord& current,
                    const std::vector<replica::Row>& next, replica::Mutation& mutation) {
   const std::string row = rows::object(request.bucket, request.key);
@@ -67,7 +66,7 @@ Status end_current(const RemoveRequest& request, const ObjectRecord& current,
   return {};
 }
 
-// What it takes to end a version that is not current.
+// Removes a noncurrent version.
 void end_older(const RemoveRequest& request, const MaybeRecord& current, const ObjectRecord& older,
                replica::Mutation& mutation) {
   mutation.deletes.push_back(row_of_older(request.bucket, request.key, older));
@@ -79,7 +78,7 @@ void end_older(const RemoveRequest& request, const MaybeRecord& current, const O
 
 }  // namespace
 
-// One version goes for good.
+// Permanently removes one version.
 async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Visit& visit,
                                                                const RemoveRequest& request,
                                                                const MaybeRecord& current,

@@ -1,4 +1,4 @@
-// Blobs that several versions of a key refer to: they go with the last of them.
+// Keeps a blob that several versions of a key share until the last of them is removed.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -21,7 +21,7 @@ bool holds_object(std::string_view row) {
                   name->kind == rows::RowName::Kind::kSnapshot);
 }
 
-// What the rows refer to that are there after the mutation.
+// Collects the blobs referenced by the rows that remain after the mutation.
 class References {
  public:
   explicit References(replica::Mutation& mutation) : mutation_(mutation) {

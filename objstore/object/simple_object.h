@@ -1,4 +1,4 @@
-// The record of an object that came in one body.
+// Builds the record of an object that was uploaded in a single request.
 #pragma once
 
 #include <vector>

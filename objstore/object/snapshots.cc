@@ -1,4 +1,4 @@
-// Snapshots: a version that stays as it is while its key goes on. It shares the bytes.
+// Creates and lists object snapshots: read-only versions that share the object's blobs.
 #include "common/codec/text.h"
 #include "objstore/object/again.h"
 #include "objstore/object/composed_objects.h"

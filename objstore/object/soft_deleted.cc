@@ -1,4 +1,4 @@
-// Versions that were removed, and are kept for a while.
+// Retains, lists, restores and purges soft-deleted versions.
 #include "objstore/object/soft_deleted.h"
 
 #include <algorithm>
@@ -28,7 +28,7 @@ std::string start_of(const ListSoftDeletedRequest& request, const std::string& h
   return std::max(row_of(last).substr(head.size()) + '\0', request.prefix);
 }
 
-// Ends one; its row is what was read. All that is passed outlives the task.
+// Purges the version whose row was read. The arguments outlive the task.
 async::Task<Result<replica::Mutation>> ending(replica::Store& store, const replica::Row& row) {
   const std::optional<rows::RowName> name = rows::parse(row.key);
   if (!name) co_return Error(Code::kCorrupt, "a row among the soft-deleted has no such name");
@@ -62,7 +62,7 @@ async::Task<Status> ObjectStore::Impl::let_go(const BucketInfo& bucket, const st
   kept.marks.shares_blobs = record.marks.shares_blobs || shares;
   kept.marks.soft_deleted = SoftDeletion{now, now + keep};
   std::string row = rows::soft_deleted(bucket.name, key, kept.stamp);
-  // Stamps of several servers may meet, once a key has no current version to count on from.
+  // Stamps of several servers may collide, once a key has no current version to count on from.
   while (store.gateways() != nullptr) {
     CO_TRY_ASSIGN(const std::optional<replica::Row> there,
                   co_await read_row(mutation.placement, row, &mutation));

@@ -1,9 +1,9 @@
-// Soft delete. Where a bucket says so (records/soft_delete.h), a version that is removed for good
-// stays as a soft-deleted one until its time is over: one that was deleted, and one that was
-// replaced where no versions are kept. It keeps its bytes, and is named by its generation.
+// Request types for soft delete. If a bucket enables it (records/soft_delete.h), a version that is
+// deleted, or overwritten without versioning, is retained with its data until it expires. It is
+// addressed by its generation.
 //
-// Nothing else sees it: no read, no listing, not S3. What object lock protects cannot be removed,
-// so it never gets here. A bucket that holds nothing else can be deleted, and ends them.
+// Ordinary reads, listings and the S3 API do not see such versions. A version under object lock
+// cannot be removed, so it is never soft-deleted. Deleting an otherwise empty bucket purges them.
 //
 // The methods are those of ObjectStore; the lifecycle worker removes what is due.
 #pragma once
@@ -39,8 +39,8 @@ struct SoftDeletedName {
   uint64_t generation = 0;
 };
 
-// It becomes the current version, with a new generation and time; the one before is treated as if
-// it were overwritten.
+// The restored version becomes the current version, with a new generation and time; the one before
+// is treated as if it were overwritten.
 struct RestoreRequest {
   SoftDeletedName name;
   Conditions conditions;  // on the current version

@@ -1,4 +1,4 @@
-// What the files that implement ObjectStore share.
+// ObjectStore::Impl: the state and internal functions shared by the object store's operations.
 #pragma once
 
 #include <atomic>
@@ -18,8 +18,8 @@
 
 namespace strata::object {
 
-// Order of locks: a key's, then (inside Buckets::commit) its bucket's gate. Neither is held while a
-// body is read from a client.
+// Order of locks: a key's, then (inside Buckets::commit) its bucket's. Neither is held while a body
+// is read from a client.
 struct ObjectStore::Impl {
   Impl(replica::Store& the_store, const io::Clock& the_clock, RandomSource& the_random,
        encryption::KeyRing* keys_or_null)
@@ -37,7 +37,7 @@ struct ObjectStore::Impl {
   encryption::Vault vault;
   Md5Bench md5s;
   ArchiveRules archives;
-  // By placement: what changes a key or its uploads is done by one task at a time.
+  // Per-key locks, by placement. They serialize changes to a key and its uploads.
   async::KeyMutex keys;
 
   [[nodiscard]] uint64_t random_u64() {
@@ -51,14 +51,14 @@ struct ObjectStore::Impl {
            archives.hold_in(bucket);
   }
 
-  // A row. What a change decides by is noted in its mutation, for a store that others change too.
+  // Reads a row. In a shared store, also adds it to the read set of `change`, which the commit
+  // validates.
   [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> read_row(
       std::string placement, std::string row_key, replica::Mutation* change);
-  // kReasonRaced if another process has changed what the mutation has seen. Before an answer
-  // without a commit that follows from several reads, which may not be of one moment.
+  // kReasonRaced if a peer has changed the mutation's read set. Call it before returning, without a
+  // commit, a result that depends on several reads.
   [[nodiscard]] async::Task<Status> check_seen(const replica::Mutation& change);
-  // What stands in the place of the current version: a record, that of a delete marker too, or
-  // nothing.
+  // The key's current record, which may be a delete marker or absent.
   [[nodiscard]] async::Task<Result<MaybeRecord>> read_current(std::string_view bucket,
                                                               std::string_view key,
                                                               replica::Mutation* change = nullptr);
@@ -73,7 +73,7 @@ struct ObjectStore::Impl {
                                                               std::string version_id,
                                                               const MaybeRecord& current,
                                                               replica::Mutation* change = nullptr);
-  // The version that a read or a change in place means, a delete marker too; never none. The names
+  // The named version, or the current one; may be a delete marker, never empty. The arguments
   // outlive the task.
   [[nodiscard]] async::Task<Result<MaybeRecord>> named_version(
       const std::string& bucket, const std::string& key,
@@ -89,25 +89,26 @@ struct ObjectStore::Impl {
   [[nodiscard]] async::Task<Result<ObjectInfo>> add_version(
       std::string bucket, std::string key, ObjectRecord record,
       std::unique_ptr<replica::BlobWriter> writer, Conditions conditions, Reason why);
-  // One attempt at that; what it is given outlives it. `guess`: it supposes that the key is new.
+  // One attempt of add_version(); the arguments outlive it. With `guess`, assumes that the key is
+  // new.
   [[nodiscard]] async::Task<Status> try_add_version(
       const std::string& bucket, const std::string& key, ObjectRecord& record,
       const std::shared_ptr<replica::BlobWriter>& writer, const Conditions& conditions, Reason why,
       bool guess);
   // Gives the record its stamp, time and id, and puts into the mutation what makes it the current
   // version and what becomes of the one before: kept as an old version, or removed. The caller has
-  // the key's lock and a visit of the bucket; what is passed outlives the task.
+  // the key's lock and the bucket's; the arguments outlive the task.
   [[nodiscard]] async::Task<Status> make_current(const BucketInfo& bucket, const std::string& key,
                                                  const MaybeRecord& current, ObjectRecord& record,
                                                  replica::Mutation& mutation);
 
-  // Adds the end of all snapshots of the key to the mutation; how many there are.
+  // Adds the removal of all the key's snapshots to the mutation, and returns their number.
   [[nodiscard]] async::Task<Result<size_t>> end_snapshots(const std::string& bucket,
                                                           const std::string& key,
                                                           replica::Mutation& mutation);
-  // Puts into the mutation what becomes of a version that goes for good: its bytes are dropped, or
-  // it is kept as a soft-deleted one. shares: the version that takes its place may refer to the
-  // same blobs. What is passed outlives the task.
+  // Extends the mutation for a version that is being removed: drops its blobs, or keeps it as
+  // soft-deleted. `shares`: its successor may refer to the same blobs. The arguments outlive the
+  // task.
   [[nodiscard]] async::Task<Status> let_go(const BucketInfo& bucket, const std::string& key,
                                            const ObjectRecord& record, replica::Mutation& mutation,
                                            bool shares = false);
@@ -117,7 +118,7 @@ struct ObjectStore::Impl {
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_restore(const RestoreRequest& request);
   [[nodiscard]] async::Task<Status> try_end_soft_deleted(const SoftDeletedName& name);
 
-  // One version goes for good. What is passed by reference outlives the task.
+  // Permanently removes one version. Reference arguments outlive the task.
   [[nodiscard]] async::Task<Result<Removal>> remove_version(const Buckets::Visit& visit,
                                                             const RemoveRequest& request,
                                                             const MaybeRecord& current,
@@ -130,17 +131,16 @@ struct ObjectStore::Impl {
                                                      const std::string& upload_id);
 
   using RecordChange = std::function<Status(const BucketInfo& bucket, ObjectRecord& record)>;
-  // Writes a version anew, in its place, with what `change` makes of its record: perhaps several
-  // times, before one is kept.
-  // counts: the metageneration tells of it.
+  // Rewrites a version in place. `change` edits the record, and runs again on each retry. `counts`:
+  // increments the metageneration.
   [[nodiscard]] async::Task<Result<ObjectInfo>> change_version(VersionName name,
                                                                RecordChange change, Reason why,
                                                                bool counts = true);
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_change_version(const VersionName& name,
                                                                    const RecordChange& change,
                                                                    Reason why, bool counts);
-  // Where versions of the key marker go on; absent: with the next key. The request outlives the
-  // task.
+  // The stamp after which the key marker's versions resume; absent: resume with the next key. The
+  // request outlives the task.
   [[nodiscard]] async::Task<Result<std::optional<replica::Sequence>>> stamp_of_marker(
       const ListVersionsRequest& request);
 
@@ -149,8 +149,9 @@ struct ObjectStore::Impl {
   std::atomic<uint64_t> promotions_started{0};
   std::atomic<uint64_t> promotions_ended{0};
 
-  // Of a GrowingUpload: its progress with a part of so many bytes, or why that does not count.
-  // Asked under the key's lock, of the progress and the size of the part that are there now.
+  // Callback of a ResumableUpload: returns the progress after a part of `bytes`, or rejects the
+  // part. Called under the key's lock with the stored progress and the size of the part being
+  // replaced.
   using Growth = std::function<Result<UploadProgress>(
       const std::optional<UploadProgress>& now, std::optional<uint64_t> replaced, uint64_t bytes)>;
   // As ObjectStore's. growth: empty for a part that its client numbers.
@@ -165,7 +166,8 @@ struct ObjectStore::Impl {
     uint32_t number = 0;
     Growth growth;
   };
-  // Puts a part in the place of the one before. Takes the key's lock. `writer`: as in add_version.
+  // Stores a part, replacing any with the same number. Takes the key's lock. `writer`: as in
+  // add_version.
   [[nodiscard]] async::Task<Result<PartInfo>> store_part(
       PartTarget target, PartRecord record, std::unique_ptr<replica::BlobWriter> writer);
   [[nodiscard]] async::Task<Result<PartInfo>> try_store_part(
@@ -189,7 +191,7 @@ struct ObjectStore::Impl {
 // carries.
 [[nodiscard]] Status check_replacement(const Conditions& conditions, const MaybeRecord& current,
                                        const std::string& key, Extras& next);
-// What only the wire knows to ask: see Conditions::decide.
+// Runs the API's own precondition: see Conditions::decide.
 [[nodiscard]] Status decide(const Conditions& conditions, const MaybeRecord& current,
                             const std::string& key, Extras& next);
 
@@ -197,18 +199,18 @@ struct ObjectStore::Impl {
 [[nodiscard]] std::string row_of_older(std::string_view bucket, std::string_view key,
                                        const ObjectRecord& record);
 
-// Takes off the mutation's drops what another version or snapshot of the key refers to. The key is
-// locked; the mutation outlives the task.
+// Removes from the mutation's drops the blobs that another version or snapshot of the key refers
+// to. The key is locked; the mutation outlives the task.
 [[nodiscard]] async::Task<Status> keep_shared(replica::Store& store, std::string bucket,
                                               std::string key, replica::Mutation& mutation);
 
-// Ends all soft-deleted versions of a bucket, each in a commit of its own. The caller is alone in
-// the bucket.
+// Purges all soft-deleted versions of a bucket, each in a commit of its own. The caller holds the
+// bucket's lock exclusively.
 [[nodiscard]] async::Task<Status> end_all_soft_deleted(replica::Store& store, std::string bucket);
 
 [[nodiscard]] Validators validators_of(const ObjectRecord& record) noexcept;
 
-// A current delete marker is nothing there.
+// False for an absent record or a delete marker.
 [[nodiscard]] bool is_object(const MaybeRecord& record) noexcept;
 [[nodiscard]] Error no_such_key(std::string_view key);
 [[nodiscard]] Error no_such_version(std::string_view key);

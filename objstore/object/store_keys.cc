@@ -1,3 +1,4 @@
+// Stores the master keys in a row or file, and broadcasts key changes to peers.
 #include "objstore/object/store_keys.h"
 
 #include "common/base/log.h"
@@ -106,7 +107,7 @@ StoreKeys::~StoreKeys() {
 
 Status StoreKeys::copy_to(encryption::KeyPlace& place) {
   TRY(ring_->reload());
-  // A place is written after it was read.
+  // KeyStorage requires a read before each write.
   Result<ByteVector> before = place.read();
   if (before.ok()) crypto::wipe(*before);
   if (!before.ok() && before.error().code != Code::kNotFound) return before.error();
@@ -129,7 +130,7 @@ Status StoreKeys::copy_to(io::FileSystem& files, const std::string& path) {
 Status StoreKeys::make_first_keys(ObjectStore& objects) {
   const Result<std::optional<std::string>> note = loops_.run(objects.note(kHasKeysNote));
   const bool first = note.ok() && !*note;
-  // After the note: a server that starts at the same time writes the keys before it.
+  // Reload after reading the record: a server that starts concurrently writes the keys first.
   TRY(ring_->reload());
   if (const Status there = ring_->check_not_lost(); !there.ok() && !first) {
     log::error("keys.missing", {{"error", there.error().message}});

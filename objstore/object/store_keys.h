@@ -16,7 +16,7 @@ class ObjectStore;
 
 inline constexpr const char* kHasKeysNote = "has-master-keys";
 
-// Thread rule: used outside event loops; the ring as it says.
+// Thread rule: used outside event loops; KeyRing has its own rule.
 class StoreKeys {
  public:
   // Reads the keys and makes none. file: null for keys in the store. The rest outlives this.
@@ -27,13 +27,13 @@ class StoreKeys {
   StoreKeys(const StoreKeys&) = delete;
   StoreKeys& operator=(const StoreKeys&) = delete;
 
-  // Makes the first keys, and notes in the store that it has keys. If it had some before and they
+  // Makes the first keys, and records in the store that it has keys. If it had some before and they
   // are missing, that is logged and none are made.
   [[nodiscard]] Status make_first_keys(ObjectStore& objects);
   [[nodiscard]] encryption::KeyRing& ring() noexcept { return *ring_; }
 
-  // For a move: no key is made from now on, or again; and the keys go where a server of the new
-  // place finds them.
+  // For migration: blocks or unblocks key creation, and copies the keys to the destination's store
+  // or key file.
   void refuse_changes(bool refuse) noexcept { refuses_changes_ = refuse; }
   [[nodiscard]] Status copy_to(replica::Store& store);
   [[nodiscard]] Status copy_to(io::FileSystem& files, const std::string& path);

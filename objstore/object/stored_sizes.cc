@@ -1,3 +1,4 @@
+// Scans a bucket's rows of each kind and reports their sizes.
 #include "objstore/object/stored_sizes.h"
 
 #include <vector>

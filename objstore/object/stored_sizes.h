@@ -1,6 +1,6 @@
-// The sizes of all that a bucket keeps, those things too that no listing shows.
+// Enumerates the sizes of everything a bucket stores, including data that listings do not show.
 //
-// It walks the rows while others change them, so it is no picture of one instant.
+// The walk runs concurrently with writes, so it is not a consistent snapshot.
 #pragma once
 
 #include <functional>

@@ -1,3 +1,4 @@
+// Builds the mutations that delete an upload with its parts or uncommitted blocks.
 #include "objstore/object/upload_end.h"
 
 #include <utility>
@@ -51,7 +52,7 @@ async::Task<Result<replica::Mutation>> end_of_upload(replica::Store& store, std:
     mutation.placement = request.placement;
     mutation.seen = seen;
     if (shared) {
-      // Before the parts, so that one that comes later is noticed.
+      // Read the marker before the parts, so that a later part makes the commit fail.
       CO_TRY_ASSIGN(std::optional<replica::Row> row, co_await store.get(request.placement, mark));
       mutation.seen.push_back({mark, std::move(row)});
     }
@@ -66,8 +67,8 @@ async::Task<Result<replica::Mutation>> end_of_upload(replica::Store& store, std:
       if (shared) mutation.deletes.push_back(mark);
       co_return std::move(mutation);
     }
-    // There may be more blocks than one commit can remove. Whoever is making an object of them
-    // learns by the mark that some are gone.
+    // There may be more blocks than one commit can remove. A concurrent commit_blocks() sees from
+    // the marker that some are gone.
     if (shared) mutation.puts.push_back({mark, std::to_string(store.next_stamp().value())});
     CO_TRY(co_await commit_without_event(store, std::move(mutation)));
   }

@@ -1,4 +1,4 @@
-// The end of an upload that becomes no object: its row and its parts go, and what they hold.
+// Removes aborted multipart uploads: the upload row, the part rows and their blobs.
 #pragma once
 
 #include <string>
@@ -10,13 +10,14 @@
 
 namespace strata::object {
 
-// What removes the upload, if it is still as `seen`. The caller keeps this process from changing it
-// until that is committed. kReasonRaced where another process has changed it.
+// Builds the mutation that removes the upload, conditional on `seen`. The caller prevents local
+// changes to the upload until the commit. kReasonRaced if a peer has changed it.
 [[nodiscard]] async::Task<Result<replica::Mutation>> end_of_upload(
     replica::Store& store, std::string bucket, std::string key, UploadId id,
     std::vector<replica::Mutation::Seen> seen);
 
-// Removes all uploads of a bucket, each in a commit of its own. The caller is alone in the bucket.
+// Removes all uploads of a bucket, each in a commit of its own. The caller holds the bucket's lock
+// exclusively.
 [[nodiscard]] async::Task<Status> end_all_uploads(replica::Store& store, std::string bucket);
 
 }  // namespace strata::object

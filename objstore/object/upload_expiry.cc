@@ -1,3 +1,4 @@
+// Pages through each bucket's uploads and aborts those past the age limit.
 #include "objstore/object/upload_expiry.h"
 
 #include <algorithm>
@@ -8,7 +9,7 @@ namespace strata::object {
 namespace {
 
 constexpr size_t kStepUploads = 500;
-// What looking at one upload counts for: its row.
+// The I/O cost charged for examining one upload's row.
 constexpr uint64_t kLookBytes = 1024;
 // How often it looks: often enough that an upload does not outlive its age by much.
 constexpr int kLooksInAge = 24;
@@ -54,7 +55,7 @@ async::Task<Result<bool>> UploadExpiry::end_if_old(std::string bucket, UploadInf
   if (clock_.wall_now() - upload.started < age_) co_return false;
   const Status ended = co_await store_.abort_upload(bucket, upload.key, upload.upload_id);
   if (!ended.ok()) {
-    if (ended.error().code == Code::kNotFound) co_return false;  // somebody was faster
+    if (ended.error().code == Code::kNotFound) co_return false;  // already gone
     co_return ended.error();
   }
   log::info("upload.expired", {{"bucket", bucket}, {"upload", upload.upload_id}});
@@ -79,7 +80,7 @@ async::Task<Result<worker::Step>> UploadExpiry::sweep() {
   Result<ListUploadsPage> page = co_await store_.list_uploads(std::move(request));
   if (!page.ok()) {
     if (page.error().code != Code::kNotFound) co_return std::move(page).error();
-    bucket_done_ = true;  // the bucket went meanwhile
+    bucket_done_ = true;  // the bucket was deleted meanwhile
     co_return worker::Step{.bytes = 0, .more = true, .wait = {}};
   }
   uint64_t ended = 0;

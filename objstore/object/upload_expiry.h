@@ -1,7 +1,7 @@
-// UploadExpiry: ends multipart uploads that were begun long ago and never completed, and so frees
-// their parts.
+// UploadExpiry: the background worker that aborts old unfinished multipart uploads to free their
+// parts.
 //
-// Thread rule: as Worker; its steps run as tasks on an event loop that the roof chooses.
+// Thread rule: as Worker; its steps run as tasks on an event loop that the application chooses.
 #pragma once
 
 #include <functional>
@@ -42,7 +42,7 @@ class UploadExpiry final : public worker::Worker {
   const io::Clock& clock_;
   const Duration age_;
   const RunOnLoop run_;
-  // By the worker's thread and the task that it waits for.
+  // Used only by the worker's thread and the task that it waits for.
   bool in_pass_ = false;
   std::string bucket_;
   bool bucket_done_ = false;

@@ -1,3 +1,4 @@
+// Encodes in an upload id whether the key had an object, and compares that with its current state.
 #include "objstore/object/upload_start.h"
 
 #include <optional>

@@ -1,4 +1,4 @@
-// What the id of an upload tells of the moment at which it began.
+// Detects from an upload's id whether its key has changed since the upload began.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Uploads: their start, their end without an object, and the list of them.
+// Creates, aborts and lists multipart uploads.
 #include <fmt/format.h>
 
 #include <algorithm>

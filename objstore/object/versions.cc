@@ -1,4 +1,4 @@
-// The versions of a key: finding one, and making another the current one.
+// Looks up the versions of a key and installs a new current version.
 #include <fmt/format.h>
 
 #include "objstore/object/again.h"
@@ -125,7 +125,7 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::find_version(std::string buc
                 co_await read_record(std::move(placement), std::move(row_key), change));
   // Another process may have made it the current one since that was read.
   if (!record && change != nullptr) CO_TRY(co_await check_seen(*change));
-  // Another's random bytes may happen to hide the same stamp.
+  // A different id may decode to the same stamp by chance.
   if (record && record->version_id != version_id) co_return MaybeRecord();
   co_return std::move(record);
 }
@@ -142,7 +142,7 @@ async::Task<Result<MaybeRecord>> ObjectStore::Impl::named_version(
     CO_TRY_ASSIGN(found, co_await read_current(bucket, key));
   }
   if (found && !version_id) co_return std::move(found);
-  // Asked only now: where there is an object there is a bucket.
+  // Checked only on a miss: an existing object implies its bucket.
   CO_TRY(co_await buckets.find(bucket));
   co_return version_id ? no_such_version(key) : no_such_key(key);
 }
@@ -162,7 +162,7 @@ async::Task<Status> ObjectStore::Impl::make_current(const BucketInfo& bucket,
                                                     replica::Mutation& mutation) {
   const Versioning versioning = versioning_of(bucket);
   record.stamp = store.next_stamp();
-  // Of another process' clock, or of the store that it came from.
+  // The current stamp may be ahead if it came from a peer's clock or from a migrated store.
   if (current && current->stamp >= record.stamp) {
     record.stamp = replica::Sequence(current->stamp.value() + 1);
   }

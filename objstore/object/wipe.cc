@@ -72,7 +72,7 @@ async::Task<Status> Buckets::wipe(const WipeRequest& request) {
   if (store_.gateways() != nullptr) {
     co_return Error(Code::kUnsupported, "a store that other servers may share is never wiped");
   }
-  // Nobody else holds two gates, so all of them can be taken one after the other.
+  // No other task holds two stripes, so taking all of them in turn cannot deadlock.
   const SharedGate::Pass administration = co_await administration_.alone();
   std::vector<SharedGate::Pass> passes;
   for (SharedGate& gate : gate_.all()) {

@@ -1,4 +1,4 @@
-// What ObjectStore::wipe is asked.
+// The parameters of ObjectStore::wipe.
 #pragma once
 
 #include <functional>
@@ -9,9 +9,9 @@
 namespace strata::object {
 
 struct WipeRequest {
-  // The rows that stay: buckets, objects, notes.
+  // Selects the buckets, objects and metadata records to keep.
   std::function<bool(const rows::RowName& name)> keeps;
-  // The same text for placements whose rows one commit may delete together.
+  // Returns the same string for placements whose rows may be deleted in one commit.
   std::function<std::string(const std::string& placement)> group_of;
 };
 

@@ -1,3 +1,4 @@
+// Reads the restrictions from a bucket's GCS settings and matches client addresses.
 #include "objstore/rules/bucket_guards.h"
 
 #include <algorithm>

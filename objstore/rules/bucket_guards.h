@@ -1,5 +1,5 @@
-// BucketGuards: what Google's settings of a bucket forbid on every wire: requests from other
-// networks, and new objects with some kinds of encryption.
+// BucketRestrictions: a bucket's IP filter and encryption enforcement. They are GCS settings, but
+// apply to every API.
 //
 // Source: Cloud Storage's JSON API reference, "Buckets". Thread rule: immutable.
 #pragma once

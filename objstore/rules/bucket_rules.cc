@@ -1,3 +1,4 @@
+// Parses and caches each bucket's access control settings.
 #include "objstore/rules/bucket_rules.h"
 
 #include <utility>

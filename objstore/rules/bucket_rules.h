@@ -1,7 +1,6 @@
-// BucketRules: a bucket as access sees it, whose it is and what its settings say of who may do
-// what.
+// BucketRules: a bucket's owner and parsed access control settings, with a cache of them.
 //
-// Parsed once for each change of the settings: a request only looks. Thread rule: any loop.
+// Parsed once for each change of the settings, not per request. Thread rule: any loop.
 #pragma once
 
 #include <memory>
@@ -36,7 +35,7 @@ class BucketRulesCache {
   // first_owner: the account of buckets that name none.
   explicit BucketRulesCache(std::string first_owner) : first_owner_(std::move(first_owner)) {}
 
-  // kCorrupt for settings that cannot be understood: then nobody may do anything.
+  // kCorrupt for settings that cannot be parsed: then all access is denied.
   [[nodiscard]] Result<BucketRules> rules_of(const object::BucketInfo& bucket);
 
  private:
@@ -48,7 +47,7 @@ class BucketRulesCache {
   };
   const std::string first_owner_;
   SharedMutex mutex_;
-  // Of buckets that have such settings; what was of a deleted bucket goes when it is full.
+  // Of buckets that have such settings; entries of deleted buckets are evicted when it is full.
   std::unordered_map<std::string, Entry> entries_ GUARDED_BY(mutex_);
 };
 

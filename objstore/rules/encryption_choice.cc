@@ -1,3 +1,4 @@
+// Resolves KMS ids, aliases and ARNs, and applies a bucket's default and restrictions.
 #include "objstore/rules/encryption_choice.h"
 
 #include <string>
@@ -58,7 +59,7 @@ Result<Choice> kms_choice(const KeyPlace& place, std::string_view id) {
   const bool any = place.habits.make_any_key;
   choice.make_key =
       id.empty() || ((plain || any) && encryption::check_key_name(choice.key_name).ok());
-  // Programs compare the ARN that they made up with the one that they are told.
+  // Clients compare the returned ARN with the one that they sent.
   const bool as_given =
       plain || (any && id.starts_with("arn:") && id.size() <= encryption::kKeyTextBytesMax);
   choice.key_text = as_given ? std::string(id) : key_arn(place, choice.key_name);
@@ -67,7 +68,7 @@ Result<Choice> kms_choice(const KeyPlace& place, std::string_view id) {
 
 Result<std::string> master_key_name(const KeyPlace& place, std::string_view id) {
   TRY_ASSIGN(const Choice choice, kms_choice(place, id));
-  // The usual one is always there, by all of its names.
+  // The default key always exists, under any of its names.
   const bool make = choice.make_key || choice.key_name == encryption::kVolumeKeyName;
   TRY(place.keys->key_to_wrap(choice.key_name, make));
   return choice.key_name;

@@ -1,4 +1,4 @@
-// How an object is encrypted: by a key that a request names, or by the bucket's default.
+// Chooses a new object's encryption from the KMS key in its request or the bucket's default.
 //
 // Thread rule: any thread.
 #pragma once
@@ -14,13 +14,13 @@
 
 namespace strata::rules {
 
-// Where a server does as another does.
+// Options for compatibility with other S3 servers.
 struct KeyHabits {
   bool encrypt_always = false;  // a bucket without a default has AES256, as on AWS
   bool make_any_key = false;    // ids and ARNs make their key at first use, too
 };
 
-// The master keys, and what the ARNs of keys say beside their names. The views outlive this.
+// The master keys, and the region and account for their ARNs. The views outlive this.
 struct KeyPlace {
   encryption::KeyRing* keys = nullptr;  // null: only customers' keys encrypt
   std::string_view region;
@@ -36,18 +36,18 @@ struct KeyPlace {
 // here.
 [[nodiscard]] Result<encryption::Choice> kms_choice(const KeyPlace& place, std::string_view id);
 
-// The name of the master key that such an id means, which is there afterwards; for volumes.
+// For volumes: resolves such an id to the name of a master key, which exists on return.
 [[nodiscard]] Result<std::string> master_key_name(const KeyPlace& place, std::string_view id);
 
 // Reason (kPermissionDenied): the bucket takes no new objects with that kind of encryption.
 inline constexpr std::string_view kEncryptionRestricted = "encryption_restricted";
-// The choice, if the bucket takes it.
+// Returns `choice` if the bucket's restrictions allow it.
 [[nodiscard]] Result<std::optional<encryption::Choice>> permitted_choice(
     const ParsedSettings& settings, std::optional<encryption::Choice> choice);
 
-// Of an object whose request says nothing; nullopt: it is stored in the clear. kUnsupported for a
-// default that cannot be read: writing in the clear would break a promise. The errors of
-// permitted_choice.
+// The encryption for a request that specifies none; nullopt: it is stored in the clear.
+// kUnsupported for a default that cannot be read: writing in the clear would break a promise. The
+// errors of permitted_choice.
 [[nodiscard]] Result<std::optional<encryption::Choice>> default_choice(
     const KeyPlace& place, const ParsedSettings& settings);
 

@@ -1,3 +1,4 @@
+// SettingsCache: parses a bucket's documents and logs the unreadable ones.
 #include "objstore/rules/parsed_settings.h"
 
 #include "common/base/log.h"
@@ -14,7 +15,7 @@ void take(const object::BucketInfo& bucket, Result<T> parsed, std::optional<T>& 
     into = std::move(*parsed);
     return;
   }
-  // Each name is a release's, and alerts may wait for either.
+  // Releases have used both event names, and alerts may match either.
   for (const char* event : {"bucket.setting_unreadable", "s3.setting_unreadable"}) {
     log::error(event, {{"bucket", bucket.name}, {"error", parsed.error().to_string()}});
   }

@@ -1,4 +1,5 @@
-// ParsedSettings: what a bucket's settings say, parsed once and kept for as long as they stand.
+// ParsedSettings: a bucket's CORS, lifecycle, encryption and website settings, parsed and cached
+// until they change.
 #pragma once
 
 #include <map>

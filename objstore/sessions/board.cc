@@ -1,3 +1,4 @@
+// The in-memory and row-backed implementations of KeyValueStore.
 #include "objstore/sessions/board.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Board: small records that change by compare-and-swap. A server that has its store to itself keeps
-// them in memory; servers that share a store keep them there.
+// KeyValueStore: small records with compare-and-swap, for the console's state. A single server
+// keeps them in memory; servers that share a store keep them in its rows.
 //
 // Thread rule: any loop.
 #pragma once
@@ -15,10 +15,10 @@
 
 namespace strata::sessions {
 
-// By the board's clock. Only differences mean something.
+// A time from KeyValueStore::now(). Only differences are meaningful.
 using Moment = std::chrono::nanoseconds;
 
-// How often a change is tried again that another one got ahead of.
+// Limit on the attempts of a contended compare-and-swap.
 inline constexpr int kSwapsMax = 50;
 
 struct Record {
@@ -36,26 +36,26 @@ class Board {
   [[nodiscard]] virtual Moment now() const = 0;
 
   [[nodiscard]] virtual async::Task<Result<std::optional<Record>>> find(std::string name) = 0;
-  // Those whose names begin so, by name; replica::kScanRowsMax at most.
+  // The records with this prefix, by name; replica::kScanRowsMax at most.
   [[nodiscard]] virtual async::Task<Result<std::vector<Record>>> list(std::string prefix) = 0;
-  // Writes the record with the time of now, or without a text removes it. False, and nothing is
-  // changed, if it is no longer as `seen`.
+  // Writes the record with the current time, or removes it if `text` is absent. Returns false and
+  // changes nothing if the record no longer matches `seen`.
   [[nodiscard]] virtual async::Task<Result<bool>> swap(std::string name, std::optional<Record> seen,
                                                        std::optional<std::string> text) = 0;
 
-  // Whatever the record was. kBusy if others keep changing it.
+  // Writes unconditionally. kBusy if others keep changing it.
   [[nodiscard]] async::Task<Status> set(std::string name, std::optional<std::string> text);
-  // Of those whose names begin so, removes the ones that were not written for `age`, and all but
-  // the `count` that were written last.
+  // Among the records with this prefix, removes the ones that were not written for `age`, and all
+  // but the `count` that were written last.
   [[nodiscard]] async::Task<Status> trim(std::string prefix, Moment age, size_t count);
 };
 
-// The arguments outlive the board.
+// The arguments outlive the result.
 [[nodiscard]] std::unique_ptr<Board> board_in_memory(const io::Clock& clock);
 // In the store if other servers share it, else in memory.
 [[nodiscard]] std::unique_ptr<Board> board_for(replica::Store& store, const io::Clock& clock);
 
-// After kSwapsMax.
+// The error to return after kSwapsMax attempts.
 [[nodiscard]] Error too_many_swaps();
 
 }  // namespace strata::sessions

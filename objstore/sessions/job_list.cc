@@ -1,3 +1,4 @@
+// Numbers, publishes and expires job records.
 #include "objstore/sessions/job_list.h"
 
 #include <fmt/format.h>
@@ -46,7 +47,7 @@ Result<uint64_t> JobList::add(const std::function<Status(uint64_t number)>& star
   }
   TRY(start(number));
   open_.insert(number);
-  // The job runs, whatever comes of these; the next time makes up for them.
+  // The job runs even if these fail; the next write catches up.
   (void)write_own();
   (void)loops_.run(read());
   return number;

@@ -1,5 +1,5 @@
-// JobList: the jobs of all servers that share a board. Each server writes its own there: when
-// somebody asks, and every second while one of them runs.
+// JobList: the console jobs of all servers that share a KeyValueStore. Each server publishes its
+// own jobs when the list is read, and every second while one is running.
 //
 // Thread rule: any thread that may block.
 #pragma once
@@ -26,7 +26,7 @@ enum class JobState : char {
 struct Job {
   uint64_t number = 0;
   JobState state = JobState::kRunning;
-  std::string text;  // whatever its server says of it
+  std::string text;  // opaque status, written by its server
 };
 
 class JobList {
@@ -34,15 +34,15 @@ class JobList {
   static constexpr size_t kKeptMax = 20;  // older ones go once they no longer run
   static constexpr std::chrono::seconds kLostAfter{30};
 
-  // own: the jobs of this server as they are now. Board and loops outlive this.
+  // own: the jobs of this server as they are now. The store and loops outlive this.
   JobList(Board& board, async::LoopThreads& loops, std::function<std::vector<Job>()> own)
       : board_(board), loops_(loops), own_(std::move(own)) {}
-  // Writes what has become of the jobs.
+  // Publishes the final state of this server's jobs.
   ~JobList();
   JobList(const JobList&) = delete;
   JobList& operator=(const JobList&) = delete;
 
-  // Has `start` begin a job under a number that is greater than all before, and gives that.
+  // Allocates a job number greater than all earlier ones, calls `start` with it and returns it.
   [[nodiscard]] Result<uint64_t> add(const std::function<Status(uint64_t number)>& start);
   // Newest first.
   [[nodiscard]] Result<std::vector<Job>> list();

@@ -1,3 +1,4 @@
+// Encrypts, looks up and expires session records.
 #include "objstore/sessions/sessions.h"
 
 #include <array>
@@ -79,8 +80,8 @@ async::Task<Result<std::shared_ptr<const SignedIn>>> Sessions::find(std::string 
     if (!who || !in_use) co_return who;
     kept = record->text;
   }
-  // Who was quicker has used it too, or has ended it. And a store that takes no changes just now
-  // keeps nobody from looking.
+  // Failure is harmless: a concurrent request has refreshed or closed the session, and a store that
+  // rejects writes should not lock readers out.
   (void)co_await board_.swap(name, record, kept);
   co_return who;
 }

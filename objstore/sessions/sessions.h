@@ -1,6 +1,7 @@
-// Sessions: who is signed in to the console, and what their requests are signed with.
+// Sessions: maps console session tokens to the signed-in user and that user's signing keys.
 //
-// The board has neither a token nor anything that can be read without it. Thread rule: any loop.
+// Tokens are never stored, and a session's record cannot be decrypted without its token. Thread
+// rule: any loop.
 #pragma once
 
 #include <chrono>
@@ -23,25 +24,25 @@ struct SignedIn {
 
 class Sessions {
  public:
-  // Further ones end the session that was unused for longest.
+  // Beyond this, the least recently used session is closed.
   static constexpr size_t kSessionsMax = 256;
   static constexpr std::chrono::minutes kIdleMax{60};
 
-  // Board and random outlive this; random is safe from any thread and fit for secrets.
-  // A session holds only where `secret` is the same as where it began.
+  // The store and random outlive this; random is safe from any thread and cryptographically secure.
+  // A session is valid only with the `secret` under which it was opened.
   Sessions(Board& board, RandomSource& random, std::string secret)
       : board_(board), random_(random), secret_(std::move(secret)) {}
 
   // The token that the browser keeps in its cookie.
   [[nodiscard]] async::Task<Result<std::string>> open(SignedIn who);
-  // Null for a token that is unknown or was unused for too long. in_use: whether somebody works,
-  // or only an open page asks for news, which keeps no session alive.
+  // Null for a token that is unknown or was unused for too long. in_use: false for a page's
+  // background polling, which does not extend the session.
   [[nodiscard]] async::Task<Result<std::shared_ptr<const SignedIn>>> find(std::string token,
                                                                           bool in_use);
   [[nodiscard]] async::Task<Status> close(std::string token);
 
  private:
-  // 32 bytes that say nothing of the token, nor of those for another purpose.
+  // Derives 32 bytes that reveal neither the token nor the values for other purposes.
   [[nodiscard]] std::string derive(std::string_view token, std::string_view purpose) const;
   [[nodiscard]] std::string name_of(std::string_view token) const;
 

@@ -1,3 +1,4 @@
+// Counts failed sign-ins per address and computes the backoff.
 #include "objstore/sessions/sign_in_tries.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// SignInTries: how often somebody may give a wrong secret. After a few, each address waits, twice
-// as long after every further one.
+// SignInThrottle: rate-limits failed console sign-ins by client address. After a few failures, the
+// delay doubles with each further one.
 //
 // Thread rule: any loop.
 #pragma once
@@ -14,16 +14,16 @@ namespace strata::sessions {
 
 class SignInTries {
  public:
-  static constexpr int kFree = 5;  // wrong ones that cost no wait
+  static constexpr int kFree = 5;  // failures allowed without a delay
   static constexpr std::chrono::seconds kWaitMax{300};
   static constexpr std::chrono::minutes kForgetAfter{30};
   // The addresses kept; beyond them, the one that failed longest ago is forgotten.
   static constexpr size_t kAddressesMax = 4096;
 
-  // The board outlives this.
+  // The store outlives this.
   explicit SignInTries(Board& board) : board_(board) {}
 
-  // To be held during a try, so that tries at the same time do not pass as one.
+  // Hold this during an attempt, so that concurrent attempts are each counted.
   [[nodiscard]] auto turn_of(std::string_view address) noexcept { return turns_.lock(address); }
   // How long the address has to wait before its next try; 0: it may try now.
   [[nodiscard]] async::Task<Result<std::chrono::seconds>> wait_of(std::string address);

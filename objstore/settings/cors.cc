@@ -1,3 +1,4 @@
+// Matches origins, methods and headers against CORS rules, and builds the response headers.
 #include "objstore/settings/cors.h"
 
 #include <algorithm>

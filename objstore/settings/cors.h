@@ -1,4 +1,4 @@
-// CORS: which web pages of other origins may use a bucket from a browser.
+// A bucket's CORS configuration, and matching requests against its rules.
 //
 // Source: Amazon S3 user guide, "Using cross-origin resource sharing (CORS)", and PutBucketCors.
 // Thread rule: any thread.
@@ -37,7 +37,7 @@ struct CorsConfiguration {
 [[nodiscard]] Result<CorsConfiguration> parse_cors(std::string_view xml);
 [[nodiscard]] std::string render_cors(const CorsConfiguration& configuration);
 
-// What a browser says of a request it is about to make, or makes.
+// The CORS attributes of a preflight or actual request.
 struct CorsRequest {
   std::string_view origin;
   std::string_view method;           // the one the page wants to use
@@ -55,7 +55,7 @@ struct CorsRequest {
 [[nodiscard]] const CorsRule* find_cors_rule(const CorsConfiguration& configuration,
                                              const CorsRequest& request) noexcept;
 
-// The header fields of an answer that a rule allows.
+// The CORS response headers for a request that the rule allows.
 [[nodiscard]] std::vector<std::pair<std::string, std::string>> cors_fields(
     const CorsRule& rule, const CorsRequest& request);
 

@@ -1,4 +1,4 @@
-// CORSConfiguration: the document in and out.
+// Parses and writes S3's CORSConfiguration XML.
 #include <algorithm>
 #include <utility>
 

@@ -1,3 +1,4 @@
+// Parses and writes S3's ServerSideEncryptionConfiguration XML.
 #include "objstore/settings/default_encryption.h"
 
 #include <utility>
@@ -44,7 +45,7 @@ Status parse_apply(const XmlElement& element, DefaultEncryption& into) {
   return {};
 }
 
-// Blocking nothing is what is the case anyway.
+// Blocking no encryption type is accepted, since that is the default.
 Status parse_blocked(const XmlElement& element) {
   for (const XmlElement& child : element.children) {
     if (child.name != "EncryptionType") return malformed();

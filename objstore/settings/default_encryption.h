@@ -1,4 +1,4 @@
-// The encryption that objects get whose requests name none.
+// A bucket's default encryption configuration, for requests that specify none.
 //
 // Source: Amazon S3 API reference, PutBucketEncryption. Thread rule: any thread.
 #pragma once

@@ -1,3 +1,4 @@
+// Reads XML leaf elements as strings, booleans and integers.
 #include "objstore/settings/document.h"
 
 #include <limits>

@@ -1,4 +1,4 @@
-// What the readers of bucket settings share: strict reading of small XML documents.
+// Strict XML parsing functions and errors shared by the parsers of bucket configuration.
 //
 // Every element must be known and may come once unless the schema lets it repeat; anything else is
 // S3's MalformedXML. Thread rule: any thread.
@@ -15,7 +15,7 @@
 
 namespace strata::settings {
 
-// Reasons of this room's errors; their codes are kInvalidArgument.
+// Reasons of this library's errors; their codes are kInvalidArgument.
 namespace reason {
 inline constexpr std::string_view kMalformedXml = "malformed_settings_xml";
 inline constexpr std::string_view kInvalidRequest = "invalid_settings_request";

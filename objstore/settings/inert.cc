@@ -1,3 +1,4 @@
+// Validates the configurations that have no effect against a schema table, and stores them.
 #include "objstore/settings/inert.h"
 
 #include <algorithm>

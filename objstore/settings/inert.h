@@ -31,19 +31,19 @@ struct InertKind {
 // A client's document for this id. NotImplemented for an inventory that is turned on.
 [[nodiscard]] Result<codec::XmlElement> parse_inert(const InertKind& kind, std::string_view id,
                                                     std::string_view xml);
-// What is inside an element.
+// Writes the contents of an element.
 void write_children(codec::XmlWriter& xml, const codec::XmlElement& element);
 
-// All of a bucket, in the order of their kinds and ids.
+// All such configurations of a bucket, in the order of their kinds and ids.
 class InertSet {
  public:
-  // Of what render() made; null: none. kCorrupt otherwise.
+  // Parses the output of render(); null: none. kCorrupt otherwise.
   [[nodiscard]] static Result<InertSet> parse(const std::string* kept, size_t bytes_max);
   [[nodiscard]] std::string render() const;
 
   [[nodiscard]] const std::vector<codec::XmlElement>& all() const noexcept { return all_; }
   [[nodiscard]] const codec::XmlElement* find(const InertKind& kind, std::string_view id) const;
-  // In the place of its namesake. TooManyConfigurations.
+  // Replaces a configuration with the same kind and id. Fails with TooManyConfigurations.
   [[nodiscard]] Status put(codec::XmlElement configuration);
   // Whether it was there.
   [[nodiscard]] bool erase(const InertKind& kind, std::string_view id);

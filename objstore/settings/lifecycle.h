@@ -1,4 +1,4 @@
-// Lifecycle: what happens to the objects of a bucket as they grow old.
+// S3 lifecycle configuration: the model, parsing and validation of expiration and transition rules.
 //
 // Source: Amazon S3 user guide, "Lifecycle configuration elements", and
 // PutBucketLifecycleConfiguration. Thread rule: any thread.
@@ -85,13 +85,13 @@ struct LifecycleConfiguration {
   bool archives_small = false;
 };
 
-// A rule without an ID is given one made from `id_seed` and its place, so that it can be named.
+// A rule without an ID is given one made from `id_seed` and its position, so that it can be named.
 [[nodiscard]] Result<LifecycleConfiguration> parse_lifecycle(std::string_view xml,
                                                              uint64_t id_seed);
 [[nodiscard]] std::string render_lifecycle(const LifecycleConfiguration& configuration);
 
-// What S3 demands of a document that is well-formed: unique ids, positive days, midnights, actions
-// that go together. Called by parse_lifecycle.
+// S3's checks beyond the schema: unique ids, positive days, midnights, actions that go together.
+// Called by parse_lifecycle.
 [[nodiscard]] Status check_lifecycle(const LifecycleConfiguration& configuration);
 
 }  // namespace strata::settings

@@ -1,4 +1,4 @@
-// What S3 demands of a lifecycle configuration beyond its schema, in S3's words.
+// Validates a lifecycle configuration beyond its XML schema, with S3's error messages.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -66,7 +66,7 @@ Error mixed_times(const LifecycleRule& rule) {
                   rule.prefix()));
 }
 
-// Each class once: which of two days would count, nobody could say.
+// Each class may appear once: two transitions to it would be ambiguous.
 template <typename Action>
 Status check_classes_differ(const std::vector<Action>& actions, std::string_view name) {
   std::set<std::string_view> classes;

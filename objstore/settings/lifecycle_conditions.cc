@@ -1,3 +1,4 @@
+// Stores GCS lifecycle rules as XML and evaluates them.
 #include "objstore/settings/lifecycle_conditions.h"
 
 #include <algorithm>
@@ -166,7 +167,7 @@ Due due_now(const ConditionLifecycle& lifecycle, const VersionFacts& version, Ti
   Due due;
   for (const ConditionRule& rule : lifecycle.rules) {
     if (!name_fits(rule, version)) continue;
-    // A marker that hides nothing any more is nothing to those who know of none.
+    // GCS has no delete markers, so one that hides no version can be removed.
     const bool left_over = version.delete_marker && version.only_version;
     if (version.delete_marker && version.current && !left_over) continue;
     if (!left_over && !version_fits(rule, version, now, day)) continue;

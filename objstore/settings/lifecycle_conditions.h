@@ -1,5 +1,5 @@
-// Lifecycle rules made of conditions that all must hold, as Google Cloud Storage has them: what
-// S3's documents cannot say. A bucket may have both.
+// GCS lifecycle rules: sets of conditions that must all hold, which S3's schema cannot express. A
+// bucket may have both kinds of rule.
 //
 // Source: Cloud Storage, "Object Lifecycle Management". Thread rule: any thread.
 #pragma once

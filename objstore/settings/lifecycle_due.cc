@@ -1,3 +1,4 @@
+// Matches lifecycle filters and computes expiration, transition and abort times.
 #include "objstore/settings/lifecycle_due.h"
 
 #include <algorithm>

@@ -1,8 +1,9 @@
-// What a lifecycle configuration makes due for one version of an object, and when.
+// Evaluates lifecycle rules: which action is due for an object version, and when.
 //
-// A day is handed in: 24 hours as on AWS, or less, so that days can be tried out in seconds.
-// Counted times are rounded up to the next start of a day (midnight UTC), as S3 does. Where several
-// rules speak, deleting wins over keeping, and the earlier over the later. Thread rule: any thread.
+// The length of a day is a parameter: 24 hours as on AWS, or less, so that days can be tried out in
+// seconds. Counted times are rounded up to the next start of a day (midnight UTC), as S3 does.
+// Where several rules apply, deleting wins over keeping, and the earlier over the later. Thread
+// rule: any thread.
 #pragma once
 
 #include <chrono>
@@ -41,7 +42,7 @@ enum class DueAction {
   kNothing,
   kExpire,        // the current version: deleted, or hidden by a delete marker
   kRemoveMarker,  // a delete marker with nothing behind it
-  kDelete,        // a noncurrent version, for good
+  kDelete,        // a noncurrent version, permanently
   kTransition,    // to another storage class
 };
 
@@ -51,7 +52,8 @@ struct Due {
   std::string_view rule_id{};
 };
 
-// Makes it the action, if the class is colder than the version's and than that of an action before.
+// Sets `due` to a transition to `to`, if that class is colder than `from` and than any transition
+// already chosen.
 void prefer_class(Due& due, std::string_view from, std::string_view to, std::string_view rule_id);
 
 // Views point into the configuration.

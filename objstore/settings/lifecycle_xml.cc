@@ -1,4 +1,4 @@
-// LifecycleConfiguration: the document in and out.
+// Parses and writes S3's LifecycleConfiguration XML.
 #include <fmt/format.h>
 
 #include <algorithm>

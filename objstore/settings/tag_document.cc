@@ -1,3 +1,4 @@
+// Converts between TagList and Tagging XML.
 #include "objstore/settings/tag_document.h"
 
 #include "objstore/settings/document.h"

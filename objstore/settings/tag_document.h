@@ -1,4 +1,4 @@
-// The tags of a bucket, as they are kept with it: S3's Tagging document.
+// Reads and writes a bucket's tags in their stored form, S3's Tagging XML.
 //
 // Source: Amazon S3 API reference, PutBucketTagging. Thread rule: any thread.
 #pragma once
@@ -15,7 +15,7 @@ namespace strata::settings {
 using TagList = std::vector<std::pair<std::string, std::string>>;
 
 [[nodiscard]] std::string render_tags(const TagList& tags);
-// Of what render_tags made. kInvalidArgument/malformed_settings_xml otherwise.
+// Parses the output of render_tags. kInvalidArgument/malformed_settings_xml otherwise.
 [[nodiscard]] Result<TagList> parse_tags(std::string_view xml);
 
 }  // namespace strata::settings

@@ -1,4 +1,4 @@
-// Website: how a bucket answers browsers.
+// A bucket's static website configuration: index and error documents, and redirects.
 //
 // Source: Amazon S3 user guide, "Hosting a static website using Amazon S3", and PutBucketWebsite.
 // Thread rule: any thread.
@@ -22,7 +22,7 @@ inline constexpr size_t kWebsiteHostBytesMax = 255;
 // Every condition that is there must hold; a rule has none or at least one.
 struct RoutingCondition {
   std::optional<std::string> key_prefix;
-  std::optional<int> error_code;  // 400 to 599: of the answer that would be given
+  std::optional<int> error_code;  // 400 to 599: the status that would be returned
 };
 
 struct RoutingRedirect {

@@ -1,3 +1,4 @@
+// Matches website routing rules and builds redirect URLs.
 #include "objstore/settings/website_routing.h"
 
 #include "common/codec/text.h"

@@ -1,4 +1,4 @@
-// Where a request to a website goes: pure decisions. Thread rule: any thread.
+// Maps a website request to a redirect or an object key. No I/O. Thread rule: any thread.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,7 @@
 
 namespace strata::settings {
 
-// What the request came with, for redirects that do not name it.
+// The parts of the request that a redirect keeps unless it overrides them.
 struct WebsiteRequest {
   std::string_view protocol;  // http or https
   std::string_view host;      // as the Host header has it

@@ -1,4 +1,4 @@
-// WebsiteConfiguration: the document in and out.
+// Parses and writes S3's WebsiteConfiguration XML.
 #include <utility>
 
 #include "common/base/parse.h"
@@ -18,7 +18,7 @@ Status check_protocol(const std::optional<std::string>& protocol) {
       "selected automatically.");
 }
 
-// What goes into a Location must not end its line or begin another field.
+// Text for a Location header must not be able to end the line or inject another header.
 Status check_printable(const std::optional<std::string>& text, size_t bytes_max) {
   if (!text) return {};
   if (text->size() > bytes_max) return malformed();

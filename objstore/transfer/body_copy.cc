@@ -1,3 +1,4 @@
+// Streams blobs between stores, staging those of multi-blob objects as temporary parts.
 #include "objstore/transfer/body_copy.h"
 
 #include <utility>
@@ -72,7 +73,7 @@ async::Task<Status> copy_segments(Stores stores, const object::rows::RowName& na
     part.md5 = std::string(kMd5Bytes, '\0');
     part.blob = body.blob;
     part.sealed = !record.extras.encryption.empty();
-    // Called as its body, so that it never replaces what an earlier attempt has left.
+    // Named after its blob, so that it never replaces the leftovers of an earlier attempt.
     const object::UploadId upload{to_string(Bytes(body.blob.id.bytes))};
     replica::Mutation mutation;
     mutation.placement = last.placement;

@@ -1,6 +1,6 @@
-// The bodies of rows in another store. Each is read back from there and compared.
+// Copies blobs to the target store of a migration, and verifies each by reading it back.
 //
-// What is passed by reference outlives the tasks.
+// Reference arguments outlive the tasks.
 #pragma once
 
 #include <atomic>
@@ -30,7 +30,7 @@ struct Stores {
   Counts& counts;
 };
 
-// What the target calls the bodies of the source.
+// Maps source blob ids to their copies in the target.
 using BodyNames = std::map<replica::BlobId, replica::BlobRef>;
 
 struct CopiedBody {

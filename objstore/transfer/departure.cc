@@ -1,3 +1,4 @@
+// Reads, writes and broadcasts the cutover marker.
 #include "objstore/transfer/departure.h"
 
 #include <utility>
@@ -7,7 +8,7 @@
 namespace strata::transfer {
 namespace {
 
-// The text of a call is where the data goes; empty: look for yourself.
+// The payload is the migration's destination; an empty one only asks peers to reread the marker.
 constexpr const char* kMoveTopic = "move";
 
 }  // namespace
@@ -19,12 +20,12 @@ Departure::~Departure() {
 }
 
 Status Departure::open() {
-  // First: a mark that is written after the look is told.
+  // Subscribe first, so that a marker written after the read is not missed.
   if (replica::Gateways* const others = ground_.store.gateways()) {
     others->answer(kMoveTopic, [this](std::string text) { return hear(std::move(text)); });
   }
   Status read = refresh(true);
-  // With one copy of everything it may lie on a drive that is away; the others serve meanwhile.
+  // Without replication the marker may be on a missing drive; the other drives still serve.
   const bool away = !read.ok() && read.error().reason == replica::kReasonTooFewDrives;
   return away && ground_.store.gateways() == nullptr ? Status() : read;
 }

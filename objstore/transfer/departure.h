@@ -1,6 +1,6 @@
-// Departure: keeps a server from taking changes while its store has the mark of a move that is
-// ending, or has ended (move_marks.h). The mark is in the store, so it holds after a restart, and
-// for every server of a pool.
+// CutoverFence: makes a server reject writes while its store has a migration's cutover marker
+// (move_marks.h). The marker is in the store, so it survives restarts and binds every server of a
+// pool.
 //
 // Thread rule: now() from any thread; the rest blocks, and is for threads outside event loops.
 #pragma once
@@ -23,9 +23,9 @@ class Departure {
     replica::Store& store;
     async::LoopThreads& loops;
     async::BlockingPool& pool;
-    // What else refuses changes when the store does. Does not block.
+    // Blocks or unblocks writes outside the store. Must return at once.
     std::function<void(bool refuse)> refuse;
-    // Returns when the changes that were taken before have ended.
+    // Waits for the writes that were accepted earlier.
     std::function<Status()> settle;
   };
   explicit Departure(Ground ground) : ground_(std::move(ground)) {}
@@ -33,15 +33,15 @@ class Departure {
   Departure(const Departure&) = delete;
   Departure& operator=(const Departure&) = delete;
 
-  // Before anybody is served.
+  // Call before serving.
   [[nodiscard]] Status open();
   [[nodiscard]] std::optional<Leaving> now() const;
-  // Reads the mark again: always, or if the last attempt has failed.
+  // Rereads the marker if `always` is set or the last read failed.
   [[nodiscard]] Status refresh(bool always);
-  // The mark that there is then. kConflict if it is not `before` any more.
+  // Compare-and-swap of the marker; returns the new one. kConflict if it is no longer `before`.
   [[nodiscard]] Result<std::optional<Leaving>> change(const std::optional<Leaving>& before,
                                                       std::optional<Leaving> next);
-  // Returns when every server goes by the mark and, if there is one, has ended its changes.
+  // Waits until every server has seen the marker and, if one is set, has drained its writes.
   [[nodiscard]] Status settle();
 
  private:

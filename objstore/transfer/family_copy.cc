@@ -1,3 +1,4 @@
+// Diffs a key's version rows between two stores, and copies each shared blob once.
 #include "objstore/transfer/family_copy.h"
 
 #include <algorithm>
@@ -44,7 +45,7 @@ async::Task<Result<Family>> read_family(replica::Store& store, const std::string
 
 struct Bodies {
   std::map<replica::BlobId, size_t> users;  // rows that refer to each
-  // A row shares one and does not say so: the family may have changed while it was read.
+  // A row shares one and does not say so: the version set may have changed while it was read.
   bool torn = false;
 };
 
@@ -169,7 +170,7 @@ async::Task<Status> copy_family(Stores stores, std::string bucket, std::string k
   CO_TRY_ASSIGN(const Bodies wanted, bodies_of(source));
   if (wanted.torn) {
     CO_TRY_ASSIGN(const Family again, co_await read_family(stores.from, bucket, key));
-    if (again != source) co_return Status();  // the next pass sees to it
+    if (again != source) co_return Status();  // the next pass handles it
   }
   CO_TRY_ASSIGN(Family target, co_await read_family(stores.to, bucket, key));
   FamilyCopy copy(stores, object::rows::placement(bucket, key), std::move(source),

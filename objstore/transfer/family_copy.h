@@ -1,6 +1,6 @@
-// The family of a key: its object, versions, snapshots and soft-deleted versions. Where they share
-// bodies they are copied together, so that they share them in the target too. What has changed
-// between two of them is told by that.
+// Migrates a key's version set: its object, older versions, snapshots and soft-deleted versions.
+// Rows that share blobs are copied together so that they share them in the target too, since the
+// diff of two versions is computed from that sharing.
 #pragma once
 
 #include <string>
@@ -9,9 +9,9 @@
 
 namespace strata::transfer {
 
-// Makes the target's family of the key what the source's is; nobody else changes that meanwhile.
-// `recent` remembers bodies from call to call, so that a page written to a large blob does not have
-// all of it copied again. It outlives the task.
+// Makes the key's version set in the target match the source's; nothing else may change the target
+// meanwhile. `recent` remembers bodies from call to call, so that a page written to a large blob
+// does not have all of it copied again. It outlives the task.
 [[nodiscard]] async::Task<Status> copy_family(Stores stores, std::string bucket, std::string key,
                                               BodyNames& recent);
 

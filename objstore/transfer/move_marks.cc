@@ -1,3 +1,4 @@
+// Reads and updates the migration markers with conditional commits.
 #include "objstore/transfer/move_marks.h"
 
 #include <fmt/format.h>
@@ -28,7 +29,7 @@ async::Task<Status> commit_marks(replica::Store& store, replica::Mutation mutati
   co_return Status();
 }
 
-// Removes the mark; another one takes its value if `row` names one. False: somebody was quicker.
+// Removes the marker; another one takes its value if `row` names one. False: lost a race.
 async::Task<Result<bool>> replace_mark(replica::Store& store, replica::Row mark, const char* row) {
   replica::Mutation mutation;
   mutation.deletes.push_back(mark.key);
@@ -58,7 +59,7 @@ std::string leaving_text(const Leaving& leaving) {
   return std::string(kStageWords[static_cast<size_t>(leaving.stage)]) + leaving.to;
 }
 
-// With one copy of everything the marks may lie on a drive that is away; the others serve
+// With one copy of everything the markers may lie on a drive that is away; the others serve
 // meanwhile.
 bool is_away(const Result<Mark>& mark) {
   return !mark.ok() && mark.error().reason == replica::kReasonTooFewDrives;
@@ -104,7 +105,7 @@ async::Task<Result<bool>> close_target(replica::Store& target, std::string sourc
 }
 
 async::Task<Status> arrive(replica::Store& store) {
-  // Twice: the move may end, or be cancelled, between the two looks.
+  // Twice: the move may end, or be cancelled, between the two reads.
   for (int looks = 0; looks < 2; ++looks) {
     const Result<Mark> ready = co_await read_mark(store, kReadyRow);
     if (is_away(ready)) co_return Status();

@@ -1,16 +1,16 @@
-// The rows by which two stores know of a move between them; docs/internals/object-format.md has
-// their format. At no moment do both stores take changes:
+// The marker rows that record a migration's stage in its source and target stores.
+// docs/internals/object-format.md has their format. The two never accept writes at the same time:
 //
 //   source                                target
 //   open                                  unfinished: no server starts   claim_target
-//   closed: changes are refused           unfinished                     Departure::change
+//   closed: changes are refused           unfinished                     CutoverFence::change
 //   copied: the target has everything     unfinished
 //   copied                                ready                          open_target
-//   finished                              ready, then in use             arrive
+//   finished                              ready, then in use             mark_in_use
 //
 // A cancel goes back in the other order: close_target, then the source is opened.
 //
-// `source` is what the place that is left is called. The stores outlive the tasks.
+// `source` is the name of the source location. The stores outlive the tasks.
 #pragma once
 
 #include <optional>
@@ -22,25 +22,26 @@
 
 namespace strata::transfer {
 
-// An empty store, or an unfinished copy of the same source; else kConflict.
+// Requires an empty store, or an unfinished copy of the same source; else kConflict.
 [[nodiscard]] async::Task<Status> claim_target(replica::Store& target, std::string source);
 // From now on servers may start there. May be repeated.
 [[nodiscard]] async::Task<Status> open_target(replica::Store& target, std::string source);
-// It is an unfinished copy again. False, and nothing is changed, if a server has started there.
+// Marks the target as unfinished again. False, and nothing is changed, if a server has started
+// there.
 [[nodiscard]] async::Task<Result<bool>> close_target(replica::Store& target, std::string source);
 // Before a server uses the store. kConflict, saying what to do, if it is an unfinished copy.
 [[nodiscard]] async::Task<Status> arrive(replica::Store& store);
 
-// Which volumes of the target's place the move has made; empty at first.
+// The list of volumes that the migration has created in the target; empty at first.
 [[nodiscard]] async::Task<Result<std::string>> read_copied_volumes(replica::Store& target);
 [[nodiscard]] async::Task<Status> write_copied_volumes(replica::Store& target, std::string text);
 
-// The mark of a source that takes no changes.
+// The marker of a source that rejects writes.
 struct Leaving {
   enum class Stage { kClosed, kCopied, kFinished };
   Stage stage = Stage::kClosed;
   std::string to;
-  replica::Sequence written{};  // tells it from an earlier one that said the same
+  replica::Sequence written{};  // distinguishes it from an equal earlier marker
   bool operator==(const Leaving&) const = default;
 };
 

@@ -1,3 +1,4 @@
+// The migration state machine: start, copy passes, cutover and cancel.
 #include "objstore/transfer/move_worker.h"
 
 #include <fmt/format.h>
@@ -128,7 +129,7 @@ void MoveWorker::forget() {
   status_ = MoveStatus{.to = {}, .error = {}, .failures = status_.failures};
 }
 
-// The old place must be able to go on when the new one is broken, so this only warns.
+// Only warns, so that the source can resume even if the target is broken.
 std::string MoveWorker::take_back(const std::string& to) {
   const auto unused = [&]() REQUIRES(mutex_) -> Result<bool> {
     if (!target_) {
@@ -211,7 +212,7 @@ Status MoveWorker::copy(worker::Step& next) {
   // The pause at the end is about as long as the next pass would be.
   if (took <= kShortPass || !shrinks) status_.state = State::kInStep;
   if (status_.state != State::kInStep) return {};
-  // Nobody waits for it, so it need not hurry.
+  // The target is in sync, so the next pass can wait.
   next.more = false;
   next.wait = kInStepEvery;
   return {};

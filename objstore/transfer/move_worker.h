@@ -1,8 +1,8 @@
-// MoveWorker: copies the server's store and volumes to another place and keeps the copy in step,
-// until somebody ends the move: then changes are refused, the last ones are copied, and the other
-// place is complete. move_marks.h has the stages.
+// MoveWorker: live migration of a server's store and volumes. It keeps the target in sync until the
+// cutover is requested, then rejects writes and copies the last changes. move_marks.h has the
+// stages.
 //
-// A move that was interrupted goes on when it is begun, or ended, again.
+// An interrupted move resumes when start() or finish() is called again.
 //
 // Thread rule: that of a Worker; the rest from any thread. Only status() and notice() never block.
 #pragma once
@@ -33,24 +33,24 @@ struct MoveStatus {
 };
 [[nodiscard]] std::string_view move_state_name(MoveStatus::State state) noexcept;
 
-// The place that a move goes to, opened for it alone. Thread rule: by one thread at a time.
+// The destination of a move, opened exclusively. Thread rule: by one thread at a time.
 class MoveTarget {
  public:
   virtual ~MoveTarget() = default;
   // Before the first step. kConflict if something else is there already. data_pool: for its
   // large bodies from now on; empty: as it has recorded.
   [[nodiscard]] virtual Status claim(const std::string& data_pool) = 0;
-  // A piece of a pass over everything. True at its end.
+  // Does one step of a full pass. True when the pass is complete.
   [[nodiscard]] virtual Result<bool> step() = 0;
   virtual void begin_again() = 0;
   // The last pass has found nothing to do.
   [[nodiscard]] virtual bool alike() const = 0;
   // Sets the counts; gives the bytes that were read.
   [[nodiscard]] virtual uint64_t count(MoveStatus& status) const = 0;
-  // When all is copied: what goes last, as the master keys do.
+  // After the data is copied: writes the items that go last, such as the master keys.
   [[nodiscard]] virtual Status hand_over() = 0;
   [[nodiscard]] virtual Status open_to_servers() = 0;
-  // No server starts there any more. False if one has.
+  // Stops servers from starting on the target. False if one already has.
   [[nodiscard]] virtual Result<bool> take_back() = 0;
 };
 
@@ -64,32 +64,33 @@ class MoveWorker final : public worker::Worker {
     async::BlockingPool& pool;
     const io::Clock& clock;
     std::function<bool()> commits_under_way;
-    // These two change nothing in the target. The second makes no new place, and gives null if a
+    // These two change nothing in the target. The second never creates one, and gives null if a
     // server runs there.
     std::function<Opened(const std::string& to)> open;
     std::function<Opened(const std::string& to)> reopen;
     // The rest is about what the server keeps outside its store.
     std::function<Status(const std::string& to)> check_can_move;
     std::function<void(bool refuse)> refuse_changes;  // does not block
-    std::function<Status(Deadline)> settle;           // waits for those that were taken before
-    std::function<Status()> clean_up;                 // what the copying has left there
-    // Puts into the store what moves with it, which takes no changes until `unpack`.
+    std::function<Status(Deadline)> settle;           // drains the writes accepted earlier
+    std::function<Status()> clean_up;                 // removes the leftovers of copying
+    // Saves into the store the outside state that migrates with it. That state is frozen until
+    // `unpack`.
     std::function<Status()> pack;
     std::function<void()> unpack;
   };
   explicit MoveWorker(Ground ground);
   ~MoveWorker() override;
 
-  // Before anybody is served: a place that was left takes no changes.
+  // Call before serving, so that a source that has been cut over rejects writes.
   [[nodiscard]] Status open() { return departure_.open(); }
   // to: "ceph:POOL", or a folder that gets drives as a new data folder does.
   [[nodiscard]] Status start(const std::string& to, const std::string& data_pool);
-  // The last changes; no others are taken from now on.
+  // Starts the cutover: rejects new writes and copies the remaining changes.
   [[nodiscard]] Status finish();
   // Leaves the copy unfinished, and takes changes again. Gives a warning, or nothing.
   [[nodiscard]] Result<std::string> cancel();
   [[nodiscard]] MoveStatus status() const;
-  // Why no changes are taken, and what to do; empty if they are.
+  // Explains why writes are rejected and what to do; empty if they are accepted.
   [[nodiscard]] std::string notice() const;
 
   [[nodiscard]] std::string_view name() const noexcept override { return "move"; }

@@ -1,3 +1,4 @@
+// Finds each kind of row's placement and blobs, and rewrites it for the target store.
 #include "objstore/transfer/row_copy.h"
 
 #include <memory>
@@ -136,7 +137,7 @@ async::Task<Status> copy_row(Stores stores, const replica::Row& row,
   mutation.placement = placement_of_row(row.key);
   CO_TRY_ASSIGN(const std::optional<replica::Row> now,
                 co_await stores.from.get(mutation.placement, row.key));
-  if (!now) co_return Status();  // the next pass sees to it
+  if (!now) co_return Status();  // the next pass handles it
   CO_TRY_ASSIGN(const bool shares_now, goes_with_family(*now));
   if (shares_now) co_return Status();
   if (before) {

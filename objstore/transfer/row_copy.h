@@ -1,6 +1,6 @@
-// One row of a store, with the bodies that it names, in another store.
+// Compares, copies and removes single rows, with their blobs, during a migration.
 //
-// What is passed by reference outlives the tasks.
+// Reference arguments outlive the tasks.
 #pragma once
 
 #include <optional>
@@ -10,19 +10,20 @@
 
 namespace strata::transfer {
 
-// Where a row lives; empty for what no transfer takes along: notes of running servers.
+// The row's placement; empty for the transient state of running servers, which is not migrated.
 [[nodiscard]] std::string placement_of_row(std::string_view key);
 
-// Whether the two say the same, apart from what their stores call the bodies.
+// Whether the rows are equal apart from their store-specific blob ids.
 [[nodiscard]] Result<bool> same_row(const replica::Row& source, const replica::Row& target);
 
-// Whether the row is copied and removed with its family (family_copy.h), and not by what follows.
+// Whether the row is copied and removed with its version set (family_copy.h), and not by the
+// functions below.
 [[nodiscard]] Result<bool> goes_with_family(const replica::Row& row);
 
-// Puts the row into the target, in the place of `before` if there is one.
+// Puts the row into the target, replacing `before` if there is one.
 [[nodiscard]] async::Task<Status> copy_row(Stores stores, const replica::Row& row,
                                            const std::optional<replica::Row>& before);
-// A row that the source does not have any more.
+// Removes from the target a row that the source no longer has.
 [[nodiscard]] async::Task<Status> remove_row(Stores stores, const replica::Row& row);
 
 }  // namespace strata::transfer

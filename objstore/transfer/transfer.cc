@@ -1,3 +1,4 @@
+// Scans both stores in key order and applies their differences in batches.
 #include "objstore/transfer/transfer.h"
 
 #include <set>
@@ -11,7 +12,7 @@ namespace strata::transfer {
 namespace {
 
 constexpr size_t kRowsAtOnce = 1000;
-constexpr size_t kChangesAtOnce = 16;  // under way together
+constexpr size_t kChangesAtOnce = 16;  // in progress together
 constexpr size_t kRowsOfAStep = 2000;  // that are only compared
 
 async::Task<Status> run_together(std::vector<async::Task<Status>> tasks) {
@@ -20,8 +21,8 @@ async::Task<Status> run_together(std::vector<async::Task<Status>> tasks) {
   co_return Status();
 }
 
-// A row that a scan of the source did not show goes from the target only if a look-up agrees. What
-// that finds was written since, or the scans are short.
+// A row missing from the source's scan is deleted from the target only if a lookup agrees. If the
+// lookup finds it, either it was written since or the scan is incomplete.
 async::Task<Result<std::optional<replica::Row>>> look_up_unscanned(replica::Store& store,
                                                                    std::string key) {
   const std::string placement = placement_of_row(key);
@@ -127,7 +128,7 @@ async::Task<Result<bool>> Transfer::step() {
     }
   }
   differences_ += changes.size() + families.size();
-  // One after the other: a family may have rows that share nothing.
+  // One after the other: a version set may have rows that share nothing.
   CO_TRY(co_await run_together(std::move(changes)));
   CO_TRY(co_await run_together(std::move(families)));
   if (!placements.empty()) {

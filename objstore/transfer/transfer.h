@@ -1,4 +1,4 @@
-// Transfer: makes a store hold what another one holds.
+// Transfer: incrementally synchronizes the rows and blobs of a target store with a source store.
 //
 // Passes go over both in the order of their rows. While the source changes, each pass has less to
 // do than the one before; when it changes no more, a pass that finds nothing to do is the end.
@@ -25,7 +25,7 @@ class Transfer {
   [[nodiscard]] const Counts& counts() const noexcept { return counts_; }
 
  private:
-  // Rows of one store, some at a time.
+  // A batched cursor over one store's rows.
   struct Side {
     std::vector<replica::Row> rows;
     size_t at = 0;

@@ -1,3 +1,4 @@
+// Restore durations and state transitions of archived versions.
 #include "objstore/object/records/archive.h"
 
 #include <algorithm>
@@ -51,7 +52,7 @@ Error offline_error(const Attributes& attributes) {
 
 void set_online_class(std::string_view storage_class, Attributes& attributes, Extras& extras) {
   const bool archive = is_archive_class(storage_class);
-  // Who sends back what he has read changes nothing.
+  // A client that writes back the class it has read changes nothing.
   if (archive && is_archive_class(attributes.storage_class)) return;
   if (attributes.storage_class == storage_class) return;
   attributes.storage_class = storage_class;

@@ -1,5 +1,5 @@
-// Archive classes: whether a version's bytes can be read, and how a restore brings them back. All
-// follows from the record and the time, so nothing has to happen when a restore ends or expires.
+// Archive storage classes: whether a version is readable, and the states of a restore. The state is
+// derived from the record and the clock, so no write is needed when a restore completes or expires.
 #pragma once
 
 #include <chrono>
@@ -14,7 +14,7 @@ namespace strata::object {
 
 struct ArchiveRules {
   // Whether archived versions of this bucket need a restore; empty: nowhere. Asked from any thread,
-  // also under a key's lock: it must not wait.
+  // also under a key's lock: it must not block.
   std::function<bool(std::string_view bucket)> need_restore{};
   bool at_once = false;  // even there a restore takes no time
 
@@ -30,7 +30,7 @@ struct ArchiveRules {
   return storage_class == "GLACIER" || storage_class == "DEEP_ARCHIVE";
 }
 
-// In the place of Restore::ready, once the event of its completion was made.
+// Stored in Restore::ready once the restore-completed event has been raised.
 inline constexpr WallTime kRestoreAnnounced{};
 
 // Whether the bytes are out of reach where archives need a restore.
@@ -42,10 +42,10 @@ inline constexpr WallTime kRestoreAnnounced{};
 // The temporary copy that is being made or has not expired; null: there is none.
 [[nodiscard]] const Restore* temporary_copy(const Attributes& attributes, const Extras& extras,
                                             WallTime now) noexcept;
-// The move to an online class that is under way; null: there is none.
+// The move to an online class that is in progress; null: there is none.
 [[nodiscard]] const Restore* pending_rehydration(const Extras& extras, WallTime now) noexcept;
 
-// Google Cloud Storage gives the version a class: its archive is read without a restore.
+// Sets a storage class as GCS does: its archive class is readable without a restore.
 void set_online_class(std::string_view storage_class, Attributes& attributes, Extras& extras);
 
 struct RestoreWish {
@@ -53,8 +53,8 @@ struct RestoreWish {
   std::optional<std::chrono::days> days;  // for which the copy is kept
   bool takes_time = false;
 };
-// S3's restore: begins one, speeds up the one under way, or gives the finished copy a new end.
-// Answers whether the copy was there before. Errors: reason::kNotArchived, kRestoreUnderWay,
+// S3's restore: begins one, speeds up the one in progress, or gives the finished copy a new end.
+// Returns whether the copy was there before. Errors: reason::kNotArchived, kRestoreUnderWay,
 // kNoSuchSpeed, and kInvalidArgument without days.
 [[nodiscard]] Result<bool> restore_archived(const RestoreWish& wish, const Attributes& attributes,
                                             Extras& extras, WallTime now);

@@ -1,3 +1,4 @@
+// The versioned binary encoding of bucket records.
 #include "objstore/object/records/bucket_record.h"
 
 #include "objstore/object/records/names.h"

@@ -1,4 +1,4 @@
-// The value of a bucket's row: docs/internals/object-format.md has the grammar and a worked
+// Encodes and decodes bucket records. docs/internals/object-format.md has the grammar and a worked
 // example.
 #pragma once
 
@@ -14,11 +14,12 @@ namespace strata::object {
 struct BucketRecord {
   WallTime created{};
   std::string region;
-  std::string owner;  // the account's number; empty: the account of the first start
+  std::string owner;  // the account's number; empty: the account created at first start
   BucketSettings settings;
 };
 
-// In the oldest format version that can say it, so that each record has one encoding.
+// Uses the oldest format version that can represent the record, so that each record has one
+// encoding.
 [[nodiscard]] std::string encode(const BucketRecord& record);
 // kUnsupported for a newer format, with advice; kCorrupt for what is no such record.
 [[nodiscard]] Result<BucketRecord> decode_bucket(std::string_view value);

@@ -1,3 +1,4 @@
+// The names of the bucket setting kinds, and BucketSettings' accessors.
 #include "objstore/object/records/bucket_settings.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// What a bucket was configured with: one document a kind, opaque here. Whoever gives a kind its
-// meaning parses the document; this room keeps it, durably and together with the bucket.
+// BucketSettings: a bucket's configuration documents, one per kind. This library stores them as
+// opaque text in the bucket's record; their users parse them.
 #pragma once
 
 #include <array>
@@ -54,7 +54,7 @@ class BucketSettings {
     const std::optional<std::string>& slot = documents_[index(kind)];
     return slot ? &*slot : nullptr;
   }
-  // Nothing: removes. The document has at most kBucketSettingBytesMax (CHECK).
+  // nullopt removes it. The document has at most kBucketSettingBytesMax (CHECK).
   void set(BucketSetting kind, std::optional<std::string> document);
   [[nodiscard]] size_t count() const noexcept;
   friend bool operator==(const BucketSettings&, const BucketSettings&) = default;
@@ -66,8 +66,8 @@ class BucketSettings {
   std::array<std::optional<std::string>, kBucketSettingsMax> documents_;
 };
 
-// Asked about the bucket as it is, while nothing else changes its settings; an error calls the
-// change off.
+// A precondition on the bucket, evaluated while its settings are locked. An error cancels the
+// change.
 using BucketCheck = std::function<Status(const BucketInfo&)>;
 
 }  // namespace strata::object

@@ -1,4 +1,4 @@
-// What happened to an object, and who wants to hear of it. In no API's words. Plain data.
+// Bucket notification events and subscriptions, as plain data independent of any API.
 #pragma once
 
 #include <cstdint>
@@ -21,11 +21,11 @@ enum class EventKind : uint8_t {
   kComplete = 4,  // put together from parts or blocks
   kUndelete = 5,  // a soft-deleted version is current again
   kWrite = 6,     // bytes were appended, or pages written, in place
-  kDelete = 7,    // a version went for good; it may be a delete marker
+  kDelete = 7,    // a version was removed permanently; it may be a delete marker
   kDeleteMarker = 8,
   kExpire = 9,  // the same two by a lifecycle rule
   kExpireMarker = 10,
-  // Of the object that was current before, ahead of the event of what took its place.
+  // Raised for the previous current object, before the event of its replacement.
   kOverwritten = 11,  // it is gone
   kArchived = 12,     // it is kept as an older version
   kTransition = 13,   // to another storage class, by a lifecycle rule
@@ -76,7 +76,7 @@ struct Cause {
   std::string user_agent{};
 };
 
-// Is asked only if somebody wants the event. Outlives the change that it is given to.
+// Supplies the Cause lazily, only if the event has a consumer. Outlives the change it is passed to.
 class CauseSource {
  public:
   virtual ~CauseSource() = default;
@@ -89,11 +89,11 @@ struct Event {
   std::string bucket{};
   std::string region{};        // of the bucket
   std::string bucket_owner{};  // as BucketInfo::owner
-  // The version after the change, or the one that went. Without its access control list.
+  // The version after the change, or the removed one. Without its access control list.
   ObjectInfo object{};
   bool versioned = false;  // the bucket keeps versions, or did
   // Of a creation: the object that was current before. Of kOverwritten and kArchived: the object
-  // that took its place. 0: none.
+  // that replaced it. 0: none.
   uint64_t other_generation = 0;
   WallTime time{};
   uint64_t sequencer = 0;  // later events of a key have greater ones; a repetition has the same
@@ -115,7 +115,7 @@ struct Subscription {
   std::string prefix{};
   std::string suffix{};
   std::string target{};  // "SCHEME:REST", without NUL
-  // What else its API has to remember. Every waiting event has a copy.
+  // API-specific attributes. Copied into every queued event.
   std::map<std::string, std::string> extras{};
 
   [[nodiscard]] bool wants(EventKind kind, std::string_view key) const noexcept {
@@ -124,13 +124,13 @@ struct Subscription {
   friend bool operator==(const Subscription&, const Subscription&) = default;
 };
 
-// One event for one subscription, as that was when the event happened.
+// One delivery: an event, and its subscription as it was when the event happened.
 struct Notice {
   Event event;
   Subscription subscription;
 };
 
-// Those of all APIs, in the order in which they were set. kCorrupt.
+// The subscriptions of all APIs, in the order in which they were set. kCorrupt.
 [[nodiscard]] Result<std::vector<Subscription>> subscriptions_in(const BucketSettings& settings);
 // Replaces those that have one of the formats. For ObjectStore::edit_bucket, or a new bucket.
 // kInvalidArgument for what passes a limit.

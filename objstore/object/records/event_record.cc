@@ -1,3 +1,4 @@
+// The binary encoding of events and subscriptions; also implements event.h.
 #include "objstore/object/records/event_record.h"
 
 #include <fmt/format.h>

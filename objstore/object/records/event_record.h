@@ -1,4 +1,5 @@
-// The row of an event that waits for its target: docs/internals/object-format.md has the grammar.
+// Encodes and decodes the outbox row of an undelivered event. docs/internals/object-format.md has
+// the grammar.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
+// Decodes each kind of row into a Description.
 #include "objstore/object/records/inspect.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Rows of the object room, described for people: their names and their values.
+// Human-readable descriptions of object store rows, for `strata inspect`.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace strata::object {
 
-// "BUCKET" or "BUCKET/KEY": what a row is about; empty if the name is none of this room's.
+// "BUCKET" or "BUCKET/KEY": what a row is about; empty if the name is none of this library's.
 [[nodiscard]] std::string label_of_row(std::string_view name);
 
-// Damage: a name or a value that this room did not write.
+// Reports as damaged any name or value that this library cannot have written.
 [[nodiscard]] Description describe_row(std::string_view name, std::string_view value);
 
 }  // namespace strata::object

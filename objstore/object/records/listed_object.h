@@ -1,4 +1,4 @@
-// What a listing tells of an object, without a copy of its texts: a page has a thousand of them.
+// ListedObject: one entry of a listing. It holds views, not copies, since a page has a thousand.
 #pragma once
 
 #include <array>
@@ -9,7 +9,7 @@
 
 namespace strata::object {
 
-// What one object may carry; larger counts do not decode.
+// Per object. A record with more does not decode.
 inline constexpr size_t kChecksumsMax = 16;
 
 // Which checksums are stored with an object, not their values.
@@ -42,7 +42,7 @@ struct ListedObject {
   std::string_view owner;          // as in Extras
   ChecksumKinds checksums;
   bool delete_marker = false;
-  std::string_view record;  // all that there is of it: decode_object reads it
+  std::string_view record;  // the whole encoded record, for decode_object
 };
 
 }  // namespace strata::object

@@ -1,4 +1,4 @@
-// A bucket's object lock: whether it has one, and what its new versions get.
+// A bucket's object lock configuration and default retention.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +10,7 @@
 
 namespace strata::object {
 
-// What a version gets that is written without a retention of its own.
+// Applied to versions that are written without a retention of their own.
 struct DefaultRetention {
   RetentionMode mode = RetentionMode::kGovernance;
   uint32_t days = 0;   // 1 to kRetentionDaysMax, or

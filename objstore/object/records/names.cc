@@ -1,3 +1,4 @@
+// AWS's bucket naming rules, and the limits on keys and metadata.
 #include "objstore/object/records/names.h"
 
 #include <fmt/format.h>

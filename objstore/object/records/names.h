@@ -1,4 +1,4 @@
-// Which text may be a name.
+// Validates bucket names, object keys and object attributes.
 #pragma once
 
 #include "common/base/result.h"
@@ -12,9 +12,9 @@ namespace strata::object {
 // 1 to kKeyBytesMax bytes of UTF-8 without NUL.
 [[nodiscard]] Status check_key(std::string_view key);
 
-// What one header-like attribute may weigh; all of them travel in one record.
+// Size limit of one attribute, such as Content-Type. All of them are stored in one record.
 inline constexpr size_t kAttributeBytesMax = 8 * kKiB;
-inline constexpr size_t kUserMetadataEntriesMax = kUserMetadataBytesMax;  // each weighs a byte
+inline constexpr size_t kUserMetadataEntriesMax = kUserMetadataBytesMax;  // at least 1 byte each
 inline constexpr size_t kRegionBytesMax = 64;
 inline constexpr size_t kAccountBytesMax = 12;
 

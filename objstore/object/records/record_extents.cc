@@ -1,3 +1,4 @@
+// The binary encoding of extents, with prefix compression of block names.
 #include "objstore/object/records/record_extents.h"
 
 #include <algorithm>

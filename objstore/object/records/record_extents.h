@@ -1,7 +1,6 @@
-// Extents: the segments of an object that was composed, of blocks, by appending or by writing
-// pages.
+// Encodes the extent list of an object built from blocks, appends or page writes.
 //
-// Other than the parts of an upload they may be any number up to kExtentsMax, need not have bytes
+// Unlike the parts of an upload, extents may be any number up to kExtentsMax, need not have bytes
 // of their own (a hole reads as zeroes), and may be a run of a blob that other extents, and other
 // versions of the key, refer to as well.
 #pragma once
@@ -15,7 +14,7 @@
 
 namespace strata::object {
 
-// What clients may call a block, before base64.
+// Length limit of a block id, before base64.
 inline constexpr size_t kBlockNameBytesMax = 64;
 
 // A run of an object's bytes. A simple object has at most one, a multipart one a run for each part.

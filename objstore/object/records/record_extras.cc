@@ -1,3 +1,4 @@
+// The binary encoding and size limit of each kind of extra.
 #include "objstore/object/records/record_extras.h"
 
 #include <fmt/format.h>
@@ -169,7 +170,7 @@ bool decode_metageneration(std::string_view bytes, uint64_t& into) {
   return in.ok() && in.at_end() && into > 1;
 }
 
-// What a kind's value may weigh.
+// The size limit of a kind's value.
 size_t bytes_max(Kind kind) noexcept {
   switch (kind) {
     case Kind::kOwner:

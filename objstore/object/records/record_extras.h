@@ -1,5 +1,5 @@
-// What a version carries besides its bytes and their description, as records keep it: a list of
-// kinds with a value each. docs/internals/object-format.md has the grammar.
+// Encodes a version's optional metadata (Extras, VersionMarks) as a list of tagged values.
+// docs/internals/object-format.md has the grammar.
 #pragma once
 
 #include <optional>
@@ -16,16 +16,16 @@ struct VersionMarks {
   bool delete_marker = false;
   // Of a current version: the stamp of the version "null", if that one is kept and not current.
   std::optional<replica::Sequence> null_stamp;
-  uint64_t metageneration = 1;  // one more after each change in place
+  uint64_t metageneration = 1;  // incremented by each in-place update
   std::optional<SoftDeletion> soft_deleted;
   bool extents = false;       // the segments are extents: see record_extents.h
   bool shares_blobs = false;  // other versions of the key may refer to the same blobs
   bool snapshots = false;     // of a current version: the key may have snapshots
 };
 
-// Nothing to write: the record has the form without a list.
+// False if there is nothing to write, so that the record needs no list.
 [[nodiscard]] bool has_extras(const Extras& extras, const VersionMarks& marks) noexcept;
-// There is something that the first form of the list did not have.
+// Whether there are kinds that the first version of the list lacks.
 [[nodiscard]] bool has_later_extras(const Extras& extras, const VersionMarks& marks) noexcept;
 void write_extras(RecordWriter& out, const Extras& extras, const VersionMarks& marks);
 // The reader fails on kinds that are unknown or do not ascend, on values of another form than
@@ -33,15 +33,15 @@ void write_extras(RecordWriter& out, const Extras& extras, const VersionMarks& m
 // record has none.
 void read_extras(RecordReader& in, Extras& extras, VersionMarks* marks, bool may_be_empty = false);
 
-// The little of it that a listing needs, as views into the record.
+// The few extras that a listing needs, as views into the record.
 struct ExtrasGlance {
   std::string_view owner;
   bool delete_marker = false;
 };
-// Passes over the list; the reader fails on kinds that are unknown or do not ascend.
+// Skips the list; the reader fails on kinds that are unknown or do not ascend.
 [[nodiscard]] ExtrasGlance glance_at_extras(RecordReader& in, bool may_be_empty = false);
 
-// What a caller hands in: kInvalidArgument/invalid_tag, kTooLarge for the rest.
+// Validates a caller's extras: kInvalidArgument/invalid_tag, kTooLarge for the rest.
 [[nodiscard]] Status check_extras(const Extras& extras);
 
 }  // namespace strata::object

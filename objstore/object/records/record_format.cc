@@ -1,3 +1,4 @@
+// The versioned binary encoding of object, upload and part records.
 #include "objstore/object/records/record_format.h"
 
 #include <fmt/format.h>
@@ -127,7 +128,7 @@ void read_attributes(RecordReader& in, Attributes& attributes) {
   }
 }
 
-// Passes over all attributes but this one.
+// Skips all attributes but this one.
 std::string_view read_storage_class(RecordReader& in) {
   constexpr int kBefore = 7;
   for (int i = 0; i < kBefore; ++i) (void)in.text(kAttributeBytesMax);

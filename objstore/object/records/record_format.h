@@ -1,4 +1,5 @@
-// The values of rows: docs/internals/object-format.md has the grammar and a worked example.
+// Encodes and decodes object, upload and part records. docs/internals/object-format.md has the
+// grammar and a worked example.
 //
 // Each record begins with its format version. A newer one is refused (kUnsupported) with advice;
 // one that does not decode is kCorrupt. Whether the bytes are those that were written is the
@@ -29,7 +30,7 @@ namespace strata::object {
 // fifth is its progress, and then its record in one of the others.
 inline constexpr uint8_t kRecordVersion = 4;
 
-// What one object may carry, and kChecksumsMax; more does not decode.
+// Per-object limits, along with kChecksumsMax. A record over them does not decode.
 inline constexpr size_t kChecksumBytesMax = 64;
 inline constexpr size_t kEtagBytesMax = 64;
 inline constexpr size_t kVersionIdBytesMax = 64;
@@ -70,7 +71,7 @@ class MaybeRecord {
   MaybeRecord& operator=(MaybeRecord&&) noexcept = default;
   ~MaybeRecord() = default;
 
-  // Puts an empty record in the place of what it has.
+  // Replaces the contents with an empty record.
   ObjectRecord& emplace() { return *(record_ = std::make_unique<ObjectRecord>()); }
 
   explicit operator bool() const noexcept { return record_ != nullptr; }
@@ -105,7 +106,7 @@ struct PartRecord {
 [[nodiscard]] std::string encode(const UploadRecord& record);
 [[nodiscard]] std::string encode(const PartRecord& record);
 
-// Of the row of a current version, the views into it. Reads only what it needs, and fails like
+// Decodes a current version's row into views. Reads only what it needs, and fails like
 // decode_object where that does not decode.
 [[nodiscard]] Result<ListedObject> decode_listed(std::string_view key, std::string_view value);
 

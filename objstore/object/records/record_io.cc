@@ -1,3 +1,4 @@
+// Varint and string coding, and the check of a record's format version.
 #include "objstore/object/records/record_io.h"
 
 #include <fmt/format.h>

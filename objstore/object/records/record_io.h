@@ -62,7 +62,7 @@ class RecordReader {
   bool ok_ = true;
 };
 
-// A record's first byte, 1 to `newest`. A greater one is not damage but somebody newer's:
+// A record's first byte, 1 to `newest`. A greater one means a newer release, not damage:
 // kUnsupported, with advice. `what`: "an object", for messages.
 [[nodiscard]] Result<uint8_t> read_record_version(RecordReader& in, uint8_t newest,
                                                   std::string_view what);

@@ -1,3 +1,4 @@
+// Parses, writes and updates the retention policy document.
 #include "objstore/object/records/retention_policy.h"
 
 #include <fmt/format.h>

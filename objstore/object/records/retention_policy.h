@@ -1,5 +1,5 @@
-// A bucket's retention policy: no version may be removed before it is that old, by whatever wire.
-// And whether new versions begin with an event-based hold. BucketSetting::kRetentionPolicy.
+// A bucket's retention policy (BucketSetting::kRetentionPolicy): the age before which no API may
+// remove a version, and whether new versions start with an event-based hold.
 //
 // Source: Cloud Storage, "Bucket Lock". Thread rule: plain data.
 #pragma once
@@ -21,19 +21,19 @@ struct RetentionPolicy {
   bool holds_new = false;         // versions begin with an event-based hold
 };
 
-// kCorrupt for a document that cannot be understood: then nothing may be removed.
+// kCorrupt for a document that cannot be parsed: then nothing may be removed.
 [[nodiscard]] Result<RetentionPolicy> retention_policy_of(const BucketSettings& settings);
 
 // For edit_bucket. kPermissionDenied/object_locked for a locked policy that would become shorter or
 // end; kInvalidArgument past kRetentionPeriodMax.
 [[nodiscard]] Status set_retention_period(BucketSettings& settings, std::chrono::seconds period,
                                           WallTime now);
-// For good. kInvalidArgument without a policy.
+// Irreversible. kInvalidArgument without a policy.
 [[nodiscard]] Status lock_retention_policy(BucketSettings& settings);
 [[nodiscard]] Status set_holds_new(BucketSettings& settings, bool holds_new);
 
 // Until when the policy keeps a version: it counts from its time, or from the end of its hold.
-// Absent: it does not; while a hold lasts nobody knows.
+// Absent: it is not retained, or an active hold leaves the date open.
 [[nodiscard]] std::optional<WallTime> policy_keeps_until(const RetentionPolicy& policy,
                                                          const Extras& extras,
                                                          WallTime modified) noexcept;

@@ -1,3 +1,4 @@
+// The byte layout of row keys and upload ids.
 #include "objstore/object/records/row_keys.h"
 
 #include "common/base/check.h"

@@ -1,7 +1,8 @@
-// The names of rows and of placements: docs/internals/object-format.md has the grammar.
+// Builds and parses the object store's row keys and placement keys. docs/internals/object-format.md
+// has the grammar.
 //
-// Every name begins with a byte for its kind, then the bucket, then the key, parted by NUL, which
-// neither can contain: rows sort as buckets and keys sort, byte by byte.
+// Every name begins with a byte for its kind, then the bucket, then the key, separated by NUL,
+// which neither can contain: rows sort as buckets and keys sort, byte by byte.
 #pragma once
 
 #include <cstdint>
@@ -49,8 +50,8 @@ namespace rows {
                                 std::string_view name);
 // A snapshot of a key. Of one key the newest, with the greatest tick, sorts first.
 [[nodiscard]] std::string snapshot(std::string_view bucket, std::string_view key, uint64_t tick);
-// Only in a store that several processes serve: changed with every part, so that who completes the
-// upload knows that he has seen all; and there while a process changes the bucket.
+// Marker rows, in shared stores only. The first changes with every part, so that completing an
+// upload detects concurrent parts. The second exists while a server changes the bucket.
 [[nodiscard]] std::string upload_parts_mark(std::string_view bucket, std::string_view key,
                                             const UploadId& id);
 [[nodiscard]] std::string bucket_change(std::string_view bucket);
@@ -61,15 +62,15 @@ namespace rows {
 [[nodiscard]] std::string events_head();
 // Sorts before the target's events from this number on, and after the others.
 [[nodiscard]] std::string events_from(std::string_view target, uint64_t number);
-// Only in a store that several processes serve: the number of the last event of a key that waits.
+// Only in a shared store: the number of the last event of a key that waits.
 [[nodiscard]] std::string last_event(std::string_view target, std::string_view bucket,
                                      std::string_view key);
 
-// A note: see ObjectStore::note. All lie together.
+// See ObjectStore::metadata_record. All such rows share one placement.
 [[nodiscard]] std::string note(std::string_view name);
 inline constexpr std::string_view kNotesPlacement = "strata:notes";
 
-// What all rows of a kind begin with, within a bucket or an upload.
+// The common prefix of all rows of a kind, within a bucket or an upload.
 [[nodiscard]] std::string buckets_head();
 [[nodiscard]] std::string objects_head(std::string_view bucket);
 [[nodiscard]] std::string versions_head(std::string_view bucket);
@@ -108,7 +109,7 @@ struct RowName {
   };
   Kind kind = Kind::kBucket;
   std::string_view bucket;
-  std::string_view key;            // but of a bucket
+  std::string_view key;            // empty for a bucket
   replica::Sequence stamp;         // of a version, a soft-deleted one too
   std::optional<UploadId> upload;  // of an upload or part
   uint32_t part = 0;
@@ -122,7 +123,7 @@ struct RowName {
 // The least text greater than every text that begins with `prefix`; empty if there is none.
 [[nodiscard]] std::string prefix_end(std::string prefix);
 
-// Where an object, its uploads and their parts live together.
+// The placement key that keeps an object, its uploads and their parts together.
 [[nodiscard]] std::string placement(std::string_view bucket, std::string_view key);
 
 }  // namespace rows

@@ -1,3 +1,4 @@
+// Parses and writes the soft delete document.
 #include "objstore/object/records/soft_delete.h"
 
 #include <fmt/format.h>
@@ -20,7 +21,7 @@ Status set_soft_delete(BucketSettings& settings, std::chrono::seconds keep) {
         Code::kInvalidArgument,
         fmt::format("what is removed can be kept for at most {} seconds", kSoftDeleteMax.count()));
   }
-  // The document stays once there was one: it says where there may be something to clear away.
+  // The document is never removed: it shows that the bucket may have versions to purge.
   if (keep.count() > 0 || settings.find(BucketSetting::kSoftDelete) != nullptr) {
     settings.set(BucketSetting::kSoftDelete, std::to_string(keep.count()));
   }

@@ -1,4 +1,4 @@
-// Whether a bucket keeps what is removed, and for how long: BucketSetting::kSoftDelete.
+// A bucket's soft delete retention period (BucketSetting::kSoftDelete).
 #pragma once
 
 #include <chrono>
@@ -10,7 +10,7 @@ namespace strata::object {
 
 inline constexpr std::chrono::seconds kSoftDeleteMax = std::chrono::days(365);
 
-// Zero: what is removed is gone. A document that cannot be understood counts as kSoftDeleteMax.
+// Zero: soft delete is off. A document that cannot be parsed counts as kSoftDeleteMax.
 [[nodiscard]] std::chrono::seconds soft_delete_of(const BucketSettings& settings) noexcept;
 
 // For edit_bucket. Zero ends it for what is removed from now on; what is kept already stays until

@@ -1,3 +1,4 @@
+// S3's limits on the number, length and characters of tags.
 #include "objstore/object/records/tags.h"
 
 #include <fmt/format.h>

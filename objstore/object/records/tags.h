@@ -1,5 +1,5 @@
-// Which tags an object or a bucket may carry. Source: Amazon S3 user guide, "Categorizing your
-// objects using tags".
+// Validates object and bucket tags. Source: Amazon S3 user guide, "Categorizing your objects using
+// tags".
 #pragma once
 
 #include "common/base/result.h"

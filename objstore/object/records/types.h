@@ -1,4 +1,4 @@
-// What an object store talks about: buckets, objects, uploads, conditions. No HTTP here.
+// The object store's basic types, limits and error reasons. Independent of HTTP.
 #pragma once
 
 #include <cstdint>
@@ -39,7 +39,7 @@ inline constexpr size_t kExtentsMax = 50'000;            // of an object that is
 inline constexpr size_t kRetentionDaysMax = 36'500;
 inline constexpr size_t kRetentionYearsMax = 100;
 
-// Reasons that refine an Error's code in this room; a wire maps them to its own words.
+// Reasons that refine an Error's code in this library; each API maps them to its own errors.
 namespace reason {
 inline constexpr std::string_view kNoSuchBucket = "no_such_bucket";
 inline constexpr std::string_view kNoSuchKey = "no_such_key";
@@ -91,7 +91,7 @@ inline constexpr std::string_view kTooFewDrives = "too_few_drives";
 
 using io::WallTime;
 
-// What the client says of an object's content; empty means absent.
+// Content headers and user metadata from the client; empty means absent.
 struct Attributes {
   std::string content_type;
   std::string content_encoding;
@@ -145,7 +145,7 @@ struct Restore {
   friend bool operator==(const Restore&, const Restore&) = default;
 };
 
-// What a version carries besides its bytes and their description.
+// A version's metadata beyond Attributes: ownership, tags, locks, encryption.
 struct Extras {
   std::string owner;  // the account's number; empty: the bucket's owner
   Tags tags;
@@ -175,8 +175,8 @@ struct BucketInfo {
   std::string name;
   WallTime created{};
   std::string region;
-  std::string owner;  // the account's number; empty: the account of the first start
-  std::shared_ptr<const BucketSettings> settings;                    // never null in an answer
+  std::string owner;  // the account's number; empty: the account created at first start
+  std::shared_ptr<const BucketSettings> settings;                    // never null in a result
   std::shared_ptr<const std::vector<Subscription>> subscriptions{};  // in those; null: none
 };
 
@@ -192,7 +192,7 @@ struct ObjectInfo {
   Extras extras;
   bool delete_marker = false;   // says that the key was deleted; without bytes or attributes
   uint64_t generation = 0;      // of this version: later versions of a key have greater ones
-  uint64_t metageneration = 1;  // one more after each change in place
+  uint64_t metageneration = 1;  // incremented by each in-place update
   std::optional<SoftDeletion> soft_deleted;
   bool snapshots = false;  // the key may have snapshots
   // Raw; empty: none. Computed after the version was written: see ObjectStore::keep_crc32c.
@@ -211,9 +211,9 @@ struct Conditions {
   std::optional<uint64_t> if_not_generation;    // 0: there is one
   std::optional<uint64_t> if_metageneration;
   std::optional<uint64_t> if_not_metageneration;
-  // Of a change: a wire's own rules. Is asked last, of what is there now (null: nothing), and may
-  // edit what the new version carries. Asked under the key's lock, perhaps several times: it must
-  // not wait.
+  // An API's own precondition for a write. Runs last, with the current object (null if none), and
+  // may edit the new version's extras. Runs under the key's lock, possibly several times: it must
+  // not block.
   std::function<Status(const ObjectInfo* current, Extras& next)> decide{};
   [[nodiscard]] bool empty() const noexcept {
     return !if_match && !if_none_match && !if_modified_since && !if_unmodified_since &&

@@ -1,3 +1,4 @@
+// The binary encoding of UploadProgress.
 #include "objstore/object/records/upload_progress.h"
 
 #include "objstore/object/records/types.h"

@@ -1,4 +1,4 @@
-// How far an upload is whose bytes come in order. Its record says so, in the commit of each part.
+// The progress of a resumable upload, stored in its record with the commit of each part.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@ namespace strata::object {
 struct UploadProgress {
   uint32_t parts = 0;  // the number of the last one
   uint64_t bytes = 0;
-  digest::Md5::Midway md5{};  // of some of those bytes, from the first on
+  digest::Md5::Midway md5{};  // MD5 state after a prefix of those bytes
 };
 
 void write_progress(RecordWriter& out, const UploadProgress& progress);

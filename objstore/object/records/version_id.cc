@@ -1,3 +1,4 @@
+// Encodes and decodes version ids and snapshot ids.
 #include "objstore/object/records/version_id.h"
 
 #include <array>

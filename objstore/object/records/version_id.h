@@ -1,5 +1,5 @@
-// The ids of versions: text that nobody can guess, with the version's stamp hidden inside, so that
-// its row is found without a search.
+// Version ids: unguessable strings that embed the version's stamp, so that its row is found without
+// a search.
 #pragma once
 
 #include <cstdint>

@@ -1,3 +1,4 @@
+// Converts between Versioning and its stored document.
 #include "objstore/object/records/versioning.h"
 
 #include "common/base/check.h"

@@ -1,4 +1,4 @@
-// Whether a bucket keeps old versions: what its versioning document says.
+// A bucket's versioning state and its stored form.
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace strata::object {
 // changes replace the version "null" and leave the others alone.
 enum class Versioning : uint8_t { kNever, kEnabled, kSuspended };
 
-// A document that cannot be understood counts as kEnabled: nothing is overwritten then.
+// A document that cannot be parsed counts as kEnabled: nothing is overwritten then.
 [[nodiscard]] Versioning versioning_of(const BucketInfo& bucket) noexcept;
 // kEnabled or kSuspended.
 [[nodiscard]] std::string_view versioning_document(Versioning versioning) noexcept;
