@@ -1,3 +1,4 @@
+// Canned ACLs, grant headers, permission checks and the stored form of an ACL.
 #include "common/access/acl.h"
 
 #include <algorithm>

@@ -47,9 +47,9 @@ struct Acl {
 // The owner alone, with full control.
 [[nodiscard]] Acl private_acl(std::string owner_id);
 
-// What x-amz-acl may say of a bucket or of an object in a bucket of `bucket_owner_id`.
+// The kind of resource that a canned ACL (x-amz-acl) is for.
 enum class AclOf : uint8_t { kBucket, kObject };
-// nullopt for a name that is none there.
+// nullopt if the name is not a canned ACL for that kind of resource.
 [[nodiscard]] std::optional<Acl> canned_acl(std::string_view name, AclOf of,
                                             const std::string& owner_id,
                                             const std::string& bucket_owner_id);

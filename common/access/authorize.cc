@@ -1,3 +1,4 @@
+// Maps S3 actions to ACL permissions and prepares the input of the policy evaluator.
 #include "common/access/authorize.h"
 
 #include <algorithm>

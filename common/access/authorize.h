@@ -1,5 +1,5 @@
-// authorize: may this caller do this to that bucket or object? Policies, access control lists,
-// ownership and the public access block together.
+// Authorizes an action on a bucket or object, combining policies, access control lists, ownership
+// and the public access block.
 //
 // Actions have the names of AWS's service authorization reference ("s3:GetObject"); resources are
 // written as ARNs. Thread rule: pure functions, any thread.
@@ -25,7 +25,7 @@ struct Resource {
   [[nodiscard]] std::string arn() const;
 };
 
-// An object that is there, where that matters (see needs_object).
+// The owner and ACL of an existing object, where they matter (see needs_object).
 struct ObjectSide {
   std::string owner;       // account; empty: the bucket's owner
   std::optional<Acl> acl;  // absent: its owner alone
@@ -47,7 +47,7 @@ struct BucketSide {
 // Whether the action is done to an object that is there, and so may depend on its tags and owner.
 [[nodiscard]] bool is_about_object(std::string_view action) noexcept;
 
-// Whether the action's answer depends on who owns the object and on its access control list.
+// Whether the decision depends on who owns the object and on its access control list.
 [[nodiscard]] bool needs_object(const BucketAccess& access, std::string_view action) noexcept;
 
 // For everything in a bucket that exists. The context is asked only for what policies name.

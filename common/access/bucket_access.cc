@@ -1,3 +1,4 @@
+// Encodes and parses a bucket's stored access settings.
 #include "common/access/bucket_access.h"
 
 #include "common/access/bucket_policy.h"

@@ -1,4 +1,4 @@
-// BucketAccess: all that a bucket's settings say of who may do what to it, parsed once.
+// BucketAccess: a bucket's parsed policy, ACL, object ownership and public access block.
 //
 // Thread rule: immutable.
 #pragma once

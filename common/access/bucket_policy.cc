@@ -1,3 +1,4 @@
+// Checks a bucket policy's resources and actions, and applies S3's definition of public.
 #include "common/access/bucket_policy.h"
 
 #include <algorithm>

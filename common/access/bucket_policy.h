@@ -1,5 +1,5 @@
-// What makes a policy a bucket's: it speaks of that bucket, of S3's actions and of principals. And
-// whether it opens the bucket to the public.
+// Validates a bucket policy, which must name that bucket, S3 actions and principals, and determines
+// whether it makes the bucket public.
 //
 // Source: Amazon S3 user guide, "Bucket policies" and "The meaning of public". Thread rule: pure.
 #pragma once

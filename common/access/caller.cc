@@ -1,3 +1,4 @@
+// Builds the principals of root and anonymous callers.
 #include "common/access/caller.h"
 
 #include "common/base/parse.h"

@@ -1,4 +1,4 @@
-// Caller: who is asking, once that has been established.
+// Caller: the authenticated or anonymous identity behind a request.
 #pragma once
 
 #include <memory>

@@ -1,3 +1,4 @@
+// Parses and evaluates the condition operators of IAM policies.
 #include "common/access/condition.h"
 
 #include <algorithm>

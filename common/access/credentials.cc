@@ -1,3 +1,4 @@
+// Validates the syntax of access keys and secrets.
 #include "common/access/credentials.h"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Matches statements, and combines identity, session and resource policies into a decision.
 #include "common/access/evaluate.h"
 
 #include <algorithm>
@@ -25,7 +26,7 @@ bool holds_text(const std::vector<std::string>& list, const std::string& text) {
 // How closely the set names the principal.
 Named how_named(const PrincipalSet& set, const Principal& principal) {
   if (set.everyone) return Named::kItself;
-  // A service, such as S3 sending an event, has no account, and its name in the place of an ARN.
+  // A service, such as S3 sending an event, has no account, and its name instead of an ARN.
   if (principal.kind == CallerKind::kAnonymous) {
     return holds_text(set.services, principal.arn) ? Named::kItself : Named::kNot;
   }

@@ -1,4 +1,4 @@
-// The one evaluator: may this principal do this action to this resource?
+// The IAM policy evaluator: decides whether a principal may perform an action on a resource.
 //
 // In AWS's order: an explicit deny anywhere ends it; else, inside one account, either the
 // resource's policy or the principal's own has to allow it; between accounts both have to. A
@@ -22,14 +22,14 @@ struct Question {
   const Context* context = nullptr;  // never null when policies are asked
 };
 
-// What the owner of the resource says of it.
+// The resource's side of the decision: its owner, its policy and the result of its ACL.
 struct ResourceSide {
   std::string_view account;             // whose it is
   const NamedPolicy* policy = nullptr;  // null: none
   bool policy_may_allow = true;         // false: only its denials count
   bool acl_allows = false;
   bool acl_allows_everyone = false;  // because of AllUsers or AuthenticatedUsers
-  // Whoever owns a bucket can always mend its policy: its root is not bound by it.
+  // The owner's root is exempt from the bucket policy, so that it can always repair it.
   bool owner_root_is_exempt = false;
   bool restrict_public = false;  // RestrictPublicBuckets, and the policy is public
 };
@@ -48,7 +48,7 @@ using Trace = std::vector<std::string>;
 [[nodiscard]] Decision evaluate(const Principal& principal, const Question& question,
                                 const ResourceSide& side, Trace* trace = nullptr);
 
-// What a single policy says, with the statement that says it.
+// The effect of a single policy on a request.
 enum class Says : uint8_t { kNothing, kAllow, kDeny };
 // How a principal was named: by account only (its administrators decide further), or itself.
 enum class Named : uint8_t { kNot, kAccount, kItself, kSession };

@@ -1,3 +1,4 @@
+// Looks up the "aws:" condition keys of the caller, the session and the connection.
 #include "common/access/global_context.h"
 
 #include <chrono>

@@ -1,6 +1,6 @@
 // GlobalContext: the condition keys that a request to any service has ("aws:...").
 //
-// One place for all ports, so that a policy means the same on each; a service adds its own keys by
+// Shared by all APIs, so that a policy means the same on each; a service adds its own keys by
 // deriving from it. Looked up only when a policy names a key. Source: IAM user guide, "Global
 // condition context keys". Thread rule: plain data.
 #pragma once
@@ -16,8 +16,8 @@
 
 namespace strata::access {
 
-// How a request came and what it is about. Every value is from what was signed, from the
-// connection or from a trusted proxy. All that is pointed at outlives it.
+// The request attributes that conditions can test. Every value comes from signed data, the
+// connection or a trusted proxy. The referenced strings must outlive this.
 struct RequestFacts {
   std::string_view client{};     // "127.0.0.1", "unix"; empty: unknown
   std::optional<bool> secure{};  // under TLS; nullopt: there is no connection

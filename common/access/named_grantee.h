@@ -1,5 +1,5 @@
-// Grantees that are no accounts: the users, groups and domains that Google's lists name. They stand
-// in a list in the place of a canonical id, as "group-team@example.com".
+// ACL grantees that are not accounts: the users, groups and domains of Google's ACLs. They are
+// stored instead of a canonical id, as in "group-team@example.com".
 #pragma once
 
 #include <string_view>
@@ -11,10 +11,10 @@ namespace strata::access {
   return id.find('-') != std::string_view::npos;
 }
 
-// Before the name of who uploaded an object, whom Google shows as its owner. It means no caller.
+// Prefixes the name of an object's uploader, whom Google shows as its owner. It matches no caller.
 inline constexpr std::string_view kUploaderHead = "uploader-";
 
-// Followed by such a name, the key that a Context has if the name means the caller.
+// A Context has this key, followed by a grantee's name, if that grantee matches the caller.
 inline constexpr std::string_view kGranteeKey = "grantee ";
 
 }  // namespace strata::access

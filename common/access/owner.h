@@ -1,4 +1,5 @@
-// Who is the owner of an account. Whatever is left to an owner without asking a policy asks here.
+// Tests whether a principal owns an account. Every owner privilege that bypasses policies uses this
+// check.
 //
 // Thread rule: pure.
 #pragma once

@@ -1,3 +1,4 @@
+// Parses patterns, substitutes policy variables and matches wildcards.
 #include "common/access/pattern.h"
 
 #include "common/base/parse.h"
@@ -86,7 +87,7 @@ bool Pattern::match(const std::vector<Symbol>& symbols, std::string_view value, 
   };
   size_t at = 0;
   size_t in = 0;
-  size_t star = std::string_view::npos;  // the place after the last run
+  size_t star = std::string_view::npos;  // the position after the last run
   size_t resume = 0;                     // where what follows it was last tried
   while (in < value.size()) {
     if (at < symbols.size() && symbols[at] == kAnyRun) {

@@ -1,4 +1,4 @@
-// Pattern: a value of a policy that other values are compared with: '*', '?' and policy variables.
+// Pattern: a policy value with wildcards ('*', '?') and policy variables, and its matching.
 //
 // Source: IAM user guide, "Policy elements: variables and tags". Thread rule: immutable.
 #pragma once
@@ -11,7 +11,7 @@
 
 namespace strata::access {
 
-// What is known of a request under the names that conditions and variables use.
+// Provides a request's condition keys to conditions and policy variables.
 class Context {
  public:
   virtual ~Context() = default;
@@ -56,7 +56,7 @@ class Pattern {
   [[nodiscard]] std::optional<std::string> expand(const Context* context) const;
 
  private:
-  // A byte, kAnyRun, kAnyOne, or kVariable + the place in variables_.
+  // A byte, kAnyRun, kAnyOne, or kVariable + the index in variables_.
   using Symbol = uint16_t;
   static constexpr Symbol kAnyRun = 256;
   static constexpr Symbol kAnyOne = 257;

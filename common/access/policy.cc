@@ -1,3 +1,4 @@
+// Parses and validates policy documents, statement by statement.
 #include "common/access/policy.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Policy: a policy document, understood.
+// Policy: a parsed IAM policy document, and its parser.
 //
 // The parser is strict: what it does not know it refuses, because a condition that is passed over
 // would allow too much. Source: IAM user guide, "JSON policy element reference"; Amazon S3 user
@@ -29,7 +29,7 @@ inline constexpr int kPolicyDepthMax = 12;
 inline constexpr size_t kStatementsMax = 1000;
 inline constexpr size_t kPolicyValuesMax = 4000;  // strings in one list
 
-// The reason of every refusal of a document; a wire has its own word (MalformedPolicy,
+// The reason of every refusal of a document; each API maps it to its own code (MalformedPolicy,
 // MalformedPolicyDocument).
 inline constexpr std::string_view kMalformedPolicy = "malformed_policy";
 

@@ -1,3 +1,4 @@
+// Checks ARNs, actions and ids, and measures and compacts policy text.
 #include "common/access/policy_syntax.h"
 
 #include <algorithm>

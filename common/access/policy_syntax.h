@@ -1,4 +1,4 @@
-// The forms of the names in a policy: accounts, principals, actions, resources.
+// Syntax checks for the names in a policy: accounts, principals, actions, resources.
 //
 // Source: IAM user guide, "IAM identifiers". Thread rule: pure functions.
 #pragma once
@@ -27,7 +27,7 @@ struct PrincipalArn {
 // IAM's statement ids: letters and digits.
 [[nodiscard]] bool is_plain_sid(std::string_view text) noexcept;
 
-// What a document weighs against its limit: its characters but for white space.
+// The size that counts against a policy's limit: its characters without white space.
 [[nodiscard]] size_t counted_characters(std::string_view text) noexcept;
 // A document as it is kept: as it was written, or, where that is long, without the white space
 // between its names and values.

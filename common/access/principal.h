@@ -1,5 +1,5 @@
-// Principal: who somebody is and what was granted to them, resolved once for each key, so that a
-// request only looks.
+// Principal: an identity and its policies, resolved once per access key so that requests only read
+// it.
 //
 // Thread rule: immutable.
 #pragma once

@@ -1,3 +1,4 @@
+// The tables of S3's bucket and object actions.
 #include "common/access/s3_actions.h"
 
 namespace strata::access {

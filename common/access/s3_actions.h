@@ -9,7 +9,7 @@
 
 namespace strata::access {
 
-// What of S3's actions a pattern covers.
+// The kinds of S3 actions that a pattern matches.
 struct ActionCover {
   bool bucket = false;  // some that are done to a bucket
   bool object = false;  // some that are done to an object

@@ -1,3 +1,4 @@
+// BlockingPool's worker threads, and the watchdog that adds threads when jobs are stuck.
 #include "common/async/blocking_pool.h"
 
 #include <pthread.h>
@@ -22,7 +23,7 @@ BlockingPool::BlockingPool(std::string name, size_t threads)
     }
     threads_.push_back(std::move(thread).value());
   }
-  // Without a keeper the pool stays as large as it is.
+  // Without the watchdog the pool never grows.
   if (auto keeper = start_thread("files that block", [this] { keep_going(); }); keeper.ok()) {
     keeper_ = std::move(keeper).value();
   }

@@ -1,10 +1,11 @@
-// BlockingPool: the one bridge from event loops to code that blocks (files, RocksDB).
+// BlockingPool: the thread pool on which event loops run all blocking calls (files, RocksDB).
 //
 // co_await pool.run(function) calls the function on a pool thread and resumes on the awaiting loop.
-// When jobs wait and no thread has become free for kStuckAfter, as when a disk does not answer,
-// more threads are started, up to kGrowth times as many: what needs no such disk goes on. Thread
-// rule: run() on any event loop; construction and destruction outside the pool. The destructor runs
-// what is queued, then joins; nobody may be awaiting any more.
+// When jobs wait and no thread has become free for kStuckAfter, as when a disk hangs, more threads
+// are started, up to kGrowth times as many: jobs that do not need that disk keep running.
+//
+// Thread rule: run() on any event loop; construction and destruction outside the pool. The
+// destructor runs what is queued, then joins; nobody may be awaiting any more.
 #pragma once
 
 #include <chrono>
@@ -80,18 +81,18 @@ class BlockingPool {
 
  private:
   void work();
-  // Starts more threads when it must; the keeper's thread.
+  // The watchdog thread: starts more threads when jobs are stuck.
   void keep_going();
 
   const std::string name_;
   const size_t threads_max_;
   mutable Mutex mutex_;
   std::condition_variable available_;
-  std::condition_variable wanted_;  // the keeper is
+  std::condition_variable wanted_;  // wakes the watchdog
   std::deque<Job*> jobs_ GUARDED_BY(mutex_);
   size_t idle_ GUARDED_BY(mutex_) = 0;       // threads that wait for a job
   uint64_t begun_ GUARDED_BY(mutex_) = 0;    // jobs so far
-  bool keeping_ GUARDED_BY(mutex_) = false;  // the keeper looks whether jobs go on
+  bool keeping_ GUARDED_BY(mutex_) = false;  // the watchdog checks for progress
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::vector<std::thread> threads_ GUARDED_BY(mutex_);
   std::thread keeper_;

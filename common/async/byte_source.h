@@ -11,7 +11,7 @@ namespace strata::async {
 
 class PagePipe;
 
-// A piece for somebody who does nothing but send it to a socket in the clear.
+// A piece that the consumer only forwards to an unencrypted socket.
 struct PieceToSend {
   Bytes bytes;
   PagePipe* pages =
@@ -20,13 +20,13 @@ struct PieceToSend {
   [[nodiscard]] size_t size() const noexcept { return bytes.size() + page_bytes; }
 };
 
-// Memory of whoever takes pieces, for sources that can put them there: then nobody copies them.
+// Lends the consumer's memory to a source, which fills it directly and so saves a copy.
 class PieceRoom {
  public:
   virtual ~PieceRoom() = default;
-  // Where the next bytes go; may be empty. It is theirs only until the event loop turns: the source
-  // fills it and gives the piece at once, and the taker keeps the piece before it waits for
-  // anything.
+  // The buffer for the next bytes; may be empty. It is valid only in this turn of the event loop:
+  // the source fills it and returns the piece at once, and the consumer commits the piece before it
+  // suspends.
   [[nodiscard]] virtual MutableBytes room() noexcept { return {}; }
 };
 
@@ -38,10 +38,10 @@ class ByteSource {
   // stream. After an error or the end no further call is made. A source that verifies what it
   // passes on (length, checksum, signature) reports a mismatch instead of the end.
   [[nodiscard]] virtual Task<Result<Bytes>> next() = 0;
-  // The same for whoever has room for it: the piece may lie there instead of in the source.
+  // Like next(), but the piece may be in the provider's buffer.
   [[nodiscard]] virtual Task<Result<Bytes>> next_into(PieceRoom& /*room*/) { return next(); }
-  // The same for whoever only sends it on: the piece may lie in a pipe instead of in memory. One
-  // that does needs no verification that is still to come.
+  // Like next(), for a consumer that only forwards: the piece may be in a pipe instead of memory. A
+  // piece in a pipe needs no later verification.
   [[nodiscard]] virtual Task<Result<PieceToSend>> next_to_send() {
     CO_TRY_ASSIGN(const Bytes piece, co_await next());
     co_return PieceToSend{.bytes = piece};
@@ -51,7 +51,7 @@ class ByteSource {
   [[nodiscard]] virtual bool ended() const noexcept { return false; }
 };
 
-// A source over bytes that are already there.
+// A source over bytes in memory.
 class MemorySource final : public ByteSource {
  public:
   explicit MemorySource(Bytes bytes, size_t piece_bytes = 64 * kKiB) noexcept

@@ -1,3 +1,4 @@
+// The event loop's turn: posted work, I/O completions and timers.
 #include "common/async/event_loop.h"
 
 #include <thread>

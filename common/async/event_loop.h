@@ -1,4 +1,4 @@
-// EventLoop: one thread, one io_uring, coroutines.
+// EventLoop: runs coroutines, timers and I/O completions on one thread, over one ring::Ring.
 //
 // Thread rule: an EventLoop belongs to the thread that runs it; post() and stop() come from any
 // thread. Awaitables are used inside tasks that run on the loop.
@@ -67,8 +67,8 @@ class EventLoop {
   TimerHeap timers_ GUARDED_BY(thread_);
   bool posted_to_itself_ GUARDED_BY(thread_) = false;  // since run_posted last began
   std::atomic<bool> stopping_{false};
-  // Threads inside post. What one of them posted may let the owner go on and end the loop before
-  // that thread has rung the bell.
+  // The number of threads inside post(). Posted work may let the owner destroy the loop before the
+  // posting thread has finished waking it.
   std::atomic<uint32_t> posting_{0};
   Mutex posted_mutex_;
   std::vector<Posted> posted_ GUARDED_BY(posted_mutex_);

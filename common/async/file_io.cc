@@ -1,3 +1,4 @@
+// Awaitable file reads and writes on the ring, with the blocking pool as a fallback.
 #include "common/async/file_io.h"
 
 #include <sys/uio.h>

@@ -18,9 +18,9 @@ namespace strata::async {
 [[nodiscard]] Task<Result<size_t>> read_file_at(BlockingPool& pool, io::File& file, uint64_t offset,
                                                 MutableBytes out);
 
-// One read on the ring, which is not waited for beyond the deadline: how many bytes it gave.
-// nullopt when it is late or failed. The file has a descriptor. keeper: keeps the file and `out`,
-// and is held until the read has ended.
+// One read on the ring, abandoned at the deadline. Returns the bytes read, or nullopt on timeout or
+// failure. The file must have a descriptor. `keep_alive` owns the file and `out`, and is held until
+// the read completes.
 [[nodiscard]] Task<std::optional<size_t>> try_read_file_at(io::File& file, uint64_t offset,
                                                            MutableBytes out, Deadline deadline,
                                                            std::shared_ptr<const void> keeper);

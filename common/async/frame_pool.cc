@@ -1,3 +1,4 @@
+// FramePool's free lists and the current thread's pool.
 #include "common/async/frame_pool.h"
 
 #include <new>

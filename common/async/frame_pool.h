@@ -1,12 +1,11 @@
-// FramePool: memory for the frames of coroutines, kept by the loop that they run on.
+// FramePool: a per-loop cache of coroutine frames.
 //
 // A request runs through a dozen coroutines, each with a frame from the heap; many frames are too
 // large for the allocator's fast path. A loop keeps the frames that end and gives them to those
-// that begin. Off a loop, and in builds that look for wrong uses of memory, frames are plain heap
-// blocks.
+// that begin. Off a loop, and in AddressSanitizer builds, frames are plain heap blocks.
 //
-// Thread rule: a pool is used by the thread that is inside it; a block may come back to another
-// pool than it came from, or to none.
+// Thread rule: a pool is used by the thread that holds its Scope. A block may be freed to another
+// pool than it came from, or to the heap.
 #pragma once
 
 #include <array>

@@ -1,6 +1,6 @@
-// Gate: counts the tasks that a component has started, so that its stop() can wait for all of them.
+// TaskGroup: counts the tasks that a component has spawned, so that its stop() can wait for them.
 //
-// Thread rule: a gate belongs to one event loop.
+// Thread rule: a group belongs to one event loop.
 #pragma once
 
 #include <coroutine>
@@ -29,7 +29,7 @@ class Gate {
     return inside_;
   }
 
-  // Nobody enters from now on.
+  // From now on spawn() refuses new tasks.
   void close() noexcept {
     thread_.check();
     closed_ = true;
@@ -45,7 +45,7 @@ class Gate {
     }
     void await_resume() const noexcept {}
   };
-  // co_await gate.empty(): until everybody left. Call close() first.
+  // co_await group.empty() waits until all tasks have finished. Call close() first.
   [[nodiscard]] Empty empty() noexcept { return Empty{*this}; }
 
   void enter() noexcept {
@@ -75,7 +75,7 @@ inline Detached run_in_gate(Gate& gate, Task<void> task) {
 }
 }  // namespace detail
 
-// Starts the task on the current loop, now, inside the gate. False (task dropped) if it is closed.
+// Starts the task on the current loop, now, in the group. False (task dropped) if it is closed.
 inline bool spawn(Gate& gate, Task<void> task) {
   if (gate.closed()) return false;
   gate.enter();

@@ -1,3 +1,4 @@
+// The per-thread queue of tasks that are suspended in lockstep().
 #include "common/async/in_step.h"
 
 #include <vector>

@@ -1,9 +1,10 @@
-// co_await in_step(): lets the other tasks of this turn of the loop come as far.
+// co_await lockstep(): yields until the other tasks of this loop turn have caught up, to reduce
+// instruction cache misses.
 //
-// A request runs through several times the code that a processor's first caches hold, so requests
-// that are served one after the other each fetch all of it again. When those that arrived together
-// take each step together, only the first one does. Nothing is waited for: all have gone on before
-// the loop next enters the kernel, which is also when their answers would have left.
+// A request executes several times more code than the CPU's first caches hold, so requests served
+// one after another each fetch all of it again. If requests that arrived together run each stage
+// together, only the first one does. No wait is added: all tasks resume before the loop next enters
+// the kernel, which is when their responses would have been sent anyway.
 //
 // Thread rule: any thread; off a loop it does nothing.
 #pragma once
@@ -21,8 +22,8 @@ struct StepAwaiter {
   return {};
 }
 
-// For the loop: lets this thread's tasks take their steps, in the order in which they came, until
-// each has ended or waits for something else.
+// Called by the loop: resumes this thread's tasks in arrival order, until each has finished or
+// waits for something else.
 void take_steps();
 
 }  // namespace strata::async

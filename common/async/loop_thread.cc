@@ -1,3 +1,4 @@
+// Starts and joins the thread of one event loop.
 #include "common/async/loop_thread.h"
 
 #include <pthread.h>

@@ -1,3 +1,4 @@
+// Starts the server's event loop threads.
 #include "common/async/loop_threads.h"
 
 #include <fmt/format.h>

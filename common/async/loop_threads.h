@@ -24,7 +24,7 @@ class LoopThreads {
 
   [[nodiscard]] std::vector<async::EventLoop*> all() const;
 
-  // Runs the task on one of the loops, each in its turn, and blocks until it is done.
+  // Runs the task on one of the loops, round-robin, and blocks until it is done.
   template <typename T>
   [[nodiscard]] T run(async::Task<T> task) {
     CHECK(!async::EventLoop::inside_any(), "an event loop must not block on a task: await it");

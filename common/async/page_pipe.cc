@@ -1,3 +1,4 @@
+// Splices cached pages through a pipe to a socket, and pools the pipes.
 #include "common/async/page_pipe.h"
 
 #include <fcntl.h>
@@ -25,7 +26,7 @@ class WritableAwaiter final : public IoAwaiter {
   int fd_;
 };
 
-// splice() waits for room in a socket unless the socket itself says that nobody does.
+// splice() blocks on a full socket unless the socket itself is non-blocking.
 class WithoutWaiting {
  public:
   explicit WithoutWaiting(int fd) noexcept : fd_(fd), flags_(fcntl(fd, F_GETFL)) {
@@ -115,7 +116,7 @@ std::unique_ptr<PagePipe> PagePipes::take() {
 void PagePipes::give(std::unique_ptr<PagePipe> pipe) {
   const MutexLock lock(mutex_);
   --taken_;
-  // What somebody left in it would be sent to the next one's client.
+  // Leftover bytes would be sent to the next user's client.
   if (pipe && pipe->size() == 0) kept_.push_back(std::move(pipe));
 }
 

@@ -1,9 +1,8 @@
-// PagePipe: bytes of a file on their way from the page cache to a socket, without a copy.
+// PagePipe: sends file data from the page cache to a socket without a copy, using splice(2).
 //
-// The pipe refers to the pages themselves, not to their place in the file. They are put in first
-// and checked then, through a mapping: a page that somebody refers to is not given up by the
-// kernel, so what was checked is what is sent. The file's bytes must not be changed in place; it
-// may be removed.
+// The pipe references the pages themselves, not file offsets. They are spliced in first and then
+// verified through a mapping. The kernel does not evict a referenced page, so the verified bytes
+// are the ones sent. The file may be removed, but must not be overwritten in place.
 //
 // Thread rule: one thread at a time; send_pages inside a task on an event loop.
 #pragma once
@@ -28,7 +27,7 @@ class PagePipe {
   // Null where the kernel gives no pipe of that size.
   [[nodiscard]] static std::unique_ptr<PagePipe> create();
 
-  // Where the bytes lie that are to be sent, and what around them has to be looked at.
+  // The range to verify, and the part of it to send.
   struct Range {
     uint64_t offset = 0;  // of what is checked, in the file
     size_t length = 0;    // of it: 1 to kBytesMax
@@ -55,13 +54,13 @@ class PagePipe {
 [[nodiscard]] Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes,
                                       Deadline deadline);
 
-// Pipes for many, some of them kept. Thread rule: any thread.
+// A bounded pool of reusable pipes. Thread rule: any thread.
 class PagePipes {
  public:
-  // At once: the kernel allows a user some memory in pipes, and each takes two descriptors.
+  // In use at a time: the kernel limits a user's pipe memory, and each takes two descriptors.
   static constexpr size_t kPipesMax = 32;
 
-  // Null: there is none now; read and copy.
+  // Null if no pipe is available; read and copy instead.
   [[nodiscard]] std::unique_ptr<PagePipe> take();
   void give(std::unique_ptr<PagePipe> pipe);
 

@@ -1,3 +1,4 @@
+// Socket awaitables with deadlines, and the setup of TCP and Unix listeners.
 #include "common/async/socket.h"
 
 #include <fcntl.h>
@@ -17,7 +18,7 @@ namespace strata::async {
 namespace {
 
 constexpr int kListenBacklog = 1024;
-// Two seconds in all, where somebody does keep the socket.
+// Probing takes two seconds in all if the listener is alive.
 constexpr int kAnswersMax = 40;
 constexpr std::chrono::milliseconds kAnswerWait{50};
 
@@ -46,14 +47,14 @@ Result<UnixAddress> unix_address(const std::string& path) {
   return out;
 }
 
-// Somebody who answers keeps the socket; the file of a dead process goes. A process that has just
-// ended may answer a little longer: the kernel takes its io_uring requests, an accept among them,
-// apart by itself.
+// A live listener keeps its socket file; that of a dead process is replaced. A process that has
+// just exited may accept connections a little longer, because the kernel tears down its io_uring
+// requests asynchronously.
 bool keeps_answering(const UnixAddress& target) {
   const auto* raw = reinterpret_cast<const sockaddr*>(&target.address);
   for (int i = 0; i < kAnswersMax; ++i) {
     const UniqueFd probe(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-    // EAGAIN: it has more callers than it takes, and holds the socket all the same.
+    // EAGAIN: the backlog is full, so the listener is alive.
     const bool answered = connect(probe.get(), raw, sizeof target.address) == 0 || errno == EAGAIN;
     if (!answered) return false;
     std::this_thread::sleep_for(kAnswerWait);

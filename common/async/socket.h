@@ -97,7 +97,7 @@ class Socket {
   [[nodiscard]] ReceiveAwaiter receive(MutableBytes into, Deadline deadline) noexcept {
     return {fd_.get(), into, deadline};
   }
-  // What is there now, as receive() would give it; nullopt: one would have to wait.
+  // A non-blocking receive(); nullopt if it would have to wait.
   [[nodiscard]] std::optional<Result<size_t>> receive_now(MutableBytes into) noexcept;
   [[nodiscard]] ReadableAwaiter readable(Deadline deadline) noexcept {
     return {fd_.get(), deadline};

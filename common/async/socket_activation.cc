@@ -1,3 +1,4 @@
+// Validates inherited listening sockets and looks up their addresses.
 #include "common/async/socket_activation.h"
 
 #include <arpa/inet.h>
@@ -47,7 +48,7 @@ Result<std::vector<UniqueFd>> take_activated_sockets(const Activation& activatio
                       "give ListenStream= and Accept=no",
                       fd));
     }
-    // It came open over exec, and should not go on to what this process starts.
+    // The socket was inherited across exec; child processes must not inherit it in turn.
     if (fcntl(fd, F_SETFD, FD_CLOEXEC) != 0) return errno_error(errno, "a socket handed over");
     sockets.emplace_back(fd);
   }
@@ -69,7 +70,7 @@ SocketPlace place_of_socket(int fd) {
     inet_ntop(AF_INET6, &address.sin6_addr, host.data(), host.size());
     return {.tcp = HostPort{host.data(), ntohs(address.sin6_port)}};
   }
-  // The path fills its place without an end, if it is as long as can be.
+  // A path of the maximum length has no terminating NUL.
   const auto& address = reinterpret_cast<const sockaddr_un&>(bound);
   const size_t room = bytes - std::min<size_t>(bytes, offsetof(sockaddr_un, sun_path));
   const std::string path(address.sun_path, strnlen(address.sun_path, room));

@@ -1,5 +1,5 @@
-// The sockets that a service manager opened for this process: sd_listen_fds(3), without its
-// library.
+// Socket activation: adopts the listeners that a service manager passed to this process, like
+// sd_listen_fds(3) but without libsystemd.
 #pragma once
 
 #include <optional>

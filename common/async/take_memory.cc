@@ -1,3 +1,4 @@
+// The awaiter that queues a task on a MemoryAccount, with a timeout.
 #include "common/async/take_memory.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Taking memory from an account inside a task: at once if there is some, else in turn.
+// Reserves memory from a MemoryAccount inside a task, waiting in line if none is free.
 #pragma once
 
 #include "common/async/task.h"
@@ -8,13 +8,13 @@
 
 namespace strata::async {
 
-// How long a task waits for its turn; afterwards its client is told to come back.
+// How long a task waits before its client is told to retry.
 inline constexpr Duration kMemoryPatience = std::chrono::seconds(20);
-// Nobody needs more than this part of all that there is: who asks for more gets this much.
+// One reservation is capped at the capacity divided by this.
 inline constexpr uint64_t kMemoryShareMax = 4;
 
-// kBusy when the patience ends. Without an account (null) there is always room. What is smaller
-// than MemoryAccount::kCountedBytesMin is not counted.
+// kBusy on timeout. Always succeeds with a null account. Sizes below
+// MemoryAccount::kCountedBytesMin are not counted.
 [[nodiscard]] Task<Result<MemoryLease>> take_memory(MemoryAccount* account, uint64_t bytes,
                                                     Duration patience = kMemoryPatience);
 

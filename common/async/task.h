@@ -48,7 +48,7 @@ class PromiseBase {
     void await_resume() const noexcept {}
   };
   FinalAwaiter final_suspend() noexcept { return {}; }
-  // Foreign exceptions end at their library's wall; one that gets here is a bug.
+  // Third-party exceptions are caught at the call; one that gets here is a bug.
   void unhandled_exception() noexcept {
     check_failed("no exception leaves a task", __FILE__, __LINE__, "");
   }

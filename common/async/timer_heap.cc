@@ -1,3 +1,4 @@
+// Insertion and removal in the binary heap of timers.
 #include "common/async/timer_heap.h"
 
 namespace strata::async {

@@ -1,6 +1,6 @@
 // TimerHeap: timers in the order of their times; setting and clearing one allocates nothing.
 //
-// A binary heap whose timers know their place in it. Most deadlines are later than all that are
+// A binary heap whose timers know their index in it. Most deadlines are later than all that are
 // set, so setting one mostly costs one step.
 //
 // Thread rule: one thread.
@@ -30,7 +30,7 @@ class Timer {
 class TimerHeap {
  public:
   TimerHeap() = default;
-  // Whoever is still set is unset, and never expires.
+  // Timers that are still set are cleared and never expire.
   ~TimerHeap();
   TimerHeap(const TimerHeap&) = delete;
   TimerHeap& operator=(const TimerHeap&) = delete;
@@ -46,13 +46,13 @@ class TimerHeap {
   [[nodiscard]] SteadyTime first_time() const noexcept { return heap_.front().when; }
 
  private:
-  // The time stands here too, so that comparing touches no timer.
+  // The time is stored here, so that comparisons do not dereference timers.
   struct Entry {
     SteadyTime when;
     Timer* timer;
   };
   void put(size_t place, Entry entry) noexcept;
-  // Moves the entry from its place to where it belongs.
+  // Moves the entry up or down until the heap is ordered.
   void rise(size_t place, Entry entry) noexcept;
   void sink(size_t place, Entry entry) noexcept;
 

@@ -1,5 +1,5 @@
-// Memory aligned for direct I/O. Like all that operator new gives, it is there or the process waits
-// for it (std::set_new_handler), so nobody has to look whether it is null.
+// Allocates memory aligned for direct I/O. The result is never null: as with any operator new, the
+// process waits until memory is available (std::set_new_handler).
 #pragma once
 
 #include <cstddef>

@@ -1,3 +1,4 @@
+// Allocates BufferPool's buffers and keeps its free list.
 #include "common/base/buffer_pool.h"
 
 #include <new>

@@ -1,4 +1,4 @@
-// BufferPool: large buffers of one size, aligned for direct I/O, that are used again.
+// BufferPool: reusable large buffers of one size, aligned for direct I/O.
 //
 // A fresh megabyte costs a page fault for every 4 KiB of it and a pass of zeroing; one that was
 // used before costs nothing.
@@ -19,7 +19,7 @@ class BufferPool {
  public:
   static constexpr size_t kAlignment = 4096;
 
-  // Movable owner of one buffer; gives it back when it goes.
+  // Owns one buffer and returns it to the pool on destruction.
   class Buffer {
    public:
     Buffer() = default;
@@ -36,7 +36,7 @@ class BufferPool {
       if (data_ != nullptr) pool_->give_back(data_);
     }
     [[nodiscard]] explicit operator bool() const noexcept { return data_ != nullptr; }
-    // All of it; what is in it is whatever was there before.
+    // The whole buffer. It still holds the previous user's bytes.
     [[nodiscard]] MutableBytes bytes() const noexcept { return {data_, pool_->buffer_bytes_}; }
 
    private:

@@ -1,4 +1,4 @@
-// How far the bytes at the front of a text are of one kind, found sixteen at a time.
+// SIMD scanning of text: finds the longest prefix whose bytes pass a test, 16 bytes at a time.
 //
 // Thread rule: pure functions.
 #pragma once
@@ -15,7 +15,7 @@ namespace strata {
 // Operators work on each of the bytes; a comparison gives all ones where it holds.
 using SixteenBytes = unsigned char __attribute__((vector_size(16)));
 
-// Both ends belong to it.
+// Both bounds are inclusive.
 [[nodiscard]] inline auto in_range(SixteenBytes bytes, unsigned char first,
                                    unsigned char last) noexcept {
   return bytes - first <= static_cast<unsigned char>(last - first);

@@ -1,4 +1,4 @@
-// Views of memory and fixed-width integers in it.
+// Byte spans, size units, and big- and little-endian loads and stores.
 #pragma once
 
 #include <bit>

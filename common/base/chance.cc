@@ -1,3 +1,4 @@
+// SplitMix64, the decision whether a fault fires, and lognormal latency samples.
 #include "common/base/chance.h"
 
 #include <algorithm>

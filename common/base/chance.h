@@ -1,4 +1,4 @@
-// Chance that repeats from a seed, for the faults and delays of volumes and of requests.
+// Seeded, reproducible sampling of injected faults and latencies, for volumes and requests.
 #pragma once
 
 #include <atomic>
@@ -12,19 +12,19 @@ namespace strata {
 // One step of the generator SplitMix64: the bits of `state` mixed.
 [[nodiscard]] uint64_t mix_bits(uint64_t state) noexcept;
 
-// Which of the requests that a fault is about are hit.
+// Selects which of the requests that match a fault are hit by it.
 struct Odds {
   uint32_t per_million = 1'000'000;  // probability
   uint64_t seed = 1;
-  uint64_t after = 0;  // so many are spared first
-  uint64_t times = 0;  // at most so many are hit; 0: no bound
+  uint64_t after = 0;  // the number of requests to skip first
+  uint64_t times = 0;  // the maximum number of hits; 0: no limit
 };
 
 // Whether the n-th request is hit follows from the seed and n alone. Thread rule: any thread.
 class Dice {
  public:
   explicit Dice(const Odds& odds) noexcept : odds_(odds) {}
-  // Counts a request. If it is hit: a number that follows from the seed.
+  // Counts a request. On a hit, returns a random number derived from the seed.
   [[nodiscard]] std::optional<uint64_t> roll() noexcept;
   [[nodiscard]] uint64_t rolls() const noexcept { return rolls_.load(std::memory_order_relaxed); }
   [[nodiscard]] uint64_t hits() const noexcept { return hits_.load(std::memory_order_relaxed); }
@@ -40,7 +40,7 @@ inline constexpr uint64_t kLatencyUsMax = 60'000'000;
 // How long a request takes: fixed or lognormal, as on disks and networks.
 struct LatencySettings {
   uint64_t median_us = 0;  // 0: none
-  uint64_t p99_us = 0;     // 99 of 100 requests are faster; as the median, or 0: all are alike
+  uint64_t p99_us = 0;     // 0 or equal to the median: the latency is fixed
   bool operator==(const LatencySettings&) const = default;
 };
 

@@ -1,3 +1,4 @@
+// Prints a failed CHECK and aborts.
 #include "common/base/check.h"
 
 #include <cstdio>

@@ -1,13 +1,14 @@
 // CHECK: an assertion about our own code that is always on.
 //
-// Use it for what only a bug can break. What the outside world can break is a Result.
+// Use it for conditions that only a bug can break. Report external failures through a Result.
 #pragma once
 
 #include <string_view>
 
 namespace strata {
 
-// Prints the condition, the place and the note to standard error and aborts. Never returns.
+// Prints the condition, the source location and the note to standard error and aborts. Never
+// returns.
 [[noreturn]] void check_failed(const char* condition, const char* file, int line,
                                std::string_view note) noexcept;
 

@@ -1,3 +1,4 @@
+// Adds fields and damaged ranges to a Description, and escapes raw bytes for it.
 #include "common/base/description.h"
 
 #include <algorithm>

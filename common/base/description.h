@@ -1,5 +1,5 @@
-// What something stored is, said neutrally: names and values, and where it is damaged. Rooms
-// describe what they have written; whoever shows it chooses text or JSON.
+// Description: a report on a stored file or record, as named values and damaged ranges. Each
+// library describes its own formats; the caller renders the report as text or JSON.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ struct Description {
     uint64_t length = 0;  // bytes concerned; 0: not known
     std::string what;
   };
-  // Of one thing; what is found beyond is only counted.
+  // Per description; further damage is only counted.
   static constexpr size_t kDamageMax = 1000;
 
   std::string what;  // "blob file", "object row"
@@ -31,15 +31,14 @@ struct Description {
   void add(std::string_view name, std::string_view value);
   void add_number(std::string_view name, uint64_t value);
   void add_damage(uint64_t offset, uint64_t length, std::string_view what);
-  // The other's fields and damage behind our own.
+  // Appends the fields and damage of `other`.
   void append(const Description& other);
   [[nodiscard]] bool damaged() const noexcept { return !damage.empty(); }
   // The first field of that name, or nullptr.
   [[nodiscard]] const std::string* find(std::string_view name) const noexcept;
 };
 
-// The bytes as text on one line, so that they can be told from it: as by shown() (shown.h), and the
-// backslash becomes \x5c.
+// Escapes bytes reversibly onto one line: like escape_text(), and a backslash becomes \x5c.
 [[nodiscard]] std::string printable(std::string_view bytes);
 
 }  // namespace strata

@@ -1,3 +1,4 @@
+// The process-wide counter of descriptor shortage reports.
 #include "common/base/descriptor_shortage.h"
 
 #include <atomic>

@@ -1,6 +1,6 @@
-// All ports and drives of the process draw on the same descriptors (descriptors.h). A listener,
-// an index or a request that cannot get one reports it here, and the servers that have idle
-// connections close them.
+// A process-wide signal that file descriptors have run out. All ports and drives share one limit
+// (descriptors.h). A listener, index or request that cannot get a descriptor reports it here, and
+// the servers respond by closing idle connections.
 //
 // Thread rule: any thread; nothing blocks.
 #pragma once

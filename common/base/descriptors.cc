@@ -1,3 +1,4 @@
+// Reads the descriptor limit and checks a descriptor's number against its use's share.
 #include "common/base/descriptors.h"
 
 #include <fcntl.h>

@@ -1,8 +1,8 @@
-// Who may take how many of the descriptors that the process may have open (ulimit -n), so that
-// connections run out of them before the files do that the store cannot do without.
+// Divides the file descriptor limit (ulimit -n) among its uses, so that connections run out of
+// descriptors before the store's essential files do.
 //
-// The kernel gives out the lowest number that is free. So a new descriptor's own number says how
-// many are taken, and nobody has to count.
+// The kernel assigns the lowest free number, so a new descriptor's number shows how many are in use
+// and no counter is needed.
 //
 // Thread rule: any thread; nothing blocks.
 #pragma once
@@ -13,8 +13,8 @@
 
 namespace strata {
 
-// Each leaves a part of the limit to those behind it; the rest is for indexes, volumes and what the
-// server is made of.
+// Each use leaves part of the limit to the next. The remainder is for indexes, volumes and the
+// server's internals.
 enum class DescriptorUse : uint8_t {
   kConnection,  // of clients: up to three quarters of the limit
   kObjectFile,  // of requests that read or write objects, and operators' connections: 7 of 8
@@ -22,7 +22,7 @@ enum class DescriptorUse : uint8_t {
 
 // The limit, as it is now.
 [[nodiscard]] uint64_t descriptors_max() noexcept;
-// Whether one that was just given out may be used for this; else it is to be closed, or to wait.
+// Whether a newly opened descriptor is within the share of `use`. If not, close it or let it wait.
 [[nodiscard]] bool may_use(int fd, DescriptorUse use) noexcept;
 // The same file or socket under the lowest number that is free now, if that is lower.
 [[nodiscard]] UniqueFd moved_down(UniqueFd fd) noexcept;

@@ -1,3 +1,4 @@
+// Formats, escapes and batches log lines, and writes them to standard error.
 #include "common/base/log.h"
 
 #include <fmt/format.h>
@@ -18,7 +19,7 @@ namespace {
 
 // Longer field values are cut: a log line is bounded whatever a client sends.
 constexpr size_t kFieldBytesMax = 1024;
-// Room made at once: most lines fit.
+// Reserved up front; most lines fit.
 constexpr size_t kUsualLineBytes = 384;
 // With one more line of a usual length, a batch is still written to a pipe in one piece.
 constexpr size_t kBatchBytes = 3072;
@@ -184,7 +185,7 @@ std::string render(Format format, Level level, std::string_view event, Fields fi
 void write(Level level, std::string_view event, Fields fields) {
   if (!enabled(level)) return;
   if (batch_of_thread != nullptr) batch_of_thread->flush();
-  // As a text of its own, which spdlog does not look into for places to fill.
+  // Passed as a plain string, so that spdlog does not look for placeholders in it.
   const std::string line =
       render(sink().format.load(std::memory_order_relaxed), level, event, fields);
   sink().logger->log(spdlog::level::info, spdlog::string_view_t(line.data(), line.size()));

@@ -1,6 +1,7 @@
-// One line per event: a name and fields, for people or as JSON. Secrets never go into a field.
+// Structured logging: one line per event, with a name and fields, as text or JSON. Never put a
+// secret into a field.
 //
-// Thread rule: every function may be called from any thread once log_start has returned.
+// Thread rule: every function may be called from any thread once start() has returned.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Lines of the log that come by the thousand, written many at a time.
+// Batches high-volume log lines, so that many go out in one write.
 //
 // Thread rule: a Batch belongs to the thread that made it, which has one at most.
 #pragma once
@@ -10,8 +10,8 @@
 
 namespace strata::log {
 
-// While it lives, it keeps this thread's lines of write_soon(). They are written by flush(), at its
-// end, when they are about 3 KiB, and before any other line of the thread.
+// Buffers this thread's write_batched() lines. They are written by flush(), on destruction, at
+// about 3 KiB, and before any other line of the thread.
 class Batch {
  public:
   Batch();
@@ -24,7 +24,7 @@ class Batch {
 
  private:
   struct Lines;
-  std::unique_ptr<Lines> lines_;  // made for the first one
+  std::unique_ptr<Lines> lines_;  // allocated with the first line
 };
 
 // As write(), into the thread's Batch if it has one.

@@ -1,3 +1,4 @@
+// MemoryAccount's atomic fast path and its queue of waiters.
 #include "common/base/memory_account.h"
 
 #include <algorithm>
@@ -7,7 +8,7 @@
 namespace strata {
 namespace {
 
-// Parts of the room, and of the limit, that are left in any case.
+// The fractions of the capacity, and of the limit, that are always left.
 constexpr uint64_t kSpareDivisor = 4;
 constexpr uint64_t kRequestsDivisor = 4;
 
@@ -45,8 +46,8 @@ void MemoryAccount::take_always(uint64_t bytes) noexcept {
   taken_.fetch_add(bytes, std::memory_order_relaxed);
 }
 
-// Of a giver and somebody who begins to wait at the same time one sees the other: each changes its
-// own number before it reads the other's.
+// If give_back() races with wait(), at least one sees the other: each updates its own counter
+// before it reads the other's.
 void MemoryAccount::give_back(uint64_t bytes) noexcept {
   const uint64_t before = taken_.fetch_sub(bytes);
   CHECK(before >= bytes, "more was given back than was taken");

@@ -1,10 +1,10 @@
-// MemoryAccount: how much memory everything that is under way may hold together.
+// MemoryAccount: the memory budget that all in-flight requests share.
 //
-// Who needs a large buffer takes its size here and gives it back with the buffer. At the limit
-// there are three answers: do with less (take_spare, is_tight), wait in turn (wait), or be refused.
-// What is smaller than kCountedBytesMin is not taken one by one: counting would cost more than it
-// weighs. That and all that nobody takes, such as caches and what the allocator keeps, is measured
-// from time to time and told by set_other; requests have what it leaves.
+// A caller takes the size of a large buffer from the account and gives it back with the buffer. At
+// the limit it can use less (take_spare, is_tight), queue (wait), or fail. Allocations below
+// kCountedBytesMin are not worth counting one by one. They and other untracked memory, such as
+// caches and the allocator's free lists, are measured periodically and reported through
+// set_untracked(). Requests share the remainder.
 //
 // Thread rule: any thread. While nobody waits, taking and giving back are one atomic each.
 #pragma once
@@ -28,15 +28,16 @@ class MemoryAccount {
 
   // False at the limit, and while others wait for their turn.
   [[nodiscard]] bool take(uint64_t bytes) noexcept;
-  // The same for who can do without: leaves a quarter to those who cannot.
+  // Like take(), for optional buffers: leaves a quarter of the capacity for required ones.
   [[nodiscard]] bool take_spare(uint64_t bytes) noexcept;
-  // For who could never go on otherwise: may pass the limit, but not when it has been passed.
+  // For callers that could otherwise never progress: may exceed the limit, unless it already is
+  // exceeded.
   [[nodiscard]] bool take_beyond(uint64_t bytes) noexcept;
-  // For what is small, bounded, and cannot be refused.
+  // For small, bounded allocations that must not fail.
   void take_always(uint64_t bytes) noexcept;
   void give_back(uint64_t bytes) noexcept;
 
-  // Somebody who waits in turn. Lives until it was granted or cancelled.
+  // An entry in the wait queue. It must stay alive until it is granted or cancelled.
   class Waiter {
    public:
     // The bytes have been taken for it. Called once, on any thread, perhaps within wait();
@@ -56,31 +57,31 @@ class MemoryAccount {
   void wait(Waiter& waiter, uint64_t bytes) noexcept;
   // True: it waits no more, and granted() will not be called. False: it has been, or is being.
   [[nodiscard]] bool cancel(Waiter& waiter) noexcept;
-  // Counts one who waits in a way of its own, so that is_short() says so.
+  // Counts a caller that waits outside this queue, so that is_short() reflects it.
   void begin_want() noexcept { wanting_.fetch_add(1, std::memory_order_relaxed); }
   void end_want() noexcept { wanting_.fetch_sub(1, std::memory_order_relaxed); }
 
-  // More than half is taken: who can do with less should.
+  // More than half of the capacity is taken: callers that can use less should.
   [[nodiscard]] bool is_tight() const noexcept {
     return taken_.load(std::memory_order_relaxed) > room_.load(std::memory_order_relaxed) / 2;
   }
-  // Somebody waits: what is kept for later goes, and who holds memory and stands still loses it.
+  // A caller is waiting: spare buffers are to be freed, and stalled holders lose their memory.
   [[nodiscard]] bool is_short() const noexcept {
     return waiting_.load(std::memory_order_relaxed) != 0 ||
            wanting_.load(std::memory_order_relaxed) != 0;
   }
 
-  // What the process holds besides. A quarter of the limit stays for requests in any case.
+  // Reports the process's untracked memory. Requests always keep a quarter of the limit.
   void set_other(uint64_t bytes) noexcept;
 
   [[nodiscard]] uint64_t limit() const noexcept { return limit_; }
-  // What requests may take at present, and have taken.
+  // The bytes that requests may currently hold, and the bytes that they do hold.
   [[nodiscard]] uint64_t room() const noexcept { return room_.load(std::memory_order_relaxed); }
   [[nodiscard]] uint64_t taken() const noexcept { return taken_.load(std::memory_order_relaxed); }
   [[nodiscard]] uint64_t used() const noexcept {
     return taken() + other_.load(std::memory_order_relaxed);
   }
-  // Since the start: who had to wait, and who was refused after waiting.
+  // Totals since the start: waits, and refusals after a wait.
   [[nodiscard]] uint64_t waits() const noexcept { return waits_.load(std::memory_order_relaxed); }
   [[nodiscard]] uint64_t refusals() const noexcept {
     return refusals_.load(std::memory_order_relaxed);
@@ -105,11 +106,11 @@ class MemoryAccount {
   alignas(64) std::atomic<uint64_t> taken_{0};
 };
 
-// Memory that was taken, given back when this goes.
+// Holds bytes of a MemoryAccount and gives them back on destruction.
 class MemoryLease {
  public:
   MemoryLease() = default;
-  // Of bytes that have been taken.
+  // Adopts bytes that were already taken.
   MemoryLease(MemoryAccount& account, uint64_t bytes) noexcept
       : account_(&account), bytes_(bytes) {}
   MemoryLease(MemoryLease&& other) noexcept
@@ -129,8 +130,8 @@ class MemoryLease {
     account_->give_back(bytes_ - bytes);
     bytes_ = bytes;
   }
-  // Takes what is missing to `bytes`, if others leave it; false if they do not. Without an account
-  // there is always room.
+  // Grows the lease to `bytes` with take_spare(); false if that fails. Always succeeds with a null
+  // account.
   [[nodiscard]] bool grow_to(MemoryAccount* account, uint64_t bytes) noexcept {
     if (account == nullptr || bytes <= bytes_) return true;
     if (!account->take_spare(bytes - bytes_)) return false;

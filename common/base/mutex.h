@@ -1,4 +1,5 @@
-// The standard mutexes and their locks, with the annotations that GCC's library lacks.
+// The standard mutexes and their locks, with the thread-safety annotations that GCC's library
+// lacks.
 #pragma once
 
 #include <chrono>
@@ -87,7 +88,7 @@ class SCOPED_CAPABILITY UniqueLock : public std::unique_lock<std::mutex> {
   void unlock() RELEASE() { unique_lock::unlock(); }
 };
 
-// Gives back, to the end of its scope, a mutex that the caller holds.
+// Unlocks a mutex that the caller holds, and locks it again at the end of the scope.
 class SCOPED_CAPABILITY MutexUnlock {
  public:
   explicit MutexUnlock(Mutex& mutex) RELEASE(mutex) : mutex_(mutex) { mutex.unlock(); }

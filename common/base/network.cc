@@ -1,3 +1,4 @@
+// Parses CIDR notation and matches addresses by prefix.
 #include "common/base/network.h"
 
 #include <arpa/inet.h>

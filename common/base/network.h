@@ -1,4 +1,4 @@
-// IP addresses and networks.
+// IP networks in CIDR notation, and whether they contain an address.
 #pragma once
 
 #include <array>
@@ -12,7 +12,7 @@ struct Network {
   int prefix_bits = 0;
   bool v6 = false;
 
-  // False for a text that is no address, or one of the other family.
+  // False if the text is not an address, or belongs to the other address family.
   [[nodiscard]] bool contains(std::string_view text) const;
 };
 

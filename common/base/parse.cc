@@ -1,3 +1,4 @@
+// The parsers of numbers, sizes, durations and host:port pairs, with their units.
 #include "common/base/parse.h"
 
 #include <arpa/inet.h>

@@ -1,4 +1,5 @@
-// Numbers, sizes and addresses as people write them. Every function bounds its input.
+// Parses and formats human-readable numbers, sizes, durations and addresses. Every function bounds
+// its input.
 #pragma once
 
 #include <cstdint>

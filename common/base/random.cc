@@ -1,3 +1,4 @@
+// Random bytes from getrandom(2) or from a seeded generator.
 #include "common/base/random.h"
 
 #include <sys/random.h>

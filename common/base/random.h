@@ -1,4 +1,4 @@
-// Randomness as something that is handed in, so that a test can print and repeat its seed.
+// Injectable sources of randomness, so that a test can print and replay its seed.
 #pragma once
 
 #include <cstdint>

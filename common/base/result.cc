@@ -1,3 +1,4 @@
+// Error's out-of-line members, the names of codes, and the mapping from errno.
 #include "common/base/result.h"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // Result<T>: a value, or an Error that says what went wrong.
 //
-// Expected failures travel as values; exceptions of foreign libraries end at the wall of the room
-// that uses the library. `Status` is a Result without a value.
+// Expected failures travel as values; exceptions of third-party code are caught in the library that
+// calls it. `Status` is a Result without a value.
 #pragma once
 
 #include <new>
@@ -15,7 +15,7 @@
 
 namespace strata {
 
-// The closed set of failure classes. Wires map them: one file per wire.
+// The closed set of failure classes. Each protocol maps them to its own errors, in one file.
 enum class Code {
   kInvalidArgument,     // the caller's input is wrong, and will be wrong again
   kNotFound,            // the named thing does not exist
@@ -40,14 +40,14 @@ enum class Code {
 // The code's name in snake_case, for logs and JSON.
 [[nodiscard]] std::string_view code_name(Code code) noexcept;
 
-// What went wrong. `reason` refines the code within one room ("no_such_bucket"); it always points
-// at static storage. `message` is for people and says what to do.
+// What went wrong. `reason` refines the code within one library ("no_such_bucket"); it always
+// points at static storage. `message` is for people and says what to do.
 struct [[nodiscard]] Error {
   Code code = Code::kInternal;
   std::string_view reason{};
   std::string message{};
 
-  // Out of line: thousands of places make and pass on errors, and compiling these members into
+  // Out of line: thousands of call sites make and pass on errors, and compiling these members into
   // each of them would take a quarter of the build's time.
   Error(Code error_code, std::string text);
   Error(Code error_code, const char* text);

@@ -1,3 +1,4 @@
+// Decodes UTF-8, escapes unsafe characters and counts terminal columns.
 #include "common/base/shown.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Text of users, shown to people: in a terminal and in logs.
+// Escapes user-supplied text for terminals and logs, and measures its display width.
 //
 // A name may hold anything. Printed as it is, it could move the cursor, hide or change the order of
 // what stands beside it, or pretend to be a line of ours.
@@ -21,11 +21,11 @@ struct Character {
 };
 [[nodiscard]] Character first_character(std::string_view text) noexcept;
 
-// The text on one line: every byte of what is not plain becomes \xNN. What went through it once
-// stays as it is. So does a backslash: who must have the exact name asks for JSON.
+// Returns the text on one line: each byte of a character that is not plain becomes \xNN.
+// Idempotent, because backslashes are left alone; users who need the exact name ask for JSON.
 [[nodiscard]] std::string shown(std::string_view text);
 
-// Columns that a terminal gives to a shown text, and the text filled up with spaces to so many.
+// The display width of escaped text, and the text padded with spaces to `width`.
 [[nodiscard]] size_t columns(std::string_view text);
 [[nodiscard]] std::string in_columns(std::string_view text, size_t width);
 

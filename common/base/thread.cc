@@ -1,3 +1,4 @@
+// Builds the error for a thread that the system refused to start.
 #include "common/base/thread.h"
 
 #include <fmt/format.h>

@@ -1,6 +1,5 @@
-// Starting a thread, which the operating system may refuse: the limits on the processes of a user
-// and of a container count threads. Every thread of ours is started here, so that a refusal is an
-// error like any other.
+// Starts threads and reports failure as an Error. Creation can fail because the process limits of
+// users and containers count threads, so all of Strata's threads are started here.
 #pragma once
 
 #include <string_view>

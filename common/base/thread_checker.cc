@@ -1,3 +1,4 @@
+// ThreadChecker's slow path: records the first owner, or fails the check.
 #include "common/base/thread_checker.h"
 
 #include "common/base/check.h"

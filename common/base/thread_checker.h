@@ -1,4 +1,4 @@
-// ThreadChecker: for state that belongs to one thread and so has no mutex.
+// ThreadChecker: asserts that state without a mutex is used by one thread only.
 //
 // Mark the state GUARDED_BY the checker. Clang then asks for a check() in front of every use.
 #pragma once

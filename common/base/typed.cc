@@ -1,3 +1,4 @@
+// UTF-16 and line-end conversion, switch parsing, tilde expansion and edit distance.
 #include "common/base/typed.h"
 
 #include <unistd.h>
@@ -51,7 +52,7 @@ std::string as_utf8(std::string_view raw) {
   return wide ? from_utf16(raw, raw[0] == 0) : std::string(raw);
 }
 
-// Steps from one word to the other: a letter added, left out, replaced, or two neighbours swapped.
+// Edit distance: insertions, deletions, substitutions and swaps of adjacent letters.
 size_t typing_errors(std::string_view from, std::string_view to) {
   std::vector<std::vector<size_t>> steps(from.size() + 1, std::vector<size_t>(to.size() + 1));
   for (size_t i = 0; i <= from.size(); ++i) {

@@ -1,4 +1,5 @@
-// Text as people type it and as their editors save it. Numbers with units are in parse.h.
+// Normalizes user input: file encodings, switches, "~" and mistyped names. Numbers with units are
+// in parse.h.
 //
 // Thread rule: any thread.
 #pragma once

@@ -1,4 +1,4 @@
-// Waiting for something that nobody announces, such as a device that the kernel takes away.
+// Polls for a condition that has no notification, such as the kernel removing a device.
 #pragma once
 
 #include <poll.h>
@@ -9,7 +9,7 @@
 
 namespace strata {
 
-// Asks until it is true or the time is over.
+// Blocks until the condition holds; false on timeout.
 template <typename Condition>
 bool wait_until(Condition condition, std::chrono::seconds limit) {
   const Deadline deadline = Deadline::after(limit);

@@ -1,3 +1,4 @@
+// Starts an asynchronous RADOS operation and resumes its task on completion.
 #include "common/ceph/call.h"
 
 #include <cerrno>

@@ -1,6 +1,6 @@
 // One operation on a RADOS object, awaited on an event loop.
 //
-// Thread rule: used by one task on its loop; the library answers on a thread of its own.
+// Thread rule: used by one task on its loop; librados completes the operation on its own thread.
 #pragma once
 
 #include <coroutine>
@@ -12,7 +12,7 @@
 
 namespace strata::ceph {
 
-// Where the object is, and what a full pool means to it.
+// Selects the object's pool, and whether a write proceeds when that pool is full.
 enum class Kept : uint8_t {
   kAsRecord,        // in the connection's pool; written there even if that is full
   kAsData,          // in the same pool, which refuses it when it is full

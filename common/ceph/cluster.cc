@@ -1,3 +1,4 @@
+// Connects to Ceph, opens pools, sends monitor commands and blocklists clients.
 #include "common/ceph/cluster.h"
 
 #include <fmt/format.h>
@@ -172,8 +173,8 @@ uint64_t Cluster::setting(const char* option) const {
 Status Cluster::fence(const std::string& address) {
   std::string copy = address;
   int error = api_.blocklist_add(handle_, copy.data(), kFenceSeconds);
-  // What is sent from here on carries the map that names the client, and no drive that has seen the
-  // map listens to it.
+  // Later requests carry the OSD map that blocklists the client, and an OSD that has seen that map
+  // rejects it.
   if (error >= 0) error = api_.wait_for_latest_osdmap(handle_);
   if (error < 0) {
     return errno_error(-error, fmt::format("keeping the client {} away from the cluster", address));

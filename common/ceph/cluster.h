@@ -4,7 +4,7 @@
 // one longer, with ENOSPC or EDQUOT; all others go on, changes of attributes and entries too.
 //
 // Thread rule: every method from any thread. Those that return a Result ask the monitors and block
-// for some milliseconds, or until kConnectMax where no monitor answers.
+// for some milliseconds, or until kConnectMax where no monitor responds.
 #pragma once
 
 #include <atomic>
@@ -43,7 +43,7 @@ struct PoolConnection {
   std::atomic<rados_ioctx_t> data_handle{nullptr};
   // The cluster has refused this client, because another one has fenced it.
   std::atomic<bool> fenced{false};
-  // Whether the last operation got an answer in time.
+  // Whether the last operation completed without a timeout.
   std::atomic<bool> answers{true};
 };
 
@@ -54,13 +54,13 @@ class Pool {
   Pool& operator=(const Pool&) = delete;
   [[nodiscard]] const RadosFunctions& api() const noexcept { return api_; }
   [[nodiscard]] const std::string& name() const noexcept { return name_; }
-  // The connection of now. It stays usable as long as somebody has it.
+  // The current connection. It stays usable as long as it is referenced.
   [[nodiscard]] std::shared_ptr<PoolConnection> now() const;
-  // For those who never call renew().
+  // Only for callers that never use renew().
   [[nodiscard]] rados_ioctx_t handle() const { return now()->handle; }
   [[nodiscard]] Cluster& cluster() const { return *now()->cluster; }
 
-  // Goes on with another connection to the same pool. What is under way ends on the one before.
+  // Switches to another connection to the same pool. In-flight operations finish on the old one.
   void renew(const Pool& other);
   // Ends connections that nobody uses any more. Blocks; outside event loops.
   void end_unused();
@@ -75,8 +75,7 @@ class Pool {
   std::vector<std::shared_ptr<PoolConnection>> before_ GUARDED_BY(mutex_);
 };
 
-// A value for one of Ceph's options, in place of Ceph's usual one. Another value in ceph.conf
-// stays.
+// Overrides the default of a Ceph option. A non-default value in ceph.conf takes precedence.
 struct Preference {
   const char* option;
   std::string_view usual;
@@ -87,8 +86,8 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
  public:
   // With the cluster's own files, found as Ceph's programs find them: CEPH_CONF or
   // /etc/ceph/ceph.conf, the keyring that it names, and the user of CEPH_ARGS ("--id NAME"), else
-  // client.admin. patience: how long an operation waits for drives that do not answer, unless
-  // ceph.conf says something else; 0: for ever, as a disk does.
+  // client.admin. timeout: how long an operation waits for unresponsive OSDs, unless ceph.conf says
+  // something else; 0: for ever, as a disk does.
   [[nodiscard]] static Result<std::shared_ptr<Cluster>> connect(
       std::chrono::seconds patience = {}, std::span<const Preference> preferences = {});
   ~Cluster();
@@ -98,14 +97,13 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
   [[nodiscard]] const RadosFunctions& api() const noexcept { return api_; }
   [[nodiscard]] rados_t handle() const noexcept { return handle_; }
 
-  // kNotFound, saying how to make it, if there is no such pool. room: a namespace, or empty.
+  // kNotFound, saying how to make it, if there is no such pool. The namespace may be empty.
   [[nodiscard]] Result<std::unique_ptr<Pool>> open_pool(const std::string& name,
                                                         const std::string& room = {});
-  // The same for one who ends the handle.
+  // Like open_pool(), but returns a raw handle that the caller must destroy.
   [[nodiscard]] Result<rados_ioctx_t> open_handle(const std::string& name, const std::string& room);
 
-  // Of this connection: what others may keep away with `fence`, and a number that no other client
-  // of the cluster has.
+  // This client's address, which other clients pass to fence(), and its cluster-wide unique id.
   [[nodiscard]] Result<std::string> address() const;
   [[nodiscard]] uint64_t number() const { return api_.get_instance_id(handle_); }
   // When this has succeeded, nothing that the client at this address still sends is carried out.
@@ -113,10 +111,10 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
 
   // Lasts as long as this connection.
   [[nodiscard]] const LifeSign& life_sign() const noexcept { return life_sign_; }
-  // A number of Ceph's configuration, as this client has it; 0 if there is no such option.
+  // The value of a numeric Ceph option for this client; 0 if there is no such option.
   [[nodiscard]] uint64_t setting(const char* option) const;
 
-  // A monitor's answer, in JSON. command: JSON as `ceph` sends it, {"prefix": "status"}.
+  // Returns a monitor's response as JSON. command: JSON as `ceph` sends it, {"prefix": "status"}.
   [[nodiscard]] Result<std::string> ask_monitor(const std::string& command);
 
  private:

@@ -1,3 +1,4 @@
+// Reads the name of a pool's data pool, and opens it.
 #include "common/ceph/data_pool.h"
 
 #include <array>

@@ -1,3 +1,4 @@
+// Sends the monitor commands for health, space and pools, and parses their JSON.
 #include "common/ceph/health.h"
 
 #include <fmt/format.h>
@@ -112,7 +113,7 @@ uint64_t room_left(const PoolFacts& facts, const Space& space) noexcept {
 }
 
 Status check_replicated(Cluster& cluster, const std::string& pool, std::string_view advice) {
-  // Without an answer, the first use of the pool tells.
+  // If the query fails, the first use of the pool reports the problem.
   Result<Pools> pools = ask_pools(cluster);
   if (!pools.ok() || !(*pools)[pool].erasure_coded) return {};
   return Error(Code::kInvalidArgument,

@@ -1,5 +1,5 @@
-// What a cluster says of its health and space. Each `ask` asks a monitor, and blocks for some
-// milliseconds.
+// Queries a Ceph cluster's health, space usage and pool properties. Each query function calls a
+// monitor and blocks for some milliseconds.
 #pragma once
 
 #include <cstdint>
@@ -44,7 +44,7 @@ using Pools = std::map<std::string, PoolFacts>;
 
 // What the pool can still take, its quota counted.
 [[nodiscard]] uint64_t room_left(const PoolFacts& facts, const Space& space) noexcept;
-// kInvalidArgument, with the advice, for an erasure-coded pool: its objects have no entries.
+// kInvalidArgument, with the advice, for an erasure-coded pool: its objects have no omap entries.
 [[nodiscard]] Status check_replicated(Cluster& cluster, const std::string& pool,
                                       std::string_view advice);
 

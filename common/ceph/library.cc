@@ -1,3 +1,4 @@
+// dlopen and symbol lookup for Ceph's libraries.
 #include "common/ceph/library.h"
 
 #include <dlfcn.h>

@@ -1,4 +1,4 @@
-// A library that is loaded when it is first needed, so that the program starts without it.
+// Loads a Ceph shared library on first use, so that the program can start without it.
 #pragma once
 
 #include <initializer_list>

@@ -1,3 +1,4 @@
+// Binds and probes the abstract Unix socket behind a LivenessToken.
 #include "common/ceph/life_sign.h"
 
 #include <fmt/format.h>

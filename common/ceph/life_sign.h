@@ -1,8 +1,9 @@
-// LifeSign: tells a process that has ended from one that stands still. The cluster cannot: to it
-// both are silent. The kernel can, for those who ask on the same machine.
+// LivenessToken: distinguishes a process that has exited from one that is stalled. To the cluster
+// both are silent, but on the same machine the kernel knows the difference.
 //
-// A sign is a name in the abstract namespace of Unix sockets, which is free again the moment its
-// process ends. Nothing is ever sent there. Its text, one word, also says where that namespace is.
+// A token is a name in the abstract Unix socket namespace, which is freed the moment its process
+// exits. No data is ever sent to it. The token's text, a single word, also identifies that
+// namespace.
 //
 // Thread rule: any thread.
 #pragma once
@@ -16,7 +17,7 @@ namespace strata::ceph {
 
 class LifeSign {
  public:
-  // Stands in the place of a sign whose client is known to be gone, or to have been fenced.
+  // Replaces the token of a client that is known to have exited or been fenced.
   static constexpr std::string_view kEnded = "ended";
 
   LifeSign() = default;
@@ -30,7 +31,7 @@ class LifeSign {
 
  private:
   UniqueFd socket_;
-  std::string place_;  // what the signs that can be seen from here begin with
+  std::string place_;  // shared by all tokens that can be probed from here
   std::string text_;
 };
 

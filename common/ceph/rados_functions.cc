@@ -1,3 +1,4 @@
+// Loads librados once and resolves its function table.
 #include "common/ceph/rados_functions.h"
 
 namespace strata::ceph {

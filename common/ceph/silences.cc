@@ -1,3 +1,4 @@
+// Tracks each client's run of missed probes.
 #include "common/ceph/silences.h"
 
 #include <algorithm>
@@ -5,7 +6,7 @@
 namespace strata::ceph {
 namespace {
 
-// A question that took longer, or a longer time between two, says nothing of the others.
+// A slower probe, or a longer gap between two, is no evidence against other clients.
 constexpr Duration kGapMax = Silences::kQuestionMax + std::chrono::seconds(2);
 constexpr Duration kForgetAfter = std::chrono::hours(1);
 

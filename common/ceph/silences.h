@@ -1,7 +1,8 @@
-// Silences: how long other clients have failed to answer, and so when one may be fenced.
+// FailureDetector: tracks how long other Ceph clients have missed probes, and decides when one may
+// be fenced.
 //
-// Only time counts in which the client was asked again and again, and the cluster carried the
-// questions: not an outage of the cluster, and not a pause of the one who asks.
+// Time counts only while the client is probed repeatedly and the cluster delivers the probes. A
+// cluster outage or a pause of this process does not count.
 //
 // Thread rule: any thread.
 #pragma once
@@ -15,35 +16,35 @@
 
 namespace strata::ceph {
 
-// Who is silent for so long has died or hangs.
+// A client that is silent for this long is dead or hung.
 inline constexpr std::chrono::seconds kSilenceMax{15};
-// After so long without a sign of a client the cluster ends its watch. Clients give one every five
+// The cluster drops a client's watch after this long without a ping. Clients ping every five
 // seconds.
 inline constexpr uint32_t kWatchSeconds = 20;
 
 class Silences {
  public:
-  // The longest that one question may wait for its answers.
+  // The longest that one probe may wait for replies.
   static constexpr std::chrono::seconds kQuestionMax{5};
-  // What the others are given to find the cluster again after this client had lost it.
+  // The time that other clients get to reconnect after this one had lost the cluster.
   static constexpr std::chrono::seconds kReturnMax{30};
 
   void answered(uint64_t client, SteadyTime now);
-  // The client did not answer a question that the asker itself heard. True: it may be fenced.
+  // The client missed a probe that this process itself received. True: it may be fenced.
   [[nodiscard]] bool missed(uint64_t client, SteadyTime asked, SteadyTime now);
-  // The asker did not hear its own question.
+  // This process did not receive its own probe.
   void unheard();
-  // The asker's watch had ended, and is back.
+  // This process's watch was lost and has been re-established.
   void returned(SteadyTime now);
 
   [[nodiscard]] bool answered_since(uint64_t client, SteadyTime then) const;
-  // Somebody is silent, and not for long enough yet.
+  // Whether some client is silent, but not yet long enough to be fenced.
   [[nodiscard]] bool in_doubt(SteadyTime now) const;
 
  private:
   struct Client {
     SteadyTime answered{};
-    SteadyTime first_missed{};  // of the questions that it has missed in a row
+    SteadyTime first_missed{};  // of the probes that it has missed in a row
     SteadyTime last_missed{};   // zero: it is not silent
   };
   Client& find(uint64_t client, SteadyTime now) REQUIRES(mutex_);

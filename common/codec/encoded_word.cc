@@ -1,3 +1,4 @@
+// The Q and B encodings of RFC 2047.
 #include "common/codec/encoded_word.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Text beyond ASCII in header fields (RFC 2047): "=?UTF-8?Q?caf=C3=A9?=".
+// Encodes non-ASCII text for HTTP headers (RFC 2047): "=?UTF-8?Q?caf=C3=A9?=".
 //
 // Pure functions, safe from any thread.
 #pragma once

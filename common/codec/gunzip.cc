@@ -1,3 +1,4 @@
+// Streaming gzip decompression with ISA-L.
 #include "common/codec/gunzip.h"
 
 #include <isa-l/igzip_lib.h>

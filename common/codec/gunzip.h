@@ -1,4 +1,4 @@
-// Gunzip: takes gzip (RFC 1952) apart, piece by piece, in bounded memory.
+// Gunzip: streaming gzip (RFC 1952) decompression in bounded memory.
 //
 // Thread rule: a value; one thread at a time.
 #pragma once
@@ -17,9 +17,9 @@ class Gunzip {
   Gunzip(const Gunzip&) = delete;
   Gunzip& operator=(const Gunzip&) = delete;
 
-  // The next piece of what was packed, `input` advanced past what it took; valid until the next
-  // call. Empty: all of the input was used. kInvalidArgument for what is no gzip or has another
-  // checksum; after an error it is not used again.
+  // Returns the next decompressed piece, valid until the next call, and advances `input`. Empty:
+  // all input was consumed. kInvalidArgument for invalid gzip or a checksum mismatch; do not call
+  // again after an error.
   [[nodiscard]] Result<Bytes> next(Bytes& input);
   // Whether the input so far is one or several whole files.
   [[nodiscard]] bool complete() const noexcept { return complete_; }

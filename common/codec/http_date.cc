@@ -1,3 +1,4 @@
+// Calendar conversion and the strict parsers of HTTP and ISO 8601 dates.
 #include "common/codec/http_date.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Points in time as HTTP and S3 write them, in UTC, without a locale.
+// Formats and parses HTTP dates and ISO 8601 timestamps, in UTC and without a locale.
 //
 // Parsing is strict and bounded; nullopt for anything else, impossible dates and leap seconds
 // included. Years 1970 to 9999. Safe from any thread.

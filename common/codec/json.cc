@@ -1,3 +1,4 @@
+// JSON parsing with default limits, member access and serialization.
 #include "common/codec/json.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// JSON of the control socket: parsed with bounds, written without surprises.
+// JSON helpers: parsing with the control socket's limits, typed access to members, serialization.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -9,7 +9,7 @@
 
 namespace strata::codec {
 
-inline constexpr size_t kJsonBytesMax = 4 * kMiB;  // an answer about every volume fits
+inline constexpr size_t kJsonBytesMax = 4 * kMiB;  // a response that lists every volume fits
 inline constexpr size_t kJsonRequestBytesMax = 64 * kKiB;
 inline constexpr int kJsonDepthMax = 16;
 

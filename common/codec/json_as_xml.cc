@@ -1,3 +1,4 @@
+// Walks a JSON document and writes the equivalent S3 XML.
 #include "common/codec/json_as_xml.h"
 
 #include <fmt/format.h>

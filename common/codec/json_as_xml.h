@@ -1,5 +1,5 @@
-// Documents in the JSON that AWS's tools take (`aws s3api put-bucket-cors --cors-configuration`),
-// as the XML that S3 takes.
+// Converts the JSON documents of AWS's tools (`aws s3api put-bucket-cors --cors-configuration`) to
+// the XML that S3 takes.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

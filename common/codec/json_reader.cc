@@ -1,3 +1,4 @@
+// Scans JSON text against the limits, then parses it with nlohmann::json.
 #include "common/codec/json_reader.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
-// The one way from JSON text to a tree. Length, depth and the number of values are checked on the
-// text, before anything is built.
+// The bounded JSON parser, used for all JSON input. Length, depth and the number of values are
+// checked on the text, before anything is built.
 //
 // Thread rule: pure.
 #pragma once
@@ -19,8 +19,8 @@ struct JsonLimits {
   size_t values_max = 0;  // the document, each member and each item
 };
 
-// For what this program wrote itself or has accepted before, as records and answers, and for the
-// answers of a Ceph cluster. None of them comes near these.
+// Limits for records and responses that this program wrote or accepted before, and for Ceph's
+// responses. None of them comes close.
 inline constexpr JsonLimits kOwnJson{
     .bytes_max = 256 * kMiB, .depth_max = 64, .values_max = 4'000'000};
 
@@ -35,7 +35,7 @@ inline constexpr uint64_t kJsonValueBytes = 160;
 [[nodiscard]] Result<nlohmann::ordered_json> parse_ordered_json(std::string_view text,
                                                                 const JsonLimits& limits);
 
-// How many bytes stand before the first fault of syntax. nullopt without one, and past a limit.
+// The offset of the first syntax error; nullopt if there is none or a limit is exceeded.
 [[nodiscard]] std::optional<size_t> find_json_fault(std::string_view text,
                                                     const JsonLimits& limits);
 

@@ -1,3 +1,4 @@
+// Hex, base64 and percent codecs, and UTF-8 validation.
 #include "common/codec/text.h"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Scans TOML text against the limits, then parses it with toml++.
 #include "common/codec/toml_reader.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
-// The one way from TOML text to a tree. Depth and the number of values are checked on the text,
-// before anything is built; whoever reads the file bounds its length.
+// The bounded TOML parser, used for all TOML input. Depth and the number of values are checked on
+// the text, before anything is built; whoever reads the file bounds its length.
 //
 // Thread rule: pure.
 #pragma once
@@ -22,7 +22,7 @@ struct TomlFault {
   std::string why;
 };
 
-// A fault for bad syntax, and past a limit.
+// An error for bad syntax, and past a limit.
 [[nodiscard]] std::variant<toml::table, TomlFault> parse_toml(std::string_view text);
 
 }  // namespace strata::codec

@@ -1,4 +1,4 @@
-// XML in and out, bounded. pugixml stays behind this file.
+// A bounded XML parser and an XML writer. pugixml is hidden behind this interface.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +36,7 @@ class XmlWriter {
  public:
   // Starts with the declaration and the root element.
   XmlWriter(std::string_view root, std::string_view xmlns);
-  // Room for so much more text, for a document that will be long.
+  // Reserves capacity for `bytes` more, for a long document.
   XmlWriter& expect(size_t bytes);
   XmlWriter& open(std::string_view name);
   XmlWriter& close();

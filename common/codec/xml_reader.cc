@@ -1,3 +1,4 @@
+// parse_xml(): scans the text for unsafe constructs and limits, then parses it with pugixml.
 #include <algorithm>
 #include <memory>
 #include <pugixml.hpp>
@@ -12,7 +13,7 @@ namespace {
 // DOCTYPE, no more elements, attributes and texts than the limit, no deeper than the limit, no
 // unknown entity.
 constexpr std::string_view kReason = "malformed_xml";
-constexpr size_t kEntityBytesMax = 10;  // "#x10FFFF" and room for leading zeros
+constexpr size_t kEntityBytesMax = 10;  // "#x10FFFF" plus leading zeros
 constexpr size_t kDepthCeiling = 256;   // the copy is recursive: more depth than this is refused
 // Attributes and pieces of text: so many for each element that is allowed, and some to spare.
 constexpr size_t kLeavesOfElement = 2;

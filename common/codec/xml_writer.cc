@@ -1,3 +1,4 @@
+// XmlWriter: writes elements and attributes, and escapes their text.
 #include <algorithm>
 #include <array>
 #include <charconv>

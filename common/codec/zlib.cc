@@ -1,3 +1,4 @@
+// One-shot zlib compression and decompression with ISA-L.
 #include "common/codec/zlib.h"
 
 #include <isa-l/igzip_lib.h>

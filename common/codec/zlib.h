@@ -1,4 +1,4 @@
-// Pieces of bytes packed in zlib's format (RFC 1950), each whole in memory.
+// Compresses and decompresses whole buffers in zlib format (RFC 1950).
 //
 // Thread rule: pure functions.
 #pragma once
@@ -9,8 +9,8 @@
 namespace strata::codec {
 
 [[nodiscard]] ByteVector deflate_zlib(Bytes bytes);
-// Into `out`; how many bytes that were. kInvalidArgument for what is no such format or damaged, or
-// holds more than there is room for.
+// Returns the bytes written to `out`. kInvalidArgument if the input is invalid or damaged, or the
+// output does not fit.
 [[nodiscard]] Result<size_t> inflate_zlib(Bytes packed, MutableBytes out);
 
 }  // namespace strata::codec

@@ -1,3 +1,4 @@
+// AES-256-GCM through OpenSSL's EVP interface.
 #include "common/crypto/aes_gcm.h"
 
 #include <openssl/crypto.h>

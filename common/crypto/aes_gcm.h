@@ -1,5 +1,5 @@
-// AES-256 in Galois/counter mode (NIST SP 800-38D): a message is encrypted and, together with what
-// is only vouched for, authenticated by a tag of 16 bytes.
+// AES-256-GCM (NIST SP 800-38D): encrypts a message, and authenticates it and its associated data
+// with a 16-byte tag.
 //
 // A nonce must never be used twice under one key: that is the caller's duty. Thread rule: one
 // thread at a time.
@@ -27,8 +27,8 @@ class AesGcm {
   // Writes ciphertext and tag: `sealed` has plain.size() + kTagBytes (CHECK). `vouched`: bytes that
   // must be the same when the message is opened. Messages of up to 1 GiB.
   void seal(const Nonce& nonce, Bytes vouched, Bytes plain, MutableBytes sealed);
-  // False if anything is not what was sealed: `plain`, of sealed.size() - kTagBytes (CHECK), then
-  // holds zeroes.
+  // False if authentication fails; `plain` is then zeroed. Its size must be sealed.size() -
+  // kTagBytes (CHECK).
   [[nodiscard]] bool open(const Nonce& nonce, Bytes vouched, Bytes sealed, MutableBytes plain);
 
  private:

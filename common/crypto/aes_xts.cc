@@ -1,3 +1,4 @@
+// AES-256-XTS through OpenSSL's EVP interface.
 #include "common/crypto/aes_xts.h"
 
 #include <openssl/crypto.h>

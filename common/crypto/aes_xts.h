@@ -1,6 +1,5 @@
-// AES-256 in XTS mode (IEEE 1619, NIST SP 800-38E): the encryption of disks. Bytes keep their
-// length and place, and a changed byte of ciphertext makes 16 bytes of nonsense: nothing vouches
-// for what is read.
+// AES-256-XTS (IEEE 1619, NIST SP 800-38E) for disk encryption. Data keeps its length and offset.
+// It is not authenticated: a changed ciphertext byte decrypts to 16 bytes of garbage.
 //
 // Thread rule: one thread at a time.
 #pragma once
@@ -15,7 +14,7 @@ namespace strata::crypto {
 
 class AesXts {
  public:
-  // The key of the bytes, and that of their places; two different ones (CHECK).
+  // The data key and the tweak key must differ (CHECK).
   AesXts(const Secret& key, const Secret& place_key);
   ~AesXts();
   AesXts(const AesXts&) = delete;

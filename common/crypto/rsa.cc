@@ -1,3 +1,4 @@
+// Reads RSA keys from PEM and verifies signatures with OpenSSL.
 #include "common/crypto/rsa.h"
 
 #include <openssl/bio.h>

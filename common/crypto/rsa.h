@@ -1,4 +1,4 @@
-// Signatures by RSA keys, checked: RSASSA-PKCS1-v1_5 with SHA-256 (RFC 8017).
+// Verifies RSA signatures: RSASSA-PKCS1-v1_5 with SHA-256 (RFC 8017).
 #pragma once
 
 #include <memory>

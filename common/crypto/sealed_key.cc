@@ -1,3 +1,4 @@
+// Validates the fields of a stored SealedKey.
 #include "common/crypto/sealed_key.h"
 
 #include <algorithm>

@@ -1,7 +1,8 @@
-// SealedKey: the key of a volume's bytes as it is stored, and who can open it.
+// SealedKey: a volume's data key, wrapped by a master key for storage. DataKeys creates and unwraps
+// such keys.
 //
-// Both halves of the program use it: volumes and snapshots keep such keys, and the master keys that
-// seal them are kept elsewhere.
+// The object and block servers share it: volumes and snapshots keep such keys, and the master keys
+// that seal them are kept elsewhere.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// Secret: 32 bytes of key that are wiped when they die. Never logged, never compared in variable
+// Secret: a 32-byte key that is wiped on destruction. Never logged, never compared in variable
 // time.
 #pragma once
 

@@ -1,3 +1,4 @@
+// Checksum names, CRC hashers, CRC combination and XXH3.
 #include "common/digest/checksum.h"
 
 #include <isa-l/crc.h>

@@ -82,7 +82,7 @@ class Xxh3 {
   std::unique_ptr<Impl> impl_;
 };
 
-// Equal without telling by timing where they differ.
+// Compares in constant time.
 [[nodiscard]] bool equal_constant_time(std::string_view a, std::string_view b) noexcept;
 
 }  // namespace strata::digest

@@ -1,3 +1,4 @@
+// Adapts ISA-L's CRC32C to any length and to the standard inversions.
 #include "common/digest/crc32c.h"
 
 #include <isa-l/crc.h>

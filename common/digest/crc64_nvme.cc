@@ -1,3 +1,4 @@
+// CRC-64/NVME by slicing-by-8 tables and by PCLMULQDQ folding.
 #include "common/digest/crc64_nvme.h"
 
 #include <array>

@@ -14,7 +14,7 @@ using Sha256Value = std::array<std::byte, 32>;
 
 [[nodiscard]] Sha256Value sha256_value(Bytes bytes) noexcept;
 
-// Has hashed the two blocks that depend on the key alone. As secret as the key; wiped at its end.
+// Holds the precomputed inner and outer hash states. As secret as the key; wiped on destruction.
 class HmacKey {
  public:
   explicit HmacKey(Bytes key) noexcept;

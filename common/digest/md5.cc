@@ -1,3 +1,4 @@
+// MD5 on OpenSSL's low-level state, and batched updates of several hashes.
 #include "common/digest/md5.h"
 
 #include <openssl/md5.h>
@@ -7,7 +8,7 @@
 #include "common/base/check.h"
 #include "common/digest/openssl_hashers.h"
 
-// Why not through EVP: openssl_hashers.cc. And only so can others advance the state.
+// See openssl_hashers.cc for why EVP is not used. md5_lanes() also needs the raw state.
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 
 namespace strata::digest {

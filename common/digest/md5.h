@@ -1,4 +1,4 @@
-// Md5: by itself, or several at once in less time than one after the other (md5_lanes.h).
+// Md5: a resumable MD5 hasher that can also advance several hashes at once with SIMD (md5_lanes.h).
 #pragma once
 
 #include <array>
@@ -13,7 +13,7 @@ namespace strata::digest {
 
 class Md5 final : public Hasher {
  public:
-  // An MD5 that has seen whole blocks, to be kept and continued. It has none of their bytes.
+  // The state after a whole number of blocks, to save and resume later. It holds no input bytes.
   struct Midway {
     uint64_t bytes = 0;               // a multiple of kMd5BlockBytes
     std::array<uint32_t, 4> words{};  // A to D of RFC 1321; they mean nothing without bytes

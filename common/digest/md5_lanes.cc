@@ -1,3 +1,4 @@
+// The MD5 compression function on vectors of four or eight lanes.
 #include "common/digest/md5_lanes.h"
 
 #include <cstring>
@@ -93,7 +94,7 @@ constexpr size_t word_of(size_t step) {
 template <size_t kStep, typename Lanes>
 STRATA_INLINE void steps_from(Lanes* state, const Lanes* words) {
   if constexpr (kStep < 64) {
-    // The four words change their parts instead of their places.
+    // The four words rotate roles instead of being moved.
     Lanes& a = state[(64 - kStep) % 4];
     const Lanes& b = state[(65 - kStep) % 4];
     const Lanes& c = state[(66 - kStep) % 4];

@@ -1,3 +1,4 @@
+// SHA hashers, HMAC and constant-time comparison on OpenSSL.
 #include "common/digest/openssl_hashers.h"
 
 #include <openssl/crypto.h>

@@ -1,4 +1,4 @@
-// SHA-1, SHA-256 and SHA-512 over OpenSSL, inside this room only.
+// SHA-1, SHA-256 and SHA-512 over OpenSSL. Internal to this library.
 #pragma once
 
 #include <memory>

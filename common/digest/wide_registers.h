@@ -1,4 +1,5 @@
-// To be called after a function of ISA-L, or one of xxHash that picks the processor's instructions.
+// Clears the upper halves of the AVX registers (vzeroupper). Call it after any ISA-L function, and
+// after xxHash functions that dispatch on the CPU.
 //
 // As Debian 12 builds them, they return with the upper halves of the AVX registers in use. Until
 // those are cleared, Intel's processors stall at each change between SSE instructions, which our

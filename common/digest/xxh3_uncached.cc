@@ -1,3 +1,4 @@
+// XXH3 in short slices, with software prefetching between them.
 #include "common/digest/xxh3_uncached.h"
 
 #include <xxhash.h>

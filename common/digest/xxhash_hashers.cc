@@ -1,3 +1,4 @@
+// Hasher implementations on the xxHash library.
 #include "common/digest/xxhash_hashers.h"
 
 #include <xxhash.h>

@@ -1,5 +1,5 @@
-// XXH64, XXH3 and XXH128 as checksums of S3 (seed 0, canonical byte order), inside this room only.
-// Source: the xxHash specification; "canonical representation" is big-endian.
+// XXH64, XXH3 and XXH128 as checksums of S3 (seed 0, canonical byte order). Internal to this
+// library. Source: the xxHash specification; "canonical representation" is big-endian.
 #pragma once
 
 #include <memory>

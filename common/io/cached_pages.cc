@@ -1,3 +1,4 @@
+// Maps resident pages of a file, and handles SIGBUS while they are read.
 #include "common/io/cached_pages.h"
 
 #include <sys/mman.h>

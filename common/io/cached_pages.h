@@ -1,12 +1,12 @@
-// CachedPages: a file as it lies in the page cache, looked at piece by piece through a mapping.
+// CachedPages: inspects a file's pages in the page cache through a memory mapping, piece by piece.
 //
-// Taking a mapping away interrupts every core that runs the process, and costs nearly as much as
-// checking a piece. So one mapping serves several pieces, while the process has few of those.
+// Unmapping interrupts every core that runs the process, and costs nearly as much as verifying a
+// piece. So one mapping (a window) serves several pieces, as long as the process has few windows.
 //
-// Whoever cuts the file short meanwhile, or memory that breaks, raises SIGBUS where the piece is
-// read. So the first mapping installs a handler, once for the process: within the piece that this
-// thread looks at, the page that is gone becomes one of zeros, which no checksum matches, and the
-// reader goes on. Any other SIGBUS is passed to the handler that was there before.
+// A concurrent truncation or a memory error raises SIGBUS in the reader, so the first mapping
+// installs a process-wide handler. Within the piece that this thread is reading, it replaces the
+// lost page with zeros, which fail the checksum, and the reader continues. Any other SIGBUS goes to
+// the previous handler.
 //
 // Thread rule: one thread at a time. Nothing blocks.
 #pragma once
@@ -34,9 +34,9 @@ class CachedPages {
   ~CachedPages() { unmap(); }
 
   using Look = std::function<Result<bool>(Bytes)>;
-  // What `look` says of the piece, which is valid during that call. False without a call: not all
-  // of it is in memory, it passes the file's end, or the file cannot be mapped. length: 1 to
-  // kBytesMax.
+  // Returns the result of `look` for the piece, which is valid during that call. False without a
+  // call: not all of it is in memory, it passes the file's end, or the file cannot be mapped.
+  // length: 1 to kBytesMax.
   [[nodiscard]] Result<bool> look_at(uint64_t offset, size_t length, const Look& look);
 
  private:

@@ -1,4 +1,4 @@
-// The one way to ask for the time. Handed in, so that tests decide what time it is.
+// Clock: the interface for reading the time. It is injected, so that tests can control it.
 #pragma once
 
 #include <chrono>

@@ -1,3 +1,4 @@
+// Sets a new file's size, and searches for the filesystem's limit if that fails.
 #include "common/io/file_size.h"
 
 #include <fmt/format.h>
@@ -8,7 +9,7 @@
 namespace strata::io {
 namespace {
 
-// What is told is a multiple of this, so that it can be the size of a disk.
+// The reported limit is a multiple of this, so that it is a valid disk size.
 constexpr uint64_t kSizeStep = 4096;
 
 }  // namespace
@@ -16,7 +17,7 @@ constexpr uint64_t kSizeStep = 4096;
 Status set_new_size(File& file, uint64_t size_bytes) {
   Status done = file.truncate(size_bytes);
   if (done.ok() || done.error().code != Code::kTooLarge) return done;
-  // Nobody tells the limit but by refusing what lies above it.
+  // The limit cannot be queried, only found by trying sizes.
   uint64_t fits = 0;
   uint64_t refused = size_bytes / kSizeStep;
   while (refused - fits > 1) {

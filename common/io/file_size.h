@@ -1,5 +1,5 @@
-// How long a file can be, which each filesystem decides for itself: ext4 stops below 16 TiB, FAT
-// below 4 GiB.
+// Sizes a new file and reports the filesystem's size limit if that is exceeded: ext4 stops below 16
+// TiB, FAT below 4 GiB.
 #pragma once
 
 #include <cstdint>

@@ -1,3 +1,4 @@
+// Path helpers, durable directory creation, whole-file reads and atomic file replacement.
 #include "common/io/file_system.h"
 
 #include <fmt/format.h>

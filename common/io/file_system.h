@@ -1,8 +1,10 @@
-// The one seam to files. Everything that must survive a crash is written through it, so that a test
-// can put a simulated disk behind it that loses power, tears sectors and returns errors.
+// FileSystem and File: the interface for file access. Everything that must survive a crash is
+// written through it, so that a test can put a simulated disk behind it that loses power, tears
+// sectors and returns errors.
 //
-// Implementations: posix_file_system.h (the real one), memory_file_system.h (a disk in memory that
-// tracks what is flushed), and tests/disk/faulty_file_system.h (a layer that injects faults).
+// Implementations: posix_file_system.h (the real one), tests/disk/memory_file_system.h (a disk in
+// memory that tracks what is flushed), and tests/disk/faulty_file_system.h (a layer that injects
+// faults).
 //
 // Thread rule: a FileSystem may be used from any thread. A File may be used from any thread for
 // reads and for writes to ranges that do not overlap; sync covers writes that returned before it.
@@ -27,8 +29,7 @@ class File {
 
   // Bytes read into `out`: fewer than asked only at the end of the file.
   [[nodiscard]] virtual Result<size_t> read_at(uint64_t offset, MutableBytes out) = 0;
-  // The same if all of it can be had without asking a device, and never blocks; nullopt otherwise,
-  // and always where that cannot be known.
+  // Like read_at(), but never blocks: nullopt unless the whole range is known to be cached.
   [[nodiscard]] virtual Result<std::optional<size_t>> read_cached(uint64_t /*offset*/,
                                                                   MutableBytes /*out*/) {
     return std::optional<size_t>();

@@ -1,3 +1,4 @@
+// Classifies filesystems by their statfs type and mount options.
 #include "common/io/filesystem_traits.h"
 
 #include <fcntl.h>

@@ -1,5 +1,5 @@
-// What the filesystem under a file or folder does not do as others do. Containers bring many:
-// overlayfs, tmpfs, virtiofs and other FUSE mounts, NFS, 9p.
+// Detects filesystems with unusual durability behaviour, which are common in containers: overlayfs,
+// tmpfs, virtiofs and other FUSE mounts, NFS, 9p.
 //
 // Any thread.
 #pragma once
@@ -13,11 +13,11 @@ namespace strata::io {
 // and may leave the flush out: there a write is followed by one.
 [[nodiscard]] bool flushes_flagged_writes(int fd) noexcept;
 
-// Whether what the folder holds takes memory.
+// Whether the folder is on a memory-backed filesystem.
 [[nodiscard]] bool is_in_memory(const std::string& folder) noexcept;
 
-// Which promises of durability nothing kept in the folder can have, each with what to do about it;
-// empty for most. The folder must exist.
+// One warning, with advice, for each durability guarantee that the folder's filesystem cannot give;
+// usually empty. The folder must exist.
 [[nodiscard]] std::vector<std::string> missing_promises(const std::string& folder);
 
 }  // namespace strata::io

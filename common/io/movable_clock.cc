@@ -1,3 +1,4 @@
+// Advances and persists the clock's offset, and works out the age of signatures.
 #include "common/io/movable_clock.h"
 
 #include <fmt/format.h>

@@ -35,9 +35,9 @@ class MovableClock final : public Clock {
   // `real` outlives this.
   explicit MovableClock(const Clock& real) : real_(real) {}
 
-  // Takes up the offset that the file keeps for the store of this id. That of another store is
-  // left alone: it must not end retentions there. will_move: advance() may be called. `files`
-  // outlives this. kCorrupt for a file that cannot be understood.
+  // Loads the offset saved for the store with this id. An offset saved for another store is
+  // ignored, so that it cannot end this store's retention periods. will_move: advance() may be
+  // called. `files` outlives this. kCorrupt for a file that cannot be understood.
   [[nodiscard]] Status open(FileSystem& files, std::string path, std::string store, bool will_move);
 
   [[nodiscard]] SteadyTime steady_now() const override { return real_.steady_now(); }
@@ -54,7 +54,7 @@ class MovableClock final : public Clock {
   // catch_up fails. Returns in a later second of the real clock than it began in: signatures are
   // dated in seconds, and one from before must differ from one from after.
   [[nodiscard]] Status advance(std::chrono::seconds by, const CatchUp& catch_up);
-  // Back to the real time: only when nothing is left that it has dated.
+  // Resets to the real time. Allowed only when no data dated by this clock remains.
   [[nodiscard]] Status start_over();
 
  private:

@@ -1,3 +1,4 @@
+// PosixFile: reads, writes and flushes, with fallbacks for filesystems that lack a feature.
 #include "common/io/posix_file.h"
 
 #include <fcntl.h>
@@ -122,7 +123,7 @@ class PosixFile final : public File {
     return std::optional<size_t>(got);
   }
 
-  // The filesystem took O_DIRECT, and then no direct transfer.
+  // For a filesystem that accepted O_DIRECT and then refused a direct transfer.
   bool make_indirect() {
     const int flags = ::fcntl(fd_.get(), F_GETFL);
     if (flags < 0 || ::fcntl(fd_.get(), F_SETFL, flags & ~O_DIRECT) != 0) return false;

@@ -1,4 +1,4 @@
-// An open file of the operating system, and errors from errno. For posix_file_system.cc.
+// The POSIX implementation of File, and errno helpers. Internal to posix_file_system.cc.
 #pragma once
 
 #include <cerrno>
@@ -19,7 +19,7 @@ auto uninterrupted(Call call) {
   return result;
 }
 
-// What a filesystem answers that does not know the call or the flag.
+// Whether the errno means that the filesystem lacks the call or the flag.
 [[nodiscard]] bool is_unsupported(int error_number);
 [[nodiscard]] Error path_error(int error_number, std::string_view action, std::string_view path);
 // For a call that returns 0 or sets errno.

@@ -1,3 +1,4 @@
+// Directory operations, locks, free space and pinned folders, by POSIX system calls.
 #include "common/io/posix_file_system.h"
 
 #include <dirent.h>
@@ -35,8 +36,8 @@ class PosixLock final : public FileLock {
   UniqueFd fd_;  // closing it releases the lock
 };
 
-// The lock of a filesystem without flock; where there is none either, the start goes on: it is
-// said, and nothing worse follows unless two servers are given one folder.
+// The fallback for filesystems without flock. If it is unsupported too, start-up continues with a
+// warning: that is harmless unless two servers are given the same folder.
 Status lock_otherwise(int fd, const std::string& path) {
   struct flock whole{};
   whole.l_type = F_WRLCK;
@@ -218,7 +219,7 @@ Result<Space> PosixFileSystem::space(const std::string& path) {
   Space space;
   space.capacity_bytes = static_cast<uint64_t>(status.f_blocks) * status.f_frsize;
   space.available_bytes = static_cast<uint64_t>(status.f_bavail) * status.f_frsize;
-  // Filesystems that make inodes as they need them have none in all.
+  // Filesystems that allocate inodes on demand report a total of 0.
   if (status.f_files > 0) space.available_files = status.f_favail;
   space.filesystem = found.device;
   return space;

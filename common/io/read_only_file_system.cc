@@ -1,3 +1,4 @@
+// Forwards reads to the underlying FileSystem and refuses modifications.
 #include "common/io/read_only_file_system.h"
 
 namespace strata::io {

@@ -1,5 +1,5 @@
-// A FileSystem that reads and never writes: what would change a byte or a name is refused
-// (kPermissionDenied). For looking at what belongs to somebody else, perhaps in use right now.
+// A FileSystem wrapper that refuses every modification with kPermissionDenied. Used to inspect
+// files that another process owns and may be using.
 #pragma once
 
 #include "common/io/file_system.h"

@@ -1,3 +1,4 @@
+// Renames an unreadable file and logs the reason.
 #include "common/io/set_aside.h"
 
 #include "common/base/log.h"

@@ -1,4 +1,4 @@
-// Lists in the data folder that cannot be read, and without which the server can start.
+// Quarantines an unreadable list file in the data folder, so that the server can start without it.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
+// The per-filesystem account behind SpaceShare, SpaceHold and SpaceClaim.
 #include "common/io/space_ledger.h"
 
 #include <fmt/format.h>
@@ -59,7 +60,7 @@ struct SpaceShare::Account {
   uint64_t next_number GUARDED_BY(mutex) = 1;
   std::map<uint64_t, User> users GUARDED_BY(mutex);
   std::unordered_map<uint64_t, Claim> claims GUARDED_BY(mutex);
-  // For may_grow: until when the answer holds.
+  // For may_grow: until when the cached result is valid.
   std::atomic<int64_t> growth_until{0};
   std::atomic<bool> growth{true};
 
@@ -93,7 +94,7 @@ struct SpaceShare::Account {
       if (claim.counts) claimed += claim.bytes;
     }
   }
-  // The last of the room is given, or refused, only on what the filesystem says now.
+  // Near the limit, the decision is made only on a fresh reading of the free space.
   [[nodiscard]] Status admit(uint64_t bytes) REQUIRES(mutex) {
     look();
     if (bytes + reserve() / kPromisedDivisor > room()) read_space();
@@ -254,7 +255,7 @@ Result<SpaceHold> SpaceClaim::expect(uint64_t now_bytes, uint64_t later_bytes) {
   account_->claimed -= before;
   Status fits = account_->check(now_bytes + later_bytes);
   if (!fits.ok()) {
-    account_->read_space();  // a refusal ends an upload, and another one may just have made room
+    account_->read_space();  // a refusal ends an upload, and another one may just have freed space
     fits = account_->check(now_bytes + later_bytes);
   }
   if (!fits.ok()) {

@@ -1,5 +1,4 @@
-// SpaceLedger: the free space of each filesystem, counted once for everybody in this process who
-// writes to it.
+// SpaceLedger: accounts for each filesystem's free space across all writers in this process.
 //
 // By default all drives and volumes of a server lie on one filesystem. If each of them looked at
 // the free space alone, each would give away all of it. So they share one account:
@@ -7,10 +6,9 @@
 //   available = what may be written now
 //             + the reserve, kept for deletes, metadata and the merging of indexes, if a drive is
 //               on the filesystem
-//             + what drives lack of the room that they hold for themselves
-//             (SpaceShare::set_lacking)
-//             + what was let in and is not written yet (SpaceHold)
-//             + what uploads under way are expected to write (SpaceClaim)
+//             + the shortfall of the drives' own reserves (SpaceShare::set_shortfall)
+//             + admitted writes that are not done yet (SpaceHold)
+//             + the expected writes of in-flight uploads (SpaceClaim)
 //
 // Thread rule: every method from any thread. They ask the filesystem at most every kSpaceAge, which
 // may block for as long as that call does.
@@ -28,22 +26,22 @@
 
 namespace strata::io {
 
-// The reserve: the smaller of this much and this part of the capacity.
+// The reserve is the smaller of kReserveBytes and capacity / kReserveDivisor.
 inline constexpr uint64_t kReserveBytes = kGiB;
 inline constexpr uint64_t kReserveDivisor = 16;
 // With fewer files than this left to make, a filesystem counts as full.
 inline constexpr uint64_t kReserveFiles = 256;
-// How old the known free space may be, and what may be let through meanwhile: this part of the
-// reserve.
+// How long the free space is cached, and the fraction of the reserve that may be admitted
+// meanwhile.
 inline constexpr std::chrono::milliseconds kSpaceAge{50};
 inline constexpr uint64_t kPromisedDivisor = 8;
-// A claim that has not moved for so long does not count: whoever sends the data has stalled.
+// A claim without progress for this long is ignored: its sender has stalled.
 inline constexpr std::chrono::milliseconds kClaimAge{2000};
 
 class SpaceHold;
 class SpaceLedger;
 
-// What one user, a drive or the volumes, has to do with its filesystem.
+// The handle of one user, a drive or the volumes, on its filesystem's account.
 class SpaceShare {
  public:
   ~SpaceShare();
@@ -53,27 +51,27 @@ class SpaceShare {
   [[nodiscard]] Space space();
   // 0 when no drive is on the filesystem.
   [[nodiscard]] uint64_t reserve_bytes();
-  // For new data that is written at once: kNoSpace if it would touch what is kept.
+  // For new data that is written at once: kNoSpace if it would use reserved space.
   [[nodiscard]] Status take(uint64_t bytes);
   // The same for new data that waits to be written, however long.
   [[nodiscard]] Result<SpaceHold> hold(uint64_t bytes);
-  // For what may use the reserve: only counts it, and never blocks.
+  // For writes that may use the reserve: only counts them, and never blocks.
   [[nodiscard]] SpaceHold hold_always(uint64_t bytes);
-  // Of space(), what has been let in and is still to be written, or was written since.
+  // Bytes admitted that space() does not reflect: not yet written, or written since it was read.
   [[nodiscard]] uint64_t pending_bytes();
-  // The same question as take(), and nothing is taken.
+  // Checks like take(), but takes nothing.
   [[nodiscard]] Status fits(uint64_t bytes);
   // Whether new data is refused now.
   [[nodiscard]] bool is_full();
-  // How much this user lacks of the room that it holds for itself: it goes before new data.
+  // Sets how many bytes this user's own reserve is short. They have priority over new data.
   void set_lacking(uint64_t bytes);
-  // How much of that it may allocate now. Where the free space is too little for all users, each is
-  // left lacking about the same.
+  // How much of its shortfall this user may allocate now. If free space does not suffice for all
+  // users, each is left about equally short.
   [[nodiscard]] uint64_t refill_bytes_max(uint64_t free_bytes);
   [[nodiscard]] bool same_filesystem(const SpaceShare& other) const noexcept;
 
-  // For the path of a volume's data: whether blocks may be allocated. A clock and an atomic, but
-  // for the times when the free space is asked: the rarer, the more there is.
+  // For the volume data path: whether blocks may be allocated. Usually costs a clock read and an
+  // atomic load; the more space is free, the less often the filesystem is queried.
   [[nodiscard]] bool may_grow() noexcept;
 
  private:
@@ -87,8 +85,8 @@ class SpaceShare {
   uint64_t number_;  // of this user in the account
 };
 
-// Space for a write that has been let in. Nobody else is given it until release(), or the end of
-// the object: then the write has been made, or never will be. By one thread at a time.
+// Space reserved for an admitted write. Release or destroy it once the write is done or abandoned.
+// One thread at a time.
 class SpaceHold {
  public:
   SpaceHold() = default;
@@ -108,7 +106,7 @@ class SpaceHold {
   uint64_t bytes_ = 0;
 };
 
-// What is expected to be written by something under way. Ends with the object.
+// Space that an in-flight upload is expected to need. Released on destruction.
 class SpaceClaim {
  public:
   explicit SpaceClaim(const SpaceShare& share);
@@ -117,8 +115,8 @@ class SpaceClaim {
   SpaceClaim& operator=(SpaceClaim&&) = delete;
   SpaceClaim(const SpaceClaim&) = delete;
 
-  // Holds now_bytes, and later_bytes will follow: kNoSpace, and the claim stays as it was, if there
-  // is no room for both.
+  // Holds now_bytes, and later_bytes will follow: kNoSpace, and the claim stays as it was, if the
+  // two do not fit.
   [[nodiscard]] Result<SpaceHold> expect(uint64_t now_bytes, uint64_t later_bytes);
   // Nothing will follow.
   void release();
@@ -135,7 +133,7 @@ class SpaceLedger {
 
   // kDrive: the filesystem keeps a reserve for as long as the share lives.
   enum class User : uint8_t { kDrive, kVolumes };
-  // folder: one of the user's, that is there. The file system outlives the share; the ledger need
+  // `folder` is an existing folder of the user. The file system outlives the share; the ledger need
   // not.
   [[nodiscard]] Result<std::unique_ptr<SpaceShare>> join(FileSystem& files,
                                                          const std::string& folder, User user);

@@ -1,3 +1,4 @@
+// Reads a text or secret file and normalizes its encoding.
 #include "common/io/text_file.h"
 
 #include "common/base/typed.h"

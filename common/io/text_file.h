@@ -1,4 +1,4 @@
-// Files that a person writes or copies: configuration, secrets, certificates.
+// Reads user-supplied text files: configuration, secrets, certificates.
 #pragma once
 
 #include <cstdint>

@@ -1,3 +1,4 @@
+// The registry of metric series, and its rendering through prometheus-cpp.
 #include "common/metrics/metrics.h"
 
 #include <prometheus/metric_family.h>

@@ -1,3 +1,4 @@
+// Initializes libcurl, finds the CA bundle, sets common options and maps errors.
 #include "common/post/curl_parts.h"
 
 #include <fmt/format.h>
@@ -54,7 +55,7 @@ void set_common_options(CURL* handle, const std::string& authorities, bool tls, 
 }
 
 Result<FieldList> field_list(const std::vector<std::pair<std::string, std::string>>& fields) {
-  // A name without a value removes a field that libcurl would add.
+  // A name without a value removes a header that libcurl would add.
   std::vector<std::string> all = {"Expect:", "Content-Type:"};
   for (const auto& [name, value] : fields) {
     if ((name + value).find_first_of("\r\n") != std::string::npos) {

@@ -1,4 +1,4 @@
-// What the users of libcurl share.
+// libcurl helpers shared by the HTTP clients: handles, CA bundle, proxy policy, headers and errors.
 #pragma once
 
 #include <curl/curl.h>
@@ -21,10 +21,11 @@ using FieldList = std::unique_ptr<curl_slist, void (*)(curl_slist*)>;
 [[nodiscard]] Result<CurlHandle> new_handle();
 // The file of trusted certificates; empty: libcurl's default.
 [[nodiscard]] std::string find_authorities();
-// HTTP/1.1 without signals. A proxy could cache or replace plain answers, and its loopback is not
-// ours: so only TLS to another machine may use the one that the environment names.
+// HTTP/1.1 without signals. A proxy could cache or replace plain-text responses, and its loopback
+// is not ours: so only TLS to another machine may use the one that the environment names.
 void set_common_options(CURL* handle, const std::string& authorities, bool tls, bool loopback);
-// These and no Expect or Content-Type of libcurl's own. kInvalidArgument for a line break.
+// Builds the header list, suppressing libcurl's own Expect and Content-Type. kInvalidArgument for a
+// line break.
 [[nodiscard]] Result<FieldList> field_list(
     const std::vector<std::pair<std::string, std::string>>& fields);
 // detail: libcurl's error buffer.

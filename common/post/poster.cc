@@ -1,3 +1,4 @@
+// Parses URLs and runs HttpClient's requests on a libcurl multi handle.
 #include "common/post/poster.h"
 
 #include <fmt/format.h>

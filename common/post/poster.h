@@ -1,5 +1,5 @@
-// Poster: HTTP and HTTPS POST requests for coroutines, through libcurl on one thread of its own,
-// which starts with the first request. Connections are reused. Certificates are verified, no
+// HttpClient: HTTP and HTTPS POST requests for coroutines, through libcurl on one thread of its
+// own, which starts with the first request. Connections are reused. Certificates are verified, no
 // redirect is followed, and only HTTPS to another machine goes through a proxy of the environment.
 //
 // Thread rule: post() and deliver() on any event loop, stop() on any thread. No task waits any more
@@ -56,7 +56,7 @@ class Poster {
   Poster& operator=(const Poster&) = delete;
 
   // One attempt; any status is a reply. kIo, kTimeout; kPermissionDenied for a certificate that is
-  // not trusted; kBusy at kPostsMax; kClosed after stop(). Errors hold no path, query or field.
+  // not trusted; kBusy at kPostsMax; kClosed after stop(). Errors hold no path, query or header.
   [[nodiscard]] async::Task<Result<Reply>> post(Request request);
   // The same, but a status outside 200 to 299 is kIo.
   [[nodiscard]] async::Task<Status> deliver(Request request);

@@ -1,5 +1,5 @@
-// Bell: ends the wait of one thread in epoll, from any thread. Ringing for a thread that is awake
-// costs no system call.
+// Notifier: wakes a thread that waits in epoll, from any thread, through an eventfd. Notifying a
+// thread that is awake costs no system call.
 #pragma once
 
 #include <sys/eventfd.h>
@@ -20,8 +20,8 @@ class Bell {
     fd_ = UniqueFd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
     return fd_.valid() ? Status() : errno_error(errno, "eventfd");
   }
-  // Becomes readable anew with each ring that found the thread asleep: watched for edges, it need
-  // never be read.
+  // Signalled by each notify() that finds the thread asleep. Poll it edge-triggered; it never needs
+  // to be read.
   [[nodiscard]] int fd() const noexcept { return fd_.get(); }
 
   // Any thread. What was written before is seen by the thread after it has woken up.
@@ -32,7 +32,7 @@ class Bell {
     CHECK(written == sizeof one, "eventfd write failed");
   }
 
-  // The thread's own: false if it was rung for since it last woke up, and must not wait.
+  // Owner thread only. False if it was notified since the last end_wait(), and so must not wait.
   [[nodiscard]] bool fall_asleep() noexcept {
     uint32_t expected = kAwake;
     return state_.compare_exchange_strong(expected, kAsleep, std::memory_order_acq_rel);

@@ -1,5 +1,5 @@
-// Commands to devices' drivers (IORING_OP_URING_CMD): an operation of a Ring that only the wires to
-// drivers use, and so not a member of it.
+// Sends commands to device drivers (IORING_OP_URING_CMD). Only code that talks to a driver needs
+// this, so it is not a public member of Ring.
 //
 // Thread rule: as every method of Ring.
 #pragma once
@@ -13,10 +13,9 @@ namespace strata::ring {
 
 inline constexpr size_t kCommandBytesMax = 16;
 
-// The bytes are copied now. A driver may keep the command for as long as it has nothing to say, and
-// Ring::cancel does not reach it: when the ring is destroyed the driver gives it up, and it does
-// not complete. result: what the driver says, or -errno. address: of the entry beside the bytes, if
-// the driver reads it.
+// `bytes` is copied during the call. The driver may hold the command indefinitely, and Ring::cancel
+// has no effect on it; when the ring is destroyed it is dropped without completing. The result is
+// the driver's, or -errno. `address` fills the entry's addr field, for drivers that read it.
 void send_command(Ring& ring, Operation& op, int fd, uint32_t number, Bytes bytes,
                   uint64_t address = 0) noexcept;
 

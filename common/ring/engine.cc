@@ -1,3 +1,4 @@
+// Probes io_uring, records the chosen engine, and creates rings on it.
 #include "common/ring/engine.h"
 
 #include <array>
@@ -13,8 +14,8 @@
 namespace strata::ring {
 namespace {
 
-// As many and as large as a small server makes: locked memory, which some kernels count them by,
-// then suffices for it.
+// The probe makes as many rings, and as large, as a small server, because some kernels charge them
+// to locked memory.
 constexpr size_t kProbeRings = 8;
 constexpr uint32_t kProbeEntries = 512;
 
@@ -80,7 +81,7 @@ EngineInUse engine_in_use() {
   const MutexLock lock(chosen.mutex);
   if (!chosen.value) {
     Result<EngineInUse> decided = decide(choice_of_environment());
-    // Whoever makes a ring hears what is wrong with it.
+    // The error is reported when a ring is created.
     chosen.value = decided.ok() ? std::move(*decided)
                                 : EngineInUse{Engine::kUring, true, decided.error().message};
   }

@@ -1,5 +1,5 @@
-// Which of two engines the rings of this process run on: io_uring, or epoll with threads for files
-// where a container or a host refuses io_uring.
+// Selects the I/O engine of this process's rings: io_uring, or epoll with threads for files if the
+// container or host refuses io_uring.
 //
 // The choice is made once, before the first ring: by choose_engine, or else by the first ring as
 // the variable STRATA_IO says (auto without it). Any thread.
@@ -20,7 +20,7 @@ enum class EngineChoice : uint8_t { kAuto, kUring, kThreads };
 
 struct EngineInUse {
   Engine engine = Engine::kUring;
-  bool only = false;   // a ring that cannot be made on it is an error, and not made on the other
+  bool only = false;   // no fallback to the other engine if a ring cannot be created
   std::string reason;  // why this one, as the end of a sentence
 };
 

@@ -1,3 +1,4 @@
+// EpollRing: turns operations into jobs and routes them to StreamPoller or FileQueues.
 #include "common/ring/epoll_ring.h"
 
 #include <algorithm>
@@ -159,7 +160,7 @@ void EpollRing::write_vector(Operation& op, int fd, const iovec* parts, uint32_t
   job.flags = rw_flags;
 }
 
-// Only memory of this process is in the table, and its places are addresses.
+// This engine has no driver buffers, so registered addresses are plain pointers.
 void EpollRing::read_registered(Operation& op, int fd, BufferPlace into, uint64_t bytes,
                                 uint64_t offset) noexcept {
   // NOLINTNEXTLINE(performance-no-int-to-ptr): the address is one
@@ -206,7 +207,7 @@ void EpollRing::cancel(Operation& target) noexcept {
       streams_.take_back(job);
       break;
     case Job::Place::kAtPool:
-      // What a thread has begun ends when it ends.
+      // A job that a thread has started cannot be cancelled.
       if (!files_.take_back(job)) return;
       break;
     case Job::Place::kAtKernel:

@@ -1,3 +1,4 @@
+// Routes each file job to the page cache, kernel AIO or its disk's thread pool.
 #include "common/ring/file_lanes.h"
 
 #include <algorithm>

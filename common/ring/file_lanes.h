@@ -1,5 +1,5 @@
-// FileLanes: the way of a ring's file operations to the kernel or to the threads of their disks,
-// and back.
+// FileQueues: per-disk queues that pass the epoll engine's file operations to kernel AIO or a
+// FilePool, and collect their completions.
 //
 // Thread rule: the ring's thread.
 #pragma once
@@ -18,13 +18,13 @@ class FileLanes {
  public:
   // ended: takes the jobs that have ended.
   FileLanes(Inbox& inbox, JobList& ended) : inbox_(inbox), ended_(ended) {}
-  // Waits until no thread is inside a job; those that have not begun were taken back.
+  // Waits until no thread is inside a job; those that have not begun must have been withdrawn.
   ~FileLanes();
   FileLanes(const FileLanes&) = delete;
   FileLanes& operator=(const FileLanes&) = delete;
 
-  // Does the job now if the page cache has all for it, or gives it to the kernel or a thread with
-  // the next hand_over. A transfer of a stream is left alone: false.
+  // Completes the job now if the page cache can serve it, else queues it for the next dispatch().
+  // Returns false, and does nothing, for a transfer on a stream.
   [[nodiscard]] bool begin(Job& job) noexcept;
   void hand_over() noexcept;
   // True: the job has not begun and is the caller's again.
@@ -32,7 +32,7 @@ class FileLanes {
   // Ends the jobs that threads have done.
   void collect() noexcept;
 
-  // Spares looking at the descriptor for each of its jobs.
+  // Caches the descriptor's FileKind, which saves a lookup for each job.
   [[nodiscard]] Status register_file(int fd) noexcept;
   void unregister_file(int fd) noexcept;
 
@@ -47,11 +47,11 @@ class FileLanes {
     std::shared_ptr<FilePool> pool;
     JobList jobs;  // not handed over yet
     uint32_t job_count = 0;
-    bool by_kernel = true;  // its direct transfers, until it refuses one
+    bool by_kernel = true;  // direct I/O uses kernel AIO, until that refuses a transfer
   };
   [[nodiscard]] FileKind known_kind(int fd) const noexcept;
   [[nodiscard]] uint32_t lane_of(uint64_t device) noexcept;
-  // For a thread.
+  // Queues the job for the thread pool.
   void add(Job& job) noexcept;
   void add_refused(JobList& jobs) noexcept;
 

@@ -1,3 +1,4 @@
+// Starts FilePool's threads on demand, runs jobs on them and returns the completions.
 #include "common/ring/file_pool.h"
 
 #include <pthread.h>
@@ -16,7 +17,7 @@ namespace {
 
 constexpr std::chrono::seconds kIdleTime{10};
 
-// The job may be gone as soon as it is in its inbox, and the inbox as soon as it is not away.
+// The job may be freed once it is queued, and the queue once `outstanding` drops to zero.
 void hand_back(Job& job) noexcept {
   Inbox& inbox = *job.inbox;
   Job* newest = inbox.newest.load(std::memory_order_relaxed);
@@ -94,7 +95,7 @@ void FilePool::add(JobList& jobs, uint32_t count) noexcept {
   UniqueLock lock(state_->mutex);
   state_->threads -= to_start;
   if (state_->threads > 0) return;
-  // Not one thread can be had: this one waits for the disk rather than nobody.
+  // No thread could be started, so the calling thread runs the jobs.
   while (Job* const job = state_->jobs.take()) {
     job->begun = true;
     lock.unlock();

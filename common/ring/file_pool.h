@@ -1,7 +1,7 @@
-// FilePool: threads that do the file operations of all rings without io_uring on one disk.
+// FilePool: the threads that run one disk's blocking file operations for all epoll rings.
 //
-// Each disk has threads of its own, so that one that hangs keeps no other waiting. They come with
-// the load, kThreadsMax at most, and go when they have been idle for a while.
+// Each disk has its own pool, so that a hung disk does not stall the others. Threads start on
+// demand, up to kThreadsMax, and exit after an idle period.
 //
 // Thread rule: any thread.
 #pragma once
@@ -15,10 +15,10 @@ namespace strata::ring {
 
 class FilePool {
  public:
-  // As many operations as the disk is given at a time.
+  // The maximum queue depth of the disk.
   static constexpr uint32_t kThreadsMax = 32;
 
-  // The one for the disk, as long as somebody holds it.
+  // The disk's shared pool, which lives as long as it is referenced.
   [[nodiscard]] static std::shared_ptr<FilePool> of_device(uint64_t device);
   FilePool();
   // No job may be left.
@@ -26,7 +26,7 @@ class FilePool {
   FilePool(const FilePool&) = delete;
   FilePool& operator=(const FilePool&) = delete;
 
-  // Does them, each once, and puts them into their inboxes. `count`: how many the list has.
+  // Runs each job and pushes it onto its completion queue. `count` is the length of the list.
   void add(JobList& jobs, uint32_t count) noexcept;
   // True: the job has not begun and is the caller's again.
   [[nodiscard]] bool take_back(Job& job) noexcept;

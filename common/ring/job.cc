@@ -1,3 +1,4 @@
+// The non-blocking and blocking system calls for each kind of Job.
 #include "common/ring/job.h"
 
 #include <fcntl.h>

@@ -1,5 +1,5 @@
-// Job: what the ring without io_uring keeps of an operation from its start to its completion, and
-// the system calls that carry it out.
+// Job: the state of one in-flight operation in the epoll engine, and the system calls that execute
+// it.
 #pragma once
 
 #include <sys/socket.h>
@@ -16,17 +16,17 @@ namespace strata::ring {
 struct Job;
 class JobList;
 
-// Where threads put the jobs that they have done. It outlives them.
+// Pool threads push finished jobs here for the ring. It outlives those jobs.
 struct Inbox {
   std::atomic<Job*> newest{nullptr};  // the others by `next`
-  std::atomic<uint32_t> away{0};      // jobs whose thread may still touch them or the inbox
+  std::atomic<uint32_t> away{0};      // jobs whose thread may still touch them or this queue
   Bell bell;
 };
 
 struct Job {
   enum class Call : uint8_t { kAccept, kReceive, kSend, kPoll, kRead, kWrite, kSync, kAllocate };
-  // kAtStream: it waits for its descriptor. kAtPool: it is a thread's, or in its queue. kAtKernel:
-  // the kernel does it by itself.
+  // kAtStream: waiting for its descriptor. kAtPool: queued or running in a FilePool. kAtKernel:
+  // submitted to kernel AIO.
   enum class Place : uint8_t { kQueued, kAtStream, kAtPool, kAtKernel, kEnded };
 
   Operation* op = nullptr;  // null: the job is free
@@ -34,13 +34,13 @@ struct Job {
   Job* previous = nullptr;
   Call call = Call::kPoll;
   Place place = Place::kQueued;
-  bool socket = true;      // else another kind of stream, where it is at one
+  bool socket = true;      // for a stream job: false if the stream is not a socket
   bool data_only = false;  // of a sync
   bool begun = false;      // by a thread; under the mutex of its pool
   int fd = -1;
   int flags = 0;  // of the message, the write or the allocation; the events of a poll
   int32_t result = 0;
-  uint32_t lane = 0;  // of a file: which
+  uint32_t lane = 0;  // for a file job: the index of its disk's queue
   uint32_t part_count = 1;
   const iovec* parts = nullptr;     // the caller's; null: `part`
   const msghdr* message = nullptr;  // the caller's, of a send with one
@@ -52,7 +52,7 @@ struct Job {
   [[nodiscard]] const iovec* vector() const noexcept { return parts == nullptr ? &part : parts; }
   // Bytes that a transfer asks for.
   [[nodiscard]] uint64_t bytes() const noexcept;
-  // Adds it to those whose completion is due.
+  // Sets the result and queues the job for its completion callback.
   void end(int32_t its_result, JobList& ended) noexcept;
 };
 
@@ -91,9 +91,9 @@ inline void Job::end(int32_t its_result, JobList& ended) noexcept {
   ended.add(*this);
 }
 
-// What stands behind a descriptor, as far as it decides how to read and write it.
+// The properties of a descriptor that decide how it is read and written.
 struct FileKind {
-  int32_t error = 0;        // -errno: there is none
+  int32_t error = 0;        // -errno if the descriptor could not be examined
   bool positioned = false;  // a file or a disk: it never waits for a peer
   bool socket = false;
   bool direct = false;  // past the page cache
@@ -109,7 +109,7 @@ struct FileKind {
 [[nodiscard]] int32_t events_now(int fd, uint32_t events) noexcept;
 // A read of a file as far as the page cache holds it: -EAGAIN where it does not.
 [[nodiscard]] int32_t read_cached(const Job& job) noexcept;
-// On a file, as long as it takes.
+// Runs a file job, blocking until it is done.
 [[nodiscard]] int32_t run_blocking(const Job& job) noexcept;
 
 }  // namespace strata::ring

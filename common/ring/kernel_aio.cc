@@ -1,3 +1,4 @@
+// Sets up the native AIO context, submits jobs and reaps their events.
 #include "common/ring/kernel_aio.h"
 
 #include <sys/syscall.h>
@@ -10,8 +11,8 @@
 namespace strata::ring {
 namespace {
 
-// How the memory begins that a context's number is the address of. Others than Linux, such as
-// gVisor, have something else there.
+// The header of the completion ring, whose address is the context id. Other kernels, such as
+// gVisor, have a different layout.
 struct EventsHead {
   uint32_t id;
   uint32_t capacity;

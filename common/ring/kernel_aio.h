@@ -1,6 +1,6 @@
-// KernelAio: direct reads and writes that the kernel carries out without a thread of ours
-// (io_submit, which containers allow). It is asked never to wait while it takes one: what it could
-// only begin by waiting, such as a write that allocates, comes back, and is for the threads.
+// KernelAio: direct reads and writes through Linux native AIO (io_submit), which containers allow
+// and which needs no thread. Submission is non-blocking: an operation that would block, such as an
+// allocating write, is returned for the thread pool to run.
 //
 // Thread rule: the ring's thread.
 #pragma once
@@ -16,22 +16,21 @@ namespace strata::ring {
 
 class KernelAio {
  public:
-  // What it has under way at a time; the system has room for 65,536 (fs.aio-max-nr).
+  // The maximum in flight; the system-wide limit is 65,536 (fs.aio-max-nr).
   static constexpr uint32_t kJobsMax = 256;
 
-  // bell: rings when a job is done.
+  // `notifier` is signalled when a job completes.
   explicit KernelAio(Bell& bell) : bell_(bell) {}
-  // Waits for what is under way.
+  // Waits for in-flight jobs.
   ~KernelAio();
   KernelAio(const KernelAio&) = delete;
   KernelAio& operator=(const KernelAio&) = delete;
 
-  // Takes a read or a write for the next submit. False: it has no room, or the kernel does no such
-  // thing.
+  // Queues a read or write for the next submit(). False if the queue is full or AIO is unavailable.
   [[nodiscard]] bool add(Job& job) noexcept;
-  // refused: takes those that the kernel would not have, each with -errno as its result.
+  // Jobs that the kernel rejects go to `refused`, with -errno as their result.
   void submit(JobList& refused) noexcept;
-  // Takes those that are done, each with its result: -EAGAIN if it would have had to wait.
+  // Moves completed jobs to `done`. A result of -EAGAIN means that the job would have blocked.
   void collect(JobList& done) noexcept;
 
  private:

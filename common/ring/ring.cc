@@ -1,3 +1,4 @@
+// The parts of Ring that both engines share.
 #include "common/ring/ring.h"
 
 #include "common/ring/command.h"

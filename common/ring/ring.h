@@ -1,4 +1,5 @@
-// Operations on descriptors that complete on one thread: by io_uring, or without it (engine.h).
+// Ring: the interface for asynchronous socket and file I/O that completes on one thread, over
+// io_uring or epoll (engine.h).
 //
 // Thread rule: a Ring belongs to the thread that first calls run_once; every method is called on
 // that thread, except wake(), which any thread may call. Operations queued before the first
@@ -6,8 +7,8 @@
 //
 // Life of an Operation: its owner keeps it, and every buffer given with it, alive and unmoved from
 // the call that starts it until `complete` has been called for it, exactly once. A cancelled
-// operation completes too (with -ECANCELED, or with its result if it won the race). So long its
-// descriptor stays open, too.
+// operation completes too (with -ECANCELED, or with its result if it won the race). The descriptor
+// must stay open until then as well.
 #pragma once
 
 #include <sys/socket.h>
@@ -32,7 +33,7 @@ struct Operation {
   void* started = nullptr;  // the ring's, from the start to the completion
 };
 
-// A place in a buffer of the ring's table: its index, and the address there. In a buffer that a
+// A location in a registered buffer: the buffer's index and an address in it. In a buffer that a
 // driver registered, addresses begin at 0.
 struct BufferPlace {
   uint32_t index = 0;
@@ -47,8 +48,8 @@ struct RingOptions {
 
 class Ring {
  public:
-  // On the engine that engine.h has chosen; kUnsupported, with what to do, if that was io_uring for
-  // certain and it is refused.
+  // Uses the engine chosen in engine.h. kUnsupported, with advice, if io_uring was required and is
+  // refused.
   [[nodiscard]] static Result<std::unique_ptr<Ring>> create(RingOptions options);
   virtual ~Ring() = default;
   Ring(const Ring&) = delete;
@@ -69,7 +70,7 @@ class Ring {
                            uint64_t offset) noexcept = 0;
   virtual void write_vector(Operation& op, int fd, const iovec* parts, uint32_t count,
                             uint64_t offset, int rw_flags = 0) noexcept = 0;
-  // The same for bytes of the ring's table of buffers.
+  // Reads and writes with registered buffers.
   virtual void read_registered(Operation& op, int fd, BufferPlace into, uint64_t bytes,
                                uint64_t offset) noexcept = 0;
   virtual void write_registered(Operation& op, int fd, BufferPlace from, uint64_t bytes,
@@ -94,8 +95,8 @@ class Ring {
   virtual void unregister_file(int fd) noexcept = 0;
   static constexpr uint32_t kBuffersMax = 8;
   static constexpr uint32_t kFilesMax = 64;
-  // Room for `count` buffers that a driver puts into the ring's table, at the index returned and
-  // after it. Once, on the ring's thread, and before the first buffer is registered.
+  // Reserves `count` slots of the buffer table for a driver and returns the first index. Call once,
+  // on the ring's thread, before any buffer is registered.
   [[nodiscard]] virtual Result<uint32_t> make_room_for_drivers(uint32_t count) noexcept = 0;
 
   // Fires once, in a turn of run_once after `due`; setting it again moves it. May be called from

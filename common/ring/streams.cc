@@ -1,3 +1,4 @@
+// Tries stream jobs without blocking, and retries them on epoll events.
 #include "common/ring/streams.h"
 
 #include <sys/epoll.h>
@@ -13,7 +14,7 @@ namespace strata::ring {
 namespace {
 
 constexpr int kEventsPerTurn = 256;
-// The bell's mark among the descriptors that epoll tells of.
+// Identifies the notifier in epoll events.
 constexpr uint64_t kBellMark = UINT64_MAX;
 
 uint32_t wanted_events(const Job& job) noexcept {
@@ -28,7 +29,7 @@ uint32_t wanted_events(const Job& job) noexcept {
   }
 }
 
-// Whether its caller rather hears that it would have to wait.
+// Whether the caller asked for EAGAIN instead of a wait.
 bool gives_up(const Job& job) noexcept {
   const bool message = job.call == Job::Call::kReceive || job.call == Job::Call::kSend;
   return message && (job.flags & MSG_DONTWAIT) != 0;
@@ -69,7 +70,7 @@ int32_t Streams::attempt(Job& job, Stream* stream) noexcept {
 void Streams::begin(Job& job) noexcept {
   Stream* known = nullptr;
   if (job.fd >= 0 && static_cast<size_t>(job.fd) < streams_.size()) known = &streams_[job.fd];
-  // After a receive that took all there was, most often nothing has come yet. And who came first is
+  // After a receive that drained the socket, there is usually no new data yet. Earlier jobs are
   // served first.
   const bool expects_to_wait =
       known != nullptr && (!known->waiting.empty() || (known->drained && receives(job)));

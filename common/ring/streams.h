@@ -1,10 +1,9 @@
-// Streams: the jobs that wait for a socket, a pipe or the like, and the epoll that tells when they
-// need wait no longer.
+// StreamPoller: runs the epoll engine's jobs on sockets, pipes and other streams when their
+// descriptors become ready.
 //
-// Every call on a descriptor is made without waiting, whatever its flags are; epoll only says when
-// to try again, so that an event too many does no harm. It is asked for one event at a time
-// (EPOLLONESHOT), and anew for each: descriptors are closed and their numbers used again without a
-// word to the ring.
+// Every call is non-blocking, whatever the descriptor's flags. epoll only signals when to retry, so
+// spurious events are harmless. Descriptors are armed anew for each event (EPOLLONESHOT), because
+// they are closed and their numbers reused without notice to the ring.
 //
 // Thread rule: the ring's thread.
 #pragma once
@@ -26,10 +25,10 @@ class Streams {
 
   // Does the job now, or when its descriptor is ready.
   void begin(Job& job) noexcept;
-  // A job that waits is the caller's again.
+  // Removes a waiting job and returns it to the caller.
   void take_back(Job& job) noexcept;
-  // Waits until a job has ended, the bell rings or the deadline passes. only_look: waits for
-  // nothing.
+  // Waits until a job ends, the notifier fires or the deadline passes. With `poll_only` it does not
+  // wait.
   [[nodiscard]] Status wait(Deadline until, bool only_look) noexcept;
 
  private:

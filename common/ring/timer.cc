@@ -1,3 +1,4 @@
+// Sets, clears and fires the timers of a ring.
 #include "common/ring/timer.h"
 
 #include <algorithm>

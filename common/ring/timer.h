@@ -14,11 +14,11 @@ struct Timer {
   static constexpr size_t kNotSet = ~size_t{0};
   Fire fire = nullptr;
   SteadyTime due{};           // while it is set
-  size_t position = kNotSet;  // the list's
+  size_t position = kNotSet;  // its index in the TimerList
 };
 
 // The timers that are set. A ring has few of them, one for each queue that makes requests wait, so
-// a walk over all of them is cheaper than an order.
+// a walk over all of them is cheaper than keeping them sorted.
 class TimerList {
  public:
   // Setting one that is set moves it.

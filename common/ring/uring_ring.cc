@@ -1,3 +1,4 @@
+// UringRing: submission, completion, and registered buffers and files, on liburing.
 #include "common/ring/uring_ring.h"
 
 #include <fmt/format.h>
@@ -101,7 +102,7 @@ class UringRing final : public Ring {
                uint64_t address) noexcept override;
   [[nodiscard]] io_uring_sqe* next_entry(Operation& op) noexcept;
   [[nodiscard]] Status begin() noexcept REQUIRES(thread_);
-  // Hands in what is queued and waits for a completion; the kernel's answer.
+  // Submits queued entries and waits for a completion; returns the kernel's result.
   [[nodiscard]] int enter(Deadline until) noexcept REQUIRES(thread_);
   void arm_wake() noexcept REQUIRES(thread_);
   void run_completions() noexcept REQUIRES(thread_);
@@ -443,8 +444,8 @@ void UringRing::run_completions() noexcept {
       const int32_t outcome = batch[i]->res;
       if (op == &wake_op_) {
         wake_armed_ = false;
-        // Reads what the wakes of this turn wrote: one that finds it pending still does not ring
-        // again, and whoever called it counts on being looked at after this.
+        // Acquires the writes of this turn's wake() callers: one that finds a wake pending does not
+        // signal again, and relies on its work being seen after this.
         (void)wake_pending_.exchange(false, std::memory_order_acq_rel);
       } else if (op != nullptr) {
         --in_flight_;

@@ -1,3 +1,4 @@
+// Sets up the temporary io_uring for one driver command and waits for its completion.
 #include "common/ring/wide_command.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+// Parses Authorization headers and presigned queries, and checks their timestamps.
 #include "common/sigv4/authorization.h"
 
 #include <algorithm>
@@ -44,7 +45,7 @@ Status read_signed_headers(std::string_view text, std::string_view reason,
   }
 }
 
-// The three fields as text, from either place, made into values.
+// Parses the three fields, whether they came from the header or the query.
 Status build(std::string_view credential, std::string_view signed_headers,
              std::string_view signature, std::string_view reason, Authorization& authorization) {
   TRY_ASSIGN(authorization.credential, parse_credential(credential, reason));

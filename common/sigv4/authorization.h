@@ -1,4 +1,5 @@
-// How a request says who signed it: the Authorization header or the parameters of a presigned URL.
+// Parses a request's Signature Version 4 credentials, from the Authorization header or the
+// parameters of a presigned URL.
 //
 // Everything here is a pure function of its arguments, bounded, and safe from any thread.
 // Source: Amazon S3 API reference, "Authenticating Requests (AWS Signature Version 4)".
@@ -25,7 +26,7 @@ inline constexpr size_t kSecurityTokenBytesMax = 8 * kKiB;
 inline constexpr std::chrono::seconds kPresignedValidityMax{604'800};  // seven days
 inline constexpr std::chrono::minutes kClockSkewMax{15};
 
-// Reasons of the errors of this folder; the wire maps them to S3's codes.
+// Reasons of the errors of this folder; the API layer maps them to S3's codes.
 inline constexpr std::string_view kReasonHeaderMalformed =
     "authorization_header_malformed";  // AuthorizationHeaderMalformed, 400
 inline constexpr std::string_view kReasonQueryMalformed =

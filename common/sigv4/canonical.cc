@@ -1,3 +1,4 @@
+// Canonicalizes paths, queries and headers, and checks which headers are signed.
 #include "common/sigv4/canonical.h"
 
 #include <algorithm>
@@ -15,7 +16,7 @@
 namespace strata::sigv4 {
 namespace {
 
-// Room made in advance for what a presigned URL or an SDK sends; more is taken as it comes.
+// Reserved up front: enough for a presigned URL or a usual SDK request.
 constexpr size_t kUsualParameters = 8;
 constexpr size_t kUsualRequestBytes = 512;
 
@@ -23,8 +24,8 @@ Error bad_target(std::string message) {
   return {Code::kInvalidArgument, kReasonBadRequestTarget, std::move(message)};
 }
 
-// A view of the text in its one spelling. What most clients send has it; what has not is decoded
-// and encoded again into `respelt`, whose elements stay where they are.
+// A view of the text in canonical encoding. Most clients already send that; other text is
+// re-encoded into `respelt`, whose elements do not move.
 Result<std::string_view> normalise(std::string_view raw, bool encode_slash, bool plus_is_space,
                                    std::list<std::string>& respelt) {
   if (codec::is_uri_encoded(raw, encode_slash)) return raw;

@@ -1,4 +1,4 @@
-// The canonical form of a request, which client and server must both arrive at.
+// Builds the canonical request of Signature Version 4, on which client and server must agree.
 //
 // S3's flavour: the path is percent-encoded once and never normalised, so "/a//b" and "/a/../b"
 // stay what they are. Pure functions, safe from any thread.
@@ -23,7 +23,7 @@ inline constexpr size_t kPathBytesMax = 16 * kKiB;
 inline constexpr size_t kQueryBytesMax = 64 * kKiB;
 inline constexpr size_t kQueryParametersMax = 256;
 
-// A request as it came over the wire; the views are only used during a call.
+// A request as received; the views are only used during a call.
 struct RequestView {
   std::string_view method;  // "GET"
   std::string_view path;    // from the request line, still encoded, without the query
@@ -43,7 +43,7 @@ struct RequestView {
 [[nodiscard]] std::string canonical_header_value(std::string_view value);
 
 // The whole canonical request. signed_headers: lower case and sorted; payload_hash: the value of
-// x-amz-content-sha256, or UNSIGNED-PAYLOAD for a presigned URL without that header. Fields that
+// x-amz-content-sha256, or UNSIGNED-PAYLOAD for a presigned URL without that header. Headers that
 // occur twice are joined with a comma. kPermissionDenied kReasonSignedHeaderMissing if the request
 // lacks a signed header; the errors of canonical_path.
 [[nodiscard]] Result<std::string> canonical_request(const RequestView& request,

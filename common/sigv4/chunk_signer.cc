@@ -1,3 +1,4 @@
+// Computes the chained signatures of chunks and trailers.
 #include "common/sigv4/chunk_signer.h"
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// The state machine that decodes aws-chunked bodies.
 #include "common/sigv4/chunked_decoder.h"
 
 #include <algorithm>

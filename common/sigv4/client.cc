@@ -1,3 +1,4 @@
+// Adds Signature Version 4 headers to a request, or builds a presigned query.
 #include "common/sigv4/client.h"
 
 #include <algorithm>

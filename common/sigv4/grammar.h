@@ -1,4 +1,4 @@
-// The small texts that more than one part of a signed request is made of. For this room only.
+// String helpers and syntax checks for signatures and header names. Internal to this library.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +12,7 @@ namespace strata::sigv4 {
 
 inline constexpr size_t kSignatureBytes = 64;
 
-// One after the other, in one allocation.
+// Concatenates with one allocation.
 [[nodiscard]] inline std::string joined(std::initializer_list<std::string_view> parts) {
   size_t bytes = 0;
   for (const std::string_view part : parts) bytes += part.size();

@@ -1,3 +1,4 @@
+// Parses and formats credentials and their scopes.
 #include "common/sigv4/scope.h"
 
 #include <algorithm>

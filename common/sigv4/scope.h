@@ -1,4 +1,4 @@
-// What a Signature Version 4 is bound to: who, on which day, in which region, for which service.
+// The credential of Signature Version 4: an access key and its scope (date, region, service).
 // Source: "AWS Signature Version 4 for API requests", credential scope.
 #pragma once
 

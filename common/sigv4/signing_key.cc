@@ -1,3 +1,4 @@
+// Key derivation, the string to sign, and the LRU cache of signing keys.
 #include "common/sigv4/signing_key.h"
 
 #include <cstring>

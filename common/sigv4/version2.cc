@@ -1,3 +1,4 @@
+// Parses Signature Version 2 headers, and builds and signs the string to sign.
 #include "common/sigv4/version2.h"
 
 #include <algorithm>

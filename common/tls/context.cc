@@ -1,3 +1,4 @@
+// Builds an OpenSSL context from certificates, pre-shared keys and ALPN names.
 #include "common/tls/context.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,5 @@
-// Context: what the TLS sessions of one listener (or one client) share.
+// Context: the TLS configuration (certificates, keys, ALPN) that all sessions of one listener or
+// client share.
 //
 // Thread rule: immutable once made; shared by sessions on any threads.
 #pragma once
@@ -37,7 +38,7 @@ struct ServerOptions {
 };
 
 struct ClientOptions {
-  std::string ca_pem;       // who may vouch for the server; empty: nobody is checked
+  std::string ca_pem;       // trusted CAs; empty: the server is not verified
   std::string server_name;  // asked for (SNI) and, with ca_pem, expected in the certificate
   std::optional<Identity> identity;
   std::string psk_identity;  // with psk_key: a pre-shared key instead of certificates

@@ -1,4 +1,4 @@
-// What a Context holds, inside this room only.
+// The OpenSSL handle and settings behind a Context. Internal to this library.
 #pragma once
 
 #include "common/tls/context.h"

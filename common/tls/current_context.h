@@ -1,4 +1,4 @@
-// CurrentContext: the context that new sessions begin with, exchangeable while sessions go on.
+// CurrentContext: the TLS context for new sessions, which can be replaced while sessions run.
 //
 // Thread rule: any thread.
 #pragma once

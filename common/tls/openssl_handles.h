@@ -1,4 +1,4 @@
-// Owning pointers to OpenSSL's objects and its errors as texts, inside this room only.
+// Owning pointers to OpenSSL's objects and its errors as texts. Internal to this library.
 #pragma once
 
 #include <openssl/bio.h>

@@ -1,3 +1,4 @@
+// Parses the "identity:hexkey" file of pre-shared keys.
 #include "common/tls/psk.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+// Creates a key and a self-signed localhost certificate with OpenSSL.
 #include "common/tls/self_signed.h"
 
 #include <openssl/ec.h>

@@ -1,4 +1,4 @@
-// A certificate that vouches for itself, for emulators whose clients do not verify it.
+// Generates a self-signed certificate, for emulators whose clients do not verify it.
 #pragma once
 
 #include "common/base/result.h"

@@ -1,3 +1,4 @@
+// Drives an OpenSSL session through a BIO over memory buffers.
 #include "common/tls/session.h"
 
 #include <fmt/format.h>

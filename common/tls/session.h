@@ -1,5 +1,5 @@
-// Session: TLS on one connection, without the connection. The owner moves the bytes: what the peer
-// sent is handed in, what is to be sent to the peer is taken out. Nothing here waits.
+// Session: the TLS state machine of one connection, without any I/O. The owner feeds in received
+// bytes and sends the output. Nothing here blocks.
 //
 //   server:  feed handshake() and read() with received bytes; after every call send output() and
 //            consume() it, also after an error: an alert for the peer may be in it.
@@ -17,9 +17,9 @@
 
 namespace strata::tls {
 
-// write() takes nothing more while so much output waits: what bounds a session whose peer is slow.
+// write() accepts nothing while this much output is pending, which bounds memory for a slow peer.
 inline constexpr size_t kOutputBytesMax = 256 * kKiB;
-// More input than this before the handshake is over means that the peer is up to something.
+// A peer that sends more than this during the handshake is refused.
 inline constexpr size_t kHandshakeBytesMax = 64 * kKiB;
 
 // Reasons of the errors here; the code is kInvalidArgument unless said otherwise.
@@ -49,7 +49,7 @@ class Session {
   // Whether the peer said that it sends no more. A connection that ends without it was cut off.
   [[nodiscard]] bool ended() const noexcept { return ended_; }
 
-  // Encrypts as much of `plain` as there is room for; the number of bytes taken. Needs
+  // Encrypts as much of `plain` as the output buffer takes; the number of bytes taken. Needs
   // established().
   [[nodiscard]] Result<size_t> write(Bytes plain);
   // Says that no more will be written.

@@ -1,3 +1,4 @@
+// The workers' threads, the operator's commands and the saving of settings.
 #include "common/worker/crew.h"
 
 #include <fmt/format.h>
@@ -187,7 +188,7 @@ Status Crew::begin(std::string_view name) {
   return {};
 }
 
-// Kept first: what was asked for and could not be kept would be forgotten at the next start.
+// A setting is saved before it takes effect; an unsaved one would be lost at the next start.
 Status Crew::keep(const Post& post, const Settings& settings) {
   SettingsByName all = settings_;
   all.insert_or_assign(std::string(post.worker.name()), settings);

@@ -1,5 +1,5 @@
-// Crew: runs the workers, each on a thread of its own, keeps their rates, and is what people talk
-// to: start, pause, resume, rate, list. What they asked for survives a restart.
+// Scheduler: runs each background worker on its own thread, enforces its rate limit, and takes the
+// operator's commands: start, pause, resume, rate, list. Their settings survive a restart.
 //
 // Thread rule: add and start by one thread; stop and the destructor by one thread afterwards;
 // everything else from any thread in between. Commands that change settings block on a file.
@@ -44,25 +44,25 @@ class Crew {
  public:
   // Reads the settings at `path`. A file that cannot be read is reported in the log and replaced at
   // the next change: workers with their defaults are better than a server that does not start.
-  // Files and clock outlive the crew.
+  // Files and clock outlive the scheduler.
   Crew(io::FileSystem& files, std::string path, const io::Clock& clock);
   ~Crew();
   Crew(const Crew&) = delete;
   Crew& operator=(const Crew&) = delete;
 
-  // Before start. default_rate: bytes a second; 0: no limit. The worker outlives the crew. Names
-  // are unique; at most kWorkersMax.
+  // Before start. default_rate: bytes a second; 0: no limit. The worker outlives the scheduler.
+  // Names are unique; at most kWorkersMax.
   void add(Worker& worker, uint64_t default_rate);
-  // kBusy when the system has not a thread for each worker: it is to be destroyed then.
+  // kBusy if a worker's thread cannot be started; destroy the scheduler then.
   [[nodiscard]] Status start();
   // No step begins any more. kTimeout, naming the worker, if a step is still under way at the
   // deadline; the destructor waits for it without one.
   [[nodiscard]] Status stop(Deadline deadline);
 
   [[nodiscard]] std::vector<WorkerStatus> list() const;
-  // The rest: kNotFound with the names that there are for a name that is none.
+  // For an unknown name, this and the following methods return kNotFound with the valid names.
   [[nodiscard]] Result<WorkerStatus> show(std::string_view name) const;
-  // Begins a pass now, or hurries the one under way. kConflict while it is paused.
+  // Begins a pass now, or wakes the one in progress. kConflict while it is paused.
   [[nodiscard]] Status begin(std::string_view name);
   // A step under way ends first.
   [[nodiscard]] Status pause(std::string_view name);
@@ -72,7 +72,7 @@ class Crew {
   // No worker is paused, and each has its default rate.
   [[nodiscard]] Status use_defaults();
 
-  // The clock was moved by hand: every thread asks it again.
+  // Call after moving the clock manually: every thread reads it again.
   void clock_moved();
 
  private:

@@ -1,3 +1,4 @@
+// Named locks: taken within this process first, then against the other servers.
 #include "common/worker/peers.h"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
-// Peers: what the servers of one store need to work side by side: locks by name, and calls to the
-// others. This class is a server that is alone; objstore/cluster extends it to those of a pool.
+// Peers: named locks and broadcast calls among the servers that share one store. This base class
+// serves a single server; objstore/cluster extends it to all servers of a Ceph pool.
 //
-// A lock is held while its server lives: that of a killed one is free within 30 seconds, and at
-// once where the server was alone. So work that holds a lock is known to go on, and whoever gets
+// A lock lasts only while its server lives: after a kill it is free within 30 seconds, or at once
+// on a single server. So work that holds a lock is known to be running, and a server that acquires
 // the lock of unfinished work may take it over.
 //
 // Thread rule: from any thread that may block and is none of the event loops'.
@@ -22,7 +22,7 @@ namespace strata::worker {
 
 // Long enough to outlast the lock of a killed server, and less than the minute that clients wait.
 inline constexpr std::chrono::seconds kLockPatience{45};
-// Of the kBusy that says that somebody else has the lock.
+// The reason of the kBusy error for a lock that is already held.
 inline constexpr std::string_view kLockTaken = "lock_taken";
 
 // Given back by its destructor, on any thread.
@@ -33,7 +33,7 @@ class PeerLock {
   [[nodiscard]] virtual bool held() const = 0;
 };
 
-// Before the last step of work that the lock stands for. Null: the work has none.
+// Call before the final step of the work that the lock protects. Null: the work has no lock.
 [[nodiscard]] inline Status check_held(const PeerLock* lock) {
   if (lock == nullptr || lock->held()) return {};
   return Error(Code::kBusy, "the server stood still or was cut off for too long; try again");
@@ -49,20 +49,21 @@ class Peers {
   // Whether other servers may use the same store.
   [[nodiscard]] virtual bool shared() const noexcept { return false; }
 
-  // Excludes every other thread of every server. kBusy with kLockTaken when the patience is over.
-  // This outlives the lock.
+  // Excludes every other thread of every server. kBusy with kLockTaken on timeout. This outlives
+  // the lock.
   [[nodiscard]] Result<std::unique_ptr<PeerLock>> lock(const std::string& name,
                                                        Duration patience = kLockPatience);
-  // Whether a living server has it, this one too. Rarely true because another one is asking.
+  // Whether any live server, including this one, holds the lock. A concurrent query by another
+  // server can cause a rare false positive.
   [[nodiscard]] Result<bool> is_locked(const std::string& name);
 
-  // What this server does when another one calls the topic; it may block. It is also called with an
-  // empty text when calls may have been missed. An empty function takes it back, and returns when
-  // it runs no more.
+  // The handler runs when another server calls the topic, and may block. It also runs with an empty
+  // text when calls may have been missed. Passing an empty function unsubscribes, and returns once
+  // the handler is no longer running.
   using Answer = std::function<void(const std::string& text)>;
   virtual void answer(const std::string& /*topic*/, Answer /*answer*/) {}
-  // Returns when every other server has answered. One that is silent is waited for, and then cut
-  // off from the store: so this is for changes, never for a look.
+  // Returns when every other server has replied. An unresponsive server is waited for and then
+  // fenced, so use this for changes only, never for reads.
   [[nodiscard]] virtual Status call(const std::string& /*topic*/, const std::string& /*text*/) {
     return {};
   }

@@ -1,3 +1,4 @@
+// Parses and writes the workers' settings file.
 #include "common/worker/settings.h"
 
 #include <fmt/format.h>

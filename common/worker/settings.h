@@ -1,4 +1,4 @@
-// What people have asked of the workers, as a small text file that survives a restart:
+// The operator's settings for background workers, persisted as a small text file:
 //
 //   strata workers 1
 //   scrub rate=8388608

@@ -1,3 +1,4 @@
+// A worker's state transitions: waits, rate limiting and backoff after failures.
 #include "common/worker/shift.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// Shift: when one worker's next step is due, from what its steps returned and what people asked
-// for. No threads and no clock here: every call is told the time.
+// Schedule: computes when a worker's next step is due, from its previous steps and the operator's
+// commands. It has no thread or clock: callers pass the time.
 //
-// Thread rule: none of its own; the crew's lock guards it.
+// Thread rule: none of its own; the Scheduler's lock guards it.
 #pragma once
 
 #include <cstdint>

@@ -1,3 +1,4 @@
+// Converts the bytes that a step used into the time at which the next may begin.
 #include "common/worker/token_bucket.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// TokenBucket: when the next piece of work may begin, so that the bytes a second stay below a rate.
+// TokenBucket: limits background work to a rate in bytes per second.
 //
-// What a step will cost is known only when it is done, so a step is always let through when nothing
-// is owed, and what it took is owed afterwards.
+// A step's cost is known only afterwards, so a step may run whenever there is no debt, and its cost
+// then becomes debt.
 //
 // Thread rule: none of its own; the owner's lock guards it. It never asks for the time: every call
 // is told.

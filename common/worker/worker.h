@@ -1,6 +1,6 @@
-// Worker: one background job of the program, in the one shape that all of them have: a name, a
-// bounded step, progress, findings. Scrub, resync, orphan sweep, expiry: each is a Worker; a Crew
-// runs them, keeps their rate, and is what the command line talks to.
+// Worker: the interface of a background job such as scrub, resync, orphan sweep or expiry. A job
+// has a name, runs in bounded steps, and reports progress and findings. The Scheduler runs and
+// rate-limits the jobs, and serves the command line.
 //
 // Thread rule: step() is called by one thread at a time, the worker's own; it may block. The other
 // methods come from any thread and do not block.
@@ -49,7 +49,7 @@ class Worker {
   [[nodiscard]] virtual Progress progress() const = 0;
 };
 
-// A worker as a room hands it out, with the rate that it has unless somebody sets another.
+// A worker and its default rate, as a library provides them to the Scheduler.
 struct Job {
   Worker* worker = nullptr;
   uint64_t default_rate = 0;  // bytes a second; 0: no limit

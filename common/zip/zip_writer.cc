@@ -1,3 +1,4 @@
+// Encodes zip's local headers, data descriptors and central directory, with ZIP64.
 #include "common/zip/zip_writer.h"
 
 #include <algorithm>

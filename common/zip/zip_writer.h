@@ -1,4 +1,4 @@
-// ZipWriter: a zip archive front to back, for files whose length is only known at their end.
+// ZipWriter: streams a zip archive of files whose lengths are not known in advance.
 //
 // Files are stored as they are, with a data descriptor behind each; names are UTF-8; what is larger
 // than 4 GiB uses the 64-bit fields. Source: PKWARE APPNOTE 6.3.9. Thread rule: one at a time.
@@ -20,11 +20,12 @@ class ZipWriter {
   // The directory at the archive's end is kept in memory until then.
   static constexpr size_t kDirectoryBytesMax = 64 * kMiB;
 
-  // What goes before the file's bytes. name: see zip_name(); at most 64 KiB - 1.
+  // Returns the local header, which precedes the file's bytes. name: see zip_name(); at most 64 KiB
+  // - 1.
   [[nodiscard]] std::string begin_file(std::string_view name, std::chrono::sys_seconds modified);
   // The file's next bytes, which the caller sends itself.
   void add(Bytes bytes);
-  // What goes behind them.
+  // Returns the data descriptor, which follows the file's bytes.
   [[nodiscard]] std::string end_file();
   // The end of the archive. Nothing is written after it.
   [[nodiscard]] std::string finish();
