@@ -1,3 +1,4 @@
+// Multiplies request counts and stored usage by prices, and builds the bill's JSON.
 #include "common/cost/bill.h"
 
 #include <algorithm>

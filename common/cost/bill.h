@@ -1,4 +1,5 @@
-// The bill: counts times prices, for each cloud. docs/reference/cost.md has its JSON.
+// Computes each cloud's bill from request counts, stored usage and prices. The JSON format is in
+// docs/reference/cost.md.
 //
 // Thread rule: pure functions.
 #pragma once
@@ -13,11 +14,11 @@ namespace strata::cost {
 
 inline constexpr const char* kCostPath = "/v1/cost";
 
-// stock: null for a bill of the traffic alone.
+// usage: null to bill the traffic only.
 [[nodiscard]] nlohmann::json make_bill(const Prices& prices, const Reading& traffic,
                                        const Stock* stock);
 
-// For people. Throws nlohmann's exceptions at JSON that is no bill.
+// Formats a bill as text. Throws nlohmann's exceptions if the JSON is not a bill.
 [[nodiscard]] std::string bill_text(const nlohmann::json& bill);
 
 }  // namespace strata::cost

@@ -1,3 +1,4 @@
+// Formats a bill's JSON as text for the command line.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,7 +20,7 @@ std::string bill_line(std::string_view label, std::string_view amount,
                      cells[0], cells[1], cells[2]);
 }
 
-// Seven places show a single read.
+// Seven decimals are enough to show the price of a single read.
 std::string dollars_line(std::string_view label, std::string_view amount,
                          const nlohmann::json& dollars) {
   ByCloud<std::string> cells;

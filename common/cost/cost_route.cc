@@ -1,3 +1,4 @@
+// Dispatches the /v1/cost routes.
 #include "common/cost/cost_route.h"
 
 #include <nlohmann/json.hpp>

@@ -1,8 +1,8 @@
-// The bill's part of the control API (docs/reference/cost.md).
+// The control API routes for cost estimates (docs/reference/cost.md).
 //
-//   GET  /v1/cost           traffic since the mark, and a month of what is stored
-//   GET  /v1/cost/traffic   the first alone, for which no bucket is walked
-//   POST /v1/cost/mark      counts anew from now
+//   GET  /v1/cost           traffic since the mark, plus one month of storage
+//   GET  /v1/cost/traffic   traffic only; scans no bucket
+//   POST /v1/cost/mark      resets the counters
 #pragma once
 
 #include <functional>
@@ -12,7 +12,7 @@
 
 namespace strata::cost {
 
-// Adds all that the server keeps. On a pool thread.
+// Adds everything the server stores to `usage`. Runs on a pool thread.
 using TakeStock = std::function<Status(Stock& stock)>;
 
 // The meter outlives the route.

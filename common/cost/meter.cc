@@ -1,3 +1,4 @@
+// Adds each finished request to its tally, within a bounded number of tallies.
 #include "common/cost/meter.h"
 
 #include <algorithm>
@@ -10,7 +11,7 @@ namespace {
 constexpr size_t kTalliesMax = 5000;  // of named buckets
 constexpr size_t kBucketNameBytesMax = 255;
 
-// By address, since names are static. Two copies of a name only make two tallies.
+// Compares names by address, since they are static. Two copies of a name merely give two tallies.
 Tally* find_tally(std::vector<Tally>& tallies, const Tally& kind) {
   for (Tally& one : tallies) {
     if (one.operation.data() == kind.operation.data() && one.api.data() == kind.api.data() &&
@@ -37,7 +38,7 @@ Tally& Meter::tally_for(std::string_view bucket, const Tally& kind, bool done) {
   if (last_bucket_ != nullptr) {
     if (Tally* const known = find_tally(last_bucket_->second, kind)) return *known;
   }
-  // Anybody can ask for buckets that are not there: those get half of the room at most.
+  // Anyone can name nonexistent buckets, so failed requests get at most half of the capacity.
   const size_t share = done ? 1 : 2;
   const bool has_room = tallies_ < kTalliesMax / share &&
                         (last_bucket_ != nullptr || buckets.size() < kNamedBucketsMax / share);

@@ -1,4 +1,4 @@
-// Meter: the requests since a mark, added up by bucket and operation.
+// Meter: counts billable requests by bucket and operation since the last mark().
 //
 // Thread rule: any thread.
 #pragma once
@@ -16,11 +16,11 @@
 
 namespace strata::cost {
 
-// Of the row that has what is beyond the bounds. No bucket is called so.
+// The row that collects all buckets beyond the limits. Not a valid bucket name.
 inline constexpr std::string_view kOtherBuckets = "(others)";
 inline constexpr size_t kNamedBucketsMax = 1000;
 
-// Requests that are billed alike. The views are of static storage.
+// Requests that are billed alike. The views have static storage.
 struct Tally {
   std::string_view api;
   std::string_view operation;
@@ -29,29 +29,29 @@ struct Tally {
   std::array<uint64_t, kOutcomes> requests{};  // by Outcome
   uint64_t bytes_in = 0;
   uint64_t bytes_out = 0;
-  uint64_t bytes_served = 0;     // of bytes_out: for requests that were done
+  uint64_t bytes_served = 0;     // the part of bytes_out sent for successful requests
   uint64_t bytes_retrieved = 0;  // of objects outside the standard class
 };
 
 struct Reading {
   io::WallTime since{};
   io::WallTime now{};
-  // "": requests that name no bucket. Several tallies may be of one operation.
+  // The key "" holds requests that name no bucket. An operation may have several tallies.
   std::map<std::string, std::vector<Tally>, std::less<>> buckets;
 };
 
 class Meter final : public front::Journal::Listener {
  public:
-  // Listens to the journal from now on. Both outlive this.
+  // Registers as the journal's listener. The journal and the clock outlive this.
   Meter(front::Journal& journal, const io::Clock& clock);
   Meter(const Meter&) = delete;
   Meter& operator=(const Meter&) = delete;
 
   void count(const http::ExchangeRecord& record) noexcept override;
 
-  // Both settle the journal first, so they block for a moment.
+  // read() and mark() call Journal::settle() first, so they block briefly.
   [[nodiscard]] Reading read() const;
-  // Counts anew from now.
+  // Resets the counters.
   void mark();
 
  private:
@@ -63,7 +63,7 @@ class Meter final : public front::Journal::Listener {
   mutable Mutex mutex_;
   Reading counted_ GUARDED_BY(mutex_);
   size_t tallies_ GUARDED_BY(mutex_) = 0;
-  // Of the request before, which mostly names the same; null: none.
+  // Caches the previous request's bucket, since the next request usually names it too. May be null.
   decltype(Reading::buckets)::value_type* last_bucket_ GUARDED_BY(mutex_) = nullptr;
 };
 

@@ -1,3 +1,4 @@
+// Derives price classes from operation names, and outcomes from statuses.
 #include "common/cost/price_class.h"
 
 #include <algorithm>
@@ -75,7 +76,7 @@ Manner manner_of(const http::ExchangeRecord& record) noexcept {
 PriceClass price_class_of(std::string_view api, std::string_view operation,
                           Manner manner) noexcept {
   if (api == "ebs") return class_of_snapshot_call(operation);
-  // What is no operation of that cloud, and Google's batch, whose parts are counted.
+  // Calls that the real cloud lacks are free. So is Google's batch, whose parts are counted.
   if (!has_buckets(api) ||
       is_one_of(operation, {"", "unknown", "batch", "JsonCall", "LocalStackInfo", "MinioAdmin",
                             "Get Cloud Metadata"})) {

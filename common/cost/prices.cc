@@ -1,3 +1,4 @@
+// Parses and validates TOML price files.
 #include "common/cost/prices.h"
 
 #include <fmt/format.h>
@@ -147,7 +148,7 @@ Result<CloudPrices> read_cloud(const toml::table& file, std::string_view name) {
   return cloud;
 }
 
-// A table that nothing leads to is mostly a name that was mistyped.
+// An unreferenced table is usually a mistyped name.
 Status check_all_used(const toml::table& own, const toml::table& built_in) {
   const auto is_chosen = [&](std::string_view name) {
     for (const std::string_view cloud : kClouds) {

@@ -19,30 +19,30 @@ inline constexpr size_t kPriceFileBytesMax = size_t{256} * 1024;
 inline constexpr std::string_view kStandardClass = "STANDARD";
 
 inline constexpr auto kClouds = std::to_array<std::string_view>({"aws", "gcp", "azure"});
-// Something for each of them.
+// One value per entry of kClouds.
 template <typename T>
 using ByCloud = std::array<T, kClouds.size()>;
 
-// One table of the file. What it does not name costs nothing.
+// One table of the price file. Omitted prices are zero.
 struct Price {
   std::string name;
   std::string as_of;
   bool checked = true;  // against its source, on that date
   double gb_month = 0;
-  // Of a storage class.
+  // Storage class prices.
   double put_per_million = 0;
   double get_per_million = 0;
   double retrieval_gb = 0;
-  double least_kib = 0;           // a smaller object is billed as so large
+  double least_kib = 0;           // minimum billable object size
   double extra_kib = 0;           // billed with each object
   double extra_standard_kib = 0;  // the same, at the price of the standard class
-  // Of a type of volume.
+  // Volume type prices.
   double iops_included = 0;
   double iops_month = 0;
   double mib_s_included = 0;
   double mib_s_month = 0;
-  std::vector<std::array<double, 2>> iops_steps;  // {above so many, each costs}, ascending
-  // Of a cloud as a whole.
+  std::vector<std::array<double, 2>> iops_steps;  // {threshold, price above it}, ascending
+  // Cloud-wide prices.
   double egress_gb = 0;
   double snapshot_gb_month = 0;
   double snapshot_list_per_million = 0;
@@ -55,11 +55,11 @@ struct CloudPrices {
   std::string region;
   Outcome bills_up_to = Outcome::kDone;
   bool bills_chunks = true;
-  bool changes_are_writes = true;                     // else they cost what reads do
+  bool changes_are_writes = true;                     // false: billed as reads
   std::map<std::string, Price, std::less<>> classes;  // by S3's names; has the standard one
   std::map<std::string, Price, std::less<>> volumes;  // by profile; has "default"
 
-  // The standard class and the default type stand in for what the file does not name.
+  // Names missing from the file fall back to the standard class or the default volume type.
   [[nodiscard]] const Price& of_class(std::string_view storage_class) const;
   [[nodiscard]] const Price& of_volume(std::string_view type) const;
 };
@@ -67,8 +67,7 @@ struct CloudPrices {
 using Prices = ByCloud<CloudPrices>;
 
 [[nodiscard]] std::string_view built_in_prices();
-// The built-in prices, with the values of `own` in the place of theirs. kInvalidArgument says
-// what is wrong with it.
+// The built-in prices, overridden by the TOML text `own`. kInvalidArgument if that is invalid.
 [[nodiscard]] Result<Prices> read_prices(std::string_view own);
 
 }  // namespace strata::cost

@@ -1,3 +1,4 @@
+// Accumulates stored usage, including padding to each cloud's minimum object size.
 #include "common/cost/stock.h"
 
 #include <algorithm>

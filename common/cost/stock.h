@@ -1,4 +1,4 @@
-// Stock: what the server keeps, added up as the clouds bill it.
+// Usage: totals of stored objects, volumes and snapshots, grouped the way the clouds bill them.
 //
 // Thread rule: by one thread at a time.
 #pragma once
@@ -16,7 +16,7 @@ namespace strata::cost {
 struct Pile {
   uint64_t objects = 0;
   uint64_t bytes = 0;
-  ByCloud<double> padding_bytes{};  // what small objects lack to the least size
+  ByCloud<double> padding_bytes{};  // added to reach the minimum billable size
 };
 
 struct StockedVolume {
@@ -38,7 +38,7 @@ class Stock {
   void add_object(const std::string& bucket, std::string_view kind, std::string_view storage_class,
                   uint64_t bytes);
   void add_volume(StockedVolume volume) { volumes_.push_back(std::move(volume)); }
-  // bytes: what it has that its parent has not.
+  // bytes: the data that the snapshot does not share with its parent.
   void add_snapshot(uint64_t bytes);
 
   [[nodiscard]] const std::map<std::string, Piles>& buckets() const noexcept { return buckets_; }

@@ -1,3 +1,4 @@
+// Derives a request's CallKind, bucket and key.
 #include "common/emulation/call_kind.h"
 
 #include <algorithm>

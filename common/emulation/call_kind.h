@@ -1,4 +1,4 @@
-// What a request of any object API is about and does, as far as rules and profiles care.
+// Classifies a request of any object API, so that fault rules and profiles can match it.
 #pragma once
 
 #include <array>
@@ -17,14 +17,14 @@ inline constexpr std::array<std::string_view, 7> kCallKindNames = {
 
 struct CallFacts {
   const front::Request& request;
-  std::string operation;  // as plain_name has it
+  std::string operation;  // see normalized_name()
   std::string bucket;     // or disk, or snapshot
   std::string key;
   CallKind kind = CallKind::kManage;
 };
 [[nodiscard]] CallFacts facts_of_call(const front::Request& request);
 
-// In lower case and without spaces: "Get Blob" is GetBlob too.
+// Converts to lower case and drops spaces, so that "Get Blob" equals "GetBlob".
 [[nodiscard]] std::string plain_name(std::string_view operation);
 
 [[nodiscard]] bool is_object_api(std::string_view api) noexcept;

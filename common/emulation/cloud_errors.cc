@@ -1,3 +1,4 @@
+// The table of cloud error codes, and translation between clouds.
 #include "common/emulation/cloud_errors.h"
 
 #include <algorithm>

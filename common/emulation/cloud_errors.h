@@ -1,4 +1,4 @@
-// The errors that a rule can give, in each cloud's words.
+// The errors that a fault rule can inject, with each cloud's codes.
 #pragma once
 
 #include <string_view>
@@ -7,18 +7,18 @@
 
 namespace strata::emulation {
 
-// What a rule asks for. `code` is of static storage.
+// The error that a rule requests. `code` has static storage.
 struct NamedError {
-  std::string_view code{};  // a cloud's, or a meaning such as "throttle"; empty: the status's usual
-  int status = 0;           // 0: the code's usual
+  std::string_view code{};  // a cloud's code, or a generic name ("throttle"); empty: by status
+  int status = 0;           // 0: the code's default status
 };
 
 inline constexpr NamedError kThrottled{"throttle"};
 
-// The same name in static storage; empty if no cloud has it, and it is no meaning.
+// Returns the name in static storage; empty if it is neither a cloud's code nor a generic name.
 [[nodiscard]] std::string_view known_code(std::string_view name) noexcept;
 
-// Another cloud's code, named without a status, becomes this API's for the same meaning.
+// Another cloud's code, given without a status, is translated to this API's equivalent.
 [[nodiscard]] front::WireError error_for(std::string_view api, const NamedError& error);
 
 }  // namespace strata::emulation

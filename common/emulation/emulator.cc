@@ -1,3 +1,4 @@
+// Creates a FaultPlan per request while any rule or profile is active.
 #include "common/emulation/emulator.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,5 @@
-// Emulator: the faults and profiles of a server, as the rules of its pipelines.
+// Emulator: owns a server's fault rules and performance profiles, and injects them into the request
+// pipeline.
 //
 // Thread rule: any thread.
 #pragma once
@@ -22,10 +23,10 @@ class Emulator final : public front::Rules {
                                                         async::ByteSource& body,
                                                         bool within) override;
 
-  // At the start. choices: each "NAME" or "BUCKET=NAME"; definitions: JSON, or empty.
+  // Called at startup. choices: each "NAME" or "BUCKET=NAME"; definitions: JSON, or empty.
   [[nodiscard]] Status choose_profiles(const std::vector<std::string>& choices,
                                        std::string_view definitions);
-  // No rules, and the profiles of the start.
+  // Removes all rules and restores the startup profiles.
   void reset();
   // Adds "faults" and "object_profiles".
   void describe(nlohmann::json& status) const;
@@ -37,7 +38,7 @@ class Emulator final : public front::Rules {
   const bool retry_tests_;
 };
 
-// Of what `describe` added; nothing if no rule or profile is active.
+// Formats the members that describe() added. Empty if no rule or profile is active.
 [[nodiscard]] std::string emulation_text(const nlohmann::json& status);
 
 }  // namespace strata::emulation

@@ -1,3 +1,4 @@
+// Matches fault rules against an event.
 #include "common/emulation/event_faults.h"
 
 #include "common/access/pattern.h"

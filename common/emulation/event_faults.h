@@ -1,4 +1,4 @@
-// What fault rules do to an event on its way to a target.
+// Fault injection for event notifications: delay, reordering and duplication.
 #pragma once
 
 #include <string_view>
@@ -9,16 +9,16 @@ namespace strata::emulation {
 
 class Faults;
 
-// What rules about events have in the place of an API.
+// The API name used by rules that target events.
 inline constexpr std::string_view kEventsApi = "events";
 
 struct EventFate {
-  Duration held{};               // for so long others go first
-  bool until_overtaken = false;  // but only until one has
+  Duration held{};               // delay during which other events go first
+  bool until_overtaken = false;  // the delay ends once another event has passed
   bool twice = false;
 };
 
-// Rolls the dice of every rule that matches. From any thread.
+// Evaluates the trigger of every matching rule. Callable from any thread.
 [[nodiscard]] EventFate fate_of_event(const Faults& faults, std::string_view bucket,
                                       std::string_view key);
 

@@ -1,3 +1,4 @@
+// Parses, validates, serializes and matches fault rules.
 #include "common/emulation/fault_rule.h"
 
 #include <fmt/format.h>
@@ -23,7 +24,7 @@ constexpr uint64_t kStallUsMax = 600'000'000;
 struct EffectRow {
   std::string_view name;
   std::string_view settings;      // that it takes
-  std::string_view operations{};  // that it fits, in plain names; empty: all
+  std::string_view operations{};  // that it fits, in normalized names; empty: all
 };
 #define STRATA_OBJECT_LISTINGS                                                         \
   "listobjects,listobjectsv2,listobjectversions,storage.objects.list,getbucket(list*," \
@@ -169,7 +170,7 @@ Status read_odds(const nlohmann::json& given, FaultRule& rule) {
   return {};
 }
 
-// A slip of the pen must not make a test pass because its fault never came.
+// Rejects rules that can never match: a typo must not let a test pass without its fault.
 Status check_reach(const FaultRule& rule, const std::vector<ApiNames>& apis) {
   std::vector<std::string_view> known;
   known.reserve(apis.size());
@@ -205,7 +206,7 @@ Status check_reach(const FaultRule& rule, const std::vector<ApiNames>& apis) {
   return {};
 }
 
-// Only a rule that says so is about events: a delay for all APIs is not.
+// A rule applies to events only if it says so; a delay for all APIs does not.
 Result<bool> settle_events(FaultRule& rule) {
   const bool only_events = rule.effect == Effect::kDuplicate || rule.effect == Effect::kReorder;
   const bool named = plain_name(rule.api) == kEventsApi;

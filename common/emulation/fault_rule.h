@@ -1,4 +1,5 @@
-// FaultRule: which requests go wrong, and how. docs/reference/faults.md describes each member.
+// FaultRule: selects requests and describes the fault to inject into them. The members are
+// documented in docs/reference/faults.md.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +33,7 @@ enum class Effect : uint8_t {
 };
 
 struct FaultRule {
-  // Patterns with * and ?; empty: any. The first two are lists, parted by commas.
+  // Glob patterns (* and ?); empty matches anything. The first two are comma-separated lists.
   std::string api{};
   std::string operation{};
   std::string bucket{};
@@ -43,29 +44,30 @@ struct FaultRule {
   Effect effect = Effect::kError;
   std::optional<NamedError> error{};
   LatencySettings delay{};
-  std::optional<uint64_t> bytes{};  // where in a body it happens
+  std::optional<uint64_t> bytes{};  // offset of the fault in the body
   size_t entries = 1;               // of a short page
   Odds odds{};
 };
 
-// The server's APIs, whose operations rules may name. The views are of static storage.
+// The server's APIs, whose operations rules may name. The views have static storage.
 struct ApiNames {
   std::string_view api;
   std::vector<std::string_view> operations;
 };
 
-// Gives a code that no cloud has a place for as long as the server runs.
+// Interns a custom error code for the lifetime of the server.
 using KeepCode = std::function<Result<std::string_view>(const std::string& code)>;
 
-// kInvalidArgument says what would be right, also of a rule that no request could meet.
+// kInvalidArgument, with a hint, for a malformed rule or one that no request could match.
 [[nodiscard]] Result<FaultRule> parse_rule(const nlohmann::json& given,
                                            const std::vector<ApiNames>& apis, const KeepCode& keep);
-// As parse_rule takes it.
+// The inverse of parse_rule().
 [[nodiscard]] nlohmann::json rule_json(const FaultRule& rule);
 
-// By its patterns alone. key: the request's, or one of its batch.
+// Checks the patterns only. key: the request's key, or one key of a multi-key request.
 [[nodiscard]] bool rule_matches(const FaultRule& rule, const CallFacts& call, std::string_view key);
-// Whether the operation has what the effect needs, such as pages. name: as plain_name has it.
+// Whether the effect applies to the operation; a short page needs a listing, for example. name: see
+// normalized_name().
 [[nodiscard]] bool effect_fits(Effect effect, std::string_view api, std::string_view name);
 
 }  // namespace strata::emulation

@@ -1,3 +1,4 @@
+// Maintains the copy-on-write list of active rules, and formats it.
 #include "common/emulation/faults.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Faults: the rules in force, in the order in which they were added.
+// Faults: the active fault rules, in insertion order.
 //
 // Thread rule: any thread.
 #pragma once
@@ -17,11 +17,12 @@ namespace strata::emulation {
 
 inline constexpr size_t kFaultsMax = 1000;
 
-// A rule that came by another API than Strata's own.
+// The origin of a rule that was created through another emulator's API.
 struct Origin {
   std::string door{};  // "retry_test", "chaos", "chaos_latency"; empty: Strata's own
-  std::string text{};  // as it was given there
-  // Of Google's retry tests: only requests that name the test, and each instruction in its turn.
+  std::string text{};  // the rule in that API's syntax
+  // Google's retry tests: the rule matches only requests that name the test, and the test's
+  // instructions fire in order.
   std::string test{};
   std::string method{};
   bool last_chunk = false;  // only the request that ends an upload
@@ -35,8 +36,7 @@ struct Fault {
   const FaultRule rule;
   const Origin origin;
   Dice dice;
-  std::shared_ptr<const Fault>
-      follows;  // it waits until that one has fired; set before it is added
+  std::shared_ptr<const Fault> follows;  // must fire first; set before this fault is added
   std::atomic<bool> removed{false};
 };
 using FaultList = std::vector<std::shared_ptr<Fault>>;
@@ -50,9 +50,10 @@ class Faults {
 
   [[nodiscard]] const std::vector<ApiNames>& apis() const noexcept { return apis_; }
   [[nodiscard]] Result<FaultRule> parse(const nlohmann::json& given);
-  // Adds all in the place of those that are chosen, or changes nothing. Returns the new ones.
+  // Atomically adds the drafts and removes the rules that `replaced` selects. Returns the new
+  // rules.
   [[nodiscard]] Result<FaultList> add(std::vector<Draft> drafts, const Choice& replaced = {});
-  // How many there were.
+  // Returns the number of rules removed.
   size_t remove(const Choice& chosen);
 
   [[nodiscard]] bool any() const noexcept { return any_.load(std::memory_order_acquire); }
@@ -67,13 +68,13 @@ class Faults {
   mutable Mutex mutex_;
   std::shared_ptr<const FaultList> list_ GUARDED_BY(mutex_) = std::make_shared<const FaultList>();
   uint64_t last_id_ GUARDED_BY(mutex_) = 0;
-  // Never shrinks: records of requests have views of them.
+  // Never shrinks, because request records hold views of these strings.
   std::set<std::string> codes_ GUARDED_BY(mutex_);
 };
 
 // The rule with its id, and how many requests it matched and hit.
 [[nodiscard]] nlohmann::json fault_json(const Fault& fault);
-// A line for each of a list of those.
+// Formats an array of fault_json() values, one line each.
 [[nodiscard]] std::string faults_text(const nlohmann::json& faults);
 
 }  // namespace strata::emulation

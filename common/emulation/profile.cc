@@ -1,3 +1,4 @@
+// Parses a performance profile from JSON.
 #include "common/emulation/profile.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,5 @@
-// Profile: how fast an object store is. docs/reference/profiles.md describes its JSON.
+// Profile: the latency, throughput and rate limits of an emulated object store. The JSON format is
+// in docs/reference/profiles.md.
 #pragma once
 
 #include <map>
@@ -15,9 +16,9 @@ struct RateLimit {
   enum class Scope : uint8_t { kAccount, kBucket, kPrefix, kObject };
 
   Scope per = Scope::kBucket;
-  std::vector<std::string> of{};  // kinds and operations, in plain names; empty: all
+  std::vector<std::string> of{};  // normalized kinds and operations; empty: all
   Duration interval{};            // between two requests, on average
-  uint64_t burst = 1;             // so many may come at once
+  uint64_t burst = 1;             // requests allowed at once
 
   [[nodiscard]] bool counts(const CallFacts& call) const;
 };
@@ -25,7 +26,7 @@ struct RateLimit {
 struct Profile {
   std::string name;
   std::string definition;  // as it was given, in JSON
-  // By kind, by operation, and "*" for the others; in plain names.
+  // Keyed by kind or normalized operation name; "*" is the default.
   std::map<std::string, LatencySettings, std::less<>> first_byte{};
   uint64_t upload_bytes_per_second = 0;  // of one request; 0: any speed
   uint64_t download_bytes_per_second = 0;
@@ -37,7 +38,7 @@ struct Profile {
 // The text of profiles.json.
 [[nodiscard]] std::string_view built_in_profiles() noexcept;
 
-// operations: the plain names that it may use beside the kinds.
+// operations: the normalized operation names that the profile may use besides the kinds.
 [[nodiscard]] Result<Profile> parse_profile(std::string name, const nlohmann::json& given,
                                             const std::vector<std::string>& operations);
 

@@ -1,3 +1,4 @@
+// Defines profiles, assigns them to buckets and draws latencies.
 #include "common/emulation/profiles.h"
 
 #include <fmt/format.h>

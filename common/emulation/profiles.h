@@ -1,4 +1,4 @@
-// Profiles: those that the server knows, and which bucket has which.
+// Profiles: the registry of performance profiles and their assignment to buckets.
 //
 // Thread rule: any thread.
 #pragma once
@@ -16,27 +16,28 @@
 
 namespace strata::emulation {
 
-// In the place of a bucket: all that have no profile of their own.
+// The bucket name that stands for all buckets without a profile of their own.
 inline constexpr std::string_view kEveryBucket = "*";
 
 class Profiles {
  public:
-  // With the profiles that are built in, and none in use.
+  // Starts with the built-in profiles defined and none assigned.
   explicit Profiles(const std::vector<ApiNames>& apis);
 
-  // Adds or replaces all of {"NAME": profile, ...}, or none. Buckets that have the name follow.
+  // Atomically adds or replaces {"NAME": profile, ...}. Buckets that use a name get its new
+  // definition.
   [[nodiscard]] Status define(const nlohmann::json& given);
-  // "none" is full speed; an empty name gives a bucket the profile of all others again.
+  // "none" is full speed; an empty name reverts the bucket to the default profile.
   [[nodiscard]] Status use(const std::string& bucket, const std::string& name);
-  // What there is now is what reset() returns to.
+  // Saves the current state as the one that reset() restores.
   void keep_as_start();
   void reset();
 
   [[nodiscard]] bool any() const noexcept { return any_.load(std::memory_order_acquire); }
-  // Null: it has none.
+  // Null if the bucket has no profile.
   [[nodiscard]] std::shared_ptr<const Profile> of(std::string_view bucket) const;
   [[nodiscard]] RateLimits& limits() noexcept { return limits_; }
-  // Each run has the same sequence of times.
+  // Draws a latency. The sequence is the same in every run.
   [[nodiscard]] Duration draw(const LatencySettings& latency) noexcept;
 
   [[nodiscard]] nlohmann::json known_json() const;   // {"NAME": profile}

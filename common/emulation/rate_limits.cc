@@ -1,3 +1,4 @@
+// Tracks request rates per account, bucket, prefix or object.
 #include "common/emulation/rate_limits.h"
 
 #include <algorithm>
@@ -6,10 +7,10 @@ namespace strata::emulation {
 namespace {
 
 constexpr size_t kScopesSweptAt = 4096;
-// Beyond this, with very low rates on very many names, all begin anew.
+// Beyond this many scopes (very low rates on very many names), all counters are reset.
 constexpr size_t kScopesMax = 100'000;
 
-// What shares one rate with the call.
+// The name of the scope whose rate the call counts against.
 std::string_view scope_of(RateLimit::Scope per, const CallFacts& call) {
   const std::string_view resource = call.request.summary.resource;
   switch (per) {

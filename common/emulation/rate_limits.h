@@ -1,4 +1,4 @@
-// RateLimits: counts requests against a profile's limits.
+// RateLimits: enforces a profile's request rate limits.
 //
 // Thread rule: any thread.
 #pragma once
@@ -21,7 +21,7 @@ class RateLimits {
   void forget_idle(SteadyTime now) REQUIRES(mutex_);
 
   Mutex mutex_;
-  // By a hash of the limit and what it is about: when that has its whole burst again.
+  // When each scope's full burst is available again, keyed by a hash of limit and scope.
   std::unordered_map<uint64_t, SteadyTime> idle_at_ GUARDED_BY(mutex_);
   size_t sweep_at_ GUARDED_BY(mutex_) = 0;
 };

@@ -1,3 +1,4 @@
+// Handles /v1/faults and /v1/profiles, and registers the compatibility routes.
 #include "common/emulation/routes.h"
 
 #include <fmt/format.h>

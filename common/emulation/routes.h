@@ -14,11 +14,11 @@ namespace strata::emulation {
 inline constexpr const char* kFaultsPath = "/v1/faults";
 inline constexpr const char* kProfilesPath = "/v1/profiles";
 
-// Each with its path. The emulator outlives them.
+// Returns each route with its path. The emulator outlives the routes.
 [[nodiscard]] std::vector<std::pair<std::string, front::ControlRoute>> emulation_routes(
     Emulator& emulator);
 
-// What answers below one of the paths. below: the rest of the path, without its first slash.
+// A request to one of these routes. below: the rest of the path, without its leading slash.
 struct RouteCall {
   const std::string& method;
   std::string below;

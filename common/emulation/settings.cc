@@ -1,3 +1,4 @@
+// Parses text, count, size and duration members.
 #include "common/emulation/settings.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The members of a JSON object that a person wrote: numbers may be text, and text has its units.
+// Reads members of user-written JSON objects, where numbers may be strings and may carry units.
 #pragma once
 
 #include <initializer_list>
@@ -13,7 +13,7 @@ namespace strata::emulation {
 
 [[nodiscard]] Error bad_setting(std::string message);
 
-// Refuses what is no object, or has another member. what: "a rule".
+// Rejects non-objects and unknown members. what: the noun for error messages, such as "a rule".
 [[nodiscard]] Status check_members(const nlohmann::json& object, std::string_view what,
                                    std::initializer_list<std::string_view> names);
 

@@ -1,3 +1,4 @@
+// Throttles, interrupts and corrupts request and response bodies.
 #include "common/emulation/shaped_body.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// ShapedBody: a body that is passed on at a given speed, with one interruption or one wrong bit.
+// ShapedBody: wraps a body stream to throttle it, interrupt it once or flip one bit.
 #pragma once
 
 #include <functional>
@@ -13,23 +13,23 @@ namespace strata::emulation {
 
 class ShapedBody : public async::ByteSource {
  public:
-  // What happens at a place in the body; an error ends the body there.
+  // Runs when the stream reaches a given offset. An error ends the body there.
   using Interruption = std::function<async::Task<Status>()>;
 
-  // Both outlive this. The time that it waits is added to the exchange's summary.
+  // Both arguments outlive this. Time spent waiting is added to the exchange's summary.
   ShapedBody(async::ByteSource& whole, http::Exchange& exchange) noexcept
       : whole_(whole), exchange_(exchange) {}
 
-  // While it is not known what is to happen, pieces are small: little has passed by then.
+  // Keeps pieces small until the fault is chosen, so that little data has passed by then.
   void set_undecided(bool undecided) noexcept { undecided_ = undecided; }
-  // From now on. The first bytes are not held back.
+  // Throttles from now on. The first bytes are not delayed.
   void pace(uint64_t bytes_per_second);
   void interrupt_at(uint64_t offset, Interruption interruption);
   void flip_bit_at(uint64_t offset) noexcept { flip_at_ = offset; }
 
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
   [[nodiscard]] bool ended() const noexcept override { return rest_.empty() && whole_.ended(); }
-  // When the last piece was given, or was due at its speed; 0: there was none.
+  // When the last piece was returned, or was due under throttling; 0 before the first piece.
   [[nodiscard]] SteadyTime last_piece() const noexcept { return last_piece_; }
 
  private:
@@ -49,10 +49,10 @@ class ShapedBody : public async::ByteSource {
   std::byte flipped_{};
 };
 
-// Makes the answer's body, in whichever form it has it, such a stream. The exchange outlives it.
+// Wraps the response's body, buffered or streamed, in a ShapedBody. The exchange outlives it.
 [[nodiscard]] ShapedBody& shape_answer(front::Answer& answer, http::Exchange& exchange);
 
-// Exchange::pause, counted in the summary.
+// Calls Exchange::pause() and adds the time to the summary.
 [[nodiscard]] async::Task<bool> hold(http::Exchange& exchange, Duration length,
                                      bool for_peer = false);
 

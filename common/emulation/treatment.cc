@@ -1,3 +1,4 @@
+// Injects delays, errors, stalls, resets and corruption before and after an operation.
 #include "common/emulation/treatment.h"
 
 #include <algorithm>
@@ -39,9 +40,9 @@ UploadSpan span_of_upload(const http::RequestHead& head) {
   return span;
 }
 
-// A profile's time is the one that a client sees. That includes three wake-ups: ours for the
-// request and for the timer, and the client's. Each is taken to last as long as this loop's timers
-// are late in the median: microseconds on most machines, but 200 in some virtual ones.
+// A profile's latency is what the client observes, which includes three wake-ups: ours for the
+// request, ours for the timer, and the client's. Each is estimated as this loop's median timer
+// lateness: a few microseconds on most machines, but 200 on some VMs.
 async::Task<void> hold_first_byte(http::Exchange& exchange, SteadyTime due) {
   constexpr Duration kLateMax = 330us;
   constexpr Duration kLateStep = 5us;
@@ -93,7 +94,7 @@ class RequestTreatment final : public front::Treatment {
     }
     if (arrival_.within || exchange.responded()) co_return;
     if (profile_) {
-      // The work is done meanwhile: an answer takes the longer of the two times.
+      // The operation overlaps with the latency, so the response takes the longer of the two.
       const SteadyTime due = std::max(began_, upload_.last_piece()) + first_byte_;
       co_await hold_first_byte(exchange, due);
     }
@@ -132,7 +133,7 @@ class RequestTreatment final : public front::Treatment {
     if (!origin.test.empty()) {
       const bool its_turn = !fault.follows || fault.follows->dice.hits() > 0;
       const bool named = arrival_.test != nullptr && *arrival_.test == origin.test;
-      // Two instructions never meet one request.
+      // At most one instruction fires per request.
       if (!named || !its_turn || fired_ != nullptr) return false;
       if (origin.last_chunk && !span_.is_last) return false;
     }
@@ -150,7 +151,7 @@ class RequestTreatment final : public front::Treatment {
     return nullptr;
   }
 
-  // Of all rules that delay.
+  // Sums the delays of all rules that fire.
   [[nodiscard]] Duration draw_delays() {
     Duration sum{};
     for (const std::shared_ptr<Fault>& fault : *faults_) {
@@ -218,7 +219,7 @@ class RequestTreatment final : public front::Treatment {
     co_return std::move(answer);
   }
 
-  // To the operation a broken upload is one whose client left.
+  // The operation sees an interrupted upload as a client disconnect.
   [[nodiscard]] async::Task<Status> interrupt_upload() {
     Status goes_on = Error(Code::kClosed, "a fault rule broke the upload off");
     if (fired_->rule.effect == Effect::kStall) goes_on = co_await stall();
@@ -242,7 +243,7 @@ class RequestTreatment final : public front::Treatment {
     co_return Error(Code::kClosed, "a fault rule cut the answer");
   }
 
-  // Speed, and the rules that act on the body of an answer.
+  // Applies throttling and the rules that act on the response body.
   void shape(Answer& answer) {
     const bool has_body = call_->request.head.method != "HEAD" && answer.head.status < 300;
     const uint64_t length = !has_body       ? 0
@@ -253,7 +254,7 @@ class RequestTreatment final : public front::Treatment {
     };
     const auto of_bodies = [&](const Fault& fault) {
       const FaultRule& rule = fault.rule;
-      // Google's plain broken stream is due whatever the answer has.
+      // Google's plain broken-stream instruction fires whatever the response contains.
       if (fault.origin.text == "return-broken-stream") return true;
       if (rule.effect == Effect::kCorrupt) return rule.bytes.value_or(0) < length;
       const bool stalls = rule.effect == Effect::kStall && rule.bytes && span_.end == span_.first;
@@ -281,7 +282,7 @@ class RequestTreatment final : public front::Treatment {
     return steps_->render(error, {});
   }
 
-  // The answer is not sent.
+  // The response is not sent.
   [[nodiscard]] Answer reset() const {
     arrival_.exchange.reset();
     return {};

@@ -1,4 +1,4 @@
-// What fault rules and profiles do to one request.
+// Creates the FaultPlan that applies fault rules and profiles to one request.
 #pragma once
 
 #include "common/emulation/faults.h"
@@ -7,13 +7,13 @@
 
 namespace strata::emulation {
 
-// All outlives the treatment.
+// Everything referenced here outlives the plan.
 struct Arrival {
   Faults& faults;
   Profiles& profiles;
   http::Exchange& exchange;
   async::ByteSource& body;
-  bool within = false;                // it is a part of the exchange's batch
+  bool within = false;                // the request is part of a batch
   const std::string* test = nullptr;  // the retry test that it names
 };
 

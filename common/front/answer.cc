@@ -1,3 +1,4 @@
+// Builds empty and text responses.
 #include "common/front/answer.h"
 
 #include <utility>
@@ -5,7 +6,7 @@
 namespace strata::front {
 
 Answer empty_answer(int status) {
-  // Enough for the answer to a read of an object without metadata; more grow the list.
+  // Enough for the response to a read of an object without metadata; more grow the list.
   constexpr size_t kUsualFields = 12;
   Answer answer;
   answer.head.status = status;

@@ -1,4 +1,4 @@
-// Answer: what goes back to a request of any API, before it touches the connection.
+// Response and ApiError: the result of an operation of any API, before it is sent.
 #pragma once
 
 #include <memory>
@@ -17,13 +17,13 @@ namespace strata::front {
 struct Answer {
   http::ResponseHead head;
   std::string body;
-  // Instead of body: a stream of `length` bytes; without a length its end is not known before.
+  // Replaces `body` with a stream of `length` bytes, or of unknown length if that is absent.
   std::unique_ptr<async::ByteSource> stream;
-  // Without a stream: only the length, in answer to HEAD.
+  // Without a stream: the length to report for HEAD.
   std::optional<uint64_t> length;
-  // Instead of body and status: an error that has fields of its own to tell.
+  // Replaces body and status with an error that is sent with the headers in `head`.
   std::optional<Error> error;
-  MemoryLease memory;  // what the body was made in; held until it has been sent
+  MemoryLease memory;  // accounts for the body until it has been sent
 };
 
 using AnswerTask = async::Task<Result<Answer>>;
@@ -31,7 +31,7 @@ using AnswerTask = async::Task<Result<Answer>>;
 [[nodiscard]] Answer empty_answer(int status);
 [[nodiscard]] Answer text_answer(int status, std::string_view content_type, std::string body);
 
-// An error in the words of an API. The views are of static storage.
+// An error mapped to an API's status and code. The views have static storage.
 struct WireError {
   int status = 500;
   std::string_view code{};

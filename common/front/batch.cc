@@ -1,3 +1,4 @@
+// Parses a batch body, runs its calls and assembles the multipart response.
 #include "common/front/batch.h"
 
 #include <algorithm>
@@ -12,9 +13,9 @@ namespace strata::front {
 namespace {
 
 constexpr size_t kFieldsOfCallMax = 100;
-constexpr uint64_t kBatchCopies = 3;  // of its bytes: as they come, as calls, and the answers
+constexpr uint64_t kBatchCopies = 3;  // of its bytes: as they come, as calls, and the responses
 constexpr std::string_view kAnswerBoundary = "batch_of_answers_7f3a9c51";
-// What the batch says of these is so of each call, whatever the call says itself.
+// Each call inherits these headers from the batch, overriding its own.
 constexpr std::string_view kOfConnection[] = {"host",    "origin",          "forwarded",
                                               "via",     "x-forwarded-for", "x-forwarded-proto",
                                               "referer", "user-agent"};

@@ -1,5 +1,5 @@
-// Batches: several requests in one body of multipart/mixed, as Google and Azure take them, and
-// their answers in the same form.
+// Google and Azure batch requests: several requests in one multipart/mixed body, with their
+// responses in the same format.
 #pragma once
 
 #include <functional>
@@ -11,24 +11,24 @@
 
 namespace strata::front {
 
-// How an API has them.
+// An API's batch limits and conventions.
 struct BatchForm {
   size_t calls_max = 0;
   size_t bytes_max = 0;
   int status = 200;
-  // As on Google: the batch's credentials count for calls without their own, and the id of an
-  // answer is that of its call with "response-" in front.
+  // Calls without credentials inherit the batch's, and a response's id is its call's id with the
+  // prefix "response-".
   bool of_google = false;
-  bool (*fits)(const http::RequestHead& call) = nullptr;  // never a batch
-  std::string_view what_fits;                             // the error where one does not
+  bool (*fits)(const http::RequestHead& call) = nullptr;  // must reject nested batches
+  std::string_view what_fits;                             // error text when `fits` fails
 };
 
-// The answer to a call that must not be made; nullopt: it may.
+// Returns the response for a call that must not run, or nullopt to let it run.
 using RefusalOfCall = std::function<std::optional<Answer>(const http::RequestHead& call)>;
 
-// Each call passes the request's pipeline as if it had come alone, and is recorded by itself.
-// kInvalidArgument for what is no batch of this form: then no call is made. memory: null for no
-// limit. All outlive the task.
+// Runs each call through the pipeline as a separate request with its own record. A malformed batch
+// gives kInvalidArgument, and no call runs. memory: null for no limit. The arguments outlive the
+// task.
 [[nodiscard]] AnswerTask answer_batch(Request& batch, const BatchForm& form, MemoryAccount* memory,
                                       RefusalOfCall refusal = {});
 

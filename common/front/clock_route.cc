@@ -1,3 +1,4 @@
+// Reads and advances the movable clock for the control API.
 #include "common/front/clock_route.h"
 
 #include <cmath>

@@ -10,8 +10,8 @@
 
 namespace strata::front {
 
-// advance: refuses, or moves the clock and returns when all that is due is done. The clock outlives
-// the route.
+// advance: fails, or moves the clock and returns once all work that became due is done. The clock
+// outlives the route.
 [[nodiscard]] ControlRoute clock_route(const io::MovableClock& clock,
                                        std::function<Status(std::chrono::seconds)> advance);
 

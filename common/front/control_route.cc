@@ -1,3 +1,4 @@
+// Maps errors to control API statuses and JSON bodies.
 #include "common/front/control_route.h"
 
 #include <nlohmann/json.hpp>

@@ -1,4 +1,4 @@
-// A part of the control API: JSON in, JSON out. The server mounts it under a path.
+// ControlRoute: a JSON-in, JSON-out handler that the server mounts under a control API path.
 #pragma once
 
 #include <functional>
@@ -15,12 +15,12 @@ struct ControlAnswer {
 };
 [[nodiscard]] ControlAnswer control_error(const Error& error);
 
-// Answers what lies under one prefix. `path`: the whole path, without the query. On a pool thread:
-// may block.
+// Handles all requests under one prefix. `path` is the full path without the query. Runs on a pool
+// thread and may block.
 using ControlRoute = std::function<ControlAnswer(const std::string& method, const std::string& path,
                                                  const std::string& body)>;
 
-// The HTTP status that stands for the code on this wire.
+// Maps an error code to the control API's HTTP status.
 [[nodiscard]] int control_status(Code code) noexcept;
 
 // {"error": {"code": ..., "message": ...}}

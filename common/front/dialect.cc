@@ -1,3 +1,4 @@
+// Default implementations of the Protocol and Handler methods.
 #include "common/front/dialect.h"
 
 namespace strata::front {

@@ -1,7 +1,7 @@
-// What an API brings to the pipeline: its names, signatures, operations and error wording.
+// Protocol and Handler: the interfaces that an API implements to plug into the request pipeline.
 //
-// Thread rule: a Dialect is used on any number of loops at once; Request and Steps belong to the
-// loop of their connection.
+// Thread rule: a Protocol is shared by all loops; a Request and its Handler belong to the loop of
+// their connection.
 #pragma once
 
 #include <functional>
@@ -19,7 +19,7 @@ namespace strata::front {
 class Pipeline;
 class Treatment;
 
-// One request, filled in as it passes the steps. It lives until its answer has been sent.
+// Per-request state, filled in by the pipeline's stages. Lives until the response has been sent.
 struct Request {
   const Pipeline& pipeline;
   const http::RequestHead& head;
@@ -28,47 +28,47 @@ struct Request {
   http::Summary& summary;
   http::Exchange* exchange = nullptr;  // for the pipeline only; null: it has no connection
   Treatment* treatment = nullptr;      // null: no rule or profile is active
-  // Set by identify, as are the summary's operation and resource: it needs no caller and no
-  // permission.
+  // The request skips authentication and authorization. Set by identify(), as are the summary's
+  // operation and resource.
   bool is_public = false;
   // Set by authenticate.
   access::Caller caller{};
-  std::string hint{};  // why the caller is nobody; said with a refusal for lack of permission
+  std::string hint{};  // why the caller is anonymous; appended to permission errors
 };
 
-// How a request came, for conditions of policies. Time, region and account are the asker's to add.
+// Request attributes for policy conditions. The caller adds time, region and account.
 [[nodiscard]] access::RequestFacts facts_of(const http::RequestHead& head);
 
-// The steps of one request as its API does them, and what it learns on the way. The pipeline calls
-// them in this order, each once and only if the one before succeeded. None of them sends, logs or
-// counts.
+// Handles one request of one API. The pipeline calls identify(), authenticate(), authorize() and
+// run() in that order, once each, and stops at the first failure. Sending, logging and metrics are
+// left to the pipeline.
 class Steps {
  public:
-  // api: static, as "s3".
+  // api: a static string such as "s3".
   Steps(Request& request, std::string_view api) : request_(request) { request.summary.api = api; }
   virtual ~Steps() = default;
   Steps(const Steps&) = delete;
   Steps& operator=(const Steps&) = delete;
 
-  // Which operation is asked for, and of what. May read a bounded part of the body.
+  // Determines the operation and its resource. May read a bounded part of the body.
   [[nodiscard]] virtual async::Task<Status> identify() = 0;
-  // These two are left out for a public request; without an override they refuse all others.
+  // authenticate() and authorize() are skipped for public requests. By default both deny.
   [[nodiscard]] virtual Status authenticate();
-  // By what identify has found. An operation that learns more from the body asks again.
+  // Authorizes the identified operation. An operation that learns more from the body checks again.
   [[nodiscard]] virtual async::Task<Status> authorize();
   [[nodiscard]] virtual AnswerTask run() = 0;
 
-  // Never tells of internals: what is wrong inside is for the log.
+  // Maps an error to the API's code. Must not expose internal details, which belong in the log.
   [[nodiscard]] virtual WireError word(const Error& error) const = 0;
-  // The same of a request that HTTP itself refused with this status.
+  // Like map_error(), for a request that the HTTP layer rejected with this status.
   [[nodiscard]] virtual WireError word_refusal(int status, std::string_view why) const;
-  // told: fields that the operation wants sent with the error; the pipeline adds them.
+  // Builds the error response. told: the operation's headers for it, which the pipeline adds.
   [[nodiscard]] virtual Answer render(const WireError& error, const http::Fields& told) const = 0;
-  // What every answer has, an error too, such as ids.
+  // Adds the headers that every response carries, errors included, such as request ids.
   virtual void stamp(http::Fields& /*fields*/) const {}
-  // What has to be looked up for that, such as CORS rules.
+  // Adds headers that need an asynchronous lookup, such as those from CORS rules.
   [[nodiscard]] virtual async::Task<void> finish(Answer& answer);
-  // The log's event for a failure of the server.
+  // The log event name for internal errors.
   [[nodiscard]] virtual std::string failure_event() const;
 
  protected:
@@ -79,15 +79,15 @@ class Dialect {
  public:
   virtual ~Dialect() = default;
 
-  // Where several APIs share a port: whose the request is. The head outlives the task.
+  // Selects the request's protocol when several APIs share a port. The head outlives the task.
   [[nodiscard]] virtual async::Task<Dialect*> choose(const http::RequestHead& head);
   [[nodiscard]] virtual std::unique_ptr<Steps> begin(Request& request) = 0;
 };
 
-// For the APIs of the block half, whose signatures the object half verifies.
+// An authenticated caller of the block server's APIs, whose signatures the object server verifies.
 struct Sender {
   access::Caller caller;
-  std::string region{};  // that was signed for
+  std::string region{};  // from the signature's scope
   std::string hint{};    // see Request
 };
 using Authenticate =

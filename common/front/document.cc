@@ -1,3 +1,4 @@
+// Reads a bounded request body under a memory lease.
 #include "common/front/document.h"
 
 #include <fmt/format.h>
@@ -7,7 +8,8 @@
 namespace strata::front {
 namespace {
 
-// Read before memory is taken, so that a short body of unknown length is not taken for the longest.
+// Read before reserving memory, so that a short body of unknown length does not reserve the
+// maximum.
 constexpr size_t kDocumentStartBytes = 4 * kKiB;
 
 // Until the text has at least `enough` bytes. True: the body has ended.

@@ -1,5 +1,5 @@
-// The document in a request's body, with memory for all that it becomes: its text, its tree, and
-// what the operation makes of them.
+// Reads a request body as a document, reserving memory for its text, its parse tree and the
+// operation's own copy.
 #pragma once
 
 #include <algorithm>
@@ -13,18 +13,18 @@
 
 namespace strata::front {
 
-// As it came, in the parser, in the tree, and as what it means.
+// Copies of the text: as received, in the parser, in the tree and in the decoded result.
 inline constexpr uint64_t kDocumentCopies = 4;
-// What the nodes of a tree take for a byte of text at most, in JSON, XML and forms.
+// Upper bound on tree node bytes per byte of text, for JSON, XML and forms.
 inline constexpr uint64_t kTreeBytesPerByte = 64;
-// What an element that codec::XmlLimits allows takes at most, with its texts and attributes.
+// Upper bound on the size of an element within codec::XmlLimits, with its text and attributes.
 inline constexpr uint64_t kXmlElementBytes = 352;
 
 struct DocumentLimits {
   size_t bytes_max = 0;
-  uint64_t tree_bytes_max = 0;  // what the nodes take when the parser's limit on them is reached
+  uint64_t tree_bytes_max = 0;  // tree size at the parser's node limit
 
-  // For a document of this length, whatever is in it.
+  // Worst-case memory for a document of this length.
   [[nodiscard]] constexpr uint64_t memory_bytes(uint64_t length) const noexcept {
     const uint64_t bytes = std::min<uint64_t>(length, bytes_max);
     return bytes * kDocumentCopies + std::min(bytes * kTreeBytesPerByte, tree_bytes_max);
@@ -35,14 +35,14 @@ struct Document {
   std::string text;
   MemoryLease memory;
 
-  // Once the size of the tree is known: gives back what was taken for a larger one.
+  // Releases the excess reservation once the tree's size is known.
   void parsed_into(uint64_t tree_bytes) noexcept {
     memory.shrink_to(text.size() * kDocumentCopies + tree_bytes);
   }
 };
 
-// stated: the body's length, if it is known. kTooLarge past bytes_max; kBusy if there is no memory
-// in time. Without an account (null) there is always room. The body outlives the task.
+// stated: the body's length, if known. account: null for no limit. kTooLarge past bytes_max; kBusy
+// if the wait for memory times out. The body outlives the task.
 [[nodiscard]] async::Task<Result<Document>> read_document(async::ByteSource& body,
                                                           std::optional<uint64_t> stated,
                                                           DocumentLimits limits,

@@ -1,3 +1,4 @@
+// Tracks admitted requests and drains them when the barrier closes.
 #include "common/front/gate.h"
 
 #include <thread>

@@ -1,5 +1,5 @@
-// Gate: a time in which no operation runs, on all listeners that share the gate. Requests that come
-// meanwhile wait, and their connections stay.
+// PauseBarrier: pauses all operations on the listeners that share it, for example during a reset.
+// New requests wait, and their connections stay open.
 //
 // Thread rule: requests pass on any loop; close() and open() by one thread at a time, which may
 // block.
@@ -15,11 +15,11 @@ namespace strata::front {
 
 class Gate {
  public:
-  // A listener's handler, behind the gate. Both outlive this.
+  // Puts a listener's handler behind the barrier. Both outlive this.
   class Entrance final : public http::Handler {
    public:
     Entrance(Gate* gate, http::Handler& inner) : gate_(gate), inner_(inner) {}
-    // The inner one itself where there is no gate.
+    // Returns the inner handler itself if the barrier is null.
     [[nodiscard]] http::Handler& handler() noexcept { return gate_ == nullptr ? inner_ : *this; }
 
     [[nodiscard]] async::Task<void> handle(http::Exchange& exchange) override;
@@ -33,9 +33,9 @@ class Gate {
     http::Handler& inner_;
   };
 
-  // Returns when every request that is inside has begun its answer; those of the API "control" do
-  // not count. Who waits too long for its client or for a rule is interrupted. kBusy, and the gate
-  // is open again, if one still does not end.
+  // Blocks until every admitted request has started its response; the "control" API is exempt.
+  // Requests that wait too long for their client or a fault rule are interrupted. If one still does
+  // not finish, reopens the barrier and returns kBusy.
   [[nodiscard]] Status close();
   void open();
 
@@ -44,7 +44,7 @@ class Gate {
     http::Exchange& exchange;
     async::EventLoop& loop;
   };
-  // 0: it is closed.
+  // Returns the request's number, or 0 while the barrier is closed.
   [[nodiscard]] uint64_t enter(http::Exchange& exchange);
   void leave(uint64_t number);
   // On the request's loop.

@@ -1,3 +1,4 @@
+// Packs request records into the ring buffer and reads them back.
 #include "common/front/journal.h"
 
 #include <algorithm>
@@ -31,7 +32,7 @@ std::string_view at_most(std::string_view text, size_t bytes) noexcept {
   return text.substr(0, bytes);
 }
 
-// The ids of the requests on this loop that have begun their answers and are not recorded yet.
+// The ids of the requests on this loop that have begun their responses and are not recorded yet.
 std::vector<std::string> answering_on(async::EventLoop& loop) {
   const auto promise = std::make_shared<std::promise<std::vector<std::string>>>();
   auto future = promise->get_future();
@@ -61,7 +62,7 @@ std::string_view claimed_access_key(const http::RequestHead& head) noexcept {
   return {};
 }
 
-// Neither is touched before it is used, so a server that answers little keeps little.
+// Neither buffer is touched before use, so a quiet server keeps little of them resident.
 Journal::Journal() : text_(new char[kTextBytes]) {
   static_assert(kRecordsMax * sizeof(Slot) + kTextBytes <= kMemoryBytes);
   slots_.reserve(kRecordsMax);

@@ -1,7 +1,7 @@
-// Journal: the last requests to the clouds' APIs, for tests and for people who look at them.
+// Journal: a ring buffer of recent cloud API requests, for tests and tracing.
 //
-// Holds no secrets: no query, no signature, no token. Its memory is taken once, so a request
-// allocates nothing; the oldest records make room for new ones.
+// It stores no secrets: no query, signature or token. Its memory is allocated once, so recording
+// allocates nothing; new records overwrite the oldest.
 //
 // Thread rule: any thread, but listen() and watch() before the first request.
 #pragma once
@@ -21,14 +21,14 @@
 
 namespace strata::front {
 
-// What a record has besides its texts. The views are of static storage.
+// The fixed-size part of a record. The views have static storage.
 struct RecordFacts {
   uint64_t id = 0;      // 1 for the server's first
-  int64_t time_ms = 0;  // when it was answered, since 1970
+  int64_t time_ms = 0;  // Unix time of the response
   std::string_view api;
   std::string_view operation;
   std::string_view error;
-  int status = 0;  // 0: no answer was sent
+  int status = 0;  // 0: no response was sent
   int64_t elapsed_us = 0;
   int64_t held_us = 0;
   uint64_t bytes_in = 0;
@@ -39,7 +39,7 @@ struct JournalRecord : RecordFacts {
   std::string request_id;
   std::string method;
   std::string access_key;  // as the request claims; empty: none
-  std::string caller;      // as its signature proved; empty: nobody
+  std::string caller;      // verified by the signature; empty: anonymous
   std::string peer;
   std::string rule;
   std::string path;    // still encoded; its first 200 bytes
@@ -49,8 +49,8 @@ struct JournalRecord : RecordFacts {
 
 struct JournalPage {
   std::vector<JournalRecord> records;  // oldest first
-  uint64_t lost = 0;     // records before these that were asked for and had made room already
-  uint64_t last_id = 0;  // the `after` of the next page
+  uint64_t lost = 0;                   // requested records that were already overwritten
+  uint64_t last_id = 0;                // the `after` of the next page
 };
 
 class Journal {
@@ -60,7 +60,7 @@ class Journal {
   static constexpr size_t kTextBytes = 6 * kMiB;
   static constexpr size_t kMemoryBytes = 9 * kMiB;  // all in all
 
-  // Sees every request that is recorded, on its loop, so it misses none. Must be quick.
+  // Called for every recorded request, on the request's loop. Must be quick.
   class Listener {
    public:
     virtual void count(const http::ExchangeRecord& record) noexcept = 0;
@@ -76,26 +76,26 @@ class Journal {
 
   // The listener outlives the last request.
   void listen(Listener& listener) noexcept { listener_ = &listener; }
-  // The loops on which requests are answered; they run whenever settle() is called.
+  // Sets the loops that serve requests. They must be running whenever settle() is called.
   void watch(std::vector<async::EventLoop*> loops) { loops_ = std::move(loops); }
 
-  // Leaves out what controls or watches the server.
+  // Skips control and monitoring requests.
   void add(const http::ExchangeRecord& record) noexcept;
 
-  // Blocks until the requests whose clients may have their answers are recorded. One whose answer
-  // is still being sent costs it a fifth of a second. Does nothing on an event loop.
+  // Blocks until every request whose client may have its response is recorded. Waits up to 200 ms
+  // for a response that is still being sent. Does nothing on an event loop.
   void settle() const;
   // At most `most` records with a higher id.
   [[nodiscard]] JournalPage after(uint64_t id, size_t most) const;
   [[nodiscard]] uint64_t last_id() const noexcept { return last_.load(std::memory_order_relaxed); }
-  // Settles, and forgets all records; they do not count as lost. Ids go on.
+  // Calls settle() and drops all records, without counting them as lost. Ids keep increasing.
   void clear();
 
  private:
   static constexpr size_t kTexts = 8;
   struct Slot {
     RecordFacts facts;
-    uint64_t text_at = 0;  // counts on where the ring begins again
+    uint64_t text_at = 0;  // logical offset; keeps growing when the ring wraps
     std::array<uint16_t, kTexts> sizes{};
   };
   [[nodiscard]] JournalRecord unpack(const Slot& slot) const REQUIRES(mutex_);
@@ -108,10 +108,10 @@ class Journal {
   uint64_t text_end_ GUARDED_BY(mutex_) = 0;
   std::atomic<uint64_t> last_{0};            // changed under mutex_
   uint64_t gone_ GUARDED_BY(mutex_) = 0;     // records up to this one are not kept
-  uint64_t cleared_ GUARDED_BY(mutex_) = 0;  // and up to this one nobody misses them
+  uint64_t cleared_ GUARDED_BY(mutex_) = 0;  // records up to this one do not count as lost
 };
 
-// Who a request says that it comes from, in whichever place; a view of the head.
+// The unverified access key that a request names, in a header or the query. A view into `head`.
 [[nodiscard]] std::string_view claimed_access_key(const http::RequestHead& head) noexcept;
 
 }  // namespace strata::front

@@ -1,3 +1,4 @@
+// Parses journal filters, matches records and serializes them.
 #include "common/front/journal_query.h"
 
 #include <fmt/format.h>
@@ -145,7 +146,7 @@ JournalFinds find_in(const Journal& journal, const JournalQuery& query) {
   while (finds.last_id < newest) {
     const JournalPage page = journal.after(finds.last_id, kJournalPage);
     finds.last_id = page.last_id;
-    // Who goes on after the last that he is told learns of later losses then.
+    // Losses beyond the last returned record are reported when the client continues from it.
     if (query.limit == 0 || finds.count <= query.limit) finds.lost += page.lost;
     for (const JournalRecord& record : page.records) {
       if (!query.matches(record) || ++finds.count > query.limit) continue;

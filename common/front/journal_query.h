@@ -1,4 +1,4 @@
-// What is asked of the journal, and the JSON of its answers (docs/reference/trace.md).
+// Filters over the request journal, and the JSON of their results (docs/reference/trace.md).
 //
 // Thread rule: any thread.
 #pragma once
@@ -19,12 +19,12 @@ struct JournalQuery {
     std::string_view (*or_of)(const JournalRecord& record) = nullptr;  // may be null
     std::string glob;
   };
-  std::vector<Pattern> patterns;  // all must fit
+  std::vector<Pattern> patterns;  // all must match
   int status_min = 0;
   int status_max = 999;
   uint64_t after = 0;
   uint64_t limit = Journal::kRecordsMax;
-  uint64_t at_least = 0;  // what is waited for
+  uint64_t at_least = 0;  // number of matches to wait for
   uint64_t wait_ms = 0;
 
   // kInvalidArgument says what is wrong. An empty body asks for all.
@@ -33,15 +33,15 @@ struct JournalQuery {
 };
 
 struct JournalFinds {
-  std::string records;  // JSON objects, parted by commas
-  uint64_t count = 0;   // beyond the limit too
+  std::string records;  // comma-separated JSON objects
+  uint64_t count = 0;   // includes matches beyond the limit
   uint64_t lost = 0;
-  uint64_t last_id = 0;  // the `after` of who wants to go on
+  uint64_t last_id = 0;  // pass as `after` to continue
 
   [[nodiscard]] std::string to_json() const;
 };
 
-// Looks at what the journal has now. It holds no request up for longer than a page takes.
+// Searches the current records. Locks the journal for only one page at a time.
 [[nodiscard]] JournalFinds find_in(const Journal& journal, const JournalQuery& query);
 
 }  // namespace strata::front

@@ -1,3 +1,4 @@
+// Handles /v1/requests, including long polls.
 #include "common/front/journal_route.h"
 
 #include <memory>
@@ -7,7 +8,7 @@
 namespace strata::front {
 namespace {
 
-// Waiters look for themselves, so that a request has nobody to wake.
+// Waiters poll, so that recording a request never has to wake anyone.
 constexpr std::chrono::milliseconds kWaiterStep{10};
 // Each holds a connection, of which the control socket has 256.
 constexpr size_t kWaitersMax = 128;

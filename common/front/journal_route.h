@@ -1,8 +1,8 @@
-// The journal's part of the control API (docs/reference/trace.md).
+// The control API routes for the request journal (docs/reference/trace.md).
 //
-//   GET    /v1/requests        all that is kept
-//   DELETE /v1/requests        forgets it
-//   POST   /v1/requests/find   by filters; may wait for so many
+//   GET    /v1/requests        lists all records
+//   DELETE /v1/requests        clears them
+//   POST   /v1/requests/find   filters them; can wait for a number of matches
 #pragma once
 
 #include <atomic>
@@ -18,11 +18,11 @@ namespace strata::front {
 
 inline constexpr const char* kRequestsPath = "/v1/requests";
 
-// As ControlRoute, but on the caller's loop: it may wait for long and holds no thread meanwhile.
+// Like ControlRoute, but runs on the caller's loop, so it can wait without holding a thread.
 using WaitingRoute = std::function<async::Task<ControlAnswer>(std::string method, std::string path,
                                                               std::string body)>;
 
-// All outlive the route. Who waits is answered at once when `stopping` is set.
+// The arguments outlive the route. Waiting requests return at once when `stopping` is set.
 [[nodiscard]] WaitingRoute journal_route(Journal& journal, async::BlockingPool& pool,
                                          const std::atomic<bool>& stopping);
 

@@ -1,3 +1,4 @@
+// Splits and percent-decodes name=value pairs.
 #include "common/front/parameters.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The parameters of a URL's query and of a posted form, decoded once and bounded.
+// Decodes URL query strings and form bodies, with size limits.
 #pragma once
 
 #include <bitset>
@@ -24,22 +24,22 @@ inline constexpr std::string_view kBadQueryReason = "bad_query";
 
 class Parameters {
  public:
-  // Percent escapes are decoded and '+' is a space, as signing does it. kInvalidArgument for a bad
-  // escape, a name that comes twice (but `list`), and past a bound.
+  // Decodes percent escapes, and '+' as a space, as signing does. kInvalidArgument for a bad
+  // escape, a duplicate name (other than `list`) or an exceeded limit.
   [[nodiscard]] static Result<Parameters> parse(std::string_view raw_query,
                                                 std::string_view list = {});
 
   [[nodiscard]] const std::string* find(std::string_view name) const noexcept;
   [[nodiscard]] std::string_view get(std::string_view name) const noexcept;  // "" if absent
   [[nodiscard]] bool has(std::string_view name) const noexcept { return find(name) != nullptr; }
-  // "true" and "True"; absent: false. kInvalidArgument for what is neither.
+  // Accepts "true" and "True"; false if absent. kInvalidArgument if the value is not a boolean.
   [[nodiscard]] Result<bool> flag(std::string_view name) const;
   // Up to 2^63 - 1, as the clouds' numbers.
   [[nodiscard]] Result<std::optional<uint64_t>> number(std::string_view name) const;
   [[nodiscard]] const std::vector<std::pair<std::string, std::string>>& all() const noexcept {
     return parameters_;
   }
-  // Whether the parameter at that place of all() came with a '='.
+  // Whether all()[index] was followed by '='.
   [[nodiscard]] bool has_value(size_t index) const { return with_value_.test(index); }
 
  private:
@@ -47,8 +47,8 @@ class Parameters {
   std::vector<std::pair<std::string, std::string>> parameters_;
 };
 
-// A form of AWS's query protocol. kInvalidArgument for what is not percent-encoded UTF-8, a name
-// that comes twice, or too many.
+// A form of AWS's query protocol. kInvalidArgument for invalid percent-encoded UTF-8, duplicate
+// names or too many parameters.
 using Form = std::map<std::string, std::string, std::less<>>;
 [[nodiscard]] Result<Form> parse_form(std::string_view text, size_t parameters_max);
 

@@ -1,3 +1,4 @@
+// Runs the stages of a request, maps errors and sends the response.
 #include "common/front/pipeline.h"
 
 #include <utility>
@@ -8,7 +9,7 @@
 namespace strata::front {
 namespace {
 
-// An error becomes an answer in the API's words.
+// Builds the API's error response.
 Answer refused(Request& request, const Steps& steps, const Error& error, const http::Fields& told) {
   if (error.code == Code::kIo || error.code == Code::kCorrupt || error.code == Code::kInternal) {
     log::error(steps.failure_event(), {{"request_id", request.id}, {"error", error.to_string()}});
@@ -23,12 +24,12 @@ Answer refused(Request& request, const Steps& steps, const Error& error, const h
   return answer;
 }
 
-// All outlive the task.
+// The arguments outlive the task.
 async::Task<Answer> conclude(Request& request, Steps& steps, Result<Answer>& done) {
   Answer answer = !done.ok()    ? refused(request, steps, done.error(), {})
                   : done->error ? refused(request, steps, *done->error, done->head.fields)
                                 : std::move(*done);
-  // Once only: a second answer takes the place of one whose stream failed.
+  // Apply faults only once: this runs again for the error that replaces a failed stream.
   if (Treatment* const treatment = std::exchange(request.treatment, nullptr)) {
     co_await treatment->after(answer);
   }
@@ -37,7 +38,8 @@ async::Task<Answer> conclude(Request& request, Steps& steps, Result<Answer>& don
   co_return std::move(answer);
 }
 
-// The head waits for the first piece, so that an early failure can still be told as an error.
+// Holds the head until the first piece arrives, so that an early failure can still be an error
+// response.
 async::Task<Status> send_unmeasured(http::Exchange& exchange, Answer& answer) {
   CO_TRY_ASSIGN(Bytes piece, co_await answer.stream->next());
   CO_TRY(co_await exchange.begin_stream(std::move(answer.head)));
@@ -63,7 +65,8 @@ bool is_for_operators(std::string_view api) {
   return api == "admin" || api == "control" || api == "console";
 }
 
-// All outlive the task. Requests that came together take each step together, which is cheaper.
+// The arguments outlive the task. Requests that arrive together pass each stage together, which is
+// cheaper.
 AnswerTask carry(Request& request, Steps& steps, const Admit& admit) {
   co_await async::in_step();
   CO_TRY(co_await steps.identify());
@@ -106,7 +109,7 @@ async::Task<void> Pipeline::handle(http::Exchange& exchange) {
   // The stream failed before its first byte left: there is still time for an error.
   done = sent.error();
   answer = co_await conclude(request, *steps, done);
-  (void)co_await send(exchange, answer);  // a client that is gone needs no answer
+  (void)co_await send(exchange, answer);  // a client that is gone needs no response
 }
 
 async::Task<Answer> Pipeline::answer_within(const Request& outer, const http::RequestHead& head,

@@ -1,9 +1,9 @@
-// Pipeline: the way of every request of every API.
+// Pipeline: runs every request of every API through the same stages.
 //
-//   identify -> admit -> authenticate -> rules -> authorize -> run -> send -> record
+//   identify -> admit -> authenticate -> inject faults -> authorize -> run -> send -> record
 //
-// The API's Steps identify, authenticate, authorize and run. What they found goes into the
-// exchange's summary, from which the listener's Traffic makes the one record.
+// The API's Handler implements identify, authenticate, authorize and run. Their results go into the
+// exchange's summary, which the listener's TrafficRecorder records.
 //
 // Thread rule: as http::Handler, on any number of loops at once.
 #pragma once
@@ -16,13 +16,13 @@
 
 namespace strata::front {
 
-// Holds a request back, or refuses it, while the keys and rules that this server knows may be out
-// of date. Not asked for requests that watch or control the server. Empty: they never are.
+// Delays or rejects a request while this server's keys and rules may be stale. Not called for
+// control and monitoring requests. Empty if they can never be stale.
 using Admit = std::function<async::Task<Status>()>;
 
 class Pipeline final : public http::Handler {
  public:
-  // Both outlive this; the rules may be null.
+  // The protocol and the fault injector (which may be null) outlive this.
   explicit Pipeline(Dialect& dialect, Rules* rules = nullptr, Admit admit = {})
       : dialect_(dialect), rules_(rules), admit_(std::move(admit)) {}
 
@@ -30,9 +30,9 @@ class Pipeline final : public http::Handler {
   [[nodiscard]] std::string refusal(int status, std::string_view why, std::string_view request_id,
                                     http::Fields& fields) override;
 
-  // A request that is made within another one, as a part of a batch or by the console. It takes
-  // the same steps under the id of the outer one, but its answer is returned and not sent. All
-  // outlive the task.
+  // Runs a nested request, made by a batch or by the console. It passes the same stages under the
+  // outer request's id, but the response is returned instead of sent. The arguments outlive the
+  // task.
   [[nodiscard]] async::Task<Answer> answer_within(const Request& outer,
                                                   const http::RequestHead& head,
                                                   async::ByteSource& body,

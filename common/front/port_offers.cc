@@ -1,3 +1,4 @@
+// Offers and claims ports over abstract Unix sockets.
 #include "common/front/port_offers.h"
 
 #include <fmt/format.h>
@@ -71,7 +72,7 @@ void PortOffers::serve() {
       if ((waits[i].revents & POLLHUP) != 0) return;
       if ((waits[i].revents & POLLIN) == 0) continue;
       const UniqueFd asker(accept4(waits[i].fd, nullptr, nullptr, SOCK_CLOEXEC));
-      // Without a descriptor to spare the same asker would wake this again at once.
+      // Out of descriptors: back off, or the pending connection would wake this loop at once.
       if (!asker.valid() && errno == EMFILE) (void)poll(nullptr, 0, kAskMs);
       if (asker.valid() && is_of_same_user(asker.get()) && byte_comes(asker.get(), kAskMs)) {
         offers_[i].second();

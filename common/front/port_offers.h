@@ -1,7 +1,8 @@
-// A port that a server has only by default goes to another server that is asked to listen there.
+// Hands a default port over to another server that is explicitly configured to use it.
 //
-// The first offers it on an abstract Unix socket named after the port, which ends with its process
-// and is seen where the port is. Only a process of the same user can take the offer.
+// The holder offers the port on an abstract Unix socket named after it. That socket disappears with
+// the process and is visible wherever the port is. Only a process of the same user can claim the
+// port.
 #pragma once
 
 #include <cstdint>
@@ -20,10 +21,10 @@ class PortOffers {
  public:
   struct Offer {
     uint16_t port = 0;
-    std::function<void()> give_up;  // on a thread of this; the port is free when it returns
+    std::function<void()> give_up;  // runs on this object's thread; must free the port
   };
 
-  // Null if there is nothing to offer, or no means: then the ports are kept.
+  // Null if there is nothing to offer or offering is impossible; the ports are then kept.
   [[nodiscard]] static std::unique_ptr<PortOffers> make(const std::vector<Offer>& offers);
   ~PortOffers();
   PortOffers(const PortOffers&) = delete;

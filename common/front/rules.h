@@ -1,4 +1,4 @@
-// Rules: how the pipeline lets faults and profiles act on a request.
+// FaultInjector and FaultPlan: the pipeline's hooks for fault rules and performance profiles.
 #pragma once
 
 #include <memory>
@@ -13,23 +13,24 @@ namespace strata::front {
 struct Request;
 class Steps;
 
-// What is done to one request. It lives until the answer has been sent, on the request's loop.
+// The faults applied to one request. Lives on the request's loop until the response has been sent.
 class Treatment {
  public:
   virtual ~Treatment() = default;
 
   // The request's body as the operation gets it.
   [[nodiscard]] virtual async::ByteSource& body() noexcept = 0;
-  // Once operation and caller are known, before anything is allowed or done. It may wait; an
-  // answer takes the place of the operation. Both outlive this.
+  // Called after authentication and before authorization. May wait. A returned response replaces
+  // the operation. Both arguments outlive this.
   [[nodiscard]] virtual async::Task<std::optional<Answer>> before(Request& request,
                                                                   const Steps& steps) = 0;
-  // Before the answer is sent. It may wait, change the answer, or reset the connection.
+  // Before the response is sent. It may wait, change the response, or reset the connection.
   [[nodiscard]] virtual async::Task<void> after(Answer& answer) = 0;
 
-  // Asked by an operation on many keys, for each: the error that it gets in the place of the work.
+  // Called by multi-key operations for each key. Returns an error to report instead of processing
+  // it.
   [[nodiscard]] virtual std::optional<WireError> error_of_key(std::string_view key) = 0;
-  // Asked by a listing: how many entries its page has at most. 0 only if it may be empty.
+  // Called by listings. Returns a limit on the page's entries, which is 0 only if may_be_empty.
   [[nodiscard]] virtual std::optional<size_t> entries_of_page(bool may_be_empty) = 0;
 };
 
@@ -37,8 +38,8 @@ class Treatment {
 class Rules {
  public:
   virtual ~Rules() = default;
-  // Null: nothing is done to the request. within: it is a part of the exchange's batch, and has
-  // the body. Exchange and body outlive the treatment.
+  // Returns null if no fault can apply. within: the request is part of the exchange's batch, and
+  // `body` is that part's. Exchange and body outlive the plan.
   [[nodiscard]] virtual std::unique_ptr<Treatment> treat(http::Exchange& exchange,
                                                          async::ByteSource& body, bool within) = 0;
 };

@@ -1,3 +1,4 @@
+// Parses a field mask and filters JSON by it.
 #include "common/front/selection.h"
 
 #include <map>
@@ -15,7 +16,7 @@ using Json = nlohmann::json;
 constexpr size_t kFieldsBytesMax = 4096;
 constexpr size_t kFieldsDepthMax = 16;
 
-// Without members of its own: all of what it names.
+// A node of the mask. A leaf selects its whole subtree.
 struct Selection {
   std::map<std::string, Selection, std::less<>> members;
 };

@@ -1,4 +1,4 @@
-// The parameter "fields": which members of an answer a client wants to have.
+// Field masks: Google's "fields" parameter, which selects the members of a JSON response.
 //
 //   items(name,size),nextPageToken      items/name      kind,bindings(role,members)
 #pragma once
@@ -10,8 +10,8 @@
 
 namespace strata::front {
 
-// The document with nothing but the members that are named; "*" names all. A name that is not there
-// selects nothing. invalid for a list that is malformed or too long.
+// Returns the document reduced to the named members; "*" selects all. Unknown names select nothing.
+// Fails with the reason "invalid" if the mask is malformed or too long.
 [[nodiscard]] Result<std::string> select_fields(const std::string& document,
                                                 std::string_view fields);
 

@@ -1,3 +1,4 @@
+// Polls the journal route and formats trace lines.
 #include "common/front/trace.h"
 
 #include <fmt/format.h>
@@ -11,9 +12,9 @@
 namespace strata::front {
 namespace {
 
-// So many of the largest records fit into an answer that the command line reads.
+// This many maximum-size records fit within the command line's response limit.
 constexpr uint64_t kTracePage = 250;
-// A server goes on waiting for a reader who has left, so not for long.
+// Kept short, because the server keeps waiting after a reader disconnects.
 constexpr int64_t kTraceWaitMs = 2000;
 
 // The id of the newest record; the filters are checked on the way.
@@ -49,7 +50,7 @@ Status follow_journal(const TraceWish& wish, const TraceEnds& ends) {
       ends.show(record);
       ++shown;
     }
-    // What was there at the start is read to its end, however short the time.
+    // Records that existed at the start are always read, however short the timeout.
     more = after < newest || (!wish.kept && !end.passed(std::chrono::steady_clock::now()));
   }
   if (shown >= wish.count) return {};

@@ -1,4 +1,4 @@
-// Trace: follows the journal of a server, for `strata trace`.
+// Follows a server's request journal, for `strata trace`.
 //
 // Thread rule: blocks its caller.
 #pragma once
@@ -15,14 +15,14 @@ namespace strata::front {
 
 struct TraceWish {
   std::map<std::string, std::string> filters;  // by the names of the journal's route
-  std::optional<uint64_t> after;               // absent: from now, or all that is kept
-  bool kept = false;                           // does not wait for more
-  uint64_t count = 0;                          // ends after so many; 0: does not
+  std::optional<uint64_t> after;               // absent: from now, or all stored records
+  bool kept = false;                           // stored records only; do not wait
+  uint64_t count = 0;                          // stop after this many; 0: no limit
   std::optional<uint64_t> timeout_ms;
 };
 
 struct TraceEnds {
-  // Posts the body to the journal's route for finding.
+  // Posts the body to /v1/requests/find.
   std::function<Result<nlohmann::json>(const std::string& body)> find;
   std::function<void(const nlohmann::json& record)> show;
   std::function<void(const std::string& line)> note;
@@ -31,7 +31,7 @@ struct TraceEnds {
 // kTimeout if it ends before `count` requests were shown.
 [[nodiscard]] Status follow_journal(const TraceWish& wish, const TraceEnds& ends);
 
-// A record's JSON as one line for people, with its end.
+// Formats a record as one line of text, including the newline.
 [[nodiscard]] std::string trace_line(const nlohmann::json& record);
 
 }  // namespace strata::front

@@ -1,3 +1,4 @@
+// Updates request metrics and writes access log lines.
 #include "common/front/traffic.h"
 
 #include "common/base/log_batch.h"

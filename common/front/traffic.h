@@ -1,4 +1,4 @@
-// Traffic: what an HTTP server did, as metrics and as one log line a request.
+// TrafficRecorder: records each HTTP request in the metrics, the access log and the journal.
 #pragma once
 
 #include <atomic>
@@ -17,8 +17,8 @@ namespace strata::front {
 // Thread rule: called on the loops of its server; the registry outlives it.
 class Traffic final : public http::Observer {
  public:
-  // wire: the label that tells the servers apart, as in "s3". level: of its access log lines.
-  // journal: where each is kept to be looked at, or null.
+  // listener_name: the metrics label, such as "s3". level: the level of access log lines. journal:
+  // may be null.
   Traffic(metrics::Registry& registry, std::string wire, log::Level level,
           Journal* journal = nullptr);
 
@@ -31,8 +31,7 @@ class Traffic final : public http::Observer {
   }
 
  private:
-  // The series of one operation, looked up once in the registry and then kept: a request builds no
-  // labels.
+  // One operation's metric series, cached so that a request builds no labels.
   struct Operation {
     metrics::LatencyHistogram* latency = nullptr;
     std::map<int, metrics::Counter*> by_status;

@@ -1,3 +1,4 @@
+// Drops duplicates of unknown query parameters.
 #include "common/front/url_query.h"
 
 #include <algorithm>

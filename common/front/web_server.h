@@ -15,18 +15,18 @@ namespace strata::front {
 class WebServer {
  public:
   struct More {
-    const tls::CurrentContext* tls = nullptr;  // null: in the clear
-    bool clear_too = false;                    // clients may do without TLS
-    Journal* journal = nullptr;                // where requests are kept to be looked at
+    const tls::CurrentContext* tls = nullptr;  // null: plaintext
+    bool clear_too = false;                    // TLS is optional
+    Journal* journal = nullptr;                // null: requests are not journaled
     http::Site site{};
     Gate* gate = nullptr;    // null: its requests are never held
     Rules* rules = nullptr;  // null: no fault or profile reaches its requests
     Admit admit{};
   };
 
-  // wire: the listener's name, as "s3" or "admin". What watches and controls the server would drown
-  // out its users in the log, so only their requests are logged as news. Dialect, registry, loops
-  // and what `more` points at outlive this.
+  // listener_name: such as "s3" or "admin". The admin, control and website listeners log at debug
+  // level, so that they do not drown out API requests. The protocol, registry, loops and everything
+  // `options` points to outlive this.
   WebServer(const std::string& wire, const async::LoopThreads& loops, async::Listener listener,
             Dialect& dialect, metrics::Registry& registry, http::ServerLimits limits, More more)
       : traffic_(registry, wire,

@@ -1,7 +1,7 @@
-// Boost.Beast's HTTP parser with nothing to do at each event: a derived class overrides those that
-// it wants. Only the sources that parse messages include this, for Boost's headers are large.
+// A base class for Boost.Beast's HTTP parser, with a no-op for every callback.
 //
-// Its own limits are off: what a head and a body may hold is judged by who derives from it.
+// Include it only in sources that parse messages, because Boost's headers are large. Beast's size
+// limits are disabled; derived classes enforce their own.
 #pragma once
 
 #include <boost/beast/http/basic_parser.hpp>
@@ -26,12 +26,12 @@ class BeastParser : public boost::beast::http::basic_parser<kRequest> {
 
   BeastParser() {
     this->eager(false);
-    // Half of what it can be: newer versions count a little beyond it.
+    // Half the maximum, because newer Beast versions count slightly past the limit.
     this->header_limit(std::numeric_limits<uint32_t>::max() / 2);
     this->body_limit(std::numeric_limits<uint64_t>::max());
   }
 
-  // Parses what it can of the bytes; the number of those that are done with.
+  // Parses as much as possible and returns the number of bytes consumed.
   size_t feed(std::string_view bytes, ErrorCode& error) {
     return this->put(boost::asio::const_buffer(bytes.data(), bytes.size()), error);
   }

@@ -1,3 +1,4 @@
+// Socket I/O and the TLS handshake, encryption and shutdown of a connection.
 #include "common/http/channel.h"
 
 #include <sys/socket.h>
@@ -10,7 +11,7 @@
 namespace strata::http {
 namespace {
 
-// Notes that the peer is waited for.
+// Marks the channel as waiting for the peer while in scope.
 class PeerWait {
  public:
   explicit PeerWait(Channel& channel) noexcept : channel_(channel) {
@@ -122,7 +123,7 @@ async::Task<Status> Channel::send(Bytes first, Bytes second, Duration timeout) {
 async::Task<Status> Channel::send_pages(async::PagePipe& pages, size_t bytes, Duration timeout) {
   CHECK(!encryption, "pages are sent as they are");
   const PeerWait wait(*this);
-  // A deadline is for as much as a piece in memory has, so that a slow client is not cut off.
+  // Renew the deadline at the same interval as for buffered pieces, or slow clients time out.
   constexpr size_t kBytesInTime = 256 * kKiB;
   Status status;
   while (bytes > 0 && status.ok()) {
@@ -168,7 +169,7 @@ async::Task<Result<size_t>> Channel::fill_room(RoomToFill wanted, Bytes& piece, 
   while (!encryption) {
     const MutableBytes room = wanted.room->room();
     if (room.empty()) break;
-    // As much as stays in the processor's cache until everybody has looked at it.
+    // Receive only as much as stays in the CPU cache until all consumers have read it.
     const size_t bytes =
         std::min<uint64_t>({room.size(), wanted.bytes_max, BlockPool::kBlockBytes});
     if (std::optional<Result<size_t>> got = socket.receive_now(room.first(bytes))) {
@@ -213,7 +214,7 @@ async::Task<Result<size_t>> Channel::fill_decrypted(Deadline deadline, bool larg
     const size_t before = input.size();
     Result<size_t> got = session.read(input, buffer.space());
     encryption->received.consume(before - input.size());
-    // An alert for a bad record, or the answer to a key update.
+    // An alert for a bad record, or the response to a key update.
     Status flushed = co_await flush(deadline);
     if (!got.ok()) {
       broken = true;
@@ -222,8 +223,7 @@ async::Task<Result<size_t>> Channel::fill_decrypted(Deadline deadline, bool larg
     if (*got > 0) co_return got;
     if (session.ended()) co_return size_t{0};
     if (!flushed.ok()) co_return std::move(flushed).error();
-    // A peer that ends without saying so cut the connection off; the message framing tells what
-    // that means.
+    // The peer closed without close_notify. The message framing decides whether that is an error.
     if (large) buffer.shrink();
     Result<size_t> arrived = co_await receive_encrypted(deadline);
     if (!arrived.ok() || *arrived == 0) co_return arrived;

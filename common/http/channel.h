@@ -1,5 +1,4 @@
-// Channel: the two directions of one connection, in the clear or under TLS; whoever uses it does
-// not see the difference.
+// Channel: sends and receives the bytes of one connection, with or without TLS.
 //
 // Thread rule: the connection's loop. At most one send and one fill at a time, and under TLS not
 // both at once.
@@ -17,7 +16,7 @@
 
 namespace strata::http {
 
-// What a connection has besides under TLS.
+// The TLS state of a connection.
 struct Encryption {
   Encryption(std::shared_ptr<const tls::Context> context, BlockPool& blocks)
       : session(std::move(context)), received(blocks) {}
@@ -26,7 +25,7 @@ struct Encryption {
   bool in_bulk = false;  // the peer sends more than fits an idle connection's buffer
 };
 
-// Memory of others for a part of a body of which so much is still to come.
+// A source of caller-provided receive buffers, and the number of body bytes still expected.
 struct RoomToFill {
   async::PieceRoom* room = nullptr;
   uint64_t bytes_max = 0;
@@ -39,41 +38,41 @@ struct Channel {
   async::Socket socket;
   ReadBuffer buffer;
   BlockPool& pool;
-  std::unique_ptr<Encryption> encryption;  // null: in the clear
+  std::unique_ptr<Encryption> encryption;  // null: without TLS
   uint64_t received = 0;                   // bytes of the present exchange, either way, decrypted
   uint64_t sent = 0;
-  bool broken = false;  // a direction failed: nothing more can be said on it
-  // Of the wait for the peer that is under way; see StallWatch.
-  SteadyTime waits_since{};  // when it began, or last moved; 0: none is
-  int unsent_bytes = 0;      // in the socket when that was looked at
+  bool broken = false;  // a send or receive failed; the channel is unusable
+  // Progress of the current wait for the peer; see StallMonitor.
+  SteadyTime waits_since{};  // start of the wait, or last progress; 0: not waiting
+  int unsent_bytes = 0;      // in the socket's send queue at the last check
 
-  // Begins TLS as the server; ok once the peer has agreed. tls::kReasonNotTls when it speaks plain
-  // text: what it said is then in the buffer, and the channel goes on in the clear.
+  // Performs the server side of the TLS handshake. If the peer speaks plaintext, fails with
+  // tls::kReasonNotTls; its bytes are then in the buffer and the channel continues without TLS.
   [[nodiscard]] async::Task<Status> begin_tls(std::shared_ptr<const tls::Context> context,
                                               Deadline deadline);
-  // Sends both pieces, in the clear in one call; counts them; marks the channel broken if it fails.
+  // Sends both pieces (in one call without TLS) and counts them. Sets `broken` on failure.
   [[nodiscard]] async::Task<Status> send(Bytes first, Bytes second, Duration timeout);
-  // The same for bytes in a pipe; in the clear only.
+  // The same for bytes in a pipe; without TLS only.
   [[nodiscard]] async::Task<Status> send_pages(async::PagePipe& pages, size_t bytes,
                                                Duration timeout);
-  // Receives into the buffer's free space; the number of bytes, 0 at the peer's end.
+  // Receives into the buffer's free space. Returns the byte count, 0 at end of stream.
   [[nodiscard]] async::Task<Result<size_t>> fill(Deadline deadline);
-  // The same for a large body: takes a block when there is something to put into it, so that who
-  // waits for the peer holds little.
+  // Like fill(), for large bodies. Takes a block only once data is available, so that a waiting
+  // connection holds little memory.
   [[nodiscard]] async::Task<Result<size_t>> fill_large(Deadline deadline);
-  // The same into memory of others if they have some; `piece` is then what it received there.
+  // Receives into the provider's buffer if it has one; `piece` is then the data received there.
   [[nodiscard]] async::Task<Result<size_t>> fill_room(RoomToFill wanted, Bytes& piece,
                                                       Deadline deadline);
-  // Says that nothing more will be sent. False if the connection is gone already.
+  // Shuts down the sending side. False if the connection is already gone.
   [[nodiscard]] async::Task<bool> end_sending(Deadline deadline);
-  // Gives back what an idle connection does not need.
+  // Releases the buffer memory that an idle connection does not need.
   void shrink();
 
  private:
   [[nodiscard]] async::Task<Status> send_encrypted(Bytes first, Bytes second, Duration timeout);
   [[nodiscard]] async::Task<Result<size_t>> fill_decrypted(Deadline deadline, bool large);
   void count_received(const Result<size_t>& got) noexcept;
-  // Sends what the session has for the peer.
+  // Sends the TLS session's pending output.
   [[nodiscard]] async::Task<Status> flush(Deadline deadline);
   // Receives encrypted bytes; 0 at the peer's end.
   [[nodiscard]] async::Task<Result<size_t>> receive_encrypted(Deadline deadline);

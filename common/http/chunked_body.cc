@@ -1,3 +1,4 @@
+// Drives Beast's chunk parser and adds the checks that it lacks.
 #include "common/http/chunked_body.h"
 
 #include <algorithm>
@@ -20,7 +21,7 @@ constexpr uint64_t kChunkSizeMax = std::numeric_limits<int64_t>::max();
 constexpr size_t kLastChunkMin = 5;
 constexpr std::string_view kHexDigits = "0123456789abcdefABCDEF";
 
-// RFC 9110 section 6.5.1: fields that frame, route, authenticate, modify the request or describe
+// RFC 9110 section 6.5.1: headers that frame, route, authenticate, modify the request or describe
 // how to read the content must not come after it.
 constexpr std::array<std::string_view, 18> kForbiddenTrailers = {"authorization",
                                                                  "cache-control",
@@ -69,7 +70,7 @@ bool is_blank(char byte) noexcept {
 class ChunkedDecoder::Parser final : public BeastParser<true> {
  public:
   Parser() {
-    // The head was parsed elsewhere; this one brings the parser to the beginning of such a body.
+    // The real head was parsed elsewhere. A dummy head puts the parser at the start of a body.
     ErrorCode error;
     feed("PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n", error);
     CHECK(!error, "the head of a chunked body is one");
@@ -125,7 +126,7 @@ class ChunkedDecoder::Parser final : public BeastParser<true> {
     return parsed;
   }
 
-  // What Beast lets through, or sees only when the line is complete.
+  // Rejects input that Beast accepts, or would reject only once the line is complete.
   [[nodiscard]] Status judge(std::string_view bytes) {
     constexpr std::string_view kCrlf = "\r\n";
     if (follows_data_ && !kCrlf.starts_with(bytes.substr(0, kCrlf.size()))) {

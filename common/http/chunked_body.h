@@ -1,9 +1,9 @@
-// ChunkedDecoder: takes "Transfer-Encoding: chunked" (RFC 9112 section 7.1) off a body.
+// ChunkedDecoder: decodes "Transfer-Encoding: chunked" (RFC 9112 section 7.1).
 //
-// Boost.Beast parses; what it lets through is judged here, as strictly as a head: CRLF only, no
-// folded lines, at most kSizeDigitsMax digits in a size, nothing between size and ';' or CRLF.
-// Chunk extensions and trailer fields are checked, bounded and dropped; a trailer that would change
-// framing, routing or authentication is refused.
+// Boost.Beast parses, and stricter checks are added here: CRLF only, no folded lines, at most
+// kSizeDigitsMax digits in a size, nothing between the size and ';' or CRLF. Chunk extensions and
+// trailers are validated, bounded and dropped. A trailer that would change framing, routing or
+// authentication is rejected.
 //
 // Thread rule: a value; one thread at a time.
 #pragma once
@@ -24,13 +24,13 @@ class ChunkedDecoder {
   ~ChunkedDecoder();
 
   static constexpr size_t kSizeDigitsMax = 16;
-  // Extension bytes of a whole body, so that small chunks cannot carry large ones for ever.
+  // Limits extension bytes per body, so that tiny chunks cannot carry unbounded extensions.
   static constexpr uint64_t kExtensionBytesMax = 16 * kKiB;
   static constexpr size_t kTrailerBytesMax = 8 * kKiB;
   static constexpr size_t kTrailerFieldsMax = 32;
 
   struct Step {
-    size_t consumed = 0;  // bytes of the input that are done with, those of `data` included
+    size_t consumed = 0;  // input bytes used, including `data`
     Bytes data;           // the next bytes of the body: a part of the input, perhaps empty
   };
   // Decodes up to the end of one run of body bytes or of the input. With empty data, either done()

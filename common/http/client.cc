@@ -1,3 +1,4 @@
+// Sends a request and reads its response under one deadline.
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -141,7 +142,7 @@ Result<ClientResponse> call_over(UniqueFd socket, const ClientCall& call) {
   request += fmt::format("Content-Length: {}\r\nConnection: close\r\n\r\n", call.body.size());
   request += as_text(call.body);
   const Status sent = line.send_all(request);
-  // A server that refuses early may close before it has read everything: its answer counts.
+  // A server that refuses early may close before it has read everything: its response counts.
   if (!sent.ok() && sent.error().code != Code::kClosed) return sent.error();
   std::string received;
   TRY_ASSIGN(const AnswerHead head, receive_head(line, received));

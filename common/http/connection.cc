@@ -1,3 +1,4 @@
+// The connection lifecycle: handshake, keep-alive, rejections and lingering close.
 #include "common/http/connection.h"
 
 #include <arpa/inet.h>
@@ -20,7 +21,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// How long and how much a closing connection still reads what nobody wants.
+// Limits on draining unwanted input before a close.
 constexpr Duration kLingerTimeMax = 10s;
 constexpr Duration kLingerSilence = 2s;
 constexpr uint64_t kLingerBytesMax = 64 * kMiB;
@@ -77,7 +78,7 @@ void RequestIds::next(std::string& out) {
 Connection::Connection(Shard& shard, UniqueFd socket)
     : shard_(shard), channel_(async::Socket(std::move(socket)), shard.blocks) {
   HostPort peer = peer_of(channel_.socket.fd());
-  // Policies and trusted proxies name this machine as the port's own address does.
+  // Policies and trusted-proxy lists refer to this machine by the listener's IPv4 address.
   if (shard_.common.ipv6_loopback_too && peer.host == "::1") peer.host = "127.0.0.1";
   address_ = peer.host;
   peer_ = peer.port == 0 ? peer.host : peer.to_string();
@@ -127,7 +128,7 @@ async::Task<bool> Connection::secure() {
   if (begun.ok() || (in_clear && shard_.common.clear_too)) co_return true;
   log::debug("http.tls_refused", {{"peer", peer_}, {"error", begun.error().to_string()}});
   if (!in_clear) co_return false;
-  // Plain HTTP on the wrong port deserves a word that its sender can read.
+  // Reply in plaintext, so that a plain HTTP client can read the error.
   refusal_ = {400, "this port speaks HTTPS: use https:// in the URL"};
   co_await refuse();
   if (!channel_.broken && !broken_off_) co_await linger();
@@ -238,7 +239,7 @@ async::Task<void> Connection::refuse() {
   const Status sent =
       co_await channel_.send(as_bytes(scratch_), as_bytes(body), shard_.common.limits.body_timeout);
   static_cast<void>(sent);  // channel_.broken says it
-  head_ = RequestHead();    // what was understood of it is not to be trusted in a log
+  head_ = RequestHead();    // a partly parsed head must not reach the log
   report({.operation = "refused", .parts = {}}, refusal_.status);
 }
 
@@ -275,7 +276,8 @@ void Connection::report(const Summary& summary, int status) noexcept {
 
 async::Task<void> serve_connection(Shard& shard, UniqueFd socket) {
   shard.thread.check();
-  // A local, so that it is gone before the gate is left; parameters live on with the frame.
+  // A local, so it is destroyed before the task leaves its group; parameters live as long as the
+  // frame.
   Connection connection(shard, std::move(socket));
   co_await connection.run();
 }

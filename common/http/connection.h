@@ -1,4 +1,4 @@
-// Connection: reads heads from one socket and has each answered, until one side wants to end.
+// Connection: the server's read-request, send-response loop for one socket.
 //
 // Thread rule: its shard's loop.
 #pragma once
@@ -15,7 +15,7 @@ namespace strata::http {
 
 class Connection {
  public:
-  // Enters itself into the shard and tells the observer; leaves both when it dies.
+  // Registers with the shard and notifies the observer. The destructor undoes both.
   Connection(Shard& shard, UniqueFd socket);
   ~Connection();
   Connection(const Connection&) = delete;
@@ -24,28 +24,28 @@ class Connection {
   // Serves until the connection is to be closed.
   [[nodiscard]] async::Task<void> run();
 
-  // Whether no request is being answered, so that nothing is lost by breaking it off.
+  // Whether no request is in flight, so that closing loses nothing.
   [[nodiscard]] bool idle() const noexcept { return idle_; }
-  // Whether it has waited for the beginning of a request for long (limits.short_patience).
+  // Whether the connection has waited limits.stall_timeout for a request to begin.
   [[nodiscard]] bool rests(SteadyTime now) const noexcept;
-  // Whether its client has neither sent nor read anything for as long, though it should. To be
-  // asked from time to time: what it has read shows between two times.
+  // Whether a pending send or receive has made no progress for limits.stall_timeout. Call it
+  // periodically: the client's reads are detected by comparing two calls.
   [[nodiscard]] bool stands_still(SteadyTime now) noexcept;
   // Makes every wait on the socket end soon.
   void break_off() noexcept;
-  // The same, and what the client has not read is dropped: the kernel would keep it for minutes.
+  // Like break_off(), but also discards unsent data, which the kernel would keep for minutes.
   void abandon() noexcept;
 
  private:
   enum class Heard { kHead, kRefused, kEnd };
-  // Agrees on TLS where the server has it; false if nothing comes of the connection.
+  // Performs the TLS handshake, if configured. False if the connection is unusable.
   [[nodiscard]] async::Task<bool> secure();
   [[nodiscard]] async::Task<Heard> receive_head();
   // Whether the connection can serve another request.
   [[nodiscard]] async::Task<bool> answer();
   [[nodiscard]] async::Task<void> refuse();
-  // Lets the peer read the last response although it may still be sending: without this the kernel
-  // answers its bytes with a reset, which can destroy the response on its way.
+  // Drains input before closing. Otherwise the kernel resets a peer that is still sending, which
+  // can destroy the last response in transit.
   [[nodiscard]] async::Task<void> linger();
   void prepare_next();
   void report(const Summary& summary, int status) noexcept;
@@ -63,11 +63,11 @@ class Connection {
   bool broken_off_ = false;
 };
 
-// Serves a connected socket on the shard's loop, which is the current one. Counted in
-// common.connections already.
+// Serves a connected socket. Call on the shard's loop, after counting the socket in
+// common.connections.
 [[nodiscard]] async::Task<void> serve_connection(Shard& shard, UniqueFd socket);
 
-// Tells the peer of a socket beyond the limit that the server is full, and lets go of it.
+// Sends 503 on a connection over the limit, and closes it.
 [[nodiscard]] async::Task<void> turn_away(Shard& shard, UniqueFd socket);
 
 }  // namespace strata::http

@@ -1,3 +1,4 @@
+// Finds the end of a head, runs Beast's parser and validates Host and framing.
 #include "common/http/head_parser.h"
 
 #include <fmt/format.h>
@@ -17,7 +18,7 @@ using MaybeRefusal = std::optional<Refusal>;
 constexpr uint64_t kContentLengthMax = std::numeric_limits<int64_t>::max();
 constexpr std::string_view kAbsolutePrefix = "http://";
 constexpr char kTlsHandshake = 0x16;
-// Enough for any client seen; more fields grow the list.
+// Enough for any client seen; more headers grow the list.
 constexpr size_t kUsualFields = 16;
 constexpr std::string_view kExclusive = "Content-Length and Transfer-Encoding exclude each other";
 
@@ -42,7 +43,7 @@ MaybeRefusal split_target(std::string_view target, RequestHead& out, std::string
   return std::nullopt;
 }
 
-// What the framing and connection fields said, gathered in one pass.
+// What the framing and connection headers said, gathered in one pass.
 struct Control {
   size_t hosts = 0;
   size_t lengths = 0;
@@ -193,7 +194,7 @@ class RequestParser final : public BeastParser<true> {
     out_.fields.add(std::move(lower), std::string(to_std(value)));
   }
 
-  // Whether the field that failed did so because the other one of the two stands before it.
+  // Whether the header that failed did so because the other one of the two stands before it.
   [[nodiscard]] bool excluded(const ErrorCode& error) const noexcept {
     using Failure = boost::beast::http::error;
     return (error == Failure::bad_content_length && out_.fields.count("transfer-encoding") > 0) ||
@@ -206,9 +207,9 @@ class RequestParser final : public BeastParser<true> {
   MaybeRefusal refusal_;
 };
 
-// Beast takes nothing but names in Connection and Proxy-Connection, and clients send
-// "keep-alive; timeout=5". The same head with commas for what parts the names; nullopt if it has
-// no such field.
+// Beast accepts only tokens in Connection and Proxy-Connection, but clients send "keep-alive;
+// timeout=5". Returns the head with those separators replaced by commas, or nullopt if it has no
+// such header.
 std::optional<std::string> with_plain_connection(std::string_view head) {
   std::string plain(head);
   const std::string lower = ascii_lower(head);
@@ -225,7 +226,7 @@ std::optional<std::string> with_plain_connection(std::string_view head) {
   return plain;
 }
 
-// An empty head that has the memory of the last one and nothing else of it.
+// Clears the head but keeps its allocations.
 void start_anew(RequestHead& head) {
   RequestHead fresh;
   fresh.keep_alive = false;

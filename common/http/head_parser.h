@@ -1,8 +1,7 @@
-// The one place where the raw head of a request is judged, before anything of its body is read.
+// Parses and validates the request line and headers (the "head") before any of the body is read.
 //
-// It is strict where two readers of the same bytes could disagree (RFC 9112 section 11.2, request
-// smuggling): what is not unmistakable is refused with a status and a reason, and the connection is
-// closed after that answer.
+// It is strict wherever two parsers could disagree (request smuggling, RFC 9112 section 11.2).
+// Ambiguous input is rejected with a status and a reason, and the connection is then closed.
 //
 // Thread rule: values; one thread at a time.
 #pragma once
@@ -33,8 +32,8 @@ class HeadScanner {
 
   enum class State { kMore, kComplete, kRefused };
   // buffer: everything received since the head began; between calls it only grows.
-  // Refuses at once what can no longer become a head: a bare LF, a field folded over lines, a first
-  // byte that starts no method (a TLS client), too many bytes.
+  // Refuses at once what can no longer become a head: a bare LF, a header folded over lines, a
+  // first byte that starts no method (a TLS client), too many bytes.
   [[nodiscard]] State scan(std::string_view buffer) noexcept;
 
   // After kComplete: bytes of the head with its empty line, and one empty line before it.
@@ -56,17 +55,17 @@ class HeadScanner {
 // Parses a complete head, as HeadScanner delimits it, into `out` (whatever it held before is
 // replaced). On refusal `out` holds what was understood so far and must not be served.
 //
-// Boost.Beast parses; what it lets through is judged here. Refused, beside bad syntax: a missing,
-// repeated, empty or malformed Host, or one that differs from the authority of an absolute target
-// (400); Content-Length repeated (even identically), not plain digits, above 2^63-1, or together
-// with Transfer-Encoding (400); Transfer-Encoding repeated or in HTTP/1.0 (400) or other than
-// exactly "chunked" (501); more than fields_max fields (431); versions other than 1.0 and 1.1
+// Boost.Beast parses; what it lets through is validated here. Refused, beside bad syntax: a
+// missing, repeated, empty or malformed Host, or one that differs from the authority of an absolute
+// target (400); Content-Length repeated (even identically), not plain digits, above 2^63-1, or
+// together with Transfer-Encoding (400); Transfer-Encoding repeated or in HTTP/1.0 (400) or other
+// than exactly "chunked" (501); more than fields_max headers (431); versions other than 1.0 and 1.1
 // (505). An Expect other than 100-continue is ignored. Targets are paths ("/...") or absolute http
 // URIs, whose path is taken; "*" and authority targets are refused (400).
 [[nodiscard]] std::optional<Refusal> parse_head(std::string_view head, size_t fields_max,
                                                 RequestHead& out);
 
-// What a client needs of an answer's head.
+// The status and body framing of a response, for clients.
 struct AnswerHead {
   int status = 0;
   std::optional<uint64_t> length;  // absent: chunked, or up to the end of the stream

@@ -1,3 +1,4 @@
+// Header lookup, target splitting and status texts.
 #include "common/http/message.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// An HTTP/1.1 request as it came, and the response that goes back.
+// HTTP/1.1 message types: Headers, RequestHead and ResponseHead.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +10,11 @@
 
 namespace strata::http {
 
-// Field names in lower case; values without surrounding white space; in the order received.
+// Header names in lower case; values without surrounding white space; in the order received.
 class Fields {
  public:
   void add(std::string name, std::string value);       // the name in lower case
-  void set(std::string_view name, std::string value);  // replaces every field of the name
+  void set(std::string_view name, std::string value);  // replaces every header of the name
   // The first value, or null.
   [[nodiscard]] const std::string* find(std::string_view name) const noexcept;
   [[nodiscard]] std::string_view get(std::string_view name) const noexcept;  // "" if absent
@@ -40,17 +40,17 @@ struct RequestHead {
   std::optional<uint64_t> content_length;  // absent: no body, or chunked
   bool chunked = false;
   bool expect_continue = false;
-  bool expect_in_lower_case = false;  // as haproxy spells the field; clients use a capital
-  // Who sent it and how: by the connection, or as a trusted proxy says (site.h).
+  bool expect_in_lower_case = false;  // as haproxy spells the header; clients use a capital
+  // The client, taken from the connection or from a trusted proxy's headers (site.h).
   std::string client;             // an address without a port, or "unix"
   bool secure = false;            // the client sent it under TLS
   std::string_view public_url{};  // of the listener; empty: it has none
-  // Names of metadata that hold capital letters, as they were sent: some clients want them back so.
+  // The original spelling of metadata names with capital letters, which some clients expect back.
   std::vector<std::string> spelled{};
 
   // Sets path and query too.
   void set_target(std::string_view path_and_query);
-  // For a request that is made within another one: it has the same sender.
+  // Gives a nested request the outer request's client.
   void take_sender_of(const RequestHead& outer);
 };
 

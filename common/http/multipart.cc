@@ -1,3 +1,4 @@
+// Scans for multipart boundaries and parses part headers.
 #include "common/http/multipart.h"
 
 #include <algorithm>

@@ -1,7 +1,6 @@
-// MultipartScanner: takes a multipart body (RFC 2046) apart, piece by piece. Forms, Google's
-// uploads and the batches of all clouds are read by it.
+// A streaming parser for multipart bodies (RFC 2046), used for forms, Google's uploads and batches.
 //
-// Data is passed on as it arrives; only the head of a part is kept.
+// Data is passed on as it arrives; only a part's headers are buffered.
 //
 // Thread rule: a value; one thread at a time.
 #pragma once
@@ -19,9 +18,9 @@ namespace strata::http {
 
 inline constexpr size_t kBoundaryBytesMax = 70;
 
-// "kind; name=value; ..." as Content-Type and Content-Disposition have it: the kind is the first
-// name, and has no value. Names are in lower case. Nullopt for quotes that do not end, and for a
-// name that comes twice.
+// Parses "kind; name=value; ...", as in Content-Type and Content-Disposition. The kind becomes the
+// first name, without a value. Names are lower-cased. Nullopt for unterminated quotes or duplicate
+// names.
 [[nodiscard]] std::optional<Fields> parse_typed_field(std::string_view value);
 
 // The boundary that a Content-Type of this kind ("multipart/mixed") names: 1 to 70 of the
@@ -34,7 +33,7 @@ class MultipartScanner {
   static constexpr size_t kPreambleBytesMax = kKiB;      // what may come before the first boundary
   static constexpr size_t kPartsMax = 1000;
 
-  // Some of the clouds' clients end lines with LF alone: the first boundary's line tells.
+  // Some cloud clients end lines with a bare LF. kAsTheyBegin detects that from the first boundary.
   enum class Lines : bool { kCrLf, kAsTheyBegin };
 
   enum class EventType {
@@ -55,7 +54,7 @@ class MultipartScanner {
   // for a transfer encoding, kTooLarge beyond a bound; after an error the scanner is not used
   // again.
   [[nodiscard]] Result<Event> next(Bytes& input);
-  // Of the part that began last.
+  // The headers of the current part.
   [[nodiscard]] const Fields& fields() const noexcept { return fields_; }
 
  private:
@@ -73,7 +72,7 @@ class MultipartScanner {
   std::string delimiter_;  // a line end, "--" and the boundary
   State state_ = State::kData;
   size_t matched_ = 0;  // bytes of the delimiter that were seen and are held back
-  size_t implied_ = 0;  // the first so many of them are no data if the rest does not follow
+  size_t implied_ = 0;  // leading bytes of the match that are not data on a mismatch
   size_t parts_ = 0;
   size_t head_bytes_ = 0;  // of the part's head, or of the preamble
   std::string line_;
@@ -82,7 +81,8 @@ class MultipartScanner {
 
 inline constexpr std::string_view kPartTooLongReason = "part_too_long";
 
-// The scanner over a body that is pulled. Thread rule: used by one task at a time.
+// Runs a MultipartScanner over a ByteSource.
+// Thread rule: used by one task at a time.
 class MultipartReader {
  public:
   static constexpr size_t kEpilogueBytesMax = kKiB;

@@ -1,3 +1,4 @@
+// Implements read_all() from server.h, which buffers a whole body up to a limit.
 #include <fmt/format.h>
 
 #include "common/http/server.h"

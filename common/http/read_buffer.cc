@@ -1,3 +1,4 @@
+// Grows and shrinks receive buffers, and recycles their blocks.
 #include "common/http/read_buffer.h"
 
 #include <utility>

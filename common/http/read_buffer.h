@@ -1,4 +1,4 @@
-// ReadBuffer: what a connection has received and not yet used; small while the connection is idle.
+// ReadBuffer: a connection's receive buffer, which stays small while the connection is idle.
 //
 // Thread rule: a pool and its buffers belong to one event loop.
 #pragma once
@@ -11,24 +11,24 @@
 
 namespace strata::http {
 
-// Blocks for bodies, kept for the next body so that each costs no page faults.
+// Recycles body buffers to avoid page faults.
 class BlockPool {
  public:
   static constexpr size_t kBlockBytes = 128 * kKiB;
   static constexpr size_t kFreeBlocksMax = 32;
 
-  // memory: where the blocks are taken from, those that are kept included; null: from nowhere.
+  // memory: charged for all blocks, including cached ones; null for no accounting.
   explicit BlockPool(MemoryAccount* memory = nullptr) noexcept : memory_(memory) {}
   ~BlockPool() { trim(); }
   BlockPool(const BlockPool&) = delete;
   BlockPool& operator=(const BlockPool&) = delete;
 
-  // Null when memory is short: then pieces are smaller.
+  // Null when memory is short; the caller then uses smaller pieces.
   [[nodiscard]] std::unique_ptr<std::byte[]> take();
-  // Never null: for who cannot do without.
+  // Like take(), but never returns null.
   [[nodiscard]] std::unique_ptr<std::byte[]> take_always();
   void give(std::unique_ptr<std::byte[]> block);
-  // Frees what is kept.
+  // Frees the cached blocks.
   void trim() noexcept;
 
  private:
@@ -38,9 +38,9 @@ class BlockPool {
 
 class ReadBuffer {
  public:
-  // What an idle connection holds.
+  // Buffer size of an idle connection.
   static constexpr size_t kIdleBytes = 4 * kKiB;
-  // Pieces of a body where a block is not worth it, or not to be had.
+  // Buffer size for small bodies, and when no block is available.
   static constexpr size_t kLeanBytes = 16 * kKiB;
 
   explicit ReadBuffer(BlockPool& pool) noexcept : pool_(pool) {}
@@ -53,7 +53,7 @@ class ReadBuffer {
   [[nodiscard]] bool empty() const noexcept { return begin_ == end_; }
   [[nodiscard]] size_t capacity() const noexcept { return capacity_; }
 
-  // Room for at least `capacity` bytes, those that are there included. Moves what is there.
+  // Grows to at least `capacity` bytes in total. Moves the buffered data.
   void reserve(size_t capacity);
   // A whole block, or kLeanBytes when memory is short.
   void widen();
@@ -61,7 +61,7 @@ class ReadBuffer {
   [[nodiscard]] MutableBytes space() noexcept;
   void commit(size_t received) noexcept;
   void consume(size_t used) noexcept;
-  // Back to kIdleBytes, or as much as the bytes that are there need.
+  // Shrinks to kIdleBytes, or to fit the buffered data.
   void shrink();
 
  private:

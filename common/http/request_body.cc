@@ -1,3 +1,4 @@
+// Reads fixed-length and chunked bodies, with "100 Continue" and timeouts.
 #include "common/http/request_body.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// RequestBody: the body of one request on its connection.
+// RequestBody: streams a request's body from its connection, removing the transfer encoding.
 //
 // Thread rule: the connection's loop.
 #pragma once
@@ -16,7 +16,7 @@ namespace strata::http {
 
 class RequestBody final : public async::ByteSource {
  public:
-  // All outlive the body.
+  // The arguments outlive the body.
   RequestBody(Channel& channel, const RequestHead& head, const ServerLimits& limits) noexcept;
 
   [[nodiscard]] async::Task<Result<Bytes>> next() override { return next_piece(nullptr); }
@@ -24,7 +24,7 @@ class RequestBody final : public async::ByteSource {
     return next_piece(&room);
   }
 
-  // After the response was begun the peer is not asked to go on any more.
+  // Suppresses "100 Continue" once the response has begun.
   void forbid_continue() noexcept { continue_allowed_ = false; }
   // Whether the peer waits for a "100 Continue" that was not sent: it may never send the body.
   [[nodiscard]] bool peer_waits() const noexcept { return continue_pending_ && !done_; }
@@ -33,15 +33,15 @@ class RequestBody final : public async::ByteSource {
   // Bytes that the handler has not pulled, if the head said how many there are.
   [[nodiscard]] std::optional<uint64_t> left() const noexcept;
   void set_timeout(Duration timeout) noexcept { timeout_ = timeout; }
-  // Ends the life of the piece given out last.
+  // Invalidates the last piece returned.
   void release() noexcept;
 
  private:
   // When the next receive must have ended.
   [[nodiscard]] Deadline patience(SteadyTime now) const noexcept;
-  // room: null, or where it may put the piece.
+  // provider: supplies a buffer for the piece; may be null.
   [[nodiscard]] async::Task<Result<Bytes>> next_piece(async::PieceRoom* room);
-  // Into the buffer; or into the room, if it says so in the piece that it returns.
+  // Receives into the channel's buffer, or into the provider's and then returns that piece.
   [[nodiscard]] async::Task<Result<Bytes>> receive(async::PieceRoom* room);
   [[nodiscard]] async::Task<Status> send_continue();
   [[nodiscard]] async::Task<Result<Bytes>> next_of_length(async::PieceRoom* room);
@@ -51,7 +51,7 @@ class RequestBody final : public async::ByteSource {
   const ServerLimits& limits_;
   Duration timeout_;
   Duration waited_{};          // for the peer, in all
-  uint64_t waited_bytes_ = 0;  // that came of it
+  uint64_t waited_bytes_ = 0;  // received during those waits
   bool chunked_;
   uint64_t left_;  // without chunks: bytes not yet given out
   ChunkedDecoder decoder_;

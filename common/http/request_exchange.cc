@@ -1,3 +1,4 @@
+// Sends buffered, streamed and chunked responses, and decides on keep-alive.
 #include "common/http/request_exchange.h"
 
 #include <fmt/format.h>
@@ -12,18 +13,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A rest of the body up to this is passed over to keep the connection; a longer one costs more
-// than a new connection does.
+// Up to this much unread body is drained to keep the connection. More costs more than reconnecting.
 constexpr uint64_t kDrainBytesMax = 256 * kKiB;
 constexpr Duration kDrainPieceTimeout = 2s;
 // How often a request that is paused looks whether it should go on.
 constexpr Duration kPauseStep = 500ms;
-// The end of a streamed body that waits until its source has said that everything was well.
+// The tail of a streamed body that is withheld until its source confirms success.
 constexpr size_t kHeldBytesMax = 64 * kKiB;
 static_assert(kHeldBytesMax <= BlockPool::kBlockBytes);
 
 // Whether the end of a chunked body seems to have arrived. Otherwise its rest may be of any length,
-// and the peer has to learn with the answer that the connection ends.
+// and the peer has to learn with the response that the connection ends.
 bool has_last_chunk(const Channel& channel) noexcept {
   return as_text(channel.buffer.bytes()).find("0\r\n\r\n") != std::string_view::npos;
 }
@@ -62,8 +62,8 @@ void RequestExchange::begin(const ResponseHead& head, std::optional<uint64_t> le
     field = ConnectionField::kKeepAlive;
   }
   write_response_head(head, length, field, shard_.date.now(), scratch_, chunked);
-  // Without a body nobody asks the peer to go on. But botocore, answered without "100 Continue",
-  // misreads the next answer on the connection.
+  // Without a body nothing triggers "100 Continue", but botocore then misreads the next response on
+  // the connection.
   if (head_.expect_continue && !head_.chunked && head_.content_length.value_or(0) == 0) {
     scratch_.insert(0, "HTTP/1.1 100 Continue\r\n\r\n");
   }
@@ -91,7 +91,8 @@ async::Task<Status> RequestExchange::send(Bytes first, Bytes second) {
 async::Task<Status> RequestExchange::respond(ResponseHead head, std::string body) {
   const bool has_body = status_has_body(head.status);
   // haproxy keeps the client's connection in spite of our "Connection: close", and takes the next
-  // request for the body that was never asked for. It does end it after an answer without a length.
+  // request for the body that was never asked for. It does end it after a response without a
+  // length.
   const bool ends_by_closing = body_.peer_waits() && head_.expect_in_lower_case;
   begin(head, has_body && !ends_by_closing ? std::optional<uint64_t>(body.size()) : std::nullopt);
   const bool sends_body = has_body && head_.method != "HEAD";
@@ -108,7 +109,7 @@ async::Task<Status> RequestExchange::respond_head(ResponseHead head, uint64_t le
   co_return sent;
 }
 
-// What leaves together with the head, or encrypted, has to be in memory.
+// Data that is sent with the head, or encrypted, must be in memory.
 async::Task<Result<async::PieceToSend>> RequestExchange::next_piece(async::ByteSource& body,
                                                                     bool with_head) {
   if (!with_head && !channel_.encryption) {

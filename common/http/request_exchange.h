@@ -1,4 +1,4 @@
-// RequestExchange: one request on a connection and its answer.
+// RequestExchange: implements Exchange for one request on an HTTP/1.1 connection.
 //
 // Thread rule: the connection's loop.
 #pragma once
@@ -34,8 +34,8 @@ class RequestExchange final : public Exchange {
   [[nodiscard]] bool responded() const noexcept override { return responded_; }
   [[nodiscard]] Summary& summary() noexcept override { return summary_; }
 
-  // Once the handler is done: passes over what it left of the body, if that is little. Whether
-  // the connection can serve another request.
+  // Called after the handler returns. Drains a short unread body, and returns whether the
+  // connection can be reused.
   [[nodiscard]] async::Task<bool> finish();
 
   [[nodiscard]] int status() const noexcept { return status_; }
@@ -43,7 +43,7 @@ class RequestExchange final : public Exchange {
  private:
   // Decides whether the connection stays open and writes the head into scratch_.
   void begin(const ResponseHead& head, std::optional<uint64_t> length, bool chunked = false);
-  // Takes back a begin() of which no byte was sent, so that the handler may answer otherwise.
+  // Undoes a begin() that has sent nothing, so that the handler can send another response.
   void take_back() noexcept;
   [[nodiscard]] async::Task<Status> send(Bytes first, Bytes second);
   [[nodiscard]] async::Task<Result<async::PieceToSend>> next_piece(async::ByteSource& body,

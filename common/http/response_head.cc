@@ -1,3 +1,4 @@
+// Writes response heads and formats HTTP dates.
 #include "common/http/response_head.h"
 
 #include <fmt/format.h>
@@ -23,10 +24,10 @@ bool is_own_field(std::string_view name) noexcept {
   return false;
 }
 
-// Beside the fields, the status text and the date: no head has more.
+// Upper bound on a head's size, excluding the handler's headers, the status text and the date.
 constexpr size_t kOwnBytesMax = 160;
 
-// Writes into room that was made before.
+// Writes into a preallocated buffer.
 class HeadWriter {
  public:
   explicit HeadWriter(char* room) noexcept : end_(room) {}

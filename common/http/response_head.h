@@ -1,4 +1,4 @@
-// Writing a response's head; nothing that a handler puts into a field can end a line.
+// Serializes a response's status line and headers, preventing header injection.
 #pragma once
 
 #include <cstdint>
@@ -28,9 +28,9 @@ enum class ConnectionField { kNone, kClose, kKeepAlive };
 // Whether a response of the status has content at all (RFC 9110 section 6.4.1).
 [[nodiscard]] bool status_has_body(int status) noexcept;
 
-// Replaces `out` by the status line and fields up to and with the empty line. The server's own
-// fields (Content-Length, Transfer-Encoding, Connection, Date) are left out of head.fields;
-// a field whose name is no token is dropped and logged; control bytes in values become spaces.
+// Replaces `out` by the status line and headers up to and with the empty line. The server's own
+// headers (Content-Length, Transfer-Encoding, Connection, Date) are left out of head.fields;
+// a header whose name is no token is dropped and logged; control bytes in values become spaces.
 // length: the Content-Length, or absent for none; chunked: says that the body comes in chunks.
 void write_response_head(const ResponseHead& head, std::optional<uint64_t> length,
                          ConnectionField connection, std::string_view date, std::string& out,

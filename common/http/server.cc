@@ -1,3 +1,4 @@
+// Accepts connections, distributes them over the loops and shuts down gracefully.
 #include "common/http/server.h"
 
 #include <netinet/in.h>
@@ -21,12 +22,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Connections beyond the limit that are being told so; still more are closed without a word.
+// How many over-limit connections get a 503 at a time. Further ones are closed silently.
 constexpr uint64_t kTurnedAwayMax = 64;
 // The pause after a failed accept, which mostly means that no descriptors are left.
 constexpr Duration kAcceptPause = 20ms;
-// A server for so few connections is one for those who look after the others: it gets descriptors
-// when these have to wait.
+// A server with a connection limit this low is for operators, and has priority for file
+// descriptors.
 constexpr size_t kOperatorsMax = 256;
 
 // Counts down to zero from any thread; one thread waits.
@@ -54,8 +55,8 @@ class Countdown {
   size_t left_ GUARDED_BY(mutex_);
 };
 
-// Tells the countdown when everybody has left the gate. The message goes through the loop's queue,
-// so that the frames of the last task to leave are gone by then.
+// Signals the countdown when the task group is empty. The signal goes through the loop's queue, so
+// that the last task's frames are destroyed first.
 async::detail::Detached tell_when_empty(async::EventLoop& loop, async::Gate& gate,
                                         std::shared_ptr<Countdown> countdown) {
   co_await gate.empty();
@@ -151,8 +152,7 @@ async::Task<void> Server::Impl::accept_connections(async::Listener& from) {
   }
 }
 
-// Until connections have descriptors again this one waits, and those behind it where the kernel
-// keeps them.
+// Holds this connection until descriptors are available. Later ones wait in the listen backlog.
 async::Task<UniqueFd> Server::Impl::hold_back(UniqueFd socket) {
   first_loop.check();
   if (!std::exchange(scarce, true)) {

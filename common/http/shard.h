@@ -1,4 +1,4 @@
-// Shard: what a server keeps for each of its event loops, shared by the connections there.
+// Shard: an HTTP server's per-event-loop state, shared by that loop's connections.
 //
 // Thread rule: everything belongs to the shard's loop, except `common`, whose members say.
 #pragma once
@@ -24,16 +24,16 @@ struct ServerCommon {
   Handler& handler;    // called on the connection's loop
   Observer* observer;  // called on the connection's loop; may be null
   const ServerLimits limits;
-  const tls::CurrentContext* tls = nullptr;  // null: in the clear
-  const bool clear_too = false;              // a client of a server with TLS may do without
+  const tls::CurrentContext* tls = nullptr;  // null: without TLS
+  const bool clear_too = false;              // TLS is optional
   const Site site{};
   bool ipv6_loopback_too = false;  // a port of IPv4 is served on ::1 as well; set before the start
   std::atomic<size_t> connections{0};
   std::atomic<bool> stopping{false};
 };
 
-// Request ids: a bijection of a counter that starts at a random place, so that no two are the same
-// in one server and two servers are unlikely to share one.
+// Generates request ids from a bijection of a randomly seeded counter. They are unique within a
+// server and unlikely to collide between servers.
 class RequestIds {
  public:
   // Shards of one server get the same seed, their own offset and the number of shards as step.
@@ -54,11 +54,11 @@ struct Shard {
   ServerCommon& common;
   ThreadChecker thread;  // the loop's
   RequestIds ids GUARDED_BY(thread);
-  async::Gate gate;  // every connection is inside
+  async::Gate gate;  // one task per connection
   BlockPool blocks GUARDED_BY(thread);
   DateText date GUARDED_BY(thread);
   std::unordered_set<Connection*> connections GUARDED_BY(thread);
-  // Exchanges under way end, and their connections close after them.
+  // Exchanges in flight end, and their connections close after them.
   bool stopping GUARDED_BY(thread) = false;
 };
 

@@ -1,3 +1,4 @@
+// Parses X-Forwarded-* headers and public URLs.
 #include "common/http/site.h"
 
 #include <algorithm>
@@ -11,7 +12,7 @@ namespace {
 constexpr std::string_view kSecureScheme = "https://";
 constexpr std::string_view kPlainScheme = "http://";
 
-// The items of all fields of the name, in order. Each proxy adds its own at the end.
+// The items of all headers of the name, in order. Each proxy adds its own at the end.
 std::vector<std::string_view> forwarded_items(const Fields& fields, std::string_view wanted) {
   std::vector<std::string_view> items;
   for (const auto& [name, value] : fields.all()) {
@@ -66,7 +67,7 @@ void note_sender(const Site& site, std::string_view peer, bool tls, RequestHead&
   head.secure = tls;
   head.public_url = site.url;
   if (!is_proxy(site, peer)) return;
-  // What stands before the last address that is no proxy's was written by the client.
+  // Entries before the last non-proxy address come from the client and are not trusted.
   std::vector<std::string_view> chain = forwarded_items(head.fields, "x-forwarded-for");
   for (; !chain.empty() && is_proxy(site, head.client); chain.pop_back()) {
     head.client = forwarded_address(chain.back());

@@ -1,4 +1,4 @@
-// Who is calling, and under which address: the one place that knows of proxies.
+// Determines a request's client address and public URL. All reverse proxy handling is here.
 //
 // Thread rule: pure functions.
 #pragma once
@@ -13,9 +13,9 @@
 
 namespace strata::http {
 
-// How clients reach a listener, as its operator says.
+// The configured proxies and public URL of a listener.
 struct Site {
-  std::vector<Network> proxies{};  // whose X-Forwarded-For and X-Forwarded-Proto are believed
+  std::vector<Network> proxies{};  // trusted for X-Forwarded-For and X-Forwarded-Proto
   std::string url{};               // "https://s3.example.com"; empty: none
 };
 
@@ -30,8 +30,9 @@ void note_sender(const Site& site, std::string_view peer, bool tls, RequestHead&
 // Whether Host names a bucket or an account, so that a link has to keep it.
 enum class HostNames : bool { kServer, kResource };
 
-// "https://HOST:PORT": what links in an answer begin with. The public URL, else what the request
-// says. X-Forwarded-Proto counts here from anybody, for a lie changes only the liar's own links.
+// The "https://HOST:PORT" prefix for links in a response: the public URL if set, else taken from
+// the request. X-Forwarded-Proto is accepted from anyone here, since a forged value affects only
+// the sender's own links.
 [[nodiscard]] std::string address_of_request(const RequestHead& head,
                                              HostNames host_names = HostNames::kServer);
 

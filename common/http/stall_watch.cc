@@ -1,3 +1,4 @@
+// Periodically scans a shard for stalled and idle connections.
 #include "common/http/stall_watch.h"
 
 #include <string_view>
@@ -9,7 +10,7 @@
 namespace strata::http {
 namespace {
 
-// How often it looks, for each time that a client may stand still.
+// Checks per stall timeout.
 constexpr int kLooksPerPatience = 5;
 
 void log_closed_clients(size_t count, std::string_view reason) {

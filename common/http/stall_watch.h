@@ -1,9 +1,9 @@
-// StallWatch: keeps a few clients that stand still from keeping others out.
+// StallMonitor: closes stalled connections when other clients are waiting for their resources.
 //
-// Usually a client may take its time. While somebody waits for memory, a request whose client has
-// neither sent nor read anything for limits.short_patience is broken off, with the memory that it
-// holds. While the server has as many connections as it takes, or a connection to any port of the
-// process waits for a descriptor, those that have been idle for as long are closed.
+// Slow clients are normally tolerated. While a request waits for memory, requests whose clients
+// have neither sent nor read for limits.stall_timeout are aborted, which frees their memory. While
+// the server is at its connection limit, or any port of the process is short of descriptors,
+// connections that have been idle for that long are closed.
 //
 // Thread rule: its shard's loop.
 #pragma once

@@ -1,3 +1,4 @@
+// The lookup table of HTTP character classes.
 #include "common/http/syntax.h"
 
 #include <array>

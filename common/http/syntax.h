@@ -1,4 +1,5 @@
-// Which bytes may stand where in an HTTP/1.1 message (RFC 9110 section 5, RFC 9112, RFC 3986).
+// Validates the characters of HTTP/1.1 tokens, header values, targets and hosts (RFC 9110 section
+// 5, RFC 9112, RFC 3986).
 //
 // Thread rule: pure functions.
 #pragma once
@@ -7,7 +8,7 @@
 
 namespace strata::http::syntax {
 
-// RFC 9110 tchar: what methods and field names are made of.
+// RFC 9110 tchar: what methods and header names are made of.
 [[nodiscard]] bool is_token_byte(char byte) noexcept;
 // At least one byte, all of them tchar.
 [[nodiscard]] bool is_token(std::string_view text) noexcept;

@@ -1,3 +1,4 @@
+// The thread-local intrusive list of in-flight requests.
 #include "common/http/under_way.h"
 
 namespace strata::http {

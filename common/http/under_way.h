@@ -1,9 +1,9 @@
-// UnderWay: an exchange from its head until it has been reported to the observer.
+// InFlightRequest: tracks an exchange from its parsed head until it is reported to the observer.
 //
-// A client has its answer a moment before the server reports it. Who must not miss such a report
-// looks here for what is still to come.
+// A client receives its response slightly before the server reports it. Code that must not miss a
+// report uses this list to find the pending ones.
 //
-// Thread rule: each loop has a list of its own, and all calls are about that of their thread.
+// Thread rule: each loop has its own list, and every call uses the current thread's.
 #pragma once
 
 #include <string>
@@ -28,11 +28,11 @@ class UnderWay {
   UnderWay(const UnderWay&) = delete;
   UnderWay& operator=(const UnderWay&) = delete;
 
-  // The request ids of those whose answer has begun and that are wanted.
+  // The ids of the requests that match `wanted` and whose response has begun.
   [[nodiscard]] static std::vector<std::string> answering(bool (*wanted)(const Summary&));
 
-  // For the observer. Both cost a search only where there is something to tell; a summary of no
-  // exchange, as that of a part of a batch, has nothing.
+  // Passes storage class usage to the observer. Both search the list only if there is usage to
+  // report. A summary without an exchange, such as a batch part's, has none.
   static void note_storage(const Summary& summary, StorageUse use) noexcept;
   [[nodiscard]] static StorageUse storage_of(const Summary& summary) noexcept;
 

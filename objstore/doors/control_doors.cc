@@ -1,3 +1,4 @@
+// The table of test endpoints, and their access checks.
 #include "objstore/doors/control_doors.h"
 
 #include <algorithm>
@@ -23,7 +24,7 @@ struct Door {
   Port port;
   std::string_view path;
   Reach reach;
-  std::string_view route;  // takes the place of the path; empty: the answer is "OK"
+  std::string_view route;  // replaces the path; empty: respond "OK"
   std::string_view operation;
 };
 
@@ -80,7 +81,7 @@ const Door* find_door(Port port, const Config& config, const http::RequestHead& 
   return is_key ? nullptr : &*door;
 }
 
-// No page may call, not even one of this origin: that would be an object that anybody uploaded.
+// Web pages may not call, not even same-origin ones, which could be objects uploaded by anyone.
 bool is_from_page(const http::RequestHead& head) {
   const std::string_view site = head.fields.get("sec-fetch-site");
   if (has_field(head, "origin") || has_field(head, "referer")) return true;
@@ -161,7 +162,7 @@ class DoorSteps final : public front::Steps {
   const Door& door_;
   const Config& config_;
   std::string route_;
-  std::string why_signed_;  // empty: it need not be
+  std::string why_signed_;  // why a signature is required; empty: it is not
   std::string body_;
 };
 
@@ -174,7 +175,7 @@ async::Task<front::Dialect*> ControlDoors::choose(const http::RequestHead& head)
 
 std::unique_ptr<front::Steps> ControlDoors::begin(front::Request& request) {
   const Door* const door = find_door(port_, config_, request.head);
-  // What HTTP itself refuses has no path, and is refused in the API's words.
+  // A request rejected by the HTTP layer has no path, and gets the API's error format.
   if (door == nullptr) return api_.begin(request);
   return std::make_unique<DoorSteps>(request, *door, config_);
 }

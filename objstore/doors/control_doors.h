@@ -1,5 +1,5 @@
-// ControlDoors: the paths of a port that lead to control routes. All other requests go on to the
-// port's own API.
+// TestApiProtocol: exposes control routes to tests on an object API's port. All other requests are
+// passed to the port's own API.
 //
 // Thread rule: as front::Dialect.
 #pragma once
@@ -20,7 +20,7 @@ struct Config {
   wire::LocalPrograms local{};  // its key is not used
   front::Authenticate authenticate{};
   std::string owner{};  // the account whose own keys may call
-  // Answers as the control socket does. The body outlives the task.
+  // Handles a request as the control socket would. The body outlives the task.
   std::function<front::AnswerTask(std::string method, std::string path, async::ByteSource& body)>
       call{};
 };

@@ -1,3 +1,4 @@
+// Builds the redirect URL or XML document for a finished form upload.
 #include "objstore/forms/form_answer.h"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ bool is_redirect_target(std::string_view url) {
          url.find(' ') == std::string_view::npos;
 }
 
-// The page that the form wants shown, told what became of it.
+// The form's redirect target, with the upload's result appended to the query.
 std::string redirect_url(std::string_view target, const Uploaded& uploaded) {
   std::string url(target);
   url += url.find('?') == std::string::npos ? '?' : '&';

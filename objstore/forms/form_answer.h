@@ -1,4 +1,4 @@
-// What a form's sender is told of its upload: a redirect, a document, or nothing but the status.
+// The response to a form upload: a redirect, an XML document or a bare status.
 #pragma once
 
 #include <string>

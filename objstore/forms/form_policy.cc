@@ -1,3 +1,4 @@
+// Parses a POST policy and evaluates its conditions.
 #include "objstore/forms/form_policy.h"
 
 #include <algorithm>
@@ -15,7 +16,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-// Wide enough that a policy with too many conditions is told so.
+// Generous enough that a policy with too many conditions gets that specific error.
 constexpr codec::JsonLimits kFormPolicyJson{
     .bytes_max = 64 * kKiB, .depth_max = kPolicyDepthMax, .values_max = 40 * kConditionsMax};
 
@@ -177,7 +178,7 @@ Status FormPolicy::check(const FormFields& fields, std::string_view bucket, std:
   if (now >= expires_) return denied("Policy expired.");
   for (const Condition& condition : conditions_) {
     std::string_view value = fields.get(condition.field);
-    // What is written counts, not what the form calls it.
+    // Check the actual destination, not the form's own field.
     if (condition.field == "bucket") value = bucket;
     if (condition.field == "key") value = key;
     if (!holds(condition, value)) return denied("Policy Condition failed: " + condition.text);

@@ -1,4 +1,4 @@
-// The policy document of a form: what the one who signed it lets the form upload.
+// FormPolicy: the signed POST policy that restricts what a form may upload.
 //
 // Thread rule: plain data.
 // Source: Amazon S3 API reference, "POST Policy".

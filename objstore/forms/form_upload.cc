@@ -1,3 +1,4 @@
+// Reads multipart/form-data: first the fields, then the file.
 #include "objstore/forms/form_upload.h"
 
 #include <fmt/format.h>
@@ -18,7 +19,7 @@ Error malformed() {
           "The body of your POST request is not well-formed multipart/form-data."};
 }
 
-// The scanner's errors tell of the wire; clouds have one word for all of them.
+// The clouds report all multipart framing errors with a single code.
 Error as_form_error(const Error& error) {
   if (error.reason == http::kPartTooLongReason) {
     return {Code::kTooLarge, reason::kFieldsTooLong,

@@ -1,5 +1,5 @@
-// An upload by form: its fields, and its file as a stream. S3 and Google Cloud Storage have the
-// same forms.
+// Parses an HTML form upload into its fields and a file stream. S3 and Google Cloud Storage use the
+// same format.
 //
 // Source: Amazon S3 API reference, "POST Object" and "Browser-Based Uploads Using POST".
 #pragma once

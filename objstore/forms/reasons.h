@@ -1,4 +1,4 @@
-// Why a form is refused, in the words that S3 and Google Cloud Storage share.
+// Error codes for form uploads, shared by S3 and Google Cloud Storage.
 #pragma once
 
 #include <string_view>

@@ -1,6 +1,5 @@
-// What users, roles and accounts have on AWS and nobody has here: passwords, devices, certificates,
-// instance profiles, identity providers. Clients ask for them before they show or delete somebody;
-// the answer is that there is none.
+// Empty results for IAM features that Strata lacks: passwords, MFA devices, certificates, instance
+// profiles and identity providers. Clients query them before showing or deleting an identity.
 #include "objstore/iam/operations.h"
 
 namespace strata::iam {

@@ -1,3 +1,4 @@
+// Validates and creates accounts, and deletes them with their entities.
 #include "objstore/iam/accounts.h"
 
 #include <algorithm>
@@ -32,7 +33,7 @@ Status check_new_account(const NewAccount& wanted) {
 std::string random_account_id(const State& state, RandomSource& random) {
   std::string id;
   do {
-    // Twelve digits, the first of them not 0: those are the server's own.
+    // Twelve digits. Ids with a leading 0 are reserved for the server.
     id = std::to_string(1 + random.below(9));
     while (id.size() < 12) id += static_cast<char>('0' + random.below(10));
   } while (state.account(id) != nullptr);

@@ -1,4 +1,4 @@
-// Accounts: made and deleted by whoever runs the server, not over the wire.
+// Creates and deletes accounts. These are operator commands, not part of the IAM API.
 #pragma once
 
 #include <optional>
@@ -14,10 +14,10 @@ namespace strata::iam {
 inline constexpr size_t kAccountNameBytesMax = 64;
 
 struct NewAccount {
-  std::string name;                       // letters, digits and +=,.@_-; nobody else's
+  std::string name;                       // unique; letters, digits and +=,.@_-
   std::optional<std::string> access_key;  // both or neither: chosen by the server otherwise
   std::optional<std::string> secret;
-  std::optional<std::string> id{};  // twelve digits that nobody has; random otherwise
+  std::optional<std::string> id{};  // twelve digits, unique; random if absent
 };
 
 // kInvalidArgument, kAlreadyExists for a name or key that is taken, kTooLarge past kAccountsMax.

@@ -1,3 +1,4 @@
+// Parameter validation, pagination, id generation and entity lookup for IAM operations.
 #include "objstore/iam/api_call.h"
 
 #include <algorithm>

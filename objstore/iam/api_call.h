@@ -1,7 +1,7 @@
-// ApiCall: one call of the IAM or STS query API, understood, and what its operation works with.
+// ApiCall: a parsed IAM or STS call, and helpers shared by the operations.
 //
-// The operations are plain functions of a state: those that change something edit a draft. They
-// know no HTTP; query_api.h finds and authorises them.
+// Operations are plain functions of a State; mutating ones edit a draft. They know nothing of HTTP:
+// query_api.h dispatches and authorizes them.
 #pragma once
 
 #include <cstdint>
@@ -43,11 +43,11 @@ struct ApiCall {
   const access::Caller& caller;
   const access::RequestFacts& facts;
   io::WallTime now;
-  RandomSource& random;  // fit for secrets
+  RandomSource& random;  // cryptographically secure
   const State& state;    // of a changing operation: the draft itself
   State* draft;          // null for one that only reads
   codec::XmlWriter& xml;
-  // AssumeRole is as on MinIO: the root may call it, and a role that is not there is the caller.
+  // MinIO's AssumeRole: the root may call it, and an unknown role gives the caller's own rights.
   bool any_role = false;
   std::chrono::milliseconds clock_offset{};  // how far `now` is ahead of the caller's clock
 
@@ -80,11 +80,11 @@ void write_page_end(const ApiCall& call, const Page& page, const std::vector<std
 [[nodiscard]] Error no_such(std::string_view what, std::string_view name);
 
 [[nodiscard]] std::string iso_time(int64_t time_ms);
-// "AIDA" and 17 letters or digits that nobody can guess; `letters` after the prefix.
+// A prefix such as "AIDA", followed by `letters` unguessable letters or digits.
 [[nodiscard]] std::string random_id(RandomSource& random, std::string_view prefix,
                                     size_t letters = 17);
 [[nodiscard]] std::string random_secret(RandomSource& random);
-// A key nobody has: "AKIA" or "ASIA" and 16 more.
+// An unused access key: "AKIA" or "ASIA" followed by 16 characters.
 [[nodiscard]] AccessKey make_key(const State& state, RandomSource& random, std::string_view prefix,
                                  int64_t now_ms);
 

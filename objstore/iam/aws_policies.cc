@@ -1,3 +1,4 @@
+// The documents of the built-in AWS managed policies.
 #include "objstore/iam/aws_policies.h"
 
 #include "objstore/iam/entity_codec.h"

@@ -1,4 +1,4 @@
-// The managed policies that AWS keeps for every account, as far as they mean something here.
+// The AWS managed policies that are relevant to Strata. Every account can attach them.
 #pragma once
 
 #include <string_view>

@@ -1,3 +1,4 @@
+// Resolves IAM and STS condition keys from parameters and tags.
 #include "objstore/iam/call_context.h"
 
 #include <utility>

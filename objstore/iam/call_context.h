@@ -1,5 +1,5 @@
-// CallContext: what conditions of policies can ask about a call of IAM or STS: the keys of these
-// services, and those of every service (access/global_context.h).
+// CallContext: the policy condition keys of an IAM or STS call, both service-specific and global
+// (access/global_context.h).
 //
 // Source: service authorization reference, "Condition keys for AWS Identity and Access Management"
 // and "... for AWS Security Token Service". Thread rule: plain data.
@@ -12,7 +12,7 @@ namespace strata::iam {
 
 class CallContext final : public access::GlobalContext {
  public:
-  // tags: of what the call is about; null: it has none. All outlive this.
+  // tags: the target resource's tags, or null. The arguments outlive this.
   CallContext(const access::Principal& who, const access::RequestFacts& facts,
               const Parameters& parameters, const Tags* tags)
       : GlobalContext(who, facts), parameters_(parameters), tags_(tags) {}

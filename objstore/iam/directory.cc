@@ -1,3 +1,4 @@
+// Loads and commits directory rows, and keeps peers in sync.
 #include "objstore/iam/directory.h"
 
 #include <utility>
@@ -90,24 +91,24 @@ async::Task<Result<std::optional<replica::Row>>> Directory::show_rows() {
 }
 
 async::Task<Status> Directory::load() {
-  // Others call already: what is read here must not replace something newer.
+  // Peers may already trigger reloads, and this read must not overwrite a newer one.
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
   CO_TRY(co_await show_rows());
   co_return Status();
 }
 
 async::Task<void> Directory::read_again(std::string edition) {
-  // Not what a change of this process has read before.
+  // Wait for any local change, whose read may predate the peer's commit.
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
   if (!edition.empty() && edition == edition_) co_return;
-  // Who has made the change waits for this, and must not be told that it counts here before it
-  // does.
+  // The peer that made the change waits for this reply, so do not return before the change is in
+  // effect here.
   const Deadline end = Deadline::after(replica::kLeasePatience);
   while (true) {
     const Result<std::optional<replica::Row>> loaded = co_await show_rows();
     if (loaded.ok()) co_return;
     log::error("directory.load", {{"error", loaded.error().to_string()}});
-    // kClosed: cut off from the store, and told again when that is over.
+    // kClosed: disconnected from the store. Reconnecting triggers another reload.
     if (loaded.error().code == Code::kClosed) co_return;
     // Where the store is only out of reach, giving up would leave a revoked key in use for good.
     const bool out_of_reach = loaded.error().code == Code::kBusy;
@@ -120,7 +121,7 @@ async::Task<Status> Directory::change(Edit edit) {
   replica::Gateways* const others = store_.gateways();
   std::unique_ptr<replica::Lease> lease;
   if (others != nullptr) {
-    // Before the lock, which is needed to answer others.
+    // Take the lease before the lock, which is needed to reply to peers.
     CO_TRY_ASSIGN(lease, co_await replica::wait_for_lease(*others, std::string(kTopic)));
   }
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
@@ -131,8 +132,8 @@ async::Task<Status> Directory::change(Edit edit) {
   auto draft = std::make_shared<State>(*state());
   Status edited = edit(*draft);
   if (edited.ok()) CO_TRY(co_await commit(std::move(draft), std::move(edition)));
-  // Whoever was refused or allowed before is so nowhere when this ends. Also if nothing changed
-  // now: this may repeat a change whose process died after its commit, before it told anybody.
+  // The change must be in effect on all peers on return. Notify them even if nothing changed: this
+  // may retry a change whose process died between committing and notifying.
   if (others == nullptr) co_return edited;
   std::string topic(kTopic);
   std::string now = edition_;
@@ -180,7 +181,7 @@ async::Task<Status> Directory::wipe() {
         };
         (from(tables), ...);
       };
-      // What refers to others goes first.
+      // Delete entities before the ones they refer to.
       take(draft.sessions, draft.users, draft.roles, draft.groups, draft.policies, draft.accounts);
       for (const std::string& key : keys) draft.erase(key);
       more = keys.size() == replica::kScanRowsMax;

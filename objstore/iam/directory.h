@@ -1,9 +1,9 @@
-// Directory: accounts, users, groups, roles, policies and sessions, kept in rows of the store and
-// in memory.
+// Directory: the IAM database of accounts, users, groups, roles, policies and sessions, persisted
+// as store rows and cached in memory.
 //
-// Guarantees: a change that succeeded is durable on the replicas before anybody can sign with it; a
-// change that failed is there whole or not at all, and what is in memory is what is in the store.
-// Readers see one moment of the whole.
+// A successful change is durable on the replicas before it can authenticate a request. A failed
+// change is applied fully or not at all, and memory matches the store. Readers see a consistent
+// snapshot.
 //
 // Thread rule: load() once before anything else; then every method from any thread, tasks on any
 // event loop.
@@ -29,19 +29,19 @@
 
 namespace strata::iam {
 
-// What every row of the directory begins with, and where they live together. No row of the object
-// room begins so.
+// The key prefix and shared placement of all directory rows. objstore/object does not use this
+// prefix.
 inline constexpr char kRowKind = 'i';
 inline constexpr std::string_view kPlacement = "strata:directory";
-// In a store that several processes serve, another value with each change.
+// In a store shared by several servers, this row gets a new value with every change.
 inline constexpr std::string_view kEditionRow = "i=";
 
-// The account of the server's own options: it has no row, and its key is not in the store.
+// The owner account from the server's options. Neither it nor its keys are stored.
 struct OwnerKey {
   std::string account;
   std::string access_key;
   std::string secret;
-  // More of the same: access keys and their secrets.
+  // Further access keys of the owner, with their secrets.
   std::vector<std::pair<std::string, std::string>> others{};
 };
 
@@ -59,8 +59,8 @@ class Directory final : public access::CredentialSource {
   [[nodiscard]] std::shared_ptr<const State> state() const;
   [[nodiscard]] const std::string& owner_account() const noexcept { return owner_.account; }
 
-  // Edits a draft alone, makes it durable, then visible. The edit's error changes nothing. It may
-  // run on any thread and must not wait.
+  // Applies the edit to a draft under an exclusive lock, persists it, then publishes it. A failed
+  // edit changes nothing. The edit may run on any thread and must not block.
   using Edit = std::function<Status(State& draft)>;
   [[nodiscard]] async::Task<Status> change(Edit edit);
   // Removes everything. The owner's keys, which are in no row, stay.
@@ -69,7 +69,7 @@ class Directory final : public access::CredentialSource {
   [[nodiscard]] std::shared_ptr<const access::Credential> find(
       std::string_view access_key) const override;
   [[nodiscard]] std::string canonical_id(std::string_view account) const;
-  // What an account is called: "root" for the one of the server's own options, "" if there is none.
+  // The account's name: "root" for the owner account, "" if unknown.
   [[nodiscard]] std::string name_of(std::string_view account) const;
   // The account of a canonical id; "" if there is none.
   [[nodiscard]] std::string account_of(std::string_view canonical_id) const;
@@ -86,11 +86,11 @@ class Directory final : public access::CredentialSource {
     std::optional<replica::Row> edition;
   };
   [[nodiscard]] async::Task<Result<Rows>> read_rows();
-  // These two hold changing_. The row is the edition's.
+  // Both require changing_ to be held. The Row is the revision row.
   [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> show_rows();
   [[nodiscard]] async::Task<Status> commit(std::shared_ptr<State> draft,
                                            std::optional<replica::Row> edition);
-  // Another process has seen or made that edition; empty: something may have changed.
+  // Reloads after a peer has seen or made that revision. Empty: anything may have changed.
   [[nodiscard]] async::Task<void> read_again(std::string edition);
 
   replica::Store& store_;
@@ -98,7 +98,7 @@ class Directory final : public access::CredentialSource {
   async::KeyMutex changing_;
   std::atomic<bool> ending_{false};
   bool uncertain_ = false;  // held by changing_: a commit failed, so the rows have to be read again
-  std::string edition_;     // held by changing_: of what is shown
+  std::string edition_;     // held by changing_: of the published state
   mutable Mutex mutex_;
   std::shared_ptr<const View> view_ GUARDED_BY(mutex_);
 };

@@ -1,3 +1,4 @@
+// Builds entity ARNs and looks up policy versions.
 #include "objstore/iam/entities.h"
 
 namespace strata::iam {

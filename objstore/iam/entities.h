@@ -1,7 +1,6 @@
-// What the directory holds: accounts, users, groups, roles, managed policies, sessions.
-//
-// Plain data; each entity is one row of the store. Limits: IAM's own where it has one. Source: IAM
-// user guide, "IAM and STS quotas".
+// IAM entity types: accounts, users, groups, roles, managed policies and sessions. Each is plain
+// data stored in one row. Limits are IAM's where it has them.
+// Source: IAM user guide, "IAM and STS quotas".
 #pragma once
 
 #include <cstdint>
@@ -36,7 +35,7 @@ inline constexpr size_t kDescriptionBytesMax = 1000;
 // Key and value, in the order given; no key twice, whatever its case (tags.h).
 using Tags = std::vector<std::pair<std::string, std::string>>;
 
-// A policy's text and what it means, understood once.
+// A policy's text and its parsed form.
 struct Document {
   std::string text;
   std::shared_ptr<const access::Policy> policy;
@@ -57,7 +56,7 @@ struct Account {
   int64_t created_ms = 0;
 };
 
-// What users, groups and roles have in common: a name, and policies that are attached to it.
+// The common part of users, groups and roles: a name and policies.
 struct Holder {
   std::string account;
   std::string name;
@@ -74,8 +73,8 @@ struct User : Holder {
   std::set<std::string> groups;  // names, in lower case
 };
 
-// Keys that an account's root made for itself are kept as those of a user whose account is called
-// so: no list of users has it.
+// Keys that a root creates for itself belong to a hidden user under this pseudo-account, so that
+// user listings omit them.
 [[nodiscard]] std::string account_of_root_keys(std::string_view account);  // "ID:root"
 // The account of such a user; empty for any other.
 [[nodiscard]] std::string_view account_of_root(const User& user) noexcept;
@@ -117,9 +116,9 @@ struct Session {
   std::string account;
   std::string role;                // its name; empty: of a user or the root
   std::string user;                // its name; empty with no role: of the root
-  std::string holder_id;           // AROA... or AIDA...: a namesake made later is somebody else
+  std::string holder_id;           // AROA... or AIDA...; tells a recreated name apart
   std::string name;                // RoleSessionName; without a role: of a federated user
-  std::vector<Document> policies;  // what it is narrowed to
+  std::vector<Document> policies;  // session policies, which restrict its rights
   bool narrowed = false;
   Tags tags;  // the role's and those that were passed
   int64_t expires_ms = 0;

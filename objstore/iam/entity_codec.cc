@@ -1,3 +1,4 @@
+// The JSON encoder and decoder of each entity type.
 #include "objstore/iam/entity_codec.h"
 
 #include <functional>

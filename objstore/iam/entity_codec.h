@@ -1,7 +1,7 @@
-// Entities as the values of rows: JSON, so that a person can read what a drive holds.
+// Encodes IAM entities as JSON row values, which are readable when inspecting a drive.
 //
-// Rows are decoded at start only. kCorrupt for what was never encoded so: a directory that cannot
-// be read whole is not served in part, because a lost denial would open something.
+// decode() returns kCorrupt for invalid input. A partly readable directory is never served, because
+// a lost Deny would grant access.
 #pragma once
 
 #include <string>

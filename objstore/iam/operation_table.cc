@@ -1,3 +1,4 @@
+// Lists the operations and resolves their target ARNs.
 #include "objstore/iam/operation_table.h"
 
 namespace strata::iam {

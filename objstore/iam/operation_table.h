@@ -1,4 +1,4 @@
-// Every operation of the query API by name: what runs it, and what it is done to.
+// The table of IAM and STS operations, with each one's function and target resource.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace strata::iam {
 
-// Which parameter names what the operation is done to.
+// Which parameter names the operation's target.
 enum class Target : uint8_t { kAccount, kUser, kUserOrCaller, kGroup, kRole, kPolicy, kRoleArn };
 
 struct QueryOperation {
@@ -20,19 +20,19 @@ struct QueryOperation {
   bool changes = false;
   bool has_result = true;
   Target target = Target::kAccount;
-  bool for_everybody = false;  // its own rules decide (or none do): no identity policy is asked
+  bool for_everybody = false;  // skips identity policies; the operation does any checks itself
   OperationFunction run = nullptr;
 };
 
 [[nodiscard]] std::span<const QueryOperation> query_operations() noexcept;
-// Null for what is not served.
+// Null for unsupported operations.
 [[nodiscard]] const QueryOperation* find_operation(std::string_view name, QueryService service);
 
-// The ARN that policies have to allow; "*" where nothing in particular is meant.
+// The ARN to authorize against; "*" if there is no specific resource.
 [[nodiscard]] std::string resource_of(const QueryOperation& operation, const access::Caller& caller,
                                       const Parameters& parameters, const State& state);
 
-// Its tags, for policies to ask about; null: nothing that has tags.
+// The target's tags, for policy conditions; null if it cannot have any.
 [[nodiscard]] const Tags* tags_of_resource(const QueryOperation& operation,
                                            const access::Caller& caller,
                                            const Parameters& parameters, const State& state);

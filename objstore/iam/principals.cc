@@ -1,3 +1,4 @@
+// Collects the policies and tags of roots, users, roles and sessions.
 #include "objstore/iam/principals.h"
 
 #include "common/access/federated.h"
@@ -119,13 +120,13 @@ std::shared_ptr<const access::Principal> session_principal(const State& state,
     principal = make_root(state, session.account);
   }
   if (session.role.empty() && !session.name.empty()) {
-    // What a bucket's policy says of the user who made the session holds for it.
+    // Bucket policy statements about the user also apply to the user's session.
     principal->role_arn = principal->arn;
     principal->arn = access::federated_arn(session.account, session.name);
     principal->user_id = session.account + ":" + session.name;
     principal->username.clear();
   }
-  // Those of a session that has its own are what they were when it began.
+  // A session with its own tags keeps them as they were at its creation.
   if (!session.role.empty() || !session.tags.empty()) principal->tags = session.tags;
   principal->narrowed = session.narrowed;
   principal->token_issued_ms = session.key.created_ms;

@@ -1,4 +1,4 @@
-// From the directory to principals: who each key stands for and what was granted to them.
+// Builds principals, with their policies, and the access key index from the IAM directory.
 #pragma once
 
 #include <memory>
@@ -10,7 +10,7 @@
 
 namespace strata::iam {
 
-// The canonical user id of an account: 64 hex digits that say nothing of it.
+// An account's canonical user id: 64 opaque hex digits.
 [[nodiscard]] std::string canonical_id_of(const State& state, std::string_view account);
 
 [[nodiscard]] std::shared_ptr<const access::Principal> root_principal(const State& state,
@@ -20,16 +20,16 @@ namespace strata::iam {
 [[nodiscard]] std::shared_ptr<const access::Principal> role_principal(const State& state,
                                                                       const Role& role,
                                                                       const std::string& session);
-// Null when whom the session is of is gone.
+// Null if the session's user or role no longer exists.
 [[nodiscard]] std::shared_ptr<const access::Principal> session_principal(const State& state,
                                                                          const Session& session);
 
-// Whether the ARN of a user, role or session of a role names somebody who is there. Of other forms
-// nobody is known, and nobody can be taken for them.
+// Whether the ARN names an existing user, role or role session. No caller can match an ARN of any
+// other form.
 [[nodiscard]] bool is_known_principal(const State& state, std::string_view arn);
 
 using CredentialIndex = std::unordered_map<std::string, std::shared_ptr<const access::Credential>>;
-// Every key that may sign, but those of the server's own options. Linear in the directory.
+// Indexes all usable keys except those from the server's options. Linear in the directory's size.
 [[nodiscard]] CredentialIndex index_credentials(const State& state);
 
 }  // namespace strata::iam

@@ -1,3 +1,4 @@
+// Dispatches, authorizes and runs IAM and STS calls, and maps their errors.
 #include "objstore/iam/query_api.h"
 
 #include "common/access/authorize.h"
@@ -20,7 +21,7 @@ std::string_view namespace_of(QueryService service) {
   return service == QueryService::kIam ? kIamNamespace : kStsNamespace;
 }
 
-// Where a call is made: IAM has one place for all regions.
+// Adds account and time. IAM calls get the region of IAM's single global endpoint.
 access::RequestFacts facts_of_call(access::RequestFacts facts, QueryService service,
                                    const access::Caller& caller, io::WallTime now) {
   constexpr std::string_view kGlobalRegion = "us-east-1";
@@ -55,8 +56,7 @@ Status check_allowed(const QueryOperation& operation, const access::Caller& call
                    " on resource: " + resource);
 }
 
-// What a call may ask for and nobody here does: passed over, somebody would have more rights than
-// the caller meant.
+// Rejects unsupported parameters. Ignoring them would grant more rights than the caller intended.
 Status refuse_unserved(const Parameters& parameters) {
   constexpr std::string_view kUnserved[] = {"PermissionsBoundary",
                                             "SerialNumber",
@@ -72,7 +72,7 @@ Status refuse_unserved(const Parameters& parameters) {
   return {};
 }
 
-// What the room of signatures says with words of its own.
+// Whether the error comes from common/sigv4.
 bool is_of_signatures(const Error& error) {
   return !error.reason.empty() && error.reason.front() >= 'a' && error.reason.front() <= 'z';
 }

@@ -1,5 +1,4 @@
-// QueryApi: the IAM and STS wire, AWS's query protocol: a form with Action=..., an XML document
-// back.
+// QueryApi: serves IAM and STS over AWS's query protocol (a form with Action=... in, XML out).
 //
 // Source: IAM API reference (2010-05-08), STS API reference (2011-06-15). Thread rule: any loop.
 #pragma once
@@ -18,29 +17,29 @@ namespace strata::iam {
 
 inline constexpr size_t kFormParametersMax = 512;
 
-// The service whose namespace answers have.
+// Selects the XML namespace of responses.
 enum class QueryService : uint8_t { kIam, kSts };
 [[nodiscard]] QueryService service_of(const Parameters& parameters) noexcept;
 
-// An error in this wire's words, whatever room it is from, and its document.
+// Maps an error from any library to its IAM code, and renders the error document.
 [[nodiscard]] front::WireError to_wire(const Error& failure);
 [[nodiscard]] std::string render_error(QueryService service, const front::WireError& failure,
                                        std::string_view request_id);
 
 class QueryApi {
  public:
-  // All outlive this. `random` is fit for secrets and used from any thread.
+  // The arguments outlive this. `random` must be cryptographically secure and thread-safe.
   // any_role: see ApiCall.
   QueryApi(Directory& directory, const io::Clock& clock, RandomSource& random,
            bool any_role = false)
       : directory_(directory), clock_(clock), random_(random), any_role_(any_role) {}
 
-  // Makes the account of this id, unless it is there or the id is somebody's access key.
+  // Creates the account, unless it exists or the id is in use as an access key.
   [[nodiscard]] async::Task<Status> make_account(std::string id);
 
-  // The document that answers the call. The caller has been authenticated; whether they may is
-  // decided here, on the state that the call changes. connection: how the call came and to which
-  // region, for conditions of policies. All outlive the task.
+  // Runs an authenticated call and returns its XML response. Authorization happens here, against
+  // the same state that the call modifies. connection: transport and region, for policy conditions.
+  // The arguments outlive the task.
   [[nodiscard]] async::Task<Result<std::string>> answer(const Parameters& parameters,
                                                         const access::Caller& caller,
                                                         const std::string& request_id,

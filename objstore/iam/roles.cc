@@ -1,4 +1,4 @@
-// Roles: who may become them, and what they then may do.
+// IAM operations on roles and their trust policies.
 #include "common/base/parse.h"
 #include "common/codec/text.h"
 #include "objstore/iam/operations.h"

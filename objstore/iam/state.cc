@@ -1,3 +1,4 @@
+// Row keys, entity lookup and change tracking.
 #include "objstore/iam/state.h"
 
 #include "common/base/parse.h"

@@ -1,7 +1,7 @@
-// State: the whole directory at one moment, and a draft of the next.
+// State: a snapshot of the IAM directory, or a draft of the next one.
 //
-// A state that others can see is never changed: a change copies it (the tables hold pointers),
-// edits the copy, and the copy becomes visible once its rows are durable.
+// A published state is immutable. A change copies it (the tables hold pointers), edits the copy,
+// and publishes the copy once its rows are durable.
 #pragma once
 
 #include <map>
@@ -21,7 +21,7 @@ namespace strata::iam {
 template <typename Entity>
 using Table = std::map<std::string, std::shared_ptr<const Entity>, std::less<>>;
 
-// The keys of rows: a letter for the kind, the account, the name in lower case, parted by '/'.
+// The keys of rows: a letter for the kind, the account, the name in lower case, separated by '/'.
 namespace rows {
 [[nodiscard]] std::string account(std::string_view id);
 [[nodiscard]] std::string user(std::string_view account, std::string_view name);
@@ -44,7 +44,7 @@ class State {
   [[nodiscard]] const User* user(std::string_view account, std::string_view name) const;
   [[nodiscard]] const UserGroup* group(std::string_view account, std::string_view name) const;
   [[nodiscard]] const Role* role(std::string_view account, std::string_view name) const;
-  // Of the account, or one that AWS keeps for everybody; by ARN.
+  // Finds a customer managed or AWS managed policy.
   [[nodiscard]] const ManagedPolicy* policy_by_arn(std::string_view arn) const;
   // "" is nobody's key.
   [[nodiscard]] bool key_is_taken(std::string_view access_key) const;
@@ -61,7 +61,7 @@ class State {
   // Reads a row that a change has written. kCorrupt for anything else.
   [[nodiscard]] Status load(std::string_view row_key, std::string_view value);
 
-  // What the edits touched since the copy was made: the value to write, or nullopt to delete.
+  // The rows edited since the copy was made: the value to write, or nullopt to delete.
   [[nodiscard]] std::vector<std::pair<std::string, std::optional<std::string>>> take_changes();
 
  private:

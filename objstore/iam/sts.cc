@@ -1,4 +1,4 @@
-// Temporary credentials.
+// STS operations, which issue temporary credentials.
 //
 // Source: AWS Security Token Service API reference.
 #include <algorithm>
@@ -32,7 +32,7 @@ constexpr size_t kSessionPolicyArnsMax = 10;
 constexpr std::string_view kAssumeRole = "sts:AssumeRole";
 constexpr std::string_view kTagSession = "sts:TagSession";
 constexpr size_t kTokenBytes = 120;
-// Of the expired, this many go with each new one, so that none stays for ever.
+// Each new session removes up to this many expired ones, so that they do not accumulate.
 constexpr size_t kExpiredAtOnce = 100;
 
 Result<uint64_t> duration(const ApiCall& call, uint64_t usual, uint64_t longest) {
@@ -79,7 +79,7 @@ Session new_session(ApiCall& call, uint64_t seconds) {
   return session;
 }
 
-// The end is told by the real clock: the SDKs compare it with theirs, to renew in time.
+// Expiration is reported in real time, because SDKs compare it with their own clock to renew.
 void write_credentials(const ApiCall& call, const Session& session) {
   codec::XmlWriter& xml = call.xml;
   xml.open("Credentials").element("AccessKeyId", session.key.id);
@@ -151,7 +151,7 @@ Status check_trust(const ApiCall& call, const Role& role, const std::string& arn
   return {};
 }
 
-// Ends the answer, and adds the session to the directory.
+// Ends the response, and adds the session to the directory.
 Status keep(ApiCall& call, Session session) {
   if (session.narrowed) {
     size_t counted = 0;
@@ -166,7 +166,8 @@ Status keep(ApiCall& call, Session session) {
   return {};
 }
 
-// A session that made another of its holder could shed its policy and outlive its end.
+// Requires a long-term key. Otherwise a session could shed its policy and expiry by creating
+// another.
 Status check_lasting_key(const ApiCall& call, std::string_view operation) {
   const access::Principal& who = *call.caller.principal;
   if (who.kind != access::CallerKind::kRole && who.token_issued_ms == 0) return {};
@@ -256,7 +257,7 @@ Status assume_role(ApiCall& call) {
                  "Roles may not be assumed by root accounts.");
   }
   const Role* role = find_role(call.state, arn);
-  // Whether it exists is not for everybody to know.
+  // Do not reveal whether the role exists.
   if (role == nullptr) return may_not_assume(call, arn);
   // The root could change whom its own roles trust.
   const bool trusted = access::is_owner(*call.caller.principal, role->account);

@@ -1,3 +1,4 @@
+// Validates tags, and implements the Tag, Untag and ListTags operations.
 #include "objstore/iam/tags.h"
 
 #include <fmt/format.h>
@@ -58,7 +59,7 @@ Tags::iterator position_of(Tags& tags, std::string_view key) {
 }
 
 Status list_tags(ApiCall& call, const Tags& tags) {
-  // Pages are cut by place: tags have the order in which they were given.
+  // Paginate by position, because tags keep their insertion order.
   std::vector<std::string> places;
   places.reserve(tags.size());
   for (size_t i = 0; i < tags.size(); ++i) places.push_back(fmt::format("{:04}", i));
@@ -92,7 +93,7 @@ Status untag(ApiCall& call, Result<Entity> entity) {
   return {};
 }
 
-// AWS's own policies are nobody's to change.
+// AWS managed policies are read-only.
 Result<ManagedPolicy> need_policy_to_tag(const ApiCall& call) {
   TRY_ASSIGN(ManagedPolicy policy, need_policy(call));
   if (policy.account != call.account()) {
@@ -106,7 +107,7 @@ Result<ManagedPolicy> need_policy_to_tag(const ApiCall& call) {
 
 Tags requested_tags(const Parameters& parameters) {
   Tags tags;
-  // One more than there may be, so that too many are told from enough.
+  // Read one past the limit to detect too many tags.
   for (size_t i = 1; i <= kTagsMax + 1; ++i) {
     const auto key = parameters.find(fmt::format("Tags.member.{}.Key", i));
     if (key == parameters.end()) break;

@@ -18,8 +18,7 @@ inline constexpr size_t kTagValueCharactersMax = 256;
 // count) or is reserved, LimitExceeded for more than kTagsMax.
 [[nodiscard]] Result<Tags> stated_tags(const ApiCall& call);
 
-// The same and their keys (those of TagKeys.member.1 ... too) as they stand, unjudged: for
-// policies.
+// The request's tags and tag keys (including TagKeys.member.N), unvalidated, for policy conditions.
 [[nodiscard]] Tags requested_tags(const Parameters& parameters);
 [[nodiscard]] std::vector<std::string> requested_tag_keys(const Parameters& parameters);
 

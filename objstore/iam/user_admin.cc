@@ -1,3 +1,4 @@
+// Creates and removes users, keys and policy attachments for operator commands.
 #include "objstore/iam/user_admin.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Users as whoever runs the server makes them, in one step: with a key and with policies.
-// Everything finer is IAM's own calls.
+// User management for operators: creates a user with a key and policies in one step. Finer control
+// goes through the IAM API.
 #pragma once
 
 #include <optional>
@@ -42,7 +42,7 @@ struct NewUser {
 [[nodiscard]] async::Task<Status> remove_key(Directory& directory, std::string account,
                                              std::string name, std::string access_key);
 
-// With its keys, its policies and its place in groups. kNotFound.
+// Also removes the user's keys, policies and group memberships. kNotFound.
 [[nodiscard]] async::Task<Status> remove_user(Directory& directory, std::string account,
                                               std::string name);
 

@@ -1,4 +1,4 @@
-// Users, and how many of everything there are.
+// IAM operations on users, and GetAccountSummary.
 #include "objstore/iam/operations.h"
 #include "objstore/iam/tags.h"
 

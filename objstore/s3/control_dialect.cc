@@ -1,3 +1,4 @@
+// Routes, authenticates and runs S3 Control requests.
 #include "objstore/s3/control_dialect.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// ControlDialect: S3 Control on the S3 port. Of its calls those for the tags of buckets are served.
+// ControlProtocol: serves S3 Control on the S3 port. Only its bucket tagging calls are supported.
 //
 // Source: Amazon S3 API reference, "AWS S3 Control". Thread rule: as front::Dialect.
 #pragma once
@@ -13,12 +13,12 @@ namespace strata::s3 {
 
 class ControlDialect final : public front::Dialect {
  public:
-  // All outlive this.
+  // The arguments outlive this.
   ControlDialect(Service& service, Authenticator& authenticator, const std::string& host_id)
       : service_(service), authenticator_(authenticator), host_id_(host_id) {}
 
-  // By the path and a header that no client of S3 sends, so that a bucket may be called as the
-  // paths begin. The host does not count: SDKs put the account before it.
+  // Requires both the path prefix and a header that S3 clients never send, so a bucket can still be
+  // named like the prefix. Ignores the host, to which SDKs prepend the account.
   [[nodiscard]] static bool is_meant(const http::RequestHead& head);
   [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
 

@@ -1,3 +1,4 @@
+// Reads and authenticates IAM and STS calls, and passes them to iam::QueryApi.
 #include "objstore/s3/iam_dialect.h"
 
 #include <utility>
@@ -22,7 +23,7 @@ class IamDialect::Steps final : public wire::ObjectSteps {
     CO_TRY_ASSIGN(body_, co_await http::read_all(request_.body, front::kFormBytesMax));
     const std::string& text = body_.empty() ? request_.head.query : body_;
     CO_TRY_ASSIGN(form_, front::parse_form(text, iam::kFormParametersMax));
-    // What signs a URL is not part of the call.
+    // Presigning parameters are not part of the call.
     std::erase_if(form_, [](const auto& one) { return one.first.starts_with("X-Amz-"); });
     if (iam::service_of(form_) == iam::QueryService::kSts) request_.summary.api = "sts";
     if (const auto action = form_.find("Action"); action != form_.end()) {
@@ -46,7 +47,7 @@ class IamDialect::Steps final : public wire::ObjectSteps {
     return {};
   }
 
-  // A call is judged on the very state that it changes, so QueryApi asks as it runs.
+  // QueryApi authorizes as it runs, against the same state that the call modifies.
   async::Task<Status> authorize() override { co_return Status(); }
 
   AnswerTask run() override {

@@ -1,4 +1,4 @@
-// IamDialect: the calls of IAM and STS on the S3 port: a form posted to "/", or the same in a URL.
+// IamProtocol: serves IAM and STS on the S3 port, as a form posted to "/" or as a URL query.
 //
 // Thread rule: as front::Dialect.
 #pragma once
@@ -14,12 +14,12 @@ namespace strata::s3 {
 
 class IamDialect final : public front::Dialect {
  public:
-  // All outlive this.
+  // The arguments outlive this.
   IamDialect(const Service& service, Authenticator& authenticator, iam::QueryApi& api,
              const std::string& host_id)
       : service_(service), authenticator_(authenticator), api_(api), host_id_(host_id) {}
 
-  // IAM and STS take forms where S3 takes nothing at all.
+  // Whether this is an IAM or STS call. These use requests that mean nothing to S3.
   [[nodiscard]] bool is_meant(const http::RequestHead& head) const;
   [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
 

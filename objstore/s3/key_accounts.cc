@@ -1,3 +1,4 @@
+// Creates accounts on first use of a twelve-digit access key.
 #include "objstore/s3/key_accounts.h"
 
 #include <utility>

@@ -1,5 +1,5 @@
-// Where secrets do not count, an access key of twelve digits is the root of the account with that
-// number, as on LocalStack.
+// LocalStack-style accounts: when secrets are not checked, a twelve-digit access key is the root of
+// the account with that id.
 //
 // Thread rule: any loop.
 #pragma once
@@ -16,8 +16,8 @@ namespace strata::s3 {
 [[nodiscard]] std::function<access::Caller(const std::string&)> roots_of(
     const iam::Directory& directory);
 
-// If the request is signed with such a key, its account is there afterwards: so it is listed, can
-// be granted to, and counts towards the limit of accounts. Both outlive the task.
+// Creates the account if the request uses such a key, so that it is listed, can receive grants and
+// counts towards the account limit. Both arguments outlive the task.
 [[nodiscard]] async::Task<Status> make_key_account(iam::QueryApi& api,
                                                    const http::RequestHead& head);
 

@@ -1,3 +1,4 @@
+// The rows of the S3 operation table.
 #include "objstore/s3/operation_table.h"
 
 #include <algorithm>
@@ -19,7 +20,7 @@ constexpr OperationInfo kOperations[] = {
      "s3express:ListAllMyDirectoryBuckets", ""},
     {"ListBuckets", "GET", kService, "", "", "", "", list_buckets, "s3:ListAllMyBuckets", "",
      kAsksWhenRead},
-    // A bucket: what is served.
+    // Buckets: listings and other basic subresources.
     {"ListenBucketNotification", "GET", kBucket, "", "", "events", "", listen_bucket_notification,
      "s3:ListenBucketNotification", ""},
     {"GetBucketLocation", "GET", kBucket, "location", "", "", "", get_bucket_location,
@@ -32,7 +33,7 @@ constexpr OperationInfo kOperations[] = {
      "", kList},
     {"DeleteObjects", "POST", kBucket, "delete", "", "", "", delete_objects, "s3:DeleteObject", "",
      kAsksWhenRead},
-    // A bucket: configurations that cannot be set, so that the answer to a question is known.
+    // Buckets: reading common configurations.
     {"GetBucketPolicy", "GET", kBucket, "policy", "", "", "", get_bucket_policy,
      "s3:GetBucketPolicy", ""},
     {"GetBucketTagging", "GET", kBucket, "tagging", "", "", "", get_bucket_tagging,
@@ -53,7 +54,7 @@ constexpr OperationInfo kOperations[] = {
      get_public_access_block, "s3:GetBucketPublicAccessBlock", ""},
     {"GetObjectLockConfiguration", "GET", kBucket, "object-lock", "", "", "",
      get_object_lock_configuration, "s3:GetBucketObjectLockConfiguration", ""},
-    // A bucket: what is not served.
+    // Buckets: other subresources. Rows without a function are not implemented.
     {"GetBucketAbac", "GET", kBucket, "abac", "", "", "", get_bucket_abac, "s3:GetBucketAbac", ""},
     {"PutBucketAbac", "PUT", kBucket, "abac", "", "", "", put_bucket_abac, "s3:PutBucketAbac", ""},
     {"GetBucketAccelerateConfiguration", "GET", kBucket, "accelerate", "", "", "", get_inert,
@@ -174,14 +175,14 @@ constexpr OperationInfo kOperations[] = {
      "s3:PutMetricsConfiguration", ""},
     {"WriteGetObjectResponse", "POST", kBucket, "", "", "", "x-amz-request-route", nullptr,
      "s3-object-lambda:WriteGetObjectResponse", ""},
-    // A bucket: requests without a subresource.
+    // Buckets: requests without a subresource.
     {"ListObjects", "GET", kBucket, "", "", "", "", list_objects, "s3:ListBucket", "", kList},
     {"HeadBucket", "HEAD", kBucket, "", "", "", "", head_bucket, "s3:ListBucket", ""},
     {"CreateBucket", "PUT", kBucket, "", "", "", "", create_bucket, "s3:CreateBucket", "",
      kMakesBucket | kAsksWhenRead},
     {"DeleteBucket", "DELETE", kBucket, "", "", "", "", delete_bucket, "s3:DeleteBucket", ""},
     {"PostObject", "POST", kBucket, "", "", "", "", post_object, "s3:PutObject", "", kForm},
-    // An object: multipart uploads.
+    // Objects: multipart uploads.
     {"CreateMultipartUpload", "POST", kObject, "uploads", "", "", "", create_multipart_upload,
      "s3:PutObject", ""},
     {"UploadPartCopy", "PUT", kObject, "uploadId", "", "partNumber", "x-amz-copy-source",
@@ -195,7 +196,7 @@ constexpr OperationInfo kOperations[] = {
      "s3:PutObject", ""},
     {"AbortMultipartUpload", "DELETE", kObject, "uploadId", "", "", "", abort_multipart_upload,
      "s3:AbortMultipartUpload", ""},
-    // An object: what is not served.
+    // Objects: other subresources. Rows without a function are not implemented.
     {"GetObjectAcl", "GET", kObject, "acl", "", "", "", get_object_acl, "s3:GetObjectAcl", ""},
     {"PutObjectAcl", "PUT", kObject, "acl", "", "", "", put_object_acl, "s3:PutObjectAcl", ""},
     {"GetObjectAttributes", "GET", kObject, "attributes", "", "", "", get_object_attributes,
@@ -230,7 +231,7 @@ constexpr OperationInfo kOperations[] = {
      "s3:SelectObjectContent", ""},
     {"UpdateObjectEncryption", "PUT", kObject, "encryption", "", "", "", nullptr,
      "s3:UpdateObjectEncryption", ""},
-    // An object: requests without a subresource.
+    // Objects: requests without a subresource.
     {"CopyObject", "PUT", kObject, "", "", "", "x-amz-copy-source", copy_object, "s3:PutObject",
      ""},
     {"PutObject", "PUT", kObject, "", "", "", "", put_object, "s3:PutObject", "", kStream},

@@ -1,8 +1,8 @@
-// Every operation of the S3 API, by name, with the request that means it and what it does here.
+// The routing table: every S3 operation, the request that selects it and the function that runs it.
 //
-// The table is the router: a request is looked up in it and nowhere else.
-// docs/reference/s3-compatibility.md is compared with it by a test. Source: Amazon S3 API
-// reference, "Actions", Amazon S3.
+// Requests are routed by this table alone. A test compares it with
+// docs/reference/s3-compatibility.md.
+// Source: Amazon S3 API reference, "Actions", Amazon S3.
 #pragma once
 
 #include <span>

@@ -1,3 +1,4 @@
+// Builds the default CORS rule and validates preflight requests.
 #include "objstore/s3/preflight.h"
 
 #include "objstore/s3/request/errors.h"
@@ -11,8 +12,8 @@ std::shared_ptr<const settings::CorsConfiguration> cors_for(
   rule.origins = origins;
   rule.methods = {"GET", "PUT", "HEAD", "POST", "DELETE"};
   rule.headers = {"*"};
-  // The names that programs ask for stand here one by one: where a request has credentials of the
-  // browser, * is a name like any other.
+  // List the headers explicitly, because browsers treat * as a literal name in requests with
+  // credentials.
   rule.expose_headers = {"ETag",
                          "Content-Range",
                          "Content-Encoding",

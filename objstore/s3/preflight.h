@@ -1,4 +1,4 @@
-// What is S3's own about CORS: the server's rule, and the errors of a preflight.
+// S3-specific CORS handling: the server's default rule and preflight errors.
 #pragma once
 
 #include <memory>
@@ -12,7 +12,7 @@
 
 namespace strata::s3 {
 
-// S3's sentence, with its spelling.
+// S3's message, including its misspelling.
 inline constexpr std::string_view kNoRuleFits =
     "This CORS request is not allowed. This is usually because the evalution of Origin, request "
     "method / Access-Control-Request-Method or Access-Control-Request-Headers are not "
@@ -23,7 +23,7 @@ inline constexpr std::string_view kNoRuleFits =
 [[nodiscard]] std::shared_ptr<const settings::CorsConfiguration> cors_for(
     const std::vector<std::string>& origins);
 
-// BadRequest for an OPTIONS that lacks what a preflight says.
+// BadRequest for an OPTIONS request that is not a valid preflight.
 [[nodiscard]] Status check_preflight(const http::Fields& fields);
 // AccessForbidden.
 [[nodiscard]] Error preflight_refused(std::string_view why);

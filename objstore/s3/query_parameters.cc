@@ -1,3 +1,4 @@
+// The tables of modifier and identifier parameters.
 #include "objstore/s3/query_parameters.h"
 
 #include <algorithm>

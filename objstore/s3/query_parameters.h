@@ -1,7 +1,8 @@
-// The query parameters of the S3 API that select no operation: what each may do to a request.
+// Classifies the S3 query parameters that do not select an operation.
 //
-// A name with a value that is not here is ignored, as S3 does. One without a value asks for a
-// subresource. Source: Amazon S3 API reference, the "URI Request Parameters" of every action.
+// An unknown name with a value is ignored, as on S3. One without a value is taken for a
+// subresource.
+// Source: Amazon S3 API reference, the "URI Request Parameters" of every action.
 #pragma once
 
 #include <string_view>
@@ -10,11 +11,11 @@
 
 namespace strata::s3 {
 
-// Parameters that say how something is listed or answered, and never what is meant.
+// Whether the parameter only shapes the listing or response, and never selects the target.
 [[nodiscard]] bool is_modifier(std::string_view query_name) noexcept;
 
-// Whether the parameter names something inside the resource (one of its parts, annotations,
-// configurations) that this operation does not ask for: it would act on the whole instead.
+// Whether the parameter names an item within the resource (a part, annotation or configuration)
+// that this operation would ignore, acting on the whole resource instead.
 [[nodiscard]] bool names_something_else(std::string_view query_name,
                                         const OperationInfo& operation) noexcept;
 

@@ -1,3 +1,4 @@
+// Matches a request's method, level, query and headers against the operation table.
 #include "objstore/s3/route.h"
 
 #include <algorithm>
@@ -45,7 +46,7 @@ bool is_read(std::string_view method) {
   return method == "GET" || method == "HEAD";
 }
 
-// Some SDKs say which operation they mean. HEAD is asked what GET would be told.
+// Some SDKs name the operation that they intend. A HEAD may carry the name of the matching GET.
 Status check_operation_id(const OperationInfo& row, std::string_view id) {
   if (id == row.name || (row.name == "HeadObject" && id == "GetObject")) return {};
   for (const OperationInfo& other : operations()) {
@@ -57,15 +58,14 @@ Status check_operation_id(const OperationInfo& row, std::string_view id) {
                    ", but the request is one of " + std::string(row.name) + ".");
 }
 
-// Subresources are called by letters and dashes. What else a URL of a read ends in keeps caches
-// from answering.
+// Subresource names consist of letters and dashes. Other bare names in a read are cache busters.
 bool may_be_subresource(std::string_view name) {
   return std::all_of(name.begin(), name.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '-';
   });
 }
 
-// What to answer when the query selects what the row found does not stand for.
+// The error for a selector that the matched row does not handle.
 Status refuse_selector(const OperationInfo& row, const std::string& name) {
   if (!row.selector.empty()) {
     return Error(Code::kInvalidArgument, code::kInvalidArgument,
@@ -81,8 +81,8 @@ Status refuse_selector(const OperationInfo& row, const std::string& name) {
   return not_implemented("the subresource " + name);
 }
 
-// Whether the row found is all that the query asks for: what a subresource is to be done to must
-// never be done to the object or the bucket itself.
+// Checks that the row covers the whole query. A request meant for a subresource must never act on
+// the object or bucket itself.
 Status check_parameters(const OperationInfo& row, const ParsedRequest& request) {
   for (const auto& [name, value] : request.query().all()) {
     if (ascii_iequals(std::string_view(name).substr(0, kAmzFields.size()), kAmzFields)) continue;

@@ -1,4 +1,4 @@
-// From a request to the row of the operation table that it means.
+// Routes an S3 request to its row in the operation table.
 #pragma once
 
 #include "objstore/s3/operation_table.h"

@@ -1,3 +1,4 @@
+// The S3 request handler: routing, authentication, authorization and error responses.
 #include "objstore/s3/s3_dialect.h"
 
 #include <optional>
@@ -32,7 +33,7 @@ Config with_lower_domains(Config config) {
   return config;
 }
 
-// S3 takes customers' keys over a secure connection only. What stays in this machine is one.
+// S3 accepts customer keys only over a secure connection. A local connection counts as secure.
 Status check_customer_key_transport(const VerifiedRequest& request) {
   const http::RequestHead& head = request.head();
   if (!carries_customer_key(request.fields()) || head.secure || http::is_from_loopback(head)) {
@@ -92,7 +93,7 @@ class S3Dialect::Steps final : public wire::ObjectSteps {
     if (!verified_->bucket().empty() && !operation_->is(Trait::kMakesBucket)) {
       CO_TRY(co_await find_bucket(verified_->bucket()));
     }
-    // A list of keys to delete, tags, a retention: asked about when they are known.
+    // These operations authorize themselves once they have read their keys, tags or retention.
     if (operation_->is(Trait::kAsksWhenRead)) co_return Status();
     const Call call = this_call();
     Status admitted = co_await admit_action(call);
@@ -102,7 +103,7 @@ class S3Dialect::Steps final : public wire::ObjectSteps {
   AnswerTask run() override { return operation_ != nullptr ? run_operation() : run_public(); }
 
   [[nodiscard]] WireError word(const Error& error) const override {
-    // Such a call fails at one step or another, and what is wrong with it is where it went.
+    // A call to another service can fail at any stage. Report the real cause: the wrong endpoint.
     if (const std::string_view other = other_service_of(request_.head); !other.empty()) {
       return {501, code::kNotImplemented, std::string(other) + " is not implemented."};
     }
@@ -132,7 +133,7 @@ class S3Dialect::Steps final : public wire::ObjectSteps {
       return json_error(error);
     }
     Answer answer = xml_answer(error.status, render_error(error, context_of(error, told)));
-    // What is short for one request is there again when others have ended.
+    // The shortage ends when other requests finish.
     if (error.code == "SlowDown") answer.head.fields.add("retry-after", "1");
     return answer;
   }
@@ -178,7 +179,7 @@ class S3Dialect::Steps final : public wire::ObjectSteps {
     }
     Result<Answer> done = co_await operation_->handler(call);
     if (done.ok()) done->memory = std::move(memory);
-    // Whoever may not list a bucket does not learn what is missing in it.
+    // Without list permission, the caller must not learn that a key is missing.
     if (operation_->level == Level::kObject && operation_->header.empty() && says_missing(done)) {
       CO_TRY(require(call, "s3:ListBucket", {}));
     }
@@ -198,7 +199,7 @@ class S3Dialect::Steps final : public wire::ObjectSteps {
     co_return std::move(answer);
   }
 
-  // The bucket's own, else the server's; these also of a bucket that is not there.
+  // The bucket's rules, else the server's, which also apply to nonexistent buckets.
   async::Task<Result<CorsRules>> cors_rules() override {
     if (names() == nullptr) co_return CorsRules();
     if (names()->bucket().empty()) co_return service_.cors;
@@ -211,7 +212,7 @@ class S3Dialect::Steps final : public wire::ObjectSteps {
     co_return found.error();
   }
 
-  // With an error goes where the bucket is: clients that sign for another region ask again there.
+  // Adds the bucket's region to an error, so that clients that signed for another one can retry.
   async::Task<void> finish_error(Answer& answer) {
     if (names() != nullptr && !names()->bucket().empty()) {
       const Status found = co_await find_bucket(names()->bucket());
@@ -228,7 +229,7 @@ class S3Dialect::Steps final : public wire::ObjectSteps {
       ErrorDetails of_signature = dialect_.authenticator_.explain(wire_code, parsed, form_.get());
       if (!of_signature.empty()) return of_signature;
     }
-    // The time by which the signature was judged.
+    // The time against which the signature was checked.
     const Query& query = parsed.query();
     const auto signed_at = codec::parse_iso8601_basic(query.get("X-Amz-Date"));
     const io::WallTime now = error.reason == sigv4::kReasonExpired
@@ -260,7 +261,7 @@ class S3Dialect::Steps final : public wire::ObjectSteps {
     return context;
   }
 
-  // What a copy into a bucket that is there misses is its source, unless it has If-Match.
+  // In a copy to an existing bucket, the missing resource is the source, unless If-Match is set.
   void name_missing(const WireError& error, ErrorContext& context) const {
     const ParsedRequest& parsed = *names();
     const bool of_bucket = error.code == "NoSuchBucket";

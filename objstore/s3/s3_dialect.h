@@ -1,5 +1,5 @@
-// S3Dialect: S3 as the pipeline sees it. It knows the calls of IAM, STS and S3 Control on the same
-// port, and verifies signatures for AWS's other services.
+// S3Protocol: plugs S3 into the request pipeline. It also dispatches IAM, STS and S3 Control calls
+// on the same port, and verifies signatures for other AWS services.
 //
 // Thread rule: as front::Dialect.
 #pragma once
@@ -18,15 +18,15 @@ namespace strata::s3 {
 
 class S3Dialect final : public front::Dialect {
  public:
-  // query_api, which answers IAM's and STS's calls, outlives this; random is used here only.
+  // query_api serves IAM and STS and outlives this. random is used only by the constructor.
   S3Dialect(const wire::Service& objects, iam::QueryApi& query_api, const Config& config,
             RandomSource& random);
 
   [[nodiscard]] async::Task<front::Dialect*> choose(const http::RequestHead& head) override;
   [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
 
-  // For the service that signatures' scopes call so, which is static. unsigned_bodies: whether a
-  // body may come without its digest in the signature. This outlives the function.
+  // Returns an authenticator for `service`, a static string as it appears in credential scopes.
+  // unsigned_bodies: whether unsigned payloads are allowed. This outlives the function.
   [[nodiscard]] front::Authenticate authenticate_for(std::string_view service,
                                                      bool unsigned_bodies);
 
@@ -36,13 +36,13 @@ class S3Dialect final : public front::Dialect {
   Service service_;
   Authenticator authenticator_;
   iam::QueryApi& api_;
-  const std::string host_id_;  // x-amz-id-2: which server answered
+  const std::string host_id_;  // x-amz-id-2: identifies this server
   IamDialect iam_;
   ControlDialect control_;
 };
 
-// The service of a request's "Credential=KEY/DATE/REGION/SERVICE/aws4_request". It only says where
-// the call goes: the signature is verified there.
+// The SERVICE in "Credential=KEY/DATE/REGION/SERVICE/aws4_request". Only for routing: the target
+// service verifies the signature.
 [[nodiscard]] std::string_view named_service(const http::RequestHead& head);
 
 }  // namespace strata::s3

@@ -1,3 +1,4 @@
+// Renders error and redirect pages as S3 does.
 #include "objstore/website/pages.h"
 
 #include "common/http/message.h"

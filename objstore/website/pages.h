@@ -1,4 +1,4 @@
-// The HTML that website answers carry when no document of the bucket does.
+// The built-in HTML error and redirect pages of website endpoints.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace strata::website {
 
-// What went wrong, in S3's words.
+// An S3 error with an optional detail.
 struct Failure {
   front::WireError error;
   std::string detail_name{};  // "Key", "BucketName"; empty: none

@@ -1,3 +1,4 @@
+// Parses website host names and path-style addresses.
 #include "objstore/website/site_address.h"
 
 #include <algorithm>

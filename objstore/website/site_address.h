@@ -1,4 +1,4 @@
-// Which bucket a request to the website port means.
+// Resolves a website request's host and path to a bucket and key.
 #pragma once
 
 #include <optional>

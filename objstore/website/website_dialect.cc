@@ -1,3 +1,4 @@
+// Serves index documents, redirects, routing rules and error documents.
 #include "objstore/website/website_dialect.h"
 
 #include <optional>
@@ -67,7 +68,7 @@ class WebsiteDialect::Steps final : public wire::ObjectSteps {
   Steps(front::Request& request, const WebsiteDialect& dialect)
       : ObjectSteps(request, "website", dialect.service_), dialect_(dialect) {}
 
-  // Which document is shown follows from the site's rules, so each is asked about when it is found.
+  // The site's rules select the document, so each one is authorized when it is found.
   async::Task<Status> identify() override {
     const http::RequestHead& head = request_.head;
     request_.summary.operation = "Website";
@@ -154,7 +155,7 @@ class WebsiteDialect::Steps final : public wire::ObjectSteps {
     return {error};
   }
 
-  // Of the version; null: of the bucket.
+  // Whether anonymous callers may read the version or, if null, list the bucket.
   [[nodiscard]] bool may_see(const object::ObjectInfo* info) const {
     const wire::Asker visitor{dialect_.service_, request_.caller, front::facts_of(request_.head)};
     if (info == nullptr)
@@ -163,7 +164,7 @@ class WebsiteDialect::Steps final : public wire::ObjectSteps {
         .ok();
   }
 
-  // The rules know hosts and keys; under the path form the bucket stands between them.
+  // Routing rules use hosts and keys. In path style, the bucket goes between the two.
   [[nodiscard]] std::optional<Answer> route(std::optional<int> status) const {
     std::optional<settings::Redirect> routed = settings::route_website(website(), asked(), status);
     if (!routed) return std::nullopt;
@@ -173,7 +174,7 @@ class WebsiteDialect::Steps final : public wire::ObjectSteps {
     return redirect(routed->status, std::move(routed->location));
   }
 
-  // Neither what is there nor what is not may be found out by who may not look.
+  // Unauthorized visitors must not learn whether a key exists.
   async::Task<Result<object::ObjectInfo>> describe(std::string key) {
     object::VersionName name{site_.bucket, std::move(key), {}};
     Result<object::ObjectInfo> info = co_await dialect_.service_.store.describe(std::move(name));
@@ -208,7 +209,7 @@ class WebsiteDialect::Steps final : public wire::ObjectSteps {
                        elsewhere.starts_with('/') ? site_.base + elsewhere.substr(1) : elsewhere);
   }
 
-  // Why the document is not shown: it is a folder, is not as the request wants it, or fails.
+  // Handles a failed read: the key is a folder, a precondition failed, or an error occurred.
   AnswerTask explain(const Error& error) {
     if (is_server_error(error)) co_return error;
     const bool unseen = error.code == Code::kNotFound || error.code == Code::kPermissionDenied;

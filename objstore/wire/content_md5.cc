@@ -1,3 +1,4 @@
+// Derives an object's MD5 from its stored metadata or ETag.
 #include "objstore/wire/content_md5.h"
 
 #include "common/codec/text.h"

@@ -7,7 +7,7 @@
 
 namespace strata::wire {
 
-// Raw; empty: nobody computed it, or a key hides it.
+// The raw digest; empty if it was never computed or encryption hides it.
 [[nodiscard]] std::string content_md5(const object::ObjectInfo& info);
 
 }  // namespace strata::wire

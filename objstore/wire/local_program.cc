@@ -1,3 +1,4 @@
+// Checks a request's address, host name, origin and proxy headers.
 #include "objstore/wire/local_program.h"
 
 #include <algorithm>
@@ -10,7 +11,7 @@ namespace {
 
 constexpr size_t kNameShownMax = 253;
 
-// A name that a stranger cannot own: a page may have its own name lead to this machine.
+// Guards against DNS rebinding: accepts only names that a third party cannot own.
 bool is_local_name(const LocalPrograms& local, const std::string& name) {
   const bool address = name.find_first_not_of("0123456789.") == std::string::npos;
   if (address || name.starts_with('[') || name.find('.') == std::string::npos) return true;

@@ -1,4 +1,4 @@
-// Whether a request comes from a program on this machine, which an emulator may trust.
+// Decides whether a request comes from a local program, which the emulator may trust.
 #pragma once
 
 #include <string>
@@ -8,17 +8,17 @@
 
 namespace strata::wire {
 
-// Whom clients without credentials of their own stand for.
+// The identity given to local clients without credentials.
 struct LocalPrograms {
-  std::string key{};  // the access key of the owner; empty: they stand for nobody
-  // They may come from other machines: for containers, whose clients come from outside.
+  std::string key{};  // the owner's access key; empty: they stay anonymous
+  // Also trust remote clients. For containers, whose clients connect from outside.
   bool anywhere = false;
   std::vector<std::string> domains{};  // of this server beside the usual local ones, in lower case
 };
 
-// Why the request is not taken for such a program's, and the option that changes that; empty if it
-// is. As far as can be told: not through a proxy, and not from a web page of somebody else, which a
-// browser here would send along.
+// Empty if the request counts as local; otherwise the reason, and the option that would allow it.
+// Excludes, as far as detectable, proxied requests and those that a local browser sends for a
+// foreign web page.
 [[nodiscard]] std::string why_not_local(const LocalPrograms& local, const http::RequestHead& head);
 
 }  // namespace strata::wire

@@ -1,3 +1,4 @@
+// Bucket lookup, CORS matching and event causes for object API requests.
 #include "objstore/wire/object_steps.h"
 
 #include "common/http/site.h"
@@ -61,7 +62,7 @@ async::Task<Result<ObjectSteps::Cors>> ObjectSteps::allow_origin(http::Fields& a
   settings::CorsRequest request;
   request.origin = fields.get("origin");
   if (request.origin.empty()) co_return Cors::kNoneFits;
-  // As on S3: who states the method of a preflight is answered about that one.
+  // As on S3, Access-Control-Request-Method overrides the request's own method.
   const std::string* const stated = fields.find("access-control-request-method");
   request.method = stated != nullptr ? *stated : request_.head.method;
   request.headers = settings::split_header_names(fields.get("access-control-request-headers"));

@@ -1,4 +1,5 @@
-// ObjectSteps: what the steps of all object APIs share: the bucket, looked up once, and CORS.
+// ObjectHandler: the base class of the object APIs' request handlers. It provides the bucket lookup
+// and CORS.
 #pragma once
 
 #include <memory>
@@ -12,14 +13,14 @@
 
 namespace strata::wire {
 
-// A condition or a protective setting that not every operation applies.
+// A conditional or protective header that only some operations honor.
 struct Guarded {
-  std::string_view name;          // of a header; one that ends in '-' stands for all that begin so
+  std::string_view name;          // a trailing '-' makes it a prefix
   std::string_view operations{};  // that apply it, with '|' around each
 };
 
-// The first of the guarded fields that came and that the operation would drop; empty if there is
-// none. An empty value and "false" ask for nothing.
+// The first guarded header in the request that the operation would ignore, or empty. Headers that
+// are empty or "false" do not count.
 [[nodiscard]] std::string_view dropped_field(std::span<const Guarded> guarded,
                                              const http::Fields& fields,
                                              std::string_view operation);
@@ -27,7 +28,7 @@ struct Guarded {
 class ObjectSteps : public front::Steps, public object::CauseSource {
  public:
   [[nodiscard]] object::Cause cause() const override;
-  // Pages of other origins may read an answer, an error too, only if it says so.
+  // Adds CORS headers, which browsers need in order to read any response, including an error.
   [[nodiscard]] async::Task<void> finish(front::Answer& answer) override;
 
  protected:
@@ -39,12 +40,12 @@ class ObjectSteps : public front::Steps, public object::CauseSource {
   ObjectSteps(front::Request& request, std::string_view api, const Service& service)
       : Steps(request, api), objects_(service) {}
 
-  // For rules and the record.
+  // Sets the resource for fault rules and the request record.
   void name_resource(std::string_view bucket, std::string_view key);
-  // Into bucket_, unless it is there already.
+  // Loads bucket_, unless it is already loaded.
   [[nodiscard]] async::Task<Status> find_bucket(std::string name);
   [[nodiscard]] CorsRules cors_of_bucket() const;
-  // Adds what the first rule that fits the request or its preflight says.
+  // Adds the headers of the first CORS rule that matches the request or preflight.
   [[nodiscard]] async::Task<Result<Cors>> allow_origin(http::Fields& answer);
 
   [[nodiscard]] virtual async::Task<Result<CorsRules>> cors_rules() = 0;

@@ -1,3 +1,4 @@
+// Shortens listing pages and generates markers for empty ones.
 #include "objstore/wire/pages.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Pages of listings that a fault rule makes short or empty, as the clouds' may be at any time.
-// Whoever follows the pages to their end still sees every entry once.
+// Fault injection for listings: short or empty pages, which real clouds may return at any time. A
+// client that follows all pages still sees every entry once.
 #pragma once
 
 #include <string>
@@ -14,13 +14,13 @@ struct PagePlan {
   std::string gap{};  // if set, the page is empty, and the next one begins after this name
 };
 
-// For the page that `list` asks for. may_be_empty: false where the listing has entries that are no
-// versions of objects. Treatment (may be null) and store outlive these tasks.
+// Plans the page for `list`. may_be_empty: false if the listing has entries other than object
+// versions. The fault plan (may be null) and the store outlive these tasks.
 [[nodiscard]] async::Task<Result<PagePlan>> plan_page(front::Treatment* treatment,
                                                       object::ObjectStore& store,
                                                       object::ListRequest list,
                                                       bool may_be_empty = true);
-// The store's listings, by that plan.
+// Lists one page from the store, applying plan_page().
 [[nodiscard]] async::Task<Result<object::ListPage>> list_page(front::Treatment* treatment,
                                                               object::ObjectStore& store,
                                                               object::ListRequest list);

@@ -1,3 +1,4 @@
+// Evaluates policies, ACLs and S3 condition keys for a bucket or object.
 #include "objstore/wire/permission.h"
 
 #include <algorithm>
@@ -57,7 +58,7 @@ bool is_outside(const Asker& asker, const rules::BucketRules& rules) {
   return rules.guards != nullptr && !rules.guards->admits(asker.facts.client);
 }
 
-// The owner's root can always mend a bucket's settings, as it can its policy.
+// The owner's root is exempt for bucket settings, as for the policy, so it can always repair them.
 bool is_filtered(const Asker& asker, const Question& question) {
   if (!is_outside(asker, question.rules)) return false;
   const bool owner = access::is_owner(*asker.caller.principal, question.rules.owner);
@@ -147,7 +148,7 @@ class ObjectContext final : public access::GlobalContext {
     return names.empty() ? Values() : Values(std::move(names));
   }
 
-  // A day that has begun counts, so that a limit holds for what goes beyond it by any time.
+  // Rounds up to whole days, so that exceeding a limit by any amount counts.
   [[nodiscard]] Values remaining_days() const {
     const auto until = codec::parse_iso8601(terms().values.get("object-lock-retain-until-date"));
     if (!until) return std::nullopt;
@@ -247,7 +248,7 @@ Result<access::Decision> decide(const Asker& asker, const Question& question,
 Status require_of(const Asker& asker, const Question& question, const object::Extras* object) {
   TRY_ASSIGN(const access::Decision decision, decide(asker, question, object));
   if (decision.allowed) {
-    // Writing has no action for versions: it reaches those that the caller may read.
+    // There is no versioned write action, so writing a version requires permission to read it.
     if (!question.version || question.action != "s3:PutObject") return {};
     return require_of(asker, {question.rules, "s3:GetObject", question.key, question.version},
                       object);

@@ -1,3 +1,4 @@
+// Parses If-Range and builds Content-Range responses.
 #include "objstore/wire/ranges.h"
 
 #include <utility>

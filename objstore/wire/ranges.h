@@ -1,4 +1,5 @@
-// Reads of a range, and their answers 200, 206 and 416, for every API. Source: RFC 9110 section 14.
+// Range requests and their 200, 206 and 416 responses, for every object API.
+// Source: RFC 9110 section 14.
 #pragma once
 
 #include <string>
@@ -8,10 +9,10 @@
 
 namespace strata::wire {
 
-// Puts the range and If-Range into the read. range: the field that has it; null if none came.
+// Copies the range and If-Range into `get`. range: the header's value, or null if absent.
 void ask_for_range(const std::string* range, const http::Fields& fields, object::GetRequest& get);
 
-// For an API whose entity tags are not the store's: turns that of If-Range into the store's. All
+// Translates the ETag in If-Range for an API whose ETags differ from the store's. The arguments
 // outlive the task.
 [[nodiscard]] async::Task<void> translate_if_range(
     object::ObjectStore& store, std::string (*etag_of)(const object::ObjectInfo& info),
@@ -20,7 +21,7 @@ void ask_for_range(const std::string* range, const http::Fields& fields, object:
 // 200, or 206 with Content-Range; takes the bytes out of `open`.
 [[nodiscard]] front::Answer ranged_answer(object::OpenObject& open);
 
-// A 416 tells how long the object is: clients that read in pieces learn from it that it is empty.
+// A 416 with the object's size, from which clients that read in ranges learn that it is empty.
 [[nodiscard]] front::Answer no_such_range(const object::ObjectInfo& info, Error error);
 
 }  // namespace strata::wire

@@ -1,3 +1,4 @@
+// Looks up buckets with their cached configuration, and checks write conditions.
 #include "objstore/wire/service.h"
 
 #include <utility>

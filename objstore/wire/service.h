@@ -1,5 +1,5 @@
-// Service: what the operations of every object API work with. Copies share one cache of what
-// buckets' settings say.
+// Service: the dependencies shared by the operations of all object APIs. Copies share the caches of
+// parsed bucket configuration.
 //
 // Thread rule: any loop.
 #pragma once
@@ -21,7 +21,7 @@ struct Hub;
 
 namespace strata::wire {
 
-// A bucket as it was when it was looked up. Without a name: none is concerned.
+// A snapshot of a bucket and its configuration. The name is empty if the request has no bucket.
 struct Bucket {
   object::BucketInfo info;
   rules::BucketRules rules;
@@ -33,7 +33,7 @@ struct Bucket {
 // All that is referred to outlives every copy.
 struct Service {
   object::ObjectStore& store;
-  iam::Directory& directory;  // whom the server knows
+  iam::Directory& directory;  // accounts, users and keys
   const io::Clock& clock;
   std::string region = "us-east-1";     // of new buckets, as S3 tells it
   encryption::KeyRing* keys = nullptr;  // null: only customers' keys encrypt
@@ -46,20 +46,20 @@ struct Service {
 
   // kNotFound/no_such_bucket.
   [[nodiscard]] async::Task<Result<Bucket>> find_bucket(std::string name) const;
-  // The conditions of a write, of what is there now: for the steps of an upload before its last.
-  // All outlive the task.
+  // Checks write conditions against the current object, for the non-final steps of an upload. The
+  // arguments outlive the task.
   [[nodiscard]] async::Task<Status> check_now(const std::string& bucket, const std::string& key,
                                               const object::Conditions& conditions) const;
   [[nodiscard]] rules::KeyPlace key_place() const {
     return {keys, region, directory.owner_account(), key_habits};
   }
-  // An account as records keep it: nothing where it is the one that owns what names nobody.
+  // An account as stored in records: empty for the server's owner account.
   [[nodiscard]] std::string owner_in_record(const std::string& account) const {
     return account == directory.owner_account() ? std::string() : account;
   }
 };
 
-// Whose a new version is, as records keep it: the writer's, or nothing for the bucket's owner.
+// The stored owner of a new version: the writer, or empty for the bucket's owner.
 [[nodiscard]] std::string owner_of_new(const rules::BucketRules& rules, const std::string& writer);
 
 }  // namespace strata::wire

@@ -1,3 +1,4 @@
+// Maps S3, Google and Azure storage class headers to stored classes.
 #include "objstore/wire/storage_use.h"
 
 #include "common/base/parse.h"

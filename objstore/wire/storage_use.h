@@ -1,12 +1,12 @@
-// Which storage class a request touched, for its price: by the fields in which S3, Google and Azure
-// name one.
+// Records the storage class that a request read or wrote, for cost estimates.
 #pragma once
 
 #include "common/front/dialect.h"
 
 namespace strata::wire {
 
-// A read by its answer, a write by its own head. On the request's loop.
+// Uses the response headers of a read and the request headers of a write. Call on the request's
+// loop.
 void note_storage_use(const front::Request& request, const front::Answer& answer) noexcept;
 
 }  // namespace strata::wire

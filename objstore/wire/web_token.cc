@@ -1,3 +1,4 @@
+// Decodes JWTs and verifies their RS256 signatures.
 #include "objstore/wire/web_token.h"
 
 #include <algorithm>

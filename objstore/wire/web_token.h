@@ -17,14 +17,13 @@ inline constexpr size_t kTokenBytesMax = 16 * kKiB;
 
 class WebToken {
  public:
-  // Nothing for what has another form, or another signature.
+  // Nullopt if the token is malformed or uses another algorithm.
   [[nodiscard]] static std::optional<WebToken> parse(std::string_view token);
 
   [[nodiscard]] bool signed_by(const crypto::RsaKey& key) const;
-  // Whether its time has come and is not over.
+  // Whether `now` is within the token's validity period.
   [[nodiscard]] bool is_valid_at(io::WallTime now) const;
-  // What it says of itself, where that is a text; else empty. Believe it once the signature is
-  // checked.
+  // A string claim, or empty. Trust it only after checking the signature.
   [[nodiscard]] std::string_view claim(std::string_view name) const;
 
  private:

@@ -1,4 +1,5 @@
-// Configurations of a bucket that have one value here: it is told, and may be set to what it is.
+// Bucket configurations with a fixed value. Get returns that value, and Put accepts only that
+// value.
 #include <utility>
 
 #include "common/base/parse.h"

@@ -1,7 +1,5 @@
-// The settings of buckets that are XML documents: CORS, lifecycle, website, default encryption.
-// Get, Put and Delete of each.
-//
-// What is kept is the document as this program writes it, so that it parses again.
+// Get, Put and Delete for bucket configurations stored as XML: CORS, lifecycle, website and default
+// encryption. Documents are re-serialized before storing, so that they always parse again.
 #include <functional>
 #include <utility>
 
@@ -61,7 +59,7 @@ AnswerTask delete_document(const Call& call, BucketSetting kind) {
   co_return empty_answer(204);
 }
 
-// Lifecycle answers and requests say from which size on objects move.
+// The header with the minimum object size for lifecycle transitions.
 constexpr const char* kMinimumSize = "x-amz-transition-default-minimum-object-size";
 constexpr const char* kMinimumSizeDefault = "all_storage_classes_128K";
 constexpr const char* kMinimumSizeVaries = "varies_by_storage_class";

@@ -1,4 +1,4 @@
-// A bucket's policy, and what opens or closes it to the public.
+// Bucket policy, public access block and ownership controls operations.
 #include <utility>
 
 #include "common/access/bucket_policy.h"
@@ -28,15 +28,14 @@ Error no_policy() {
   return {Code::kNotFound, "NoSuchBucketPolicy", "The bucket policy does not exist"};
 }
 
-// A policy may grant to other accounts what it says of itself; S3 shows and changes it only for its
-// own.
+// S3 lets only the owning account read or change a policy, even if it grants that to others.
 Status check_own_account(const Call& call) {
   if (call.request.caller().account == call.rules.owner) return {};
   return Error(Code::kInvalidArgument, code::kMethodNotAllowed,
                "The specified method is not allowed against this resource.");
 }
 
-// Whether everybody named is somebody: S3 refuses a policy that grants to nobody.
+// S3 rejects a policy that names an unknown principal.
 Status check_principals(const access::Policy& policy, const iam::Directory& directory) {
   const std::shared_ptr<const iam::State> state = directory.state();
   const auto known_account = [&](const std::string& id) {
@@ -157,7 +156,7 @@ AnswerTask put_bucket_ownership_controls(const Call& call) {
                 co_await read_document(call, kConfigurationXmlBytesMax));
   CO_TRY_ASSIGN(const access::Ownership ownership, parse_ownership_controls(document));
   const std::string owner = call.service.directory.canonical_id(call.rules.owner);
-  // What lists grant would be taken away: S3 wants that to be done first, by name.
+  // This would revoke ACL grants, which S3 requires to be removed explicitly first.
   object::BucketCheck check = [&](const object::BucketInfo& bucket) -> Status {
     if (ownership != access::Ownership::kBucketOwnerEnforced) return {};
     TRY_ASSIGN(const BucketRules now, call.service.rules->rules_of(bucket));

@@ -68,7 +68,7 @@ AnswerTask list_buckets(const Call& call) {
   }
   CO_TRY(check_region_asked(call.service, all, query.get("bucket-region")));
   const std::string prefix(query.get("prefix"));
-  // An account's own, whatever it may do to others'.
+  // Only the account's own buckets, even if it can access others.
   const std::string& account = call.request.caller().account;
   const BucketsPage page =
       page_of(call.service, std::move(all), call.service.owner_in_record(account), prefix,

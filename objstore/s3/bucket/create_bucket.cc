@@ -46,8 +46,7 @@ Status check_location(std::string_view location, const std::string& region) {
   return illegal_location(location, region);
 }
 
-// Where a new bucket is to be. A server that was told its region is there and nowhere else; one
-// that was not is wherever its clients are.
+// The new bucket's region: the server's if one is configured, otherwise the client's choice.
 Result<std::string> region_of_new(const Call& call, const std::string& location) {
   const Service& service = call.service;
   if (service.checks == Checks::kStrict && location == kClassicRegion) {
@@ -143,8 +142,8 @@ Status set_tags(const Call& call, const object::Tags& tags, object::BucketSettin
   return {};
 }
 
-// The caller's bucket, made again: in us-east-1 S3 says yes and sets its access control list anew.
-// Tags are refused, and what else the request states has to be so already.
+// In us-east-1, recreating one's own bucket succeeds and resets its ACL. Tags are rejected, and
+// other settings must match the existing ones.
 async::Task<Status> create_again(const Call& call, const object::BucketSettings& stated,
                                  Error exists) {
   const http::Fields& fields = call.request.fields();
@@ -197,7 +196,7 @@ AnswerTask create_bucket(const Call& call) {
   const Result<NewBucket> document = co_await read_new_bucket(call);
   const Result<std::string> region =
       document.ok() ? region_of_new(call, document->location) : document.error();
-  // Policies may ask where the bucket is to be, so access is asked only now.
+  // Authorize only now, because policies can test the location constraint.
   wire::Terms told;
   if (region.ok()) told.add("locationconstraint", &*region);
   if (document.ok()) told.tags = document->tags;

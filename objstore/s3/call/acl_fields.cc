@@ -1,3 +1,4 @@
+// Converts ACL headers and XML, and validates grantees.
 #include "objstore/s3/call/acl_fields.h"
 
 #include <fmt/format.h>
@@ -49,7 +50,7 @@ Error bad_grantee(std::string_view what, std::string_view argument, std::string_
           fmt::format("{}: {} is {}", what, argument, value.substr(0, kShownBytesMax))};
 }
 
-// Somebody whom this server knows.
+// The grantee must exist on this server.
 Status check_grantee(const access::Grantee& grantee, const iam::Directory& directory,
                      std::string_view argument) {
   if (grantee.group || !directory.account_of(grantee.canonical_id).empty()) return {};
@@ -107,7 +108,7 @@ Result<access::Grant> parse_grant(const XmlElement& element) {
   return access::Grant{std::move(who), *permission};
 }
 
-// See OwnerIds of the names.
+// See OwnerIds about DisplayName.
 void write_account(codec::XmlWriter& xml, const std::string& canonical_id,
                    const iam::Directory& directory, bool named) {
   xml.element("ID", canonical_id);

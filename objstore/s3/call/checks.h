@@ -1,5 +1,5 @@
-// How requests are answered that MinIO serves and AWS refuses. docs/reference/s3-compatibility.md
-// lists them.
+// Strictness levels for requests that MinIO accepts and AWS rejects. The cases are listed in
+// docs/reference/s3-compatibility.md.
 #pragma once
 
 #include <cstdint>
@@ -7,9 +7,9 @@
 namespace strata::s3 {
 
 enum class Checks : uint8_t {
-  kLenient,  // all are served
-  kUsual,    // those are served that programs written for a local server rely on
-  kStrict,   // none is
+  kLenient,  // accept all
+  kUsual,    // accept those that programs written for a local server rely on
+  kStrict,   // reject all
 };
 
 }  // namespace strata::s3

@@ -1,3 +1,4 @@
+// Parses and emits the SSE-S3, SSE-KMS and SSE-C headers.
 #include "objstore/s3/call/encryption_fields.h"
 
 #include <algorithm>
@@ -47,7 +48,7 @@ Error needed_field(std::string_view what) {
       std::string(what));
 }
 
-// Base64 of a JSON object, as sent: its text is vouched for, not understood.
+// Base64 of a JSON object, as sent. Its text is authenticated but not interpreted.
 Result<std::string> parse_context(const http::Fields& fields) {
   const std::string* const sent = fields.find(kContext);
   if (sent == nullptr) return std::string();
@@ -70,7 +71,7 @@ Result<std::optional<bool>> parse_bucket_key(const http::Fields& fields) {
   return invalid_field("The value of " + std::string(kBucketKey) + " is invalid.");
 }
 
-// What the request's own fields ask for; nullopt: they say nothing.
+// What the request's own headers ask for; nullopt: they say nothing.
 Result<std::optional<Choice>> stated_choice(Service& service, const http::Fields& fields) {
   const std::string* const method = fields.find(kEncryptionPrefix);
   const std::string* const key_id = fields.find(kKeyId);

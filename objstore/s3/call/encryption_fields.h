@@ -1,4 +1,4 @@
-// The header fields of server-side encryption, of requests and of answers.
+// Request and response headers for server-side encryption.
 //
 // Source: Amazon S3 user guide, "Protecting data with server-side encryption".
 #pragma once
@@ -14,8 +14,7 @@
 
 namespace strata::s3 {
 
-// How an object that the request writes shall be encrypted: as its fields say, else as the bucket's
-// default does; nullopt: not at all.
+// The encryption for a new object: from the headers, else the bucket's default; nullopt for none.
 [[nodiscard]] Result<std::optional<encryption::Choice>> write_encryption(const Call& call);
 
 // The key of SSE-C, if one came: of the object, or of the source of a copy.
@@ -23,14 +22,14 @@ enum class KeyOf { kObject, kCopySource };
 [[nodiscard]] Result<std::optional<encryption::CustomerKey>> customer_key(
     const http::Fields& fields, KeyOf which = KeyOf::kObject);
 
-// Refuses, of a read, what only a write may say. InvalidArgument.
+// InvalidArgument if a read carries encryption headers that are valid only on writes.
 [[nodiscard]] Status check_read_encryption(const http::Fields& fields);
 
-// What an answer says of how the object is encrypted. `written`: the answer to a write, which
-// repeats the encryption context.
+// Adds the object's encryption headers. `written`: this is the response to a write, which echoes
+// the encryption context.
 void add_encryption_fields(http::Fields& fields, const object::Extras& extras, bool written);
 
-// Whether the field is one of those above.
+// Whether the header is one of those above.
 [[nodiscard]] bool is_encryption_field(std::string_view name) noexcept;
 // Whether the request carries a customer's key.
 [[nodiscard]] bool carries_customer_key(const http::Fields& fields) noexcept;

@@ -1,3 +1,4 @@
+// Derives x-amz-expiration and x-amz-abort-* from the bucket's lifecycle rules.
 #include "objstore/s3/call/expiration_field.h"
 
 #include "common/codec/http_date.h"

@@ -1,4 +1,4 @@
-// What answers tell of lifecycle rules: when one will remove the object, or end the upload.
+// Response headers that report when a lifecycle rule will expire an object or abort an upload.
 #pragma once
 
 #include "objstore/s3/call/operations.h"

@@ -1,4 +1,4 @@
-// What a new bucket begins with, before anybody set anything.
+// Default settings of new buckets.
 //
 // Source: Amazon S3 user guide, "Default settings for new S3 buckets FAQ" (April 2023).
 #pragma once
@@ -7,11 +7,11 @@
 
 namespace strata::s3 {
 
-// kClosed: as on AWS since April 2023, ownership enforced and all public access blocked. kOpen: as
-// on AWS before, access control lists count and nothing is blocked: for programs of that time.
+// kClosed: AWS's default since April 2023, with ownership enforced and public access blocked.
+// kOpen: the earlier default, with ACLs enabled and nothing blocked, for older programs.
 enum class NewBuckets : bool { kClosed, kOpen };
 
-// What a bucket of this kind is created with, kept with it for good.
+// The settings that are stored with a new bucket.
 [[nodiscard]] object::BucketSettings settings_of_new(NewBuckets kind);
 
 }  // namespace strata::s3

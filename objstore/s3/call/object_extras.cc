@@ -1,3 +1,4 @@
+// Parses and authorizes the ACL, tagging and object lock headers of a write.
 #include "objstore/s3/call/object_extras.h"
 
 #include <utility>
@@ -54,8 +55,8 @@ Status parse_lock_fields(const Call& call, object::Extras& extras) {
   return require(call, "s3:PutObjectLegalHold", call.request.key());
 }
 
-// Whether the writer may give its new object a list. It may of an object that is its own. Anonymous
-// writers own nothing here, so for them the bucket's list decides, unless a policy denies it.
+// A writer may set the ACL of a new object that it owns. Anonymous writers own nothing, so for them
+// the bucket's ACL decides, unless a policy denies the action.
 Status require_first_acl(const Call& call) {
   object::Extras own;
   own.owner = owner_of_new(call);
@@ -70,9 +71,8 @@ Status require_first_acl(const Call& call) {
   return wire::require_of(asker_of(call), question, &own);
 }
 
-// The list of a new object. Where lists do not count, only that the bucket's owner has full control
-// may be asked for. S3 refuses it by the name `private`; clients up to rclone 1.60 say that with
-// every object and mean nothing else.
+// With ACLs disabled, only full control for the bucket owner may be requested. S3 rejects
+// `private`, but clients up to rclone 1.60 send it with every object and mean the same.
 Status parse_acl_fields(const Call& call, object::Extras& extras) {
   const http::Fields& fields = call.request.fields();
   const access::BucketAccess& rules = *call.rules.access;
@@ -112,7 +112,7 @@ Result<object::Tags> parse_tagging_field(std::string_view field) {
   if (!parsed.ok() || parsed->has("")) return bad_tagging();
   object::Tags tags = parsed->all();
   const Status checked = object::check_tags(tags, object::kObjectTagsMax);
-  // In a header S3 takes a character that no tag may have for a mistake of encoding.
+  // In a header, S3 reports an invalid tag character as an encoding error.
   if (!checked.ok() && checked.error().message.find("', use letters") != std::string::npos) {
     return bad_tagging();
   }

@@ -1,5 +1,7 @@
-// The operations that are served, one function each, in one file per verb family. All have the same
-// shape; the pipeline runs them after it has asked access about the request's own resource.
+// Declares the supported S3 operations and the Call that they receive.
+//
+// Each is one function, grouped into files by family. The pipeline calls it after authorizing
+// access to the request's own resource.
 //
 // Thread rule: on the event loop of the request's connection; everything passed outlives the task.
 #pragma once
@@ -27,28 +29,28 @@ namespace strata::s3 {
 using rules::BucketRules;
 using rules::ParsedSettings;
 
-// What is S3's own among the server's options.
+// S3-specific server options.
 struct Config {
-  bool any_region = false;  // signatures and new buckets may name another than the service's
+  bool any_region = false;  // signatures and new buckets may name any region
   // Names below which "bucket.NAME" addresses a bucket, without port; path style always works.
   std::vector<std::string> domains{};
-  bool signature_version2 = false;  // whether Signature Version 2 is believed
-  bool version2_in_urls = false;    // the same of URLs and forms alone
+  bool signature_version2 = false;  // accept Signature Version 2
+  bool version2_in_urls = false;    // accept it in URLs and forms only
   std::string open_key{};           // see AuthenticatorOptions
-  // Web pages of these origins (each with at most one *) may use what has no CORS rules of its own.
+  // Origins (each with at most one *) that may access resources without CORS rules of their own.
   std::vector<std::string> cors_origins{};
-  bool todays_fields = false;  // answers lack what AWS no longer sends: DisplayName, Resource
-  bool any_principal = false;  // bucket policies may name those whom nobody here knows
+  bool todays_fields = false;  // omit DisplayName and Resource, as AWS now does
+  bool any_principal = false;  // bucket policies may name unknown principals
   NewBuckets new_buckets = NewBuckets::kClosed;
-  // Who may not list all buckets gets those that they may use, as on MinIO.
+  // A caller who may not list all buckets gets the accessible ones, as on MinIO.
   bool list_usable_buckets = false;
   Checks checks = Checks::kUsual;
   settings::DayLength lifecycle_day = settings::kRealDay;
 };
 
-// What operations work with.
+// The dependencies and options of S3 operations.
 struct Service : wire::Service, Config {
-  // For buckets without rules of their own and for what concerns no bucket; null: there are none.
+  // Default CORS rules, for buckets without their own and for service-level requests. May be null.
   std::shared_ptr<const settings::CorsConfiguration> cors;
 
   // A bucket that was made with the constraint "EU" keeps that name of its region.
@@ -65,12 +67,11 @@ struct Call {
   const OperationInfo& operation;
   const VerifiedRequest& request;
   async::ByteSource& body;
-  // The request's bucket as it was when it was looked up, once; without a name where there is none
-  // yet, and then without settings.
+  // The request's bucket, looked up once. Has no name or settings if there is no bucket yet.
   const object::BucketInfo& bucket;
   const BucketRules& rules;
   const ParsedSettings& settings;
-  front::Treatment* treatment = nullptr;       // what fault rules do to it; null: nothing
+  front::Treatment* treatment = nullptr;       // null: no fault injection
   const object::CauseSource* cause = nullptr;  // of the events that it makes
 };
 

@@ -1,4 +1,4 @@
-// OwnerIds: the canonical user ids, and the names, of those who own what a listing tells of.
+// OwnerIds: writes owners' canonical ids and display names into listings.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace strata::s3 {
 
-// Looks an account up once, as long as its neighbours have the same owner. Used by one task.
+// Caches the last account, so consecutive entries of one owner need one lookup. Used by one task.
 class OwnerIds {
  public:
   // The call outlives this.

@@ -1,3 +1,4 @@
+// Derives S3 condition keys from a request, and authorizes its actions.
 #include "objstore/s3/call/permission.h"
 
 #include <utility>
@@ -76,8 +77,8 @@ bool may_list(const Call& call, const BucketRules& rules) {
   return wire::require_of(asker_of(call), {rules, "s3:ListBucket"}, nullptr).ok();
 }
 
-// An object that is not there has no access control list to be read by. Who may list the bucket
-// learns that it is missing, unless a policy denies the very read.
+// A missing object has no ACL to grant the read. A caller with list permission learns that it is
+// missing, unless a policy explicitly denies the read.
 Status require_of_missing(const Call& call, const wire::Question& question) {
   TRY_ASSIGN(const access::Decision decision, wire::decide(asker_of(call), question, nullptr));
   if (decision.allowed) return {};
@@ -118,7 +119,7 @@ async::Task<Status> admit_action(const Call& call, const wire::Terms* stated) {
   }
   CO_TRY(wire::require_of(asker, question, object));
   if (!call.operation.is(Trait::kReadsToo)) co_return Status();
-  // What an object is made of is told to those who may read it.
+  // Reading an object's attributes also requires permission to read the object.
   question.action = "s3:GetObject";
   co_return wire::require_of(asker, question, object);
 }
@@ -135,7 +136,7 @@ async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call&
   const bool asked = call.service.list_usable_buckets ||
                      call.request.fields().find("x-strata-list-buckets") != nullptr;
   const bool anonymous = call.request.caller().kind == access::CallerKind::kAnonymous;
-  // A policy that denies the listing by name holds.
+  // An explicit Deny still applies.
   if (!all.allowed && (!asked || anonymous || !all.policy.empty())) co_return access_denied();
   CO_TRY_ASSIGN(std::vector<object::BucketInfo> buckets,
                 co_await call.service.store.list_buckets());

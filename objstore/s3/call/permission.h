@@ -1,5 +1,6 @@
-// S3's questions to objstore/wire/permission.h: the pipeline asks about the request's own action,
-// operations about whatever else they touch (a copy's source, each key of a DeleteObjects).
+// S3 authorization, on top of objstore/wire/permission.h. The pipeline authorizes the request's own
+// action; operations authorize anything else they touch, such as a copy's source or each key of a
+// DeleteObjects.
 //
 // Thread rule: any loop.
 #pragma once
@@ -15,42 +16,41 @@
 
 namespace strata::s3 {
 
-// Whether the caller may run the operation on what the request names. Operations with
-// Trait::kAsksWhenRead ask so themselves, with what their document states. All outlives the task.
+// Authorizes the operation on the request's resource. Operations with Trait::kAuthorizesItself call
+// this with the values from their body. The arguments outlive the task.
 [[nodiscard]] async::Task<Status> admit_action(const Call& call,
                                                const wire::Terms* stated = nullptr);
 
-// Something more in the request's own bucket: AccessDenied unless the caller may do that to the
-// key. `object`: what is known of the version that is there; null: it does not matter or there is
-// none.
+// Authorizes a further action on a key in the request's bucket; AccessDenied otherwise. `object`:
+// the existing version, or null if there is none or it is irrelevant.
 [[nodiscard]] Status require(const Call& call, std::string_view action, std::string_view key,
                              const object::Extras* object = nullptr);
 [[nodiscard]] wire::Asker asker_of(const Call& call);
 
-// The buckets that ListBuckets may name: all, with s3:ListAllMyBuckets. Without it AccessDenied;
-// but where the service says so, or the request has the field x-strata-list-buckets, those that the
-// caller may list or locate, if there are any. The call outlives the task.
+// The buckets that ListBuckets returns: all with s3:ListAllMyBuckets, otherwise AccessDenied. With
+// list_usable_buckets or the header x-strata-list-buckets, falls back to the buckets that the
+// caller may list or locate, if any. The call outlives the task.
 [[nodiscard]] async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(
     const Call& call);
 
-// The source of a copy: whether the caller may read it, and x-amz-source-expected-bucket-owner.
-// Its bucket. What is passed outlives the task.
+// Authorizes reading a copy's source, checks x-amz-source-expected-bucket-owner and returns the
+// source bucket. The arguments outlive the task.
 [[nodiscard]] async::Task<Result<wire::Bucket>> require_source(const Call& call,
                                                                const CopySource& source);
-// What is told of a source that could not be read: whoever may not list a bucket does not learn
-// what is missing in it.
+// Maps a failed source read so that callers without list permission cannot tell that a key is
+// missing.
 [[nodiscard]] Error source_error(const Call& call, const BucketRules& source, Error error);
 
-// Whether the answer says that the request's own object is not there.
+// Whether the response says that the request's own object is not there.
 [[nodiscard]] bool says_missing(const Result<Answer>& answer) noexcept;
 
-// If-Match tells whether an ETag is right, so whoever sends one has to be allowed to read the key.
-// What is passed outlives the task.
+// If-Match reveals whether an ETag is correct, so it requires read permission on the key. The
+// arguments outlive the task.
 [[nodiscard]] async::Task<Status> require_match(const Call& call,
                                                 const object::Conditions& conditions,
                                                 const std::string& key);
 
-// The same, and the request's conditions of a write, for the steps of an upload before its last.
+// require_match() plus the request's write conditions, for the non-final steps of an upload.
 [[nodiscard]] async::Task<Status> check_conditions_now(const Call& call);
 
 [[nodiscard]] Error access_denied();

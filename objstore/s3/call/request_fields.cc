@@ -1,3 +1,4 @@
+// Parses conditional headers, object metadata and numeric parameters.
 #include "objstore/s3/call/request_fields.h"
 
 #include <algorithm>
@@ -23,7 +24,7 @@ constexpr std::string_view kStorageClasses[] = {
     "GLACIER",  "GLACIER_IR",         "DEEP_ARCHIVE", "INTELLIGENT_TIERING",
 };
 
-// The beginning of an upload and its parts are held to what is there then, as on MinIO.
+// As on MinIO, starting an upload and uploading a part check conditions against the current object.
 constexpr std::string_view kConditionalWrites =
     "|PutObject|PostObject|CopyObject|DeleteObject|CreateMultipartUpload|UploadPart|"
     "UploadPartCopy|CompleteMultipartUpload|";
@@ -43,8 +44,7 @@ bool is_for(const AmzField& field, std::string_view operation) {
   return field.operations.find(word) != std::string_view::npos;
 }
 
-// Metadata and lists may come in several lines: of anything else one value would be followed and
-// another not.
+// Only metadata and list headers may repeat. For any other header, one value would be ignored.
 Status check_comes_once(const http::Fields& fields, const std::string& name) {
   if (name.starts_with(kMeta) || name == "x-amz-object-attributes" || fields.count(name) == 1) {
     return {};
@@ -65,7 +65,7 @@ Status check_expected_owner(std::string_view expected, std::string_view owner) {
                "The bucket is owned by another account than the one you expected.");
 }
 
-// Where a website sends whoever asks for the object.
+// Validates an object's website redirect location.
 Status check_redirect(std::string_view location) {
   if (location.starts_with('/') || location.starts_with("http://") ||
       location.starts_with("https://")) {
@@ -130,7 +130,7 @@ Status check_supported(const http::Fields& fields, const OperationInfo& operatio
     const AmzField* const field = find_amz_field(name);
     if (field == nullptr) continue;
     TRY(check_comes_once(fields, name));
-    // Of a copy's source: asked where its bucket is known (permission.h).
+    // The source's expected owner is checked once its bucket is known (permission.h).
     if (name == "x-amz-expected-bucket-owner" && !owner.empty()) {
       TRY(check_expected_owner(value, owner));
       continue;
@@ -219,7 +219,7 @@ std::string strip_aws_chunked(std::string_view content_encoding) {
     content_encoding =
         comma == std::string_view::npos ? std::string_view() : content_encoding.substr(comma + 1);
     if (trim(coding).empty() || ascii_iequals(trim(coding), "aws-chunked")) continue;
-    // What stands between two that stay is told as it was sent.
+    // Keep the original spacing between the remaining codings.
     if (!kept.empty()) kept += ',';
     kept += kept.empty() ? trim(coding) : coding;
   }
@@ -253,7 +253,7 @@ Result<object::Attributes> parse_attributes(const http::Fields& fields) {
   }
   std::stable_sort(metadata.begin(), metadata.end(),
                    [](const auto& a, const auto& b) { return a.first < b.first; });
-  // A name that came twice has one value, as RFC 9110 section 5.3 joins fields.
+  // A name that came twice has one value, as RFC 9110 section 5.3 joins headers.
   for (size_t i = 1; i < metadata.size();) {
     if (metadata[i].first != metadata[i - 1].first) {
       ++i;

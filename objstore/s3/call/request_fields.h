@@ -1,5 +1,4 @@
-// The header fields of a request as the object room's plain data, and the refusal of what they ask
-// for and do not get here.
+// Parses S3 request headers into objstore/object's types, and rejects unsupported ones.
 #pragma once
 
 #include <optional>
@@ -16,9 +15,9 @@
 
 namespace strata::s3 {
 
-// kUnsupported/NotImplemented for every x-amz-* field that asks for something this server does not
-// do, known or not: nothing that was asked for is ignored. AccessDenied when
-// x-amz-expected-bucket-owner names another account than `owner`; empty: there is no bucket yet.
+// kUnsupported/NotImplemented for an x-amz-* header that S3 defines but this server does not
+// support for the operation. Other names are ignored. AccessDenied if x-amz-expected-bucket-owner
+// differs from `owner`, which is empty if there is no bucket yet.
 [[nodiscard]] Status check_supported(const http::Fields& fields, const OperationInfo& operation,
                                      std::string_view owner);
 
@@ -44,7 +43,7 @@ void ignore_future_date(object::Conditions& conditions, const io::Clock& clock);
 // The header Range.
 using object::parse_range;
 
-// What is kept with an object. InvalidStorageClass for a class that S3 does not have.
+// The metadata stored with an object. InvalidStorageClass for a class that S3 does not have.
 [[nodiscard]] Result<object::Attributes> parse_attributes(const http::Fields& fields);
 
 // Content-Encoding without aws-chunked, which is about the transfer, not the object.

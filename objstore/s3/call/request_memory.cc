@@ -1,3 +1,4 @@
+// Memory estimates for XML bodies and listings.
 #include "objstore/s3/call/request_memory.h"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ namespace {
 constexpr front::DocumentLimits kLargestDocument{
     .bytes_max = kCompleteXmlBytesMax,
     .tree_bytes_max = front::kXmlElementBytes * 8 * object::kPartNumberMax};
-// A listed key: its record, and its lines in the answer.
+// A listed key: its record, and its lines in the response.
 constexpr uint64_t kListedBytes = 2 * kKiB;
 
 uint64_t entries_max(const Query& query) noexcept {

@@ -1,4 +1,4 @@
-// What a request needs of memory besides the bytes of objects, which are counted where they pass.
+// Estimates a request's memory use, excluding object data, which is accounted for as it streams.
 #pragma once
 
 #include <cstdint>
@@ -7,8 +7,8 @@
 
 namespace strata::s3 {
 
-// Of a document in the request with what is made of it, or of a listing: the records and the answer
-// that tells them. An estimate from what the request says of itself; nothing for most requests.
+// The memory for a request document and its parsed form, or for a listing's records and response.
+// Estimated from the request's head; 0 for most requests.
 [[nodiscard]] uint64_t memory_needed(const OperationInfo& operation,
                                      const VerifiedRequest& request) noexcept;
 

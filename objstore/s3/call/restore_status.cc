@@ -1,3 +1,4 @@
+// Writes x-amz-restore and the RestoreStatus element.
 #include "objstore/s3/call/restore_status.h"
 
 #include "common/base/parse.h"

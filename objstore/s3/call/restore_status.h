@@ -1,4 +1,4 @@
-// What answers tell of the restore of an archived object.
+// Reports the restore status of archived objects in headers and listings.
 #pragma once
 
 #include <optional>

@@ -1,3 +1,4 @@
+// Validates version ids and governance bypass, and adds version headers.
 #include "objstore/s3/call/versions.h"
 
 #include <utility>

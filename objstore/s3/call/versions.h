@@ -1,5 +1,4 @@
-// Versions on the wire: the versionId of a request, and what answers say of the version they are
-// about.
+// Versioning in the S3 API: the versionId parameter, version headers and delete marker errors.
 #pragma once
 
 #include <optional>
@@ -12,7 +11,7 @@
 
 namespace strata::s3 {
 
-// kInvalidArgument for an empty one. Whether it can be an id is the object room's matter.
+// kInvalidArgument if empty. objstore/object validates the id's format.
 [[nodiscard]] Result<std::optional<std::string>> version_parameter(const Query& query);
 // The version that the request's path and query name.
 [[nodiscard]] Result<object::VersionName> named_version(const VerifiedRequest& request);
@@ -27,20 +26,20 @@ namespace strata::s3 {
 // named.
 [[nodiscard]] Status check_version_kept(const object::BucketInfo& bucket, const std::string* id);
 
-// Adds a field with the version's id, if the bucket keeps versions or once did: elsewhere S3 says
-// nothing of the one version "null".
+// Adds the version id header if versioning is or was enabled. Otherwise S3 omits the "null"
+// version.
 void add_version_field(const object::BucketInfo& bucket, const std::string& version_id,
                        const char* field, Answer& answer);
 // The same for a version that was just written: a suspended bucket's writes tell no version.
 void add_new_version_field(const std::string& version_id, Answer& answer);
 
-// A version without its bytes. A delete marker is the object room's error that says so. The name
+// Reads a version's metadata. A delete marker gives objstore/object's error for it. The name
 // outlives the task.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> read_version_info(
     const Call& call, const object::VersionName& name);
 
-// For tags, and for changes of a version in place: a delete marker is one whether or not it was
-// named by its id.
+// For tagging and in-place updates: reports a delete marker as such, even if it was not named by
+// id.
 [[nodiscard]] Error as_error_of_marker(Error error);
 
 // kInvalidArgument for x-amz-bypass-governance-retention in a bucket without object lock.
@@ -49,7 +48,7 @@ void add_new_version_field(const std::string& version_id, Answer& answer);
 // Whether x-amz-bypass-governance-retention asks for it: AccessDenied if the caller may not.
 [[nodiscard]] Result<bool> bypasses_governance(const Call& call, std::string_view key);
 
-// The answer to a read that failed: where a delete marker was in the way, with what S3 tells of it.
+// The response to a failed read, with S3's delete marker headers if a marker caused the failure.
 [[nodiscard]] AnswerTask explain_missing(const Call& call, object::VersionName name, Error error);
 
 }  // namespace strata::s3

@@ -1,3 +1,4 @@
+// Reads the public access flags and the ownership rule from XML.
 #include "objstore/s3/call/xml_access.h"
 
 #include <optional>

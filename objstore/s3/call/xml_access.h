@@ -1,5 +1,5 @@
-// The XML documents that say who may do what with a bucket. MalformedXML for what the published
-// schema does not have.
+// Parses the PublicAccessBlock and OwnershipControls documents. Schema violations give
+// MalformedXML.
 #pragma once
 
 #include <string_view>
@@ -9,7 +9,7 @@
 
 namespace strata::s3 {
 
-// What is left out is off.
+// Omitted flags are false.
 [[nodiscard]] Result<access::PublicAccessBlock> parse_public_access_block(std::string_view xml);
 
 // OwnershipControls with its one rule.

@@ -1,3 +1,4 @@
+// Reads lists of keys and of parts from XML.
 #include "objstore/s3/call/xml_bodies.h"
 
 #include <utility>

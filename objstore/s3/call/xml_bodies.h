@@ -1,5 +1,5 @@
-// The XML documents that requests carry, as plain data. Unknown elements are refused, because each
-// asks for something.
+// Parses the XML bodies of DeleteObjects and CompleteMultipartUpload. Unknown elements are
+// rejected, because ignoring one would drop part of the request.
 #pragma once
 
 #include <optional>

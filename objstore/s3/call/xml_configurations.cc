@@ -1,3 +1,4 @@
+// Parses the CreateBucket, versioning, tagging and object lock documents.
 #include "objstore/s3/call/xml_configurations.h"
 
 #include <string>
@@ -23,7 +24,7 @@ Result<XmlElement> parse_small(std::string_view xml, std::string_view root) {
   return parse_root(xml, root, kConfigurationXmlBytesMax, kElementsMax);
 }
 
-// The modes of documents are words of the schema, not arguments.
+// In a document, an invalid mode is a schema error rather than an invalid argument.
 Result<object::RetentionMode> mode_of(std::string_view text) {
   Result<object::RetentionMode> mode = parse_retention_mode(trim(text));
   if (!mode.ok()) return malformed_xml();

@@ -1,5 +1,4 @@
-// The XML documents that set something of a bucket or an object, as plain data. MalformedXML for
-// what the published schema does not have.
+// Parses XML configuration documents of buckets and objects. Schema violations give MalformedXML.
 #pragma once
 
 #include <optional>
@@ -14,7 +13,7 @@ namespace strata::s3 {
 // CreateBucketConfiguration.
 struct NewBucket {
   std::string location;  // empty when it names none
-  object::Tags tags;     // unjudged
+  object::Tags tags;     // not validated
 };
 // MalformedXML, or NotImplemented for what else it can hold (directory buckets).
 [[nodiscard]] Result<NewBucket> parse_create_bucket(std::string_view xml);
@@ -25,7 +24,7 @@ struct NewBucket {
 
 [[nodiscard]] std::string render_tagging(const object::Tags& tags);
 
-// The tags as they are; what may be a tag is checked by whoever keeps them.
+// Does not validate the tags; the code that stores them does.
 [[nodiscard]] Result<object::Tags> parse_tagging(std::string_view xml);
 [[nodiscard]] Result<object::Tags> parse_tag_resource(std::string_view xml);  // of S3 Control
 

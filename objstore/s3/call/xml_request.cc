@@ -1,3 +1,4 @@
+// Reads a verified XML body and checks its root element.
 #include "objstore/s3/call/xml_request.h"
 
 #include <memory>

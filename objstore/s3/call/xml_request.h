@@ -1,4 +1,4 @@
-// What the parsers of request documents share.
+// Helpers for reading and parsing XML request bodies.
 #pragma once
 
 #include <optional>

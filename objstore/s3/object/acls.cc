@@ -25,7 +25,7 @@ AclTarget target_of(const Call& call, access::AclOf of, const std::string& owner
   return target;
 }
 
-// The list that the request states, in its fields or in its body: one of them. `target` outlives
+// The list that the request states, in its headers or in its body: one of them. `target` outlives
 // the task.
 async::Task<Result<access::Acl>> stated_acl(const Call& call, const AclTarget& target) {
   CO_TRY_ASSIGN(std::optional<access::Acl> by_field,
@@ -48,7 +48,7 @@ async::Task<Result<access::Acl>> stated_acl(const Call& call, const AclTarget& t
   co_return std::move(acl);
 }
 
-// What may be said of who may do what, as the bucket is.
+// Checks that the bucket's settings permit this ACL.
 Status check_allowed(const access::BucketAccess& rules, const access::Acl& acl,
                      std::string_view bucket_owner_id) {
   if (!rules.acls_count()) {
@@ -58,7 +58,7 @@ Status check_allowed(const access::BucketAccess& rules, const access::Acl& acl,
   return {};
 }
 
-// `private` is what every list is that grants nothing: where lists do not count, it is refused too.
+// `private` grants nothing, but is also rejected when ACLs are disabled.
 bool states_private(const http::Fields& fields) {
   return fields.get("x-amz-acl") == "private";
 }

@@ -17,7 +17,7 @@ namespace strata::s3 {
 
 namespace {
 
-// Whether the copy gets the request's description (REPLACE) or its source's (COPY).
+// Whether the copy gets the request's metadata (REPLACE) or the source's (COPY).
 Result<bool> replaces_metadata(const http::Fields& fields) {
   const std::string_view directive = fields.get("x-amz-metadata-directive");
   if (directive.empty() || directive == "COPY") return false;
@@ -31,8 +31,8 @@ bool states_placement(const http::Fields& fields) {
          fields.find("x-amz-website-redirect-location") != nullptr;
 }
 
-// The source's description with the request's storage class and redirect. The source is then read
-// under If-Match, so that description and bytes are of one version.
+// Merges the source's metadata with the request's storage class and redirect. The source is then
+// read with If-Match, so that metadata and data come from the same version.
 async::Task<Status> merge_attributes(Service& service, const http::Fields& fields,
                                      object::CopyRequest& copy) {
   CO_TRY_ASSIGN(object::Attributes stated, parse_attributes(fields));
@@ -82,8 +82,8 @@ Result<object::CopyRequest> copy_request(const Call& call, CopySource source) {
   return copy;
 }
 
-// Where every object is encrypted unasked, that is no change that a copy onto itself could make.
-// The request outlives the task.
+// If objects are encrypted by default, that does not count as a change in a copy onto itself. The
+// request outlives the task.
 async::Task<Status> check_not_only_encrypted_anew(const Call& call,
                                                   const object::CopyRequest& copy) {
   const bool unasked = copy.encryption && !copy.encryption->customer && !call.settings.encryption &&

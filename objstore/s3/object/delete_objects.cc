@@ -22,7 +22,7 @@ namespace {
 
 using Outcome = Result<object::Removal>;
 
-// One of a list that cannot be a version's id is a version that is not there.
+// In DeleteObjects, a malformed version id counts as a missing version.
 Error not_a_version() {
   return {Code::kNotFound, object::reason::kNoSuchVersion, "The specified version does not exist."};
 }
@@ -107,7 +107,7 @@ AnswerTask delete_object(const Call& call) {
 }
 
 AnswerTask delete_objects(const Call& call) {
-  // Only who may delete learns that the bucket has no object lock; others are refused key by key.
+  // Reveal the lack of object lock only to callers who may delete; others are denied per key.
   if (const Status applies = check_bypass_applies(call);
       !applies.ok() && require(call, "s3:DeleteObject", "*").ok()) {
     co_return applies.error();

@@ -32,8 +32,8 @@ constexpr Override kOverrides[] = {
     {"response-content-encoding", "content-encoding"},
 };
 
-// What the URL wants said instead of what is kept. Only a signed request may: an unsigned link
-// could make the bucket's name vouch for anything.
+// Applies the response-* overrides. They require a signature, or any link could serve misleading
+// headers under the bucket's name.
 Status apply_overrides(const Call& call, http::Fields& fields) {
   const VerifiedRequest& request = call.request;
   for (const Override& entry : kOverrides) {

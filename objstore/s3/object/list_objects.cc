@@ -1,4 +1,4 @@
-// ListObjects and ListObjectsV2: the same page, told in two ways.
+// ListObjects and ListObjectsV2, which format the same listing differently.
 #include <utility>
 
 #include "common/base/parse.h"
@@ -16,14 +16,13 @@ namespace strata::s3 {
 
 namespace {
 
-// Of an entry in a page, unless its key is long.
+// Typical XML size of an entry with a short key.
 constexpr size_t kEntryBytesLikely = 384;
 
-// Writes the entries of a page. A page has a thousand, so their texts are put together in one
-// place.
+// Writes a page's entries, reusing its buffers, since a page has up to a thousand.
 class EntryWriter {
  public:
-  // owners: null where the answer does not name them. All of it outlives this.
+  // owners: null where the response does not name them. All of it outlives this.
   EntryWriter(codec::XmlWriter& xml, const NameEncoding& encode, OwnerIds* owners,
               RestoreStatus restores)
       : xml_(xml), encode_(encode), owners_(owners), restores_(restores) {}

@@ -55,7 +55,7 @@ Status parse_upload_checksum(const http::Fields& fields, object::CreateUploadReq
   return {};
 }
 
-// What the request states of the finished object, for the store to hold it to.
+// Collects the request's expectations of the finished object, for the store to verify.
 Result<object::CompleteRequest> complete_request(const VerifiedRequest& request) {
   object::CompleteRequest complete;
   complete.bucket = request.bucket();
@@ -92,8 +92,8 @@ async::Task<Status> check_upload_type(Service& service, const VerifiedRequest& r
                       " checksum mode. The complete request must use the same checksum mode.");
 }
 
-// The parts that the document names. An upload that is not there is told before what is wrong with
-// the document, which outlives the task.
+// Parses the list of parts. A missing upload is reported before a malformed document. The document
+// outlives the task.
 async::Task<Result<std::vector<object::CompletePart>>> named_parts(const Call& call,
                                                                    const std::string& document) {
   Result<std::vector<object::CompletePart>> parts = parse_complete(document);
@@ -117,7 +117,7 @@ void refuse_changes_meanwhile(object::CompleteRequest& complete) {
   };
 }
 
-// A part of what is to be protected, see check_lock_integrity.
+// Applies check_lock_integrity() to a part.
 async::Task<Status> check_part_integrity(const Call& call, const UploadBody& body) {
   if (body.has_integrity_check()) co_return Status();
   if (call.bucket.settings->find(object::BucketSetting::kObjectLock) == nullptr) co_return Status();
@@ -181,7 +181,7 @@ AnswerTask upload_part(const Call& call) {
   add_encryption_fields(answer.head.fields, info.extras, false);
   CO_TRY_ASSIGN(const std::vector<object::StoredChecksum> sent, upload->checksums_at_end()());
   for (const object::StoredChecksum& checksum : info.checksums) {
-    // The default one is kept for the object's sake. Told, it would be sent back at completion.
+    // The default checksum is internal. If returned, clients would send it back at completion.
     if (checksum.algorithm == object::kDefaultChecksum &&
         object::find_checksum(sent, checksum.algorithm) == nullptr) {
       continue;

@@ -1,4 +1,4 @@
-// PostObject: a PUT by form. The upload itself is PutObject's; only the answer differs.
+// PostObject: a PUT by form. The upload itself is PutObject's; only the response differs.
 #include "objstore/s3/object/post_object.h"
 
 #include <algorithm>
@@ -74,7 +74,7 @@ std::string location_of(const VerifiedRequest& request) {
   return url;
 }
 
-// What PutObject's answer becomes for a form.
+// What PutObject's response becomes for a form.
 Answer answer_of_post(const VerifiedRequest& request, Answer stored) {
   const std::string etag(stored.head.fields.get("etag"));
   const std::string location = location_of(request);

@@ -1,4 +1,4 @@
-// PostObject before it is believed: what a browser's form makes of its POST.
+// Converts a not yet authenticated PostObject form into the equivalent PUT request.
 #pragma once
 
 #include "common/base/result.h"
@@ -11,9 +11,8 @@ namespace strata::s3 {
 // The boundary of the request's form. PreconditionFailed for a body of another type.
 [[nodiscard]] Result<std::string> boundary_of_post(const http::Fields& fields);
 
-// The POST as the PUT that it stands for: key and headers out of the form's fields. InvalidArgument
-// without a key, or for a value that no header could have. `post` outlives nothing: the result
-// refers to its head only.
+// Takes the key and headers from the form. InvalidArgument without a key, or for an invalid header
+// value. The result refers only to the head of `post`, not to `post` itself.
 [[nodiscard]] Result<ParsedRequest> request_of_form(const ParsedRequest& post,
                                                     const forms::FormUpload& form);
 

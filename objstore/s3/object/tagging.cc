@@ -15,7 +15,7 @@ namespace strata::s3 {
 
 namespace {
 
-// The answer of a change, with the version that it changed.
+// The response of a change, with the version that it changed.
 AnswerTask changed(const Call& call, object::VersionName name, object::Tags tags, int status) {
   const object::VersionName named = name;
   Result<object::ObjectInfo> done =

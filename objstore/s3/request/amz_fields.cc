@@ -1,3 +1,4 @@
+// The sorted table of x-amz-* headers.
 #include "objstore/s3/request/amz_fields.h"
 
 #include <algorithm>
@@ -22,7 +23,7 @@ constexpr std::string_view kTakesAcl =
     " PutObject PostObject CopyObject CreateMultipartUpload CreateBucket PutBucketAcl "
     "PutObjectAcl ";
 
-// Sorted by name: every field of every request is looked for.
+// Sorted by name: every header of every request is looked for.
 constexpr AmzField kFields[] = {
     {"x-amz-acl", kServed, kTakesAcl},
     {"x-amz-bucket-namespace", kRefused},

@@ -1,8 +1,8 @@
-// The x-amz-* fields that S3 defines for requests, and what becomes of each here.
+// The x-amz-* request headers that S3 defines, and whether each is supported.
 //
-// A name that is not here was never S3's (proxies and SDKs add such): it is ignored, as S3 does.
-// docs/reference/s3-compatibility.md has the same list, and a test compares them. Source: Amazon S3
-// API reference, "Common request headers" and the headers of every action.
+// Other names (added by proxies and SDKs) are ignored, as on S3. A test compares this list with
+// docs/reference/s3-compatibility.md.
+// Source: Amazon S3 API reference, "Common request headers" and the headers of every action.
 #pragma once
 
 #include <cstdint>
@@ -13,14 +13,14 @@ namespace strata::s3 {
 
 enum class FieldUse : uint8_t {
   kServed,
-  kWithoutEffect,  // there is nothing here that it could change
+  kWithoutEffect,  // accepted, but meaningless here
   kRefused         // NotImplemented
 };
 
 struct AmzField {
-  std::string_view name;  // lower case; one that ends in '-' stands for all that begin so
+  std::string_view name;  // lower case; a trailing '-' makes it a prefix
   FieldUse use = FieldUse::kServed;
-  // That it is served for, with a space around each; empty: whichever has a use for it.
+  // The operations that support it, each surrounded by spaces. Empty: unrestricted.
   std::string_view operations{};
 };
 

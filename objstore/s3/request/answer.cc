@@ -1,3 +1,4 @@
+// Writes the content and checksum headers and elements of S3 responses.
 #include "objstore/s3/request/answer.h"
 
 #include <array>

@@ -1,4 +1,4 @@
-// What S3's answers share: documents, entity tags, checksums.
+// Helpers for building S3 responses: XML documents, ETags and checksums.
 #pragma once
 
 #include <cstdint>
@@ -33,14 +33,14 @@ inline constexpr std::string_view kXmlNamespace = "http://s3.amazonaws.com/doc/2
 // A new value for x-amz-id-2.
 [[nodiscard]] std::string random_host_id(RandomSource& random);
 
-// A time as lists and copies tell it: in whole seconds, so that it equals Last-Modified.
+// Formats a time for listings and copies, in whole seconds so that it equals Last-Modified.
 [[nodiscard]] std::string listed_time(object::WallTime time);
 
 // "\"etag\"".
 [[nodiscard]] std::string quoted_etag(std::string_view etag);
 [[nodiscard]] std::string unquoted(std::string_view etag);
 
-// What a read tells of the content: its type, encoding, caching and metadata.
+// Adds an object's content type, encoding, caching and metadata headers.
 void add_content_fields(http::Fields& fields, const object::Attributes& attributes);
 
 // x-amz-checksum-* and x-amz-checksum-type.
@@ -48,8 +48,8 @@ void add_checksum_fields(http::Fields& fields, const std::vector<object::StoredC
 // The checksum of one part, with the type that the whole object's checksums have.
 void add_part_checksum_fields(http::Fields& fields, const object::StoredChecksum& part,
                               const std::vector<object::StoredChecksum>& whole);
-// ChecksumAlgorithm and ChecksumType, as listings tell them.
-// What S3 calls a checksum of the parts' checksums, and one of the whole object.
+// checksum_type() is S3's name for a composite or full-object checksum. write_checksum_kinds()
+// writes the ChecksumAlgorithm and ChecksumType elements of listings.
 [[nodiscard]] std::string_view checksum_type(bool composite) noexcept;
 void write_checksum_kinds(codec::XmlWriter& xml, const std::vector<object::StoredChecksum>& stored);
 // ChecksumCRC32 and so on, and ChecksumType where `with_type`.

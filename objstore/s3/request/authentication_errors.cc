@@ -1,3 +1,4 @@
+// The codes and messages of authentication errors.
 #include "objstore/s3/request/authentication_errors.h"
 
 #include "objstore/s3/request/errors.h"

@@ -1,4 +1,4 @@
-// What requests with a wrong or missing signature are told, whichever way they were signed.
+// Errors for wrong or missing signatures, shared by all signing mechanisms.
 #pragma once
 
 #include "common/base/result.h"

@@ -1,3 +1,4 @@
+// Detects the signing mechanism, and verifies Signature Version 4 in headers and URLs.
 #include "objstore/s3/request/authenticator.h"
 
 #include <algorithm>
@@ -15,7 +16,7 @@
 
 namespace strata::s3 {
 
-// What a request says of its signature, in whichever of the two places.
+// A request's unverified signature data, from the header or the query.
 struct Authenticator::Claim {
   sigv4::Authorization authorization;
   std::string amz_date;
@@ -69,7 +70,7 @@ Status Authenticator::header_claim(const ParsedRequest& request, Claim& claim,
 
   const std::string* hash = fields.find("x-amz-content-sha256");
   if (hash == nullptr && payload_hash.empty()) {
-    // Calls of other services may come without it: what is wrong with them is where they went.
+    // Other services' calls may lack this header, so report a wrong service first.
     TRY(check_scope(claim.authorization.credential.scope, code::kAuthorizationHeaderMalformed,
                     "The authorization header is malformed"));
     return Error(Code::kInvalidArgument, code::kInvalidRequest,
@@ -82,7 +83,7 @@ Status Authenticator::header_claim(const ParsedRequest& request, Claim& claim,
 Status Authenticator::presigned_claim(const ParsedRequest& request, Claim& claim) const {
   TRY_ASSIGN(sigv4::Presigned && presigned, sigv4::presigned_of(request.query().all()));
   const sigv4::Time now = io::signer_now(clock_, presigned.signed_at);
-  // A URL expires whatever is thought of clocks.
+  // A URL expires even when clock skew is ignored.
   TRY(sigv4::check_presigned_time(presigned,
                                   checks_clocks() ? now : std::max(now, presigned.signed_at)));
   claim.amz_date = std::move(presigned.amz_date);

@@ -1,5 +1,5 @@
-// Authentication as a type: a VerifiedRequest comes from an Authenticator or not at all, and an
-// operation takes nothing else.
+// Authenticator: verifies the signatures of S3 requests. Only it can construct a VerifiedRequest,
+// which every operation requires.
 //
 // Thread rule: verify() from any thread.
 #pragma once
@@ -23,7 +23,7 @@
 
 namespace strata::s3 {
 
-// What the signatures of a streamed body continue from.
+// The seed for verifying the chunk signatures of a streamed body.
 struct ChunkSeed {
   sigv4::SigningKey key{};
   std::string amz_date;
@@ -31,7 +31,7 @@ struct ChunkSeed {
   std::string signature;
 };
 
-// The reason of a call that was signed for a service that is not here; AWS's own word for it.
+// AWS's error code for a call that is signed for a service that this server lacks.
 inline constexpr std::string_view kNoSuchService = "InvalidAction";
 
 // How a request was signed.
@@ -49,7 +49,7 @@ class VerifiedRequest {
   [[nodiscard]] const std::string& key() const noexcept { return parsed_.key(); }
   [[nodiscard]] const access::Caller& caller() const noexcept { return caller_; }
   [[nodiscard]] const sigv4::Payload& payload() const noexcept { return payload_; }
-  // That the signature names; empty: there is none, or it names no region.
+  // The region in the signature; empty if unsigned or the signature has none.
   [[nodiscard]] const std::string& signed_region() const noexcept { return signed_region_; }
   // Present when the payload's chunks are signed.
   [[nodiscard]] const std::optional<ChunkSeed>& chunk_seed() const noexcept { return chunk_seed_; }
@@ -72,12 +72,12 @@ class VerifiedRequest {
 
 struct AuthenticatorOptions {
   std::string region;
-  bool version2 = false;          // whether Signature Version 2 is believed
-  bool version2_in_urls = false;  // the same of URLs and forms alone
+  bool version2 = false;          // accept Signature Version 2
+  bool version2_in_urls = false;  // accept it in URLs and forms only
   bool any_region = false;        // whether signatures may name another region
-  // The access key of the owner where secrets do not count: whoever names it, or a key that nobody
-  // has, is the owner. Empty: every signature is checked. For servers that only this machine
-  // reaches.
+  // The owner's access key, if its secret is not checked: a request with this key or an unknown one
+  // acts as the owner. Empty: every signature is checked. Only for servers that other machines
+  // cannot reach.
   std::string open_key{};
   // With open_key: the root of the account that a key of twelve digits stands for.
   std::function<access::Caller(const std::string& account)> root_of{};
@@ -97,20 +97,20 @@ class Authenticator {
   // `request`: what the form makes of the POST (see post_object.h). The form outlives the result.
   [[nodiscard]] Result<VerifiedRequest> verify_form(ParsedRequest request, forms::FormUpload& form);
 
-  // A call of the query APIs (IAM, STS), whose body has been read: body_sha256 is its digest in
-  // lower-case hex. Version 4 in the header only; anonymous when there is no signature.
+  // Verifies an IAM or STS call whose body has been read; body_sha256 is its digest in lower-case
+  // hex. Version 4 only, in the header or the URL. An unsigned call is anonymous.
   [[nodiscard]] Result<access::Caller> verify_query_call(const ParsedRequest& request,
                                                          std::string_view body_sha256);
 
-  // A call of the service that signatures' scopes call so. Version 4 in the header only, and every
-  // x-amz-* header is signed. may_be_unsigned: whether the body may come without its digest.
+  // Verifies a call whose credential scope names `service`. Version 4 in the header only, and every
+  // x-amz-* header must be signed. may_be_unsigned: whether an unsigned payload is allowed.
   [[nodiscard]] Result<front::Sender> verify_service_call(const http::RequestHead& head,
                                                           std::string_view service,
                                                           std::string_view body,
                                                           bool may_be_unsigned);
 
-  // For the code of an error of verify() or verify_form(): the key that is unknown, or the texts of
-  // the signature that does not match. form: null if the request has none.
+  // Details for an error from verify() or verify_form(): the unknown key, or the strings that were
+  // signed. form: null if the request has none.
   [[nodiscard]] ErrorDetails explain(std::string_view code, const ParsedRequest& request,
                                      const forms::FormUpload* form) const;
 
@@ -128,7 +128,7 @@ class Authenticator {
   [[nodiscard]] Result<SignedText> signed_text_v4(const ParsedRequest& request,
                                                   Mechanism mechanism) const;
   [[nodiscard]] Result<Mechanism> mechanism_of(const ParsedRequest& request) const;
-  // payload_hash: of what the header x-amz-content-sha256 would say; empty: it has to be there.
+  // payload_hash: stands in for x-amz-content-sha256; if empty, that header is required.
   [[nodiscard]] Status header_claim(const ParsedRequest& request, Claim& claim,
                                     std::string_view payload_hash = {}) const;
   [[nodiscard]] Status presigned_claim(const ParsedRequest& request, Claim& claim) const;
@@ -141,7 +141,7 @@ class Authenticator {
   [[nodiscard]] static bool is_unknown_field(std::string_view name);
   // Whether the key stands for the owner whatever its secret is.
   [[nodiscard]] bool is_open(std::string_view access_key) const;
-  // Where secrets do not count a replay gains nothing, so clients' clocks may say what they like.
+  // When secrets are not checked a replay gains nothing, so clock skew is ignored.
   [[nodiscard]] bool checks_clocks() const noexcept { return options_.open_key.empty(); }
   [[nodiscard]] bool believes_version2(bool in_header) const noexcept {
     return options_.version2 || (!in_header && options_.version2_in_urls);

@@ -1,4 +1,4 @@
-// The signature inside a form: over its policy, which then decides what the form may do.
+// Authenticates form uploads: verifies the signature over the POST policy, then applies the policy.
 #include "common/codec/http_date.h"
 #include "common/io/movable_clock.h"
 #include "common/sigv4/version2.h"

@@ -1,12 +1,12 @@
-// What the sender of a wrong signature is shown, to compare with what it signed. All of it comes
-// from the request itself.
+// Builds the details of a SignatureDoesNotMatch error, for the client to compare with its own
+// input. All of the data comes from the request itself.
 #include "common/codec/text.h"
 #include "objstore/s3/request/authenticator.h"
 
 namespace strata::s3 {
 namespace {
 
-// A text, and the same as "41 57 53": what XML cannot carry shows there.
+// Adds a text and its hex dump ("41 57 53"), which shows the bytes that XML cannot carry.
 void add_with_bytes(ErrorDetails& details, std::string_view name, std::string_view bytes_name,
                     const std::string& text) {
   const std::string hex = codec::to_hex(std::string_view(text));

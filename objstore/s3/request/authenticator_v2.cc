@@ -62,7 +62,7 @@ Result<V2Claim> v2_query_claim(const Query& query, sigv4::Time now) {
   return V2Claim{{*access_key, *signature}, *expires};
 }
 
-// The headers, with what the query says in place of headers.
+// The headers, with what the query says instead of headers.
 std::vector<std::pair<std::string, std::string>> headers_of(const ParsedRequest& request) {
   static constexpr std::string_view kAmz = "x-amz-";
   std::vector<std::pair<std::string, std::string>> headers = request.head().fields.all();

@@ -1,3 +1,4 @@
+// Verifies chunk signatures, the decoded length and the trailer.
 #include "objstore/s3/request/aws_chunked_body.h"
 
 #include "objstore/s3/request/errors.h"

@@ -1,5 +1,5 @@
-// AwsChunkedBody: the data inside an aws-chunked body, with every signature in it verified, unless
-// the request's own was not (AuthenticatorOptions::open_key).
+// AwsChunkedBody: decodes an aws-chunked body and verifies its chunk signatures, unless the
+// request's own signature was not checked (AuthenticatorOptions::open_key).
 #pragma once
 
 #include <memory>
@@ -16,8 +16,8 @@
 
 namespace strata::s3 {
 
-// Data is passed on as it arrives; whoever uses it must wait for the end of the stream before
-// anything becomes visible, for a chunk's signature follows from all of its data.
+// Data is passed on before its chunk's signature is verified, so the consumer must not publish
+// anything until the stream has ended.
 class AwsChunkedBody final : public async::ByteSource {
  public:
   // upstream outlives this. trailer: the name announced by x-amz-trailer, empty for none; the body

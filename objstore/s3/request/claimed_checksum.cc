@@ -1,3 +1,4 @@
+// Parses and formats checksum algorithms and values.
 #include "objstore/s3/request/claimed_checksum.h"
 
 #include <utility>
@@ -18,12 +19,12 @@ Error invalid_value(std::string_view what) {
           "Value for " + std::string(what) + " header is invalid."};
 }
 
-// Fields of the prefix that speak of checksums without being one.
+// Headers of the prefix that speak of checksums without being one.
 bool is_about_checksums(std::string_view suffix) {
   return suffix == "mode" || suffix == "type" || suffix == "algorithm";
 }
 
-// Calls visit(algorithm, value, name) for each checksum field.
+// Calls visit(algorithm, value, name) for each checksum header.
 template <typename Visit>
 Status for_each_checksum(const http::Fields& fields, Visit visit) {
   for (const auto& [name, value] : fields.all()) {

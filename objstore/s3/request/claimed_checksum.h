@@ -1,5 +1,6 @@
-// What a request claims of its body: x-amz-checksum-*, x-amz-trailer, x-amz-sdk-checksum-algorithm
-// and Content-MD5. Source: Amazon S3 user guide, "Checking object integrity".
+// Parses a request's checksum headers: x-amz-checksum-*, x-amz-trailer,
+// x-amz-sdk-checksum-algorithm and Content-MD5.
+// Source: Amazon S3 user guide, "Checking object integrity".
 #pragma once
 
 #include <optional>
@@ -22,18 +23,18 @@ struct ClaimedChecksum {
 // "x-amz-checksum-crc32".
 [[nodiscard]] std::string checksum_header(digest::ChecksumAlgorithm algorithm);
 
-// The one checksum that the fields claim of the body, if any. kInvalidArgument for a bad value or
+// The one checksum that the headers claim of the body, if any. kInvalidArgument for a bad value or
 // more than one; kUnsupported for an algorithm that S3 does not have.
 [[nodiscard]] Result<std::optional<ClaimedChecksum>> parse_claimed_checksum(
     const http::Fields& fields);
 
-// Every x-amz-checksum-ALGORITHM field as a stated value: CompleteMultipartUpload says with them
-// what the whole object must have.
+// Parses all x-amz-checksum-ALGORITHM headers. In CompleteMultipartUpload they describe the whole
+// object.
 [[nodiscard]] Result<std::vector<object::StoredChecksum>> parse_stated_checksums(
     const http::Fields& fields);
 
 // One value as text: base64, for a composite one followed by "-" and the number of parts. `what`
-// names the field or element in the error. kInvalidArgument/InvalidRequest for anything else.
+// names the header or element in the error. kInvalidArgument/InvalidRequest for anything else.
 [[nodiscard]] Result<object::StoredChecksum> parse_checksum_value(
     digest::ChecksumAlgorithm algorithm, std::string_view text, std::string_view what);
 [[nodiscard]] std::string checksum_text(const object::StoredChecksum& checksum);

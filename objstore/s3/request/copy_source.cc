@@ -1,3 +1,4 @@
+// Splits a copy source into bucket, key and version.
 #include "objstore/s3/request/copy_source.h"
 
 #include "common/codec/text.h"
@@ -30,7 +31,7 @@ Result<CopySource> parse_copy_source(std::string_view field) {
     }
     field = field.substr(0, version);
   }
-  // As on S3 a plus is a space here: clients encode the field as they would a form.
+  // As on S3 a plus is a space here: clients encode the header as they would a form.
   const auto decoded = codec::uri_decode(field, true);
   if (!decoded) return bad_source();
   std::string_view name = *decoded;

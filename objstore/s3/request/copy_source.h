@@ -1,4 +1,4 @@
-// x-amz-copy-source: the other object that a request names.
+// Parses the x-amz-copy-source header.
 #pragma once
 
 #include <optional>

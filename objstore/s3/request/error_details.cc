@@ -1,3 +1,4 @@
+// The table that maps internal error messages to AWS's messages and elements.
 #include "objstore/s3/request/error_details.h"
 
 #include <algorithm>
@@ -13,8 +14,8 @@
 namespace strata::s3 {
 namespace {
 
-// `fields` has words of the form Element=VALUE. VALUE is a text, or $1 for what stands at the first
-// {} of the message, @name for a header of the request, or ?name for a parameter of its query.
+// `elements` is a list of Element=VALUE. VALUE is a literal, $1 for the text matched by the first
+// {}, @name for a request header, or ?name for a query parameter.
 struct Wording {
   std::string_view ours;  // how the message begins; {} stands for any text
   std::string_view fields;

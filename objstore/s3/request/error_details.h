@@ -1,9 +1,8 @@
-// What S3's error documents say beside the code: AWS's own sentence, and the fields that name the
-// argument, the condition or the part.
+// Adds AWS's exact messages and detail elements (argument, condition, part) to S3 errors.
 //
-// An Error has a reason and a message only, and the rooms below word it for every API. So the
-// tables here take the values out of the message and the request. Source: answers recorded from
-// AWS by LocalStack's tests.
+// An Error has only a reason and a message, which lower layers write for all APIs. The tables here
+// therefore extract the values from the message and the request.
+// Source: responses recorded from AWS by LocalStack's tests.
 #pragma once
 
 #include <string_view>
@@ -15,10 +14,10 @@
 
 namespace strata::s3 {
 
-// AWS's sentence for the error, where it has another than ours; else empty.
+// AWS's message for the error if it differs from ours; otherwise empty.
 [[nodiscard]] std::string_view aws_sentence(const Error& error);
 
-// code: what to_wire() made of the error.
+// code: the result of to_api_error().
 [[nodiscard]] ErrorDetails details_of(const Error& error, std::string_view code,
                                       const ParsedRequest& request, io::WallTime now);
 

@@ -1,3 +1,4 @@
+// The table from error reasons to S3 codes, and the XML error document.
 #include "objstore/s3/request/errors.h"
 
 #include "common/access/policy.h"
@@ -23,7 +24,7 @@ struct Mapping {
 };
 
 constexpr Mapping kByReason[] = {
-    // Of the object room.
+    // From objstore/object.
     {object::reason::kNoSuchBucket, "NoSuchBucket", 404},
     {object::reason::kNoSuchKey, "NoSuchKey", 404},
     {object::reason::kNoSuchUpload, "NoSuchUpload", 404},
@@ -63,7 +64,7 @@ constexpr Mapping kByReason[] = {
     {object::reason::kNoSuchSpeed, "InvalidTier", 400},
     {object::reason::kTooFewDrives, "ServiceUnavailable", 503},
     {front::kBadQueryReason, "InvalidURI", 400},
-    // Of the signature room.
+    // From common/sigv4.
     {sigv4::kReasonHeaderMalformed, "AuthorizationHeaderMalformed", 400},
     {sigv4::kReasonQueryMalformed, "AuthorizationQueryParametersError", 400},
     {sigv4::kReasonUnsupportedAlgorithm, "NotImplemented", 501},
@@ -81,7 +82,7 @@ constexpr Mapping kByReason[] = {
     {sigv4::kReasonChunkTooLarge, "EntityTooLarge", 400},
     {sigv4::kReasonBadTrailer, "MalformedTrailerError", 400},
     {sigv4::kReasonIncompleteBody, "IncompleteBody", 400},
-    // Of this room: the reason is the code.
+    // From this library: the reason is the code.
     {code::kAccessDenied, code::kAccessDenied, 403},
     {code::kAclNotSupported, code::kAclNotSupported, 400},
     {code::kAclWithOwnership, code::kAclWithOwnership, 400},
@@ -89,7 +90,7 @@ constexpr Mapping kByReason[] = {
     {code::kAccessForbidden, code::kAccessForbidden, 403},
     {code::kInvalidEncryptionAlgorithm, code::kInvalidEncryptionAlgorithm, 400},
     {code::kKmsNotFound, code::kKmsNotFound, 400},
-    // Of bucket settings and of encryption.
+    // From bucket configuration and encryption.
     {settings::reason::kMalformedXml, code::kMalformedXml, 400},
     {settings::reason::kInvalidRequest, code::kInvalidRequest, 400},
     {settings::reason::kInvalidArgument, code::kInvalidArgument, 400},
@@ -139,7 +140,7 @@ constexpr Mapping kByReason[] = {
     {"InvalidId", "InvalidId", 400},
     {"InvalidS3DestinationBucket", "InvalidS3DestinationBucket", 400},
     {"TooManyConfigurations", "TooManyConfigurations", 400},
-    // What was never configured: the answers of the route table's unset rows.
+    // Missing configurations; see OperationInfo::unset.
     {"NoSuchBucketPolicy", "NoSuchBucketPolicy", 404},
     {"NoSuchConfiguration", "NoSuchConfiguration", 404},
     {"NoSuchTagSet", "NoSuchTagSet", 404},
@@ -195,7 +196,7 @@ Mapping by_code(Code error_code) {
   return {"", "InternalError", 500};
 }
 
-// S3's own sentence, where ours would tell of internals or say less.
+// S3's own message, where ours would expose internals or be less helpful.
 std::string_view fixed_message(std::string_view wire_code) {
   if (wire_code == "InternalError") return "We encountered an internal error. Please try again.";
   if (wire_code == "SlowDown") return "Please reduce your request rate.";

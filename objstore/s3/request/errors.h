@@ -1,7 +1,7 @@
-// The one place where errors become S3's: code, status and XML.
+// Maps internal errors to S3's codes, statuses and XML documents.
 //
-// Rooms below say what happened with a Code and a reason. This room's own errors carry S3's code as
-// their reason. Source: Amazon S3 API reference, "Error responses".
+// Lower layers report a Code and a reason. This library's own errors use S3's code as their reason.
+// Source: Amazon S3 API reference, "Error responses".
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@
 
 namespace strata::s3 {
 
-// S3's error codes that this room raises itself; they serve as Error::reason.
+// The S3 error codes that this library raises itself, used as Error::reason.
 namespace code {
 inline constexpr std::string_view kAccessDenied = "AccessDenied";
 inline constexpr std::string_view kAclNotSupported = "AccessControlListNotSupported";
@@ -63,13 +63,13 @@ inline constexpr std::string_view kUnresolvableGrant = "UnresolvableGrantByEmail
 
 using front::WireError;
 
-// Never tells of internals: what is wrong inside is for the log.
+// Never exposes internal details, which belong in the log.
 [[nodiscard]] WireError to_wire(const Error& error);
 
-// Elements of an error document with their texts. The names are of static storage.
+// Elements of an error document with their texts. The names have static storage.
 using ErrorDetails = std::vector<std::pair<std::string_view, std::string>>;
 
-// What the error document says beside code and message; empty fields are left out.
+// The error document's elements besides code and message. Empty members are omitted.
 struct ErrorContext {
   std::string_view resource;  // the path as sent, still encoded
   std::string_view bucket;
@@ -77,8 +77,8 @@ struct ErrorContext {
   std::string_view region;         // the right one, when the request named another
   std::string_view method;         // of a preflight: the method that was asked for
   std::string_view resource_type;  // and of what: BUCKET or OBJECT
-  std::string_view range;          // that an object does not have
-  std::string_view object_size;    // and how long it is
+  std::string_view range;          // the unsatisfiable range
+  std::string_view object_size;    // the object's actual size
   std::string_view request_id;
   std::string_view host_id;
   ErrorDetails details{};  // written even if empty

@@ -1,3 +1,4 @@
+// Detects JSON protocol calls and builds their error response.
 #include "objstore/s3/request/json_call.h"
 
 #include <algorithm>
@@ -10,7 +11,7 @@ namespace {
 constexpr std::string_view kTarget = "x-amz-target";
 constexpr size_t kTargetBytesMax = 128;
 
-// What stands in a JSON string as it is.
+// Drops the characters that would need escaping in a JSON string.
 std::string plain(std::string_view text) {
   std::string out(text.substr(0, kTargetBytesMax));
   std::erase_if(out, [](char c) { return c < 0x20 || c == 0x7f || c == '"' || c == '\\'; });

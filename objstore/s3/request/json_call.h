@@ -1,6 +1,5 @@
-// Calls of services that speak AWS's JSON protocol, as DynamoDB and Secrets Manager do. None of
-// them is here; a client that has one endpoint for everything is told which call that was, in the
-// only form that it reads.
+// Rejects calls in AWS's JSON protocol, such as DynamoDB's and Secrets Manager's. A client that
+// uses one endpoint for all services gets an error that it can parse and that names the call.
 #pragma once
 
 #include "objstore/s3/request/answer.h"

@@ -1,5 +1,5 @@
-// The limits of the S3 wire, with S3's own values where it has one. What a second protocol would
-// share is in objstore/object/records/types.h.
+// Limits of the S3 API, with AWS's values where it has them. Limits shared with other protocols are
+// in objstore/object/records/types.h.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@ inline constexpr size_t kTaggingFieldBytesMax = 16 * kKiB;      // x-amz-tagging
 inline constexpr size_t kConfigurationXmlBytesMax = 64 * kKiB;  // one configuration document
 inline constexpr size_t kDeleteXmlBytesMax = 2 * kMiB;          // 1,000 keys, escaped
 inline constexpr size_t kCompleteXmlBytesMax = 4 * kMiB;        // 10,000 parts with checksums
-inline constexpr size_t kDeletesAtOnce = 32;         // keys of one DeleteObjects under way
+inline constexpr size_t kDeletesAtOnce = 32;         // keys of one DeleteObjects in flight
 inline constexpr uint64_t kListPageMax = 1000;       // keys, parts or uploads a page
 inline constexpr uint64_t kBucketsPageMax = 10'000;  // max-buckets
 

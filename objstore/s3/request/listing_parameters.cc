@@ -1,3 +1,4 @@
+// Encodes and decodes continuation tokens, and applies encoding-type.
 #include "objstore/s3/request/listing_parameters.h"
 
 #include "common/base/parse.h"

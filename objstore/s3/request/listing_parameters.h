@@ -1,4 +1,4 @@
-// What all listings share: opaque tokens, and names encoded where the client asked for it.
+// Helpers for S3 listings: continuation tokens and URL-encoded names.
 #pragma once
 
 #include <string>

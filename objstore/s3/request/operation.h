@@ -1,4 +1,4 @@
-// An operation of the S3 API: its name, the request that means it, and what it does here.
+// OperationInfo: one row of the S3 operation table.
 #pragma once
 
 #include <cstdint>
@@ -14,16 +14,16 @@ using Handler = front::AnswerTask (*)(const Call& call);
 
 enum class Level : uint8_t { kService, kBucket, kObject };
 
-// What sets an operation apart from the others where all are handled alike; several at once.
+// Flags that change how the request handler treats an operation.
 enum class Trait : uint8_t {
   kNone = 0,
-  kForm = 1,          // its fields and its signature are in a form, before the file
+  kForm = 1,          // its parameters and signature are in a form, before the file
   kMakesBucket = 2,   // its bucket is not there yet
-  kAsksWhenRead = 4,  // what access is asked depends on what it reads: it asks itself
-  kReadsToo = 8,      // it tells what an object is made of, so s3:GetObject is asked for as well
+  kAsksWhenRead = 4,  // authorization depends on data that the operation reads
+  kReadsToo = 8,      // also requires s3:GetObject
   kStream = 16,       // its body is passed on as it comes, and never held as a whole
   kPart = 32,         // it writes a part, not an object
-  kList = 64,         // it answers with pages of entries
+  kList = 64,         // it returns pages of entries
 };
 [[nodiscard]] constexpr Trait operator|(Trait one, Trait other) noexcept {
   return static_cast<Trait>(static_cast<uint8_t>(one) | static_cast<uint8_t>(other));
@@ -38,7 +38,7 @@ struct OperationInfo {
   std::string_view also;            // a second query name that must be present
   std::string_view header;          // a header that must be present
   Handler handler = nullptr;        // null: known and refused as not implemented
-  std::string_view action;          // what access is asked for
+  std::string_view action;          // the IAM action to authorize
   std::string_view unset;           // the error code where it was never configured
   Trait traits = Trait::kNone;
 

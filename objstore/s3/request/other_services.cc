@@ -1,3 +1,4 @@
+// Recognizes these services by their credential scope, and builds JSON errors.
 #include "objstore/s3/request/other_services.h"
 
 #include <fmt/format.h>

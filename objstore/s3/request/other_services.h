@@ -1,4 +1,4 @@
-// Calls that look like S3's and belong to a service that is not here: S3 Express, S3 Tables.
+// Detects requests for unsupported services that resemble S3: S3 Express and S3 Tables.
 #pragma once
 
 #include <string_view>

@@ -1,3 +1,4 @@
+// Parses path-style and virtual-hosted addresses, and merges query parameters into headers.
 #include "objstore/s3/request/parsed_request.h"
 
 #include <algorithm>
@@ -41,7 +42,7 @@ bool stands_for_header(std::string_view given) {
                              [given](std::string_view name) { return ascii_iequals(name, given); });
 }
 
-// But for what parse_url_query() knows itself.
+// Known parameters, in addition to those that parse_url_query() always knows.
 bool has_meaning(std::string_view name) {
   return is_selector(name) || name.starts_with("response-") || name.starts_with("max-") ||
          name.ends_with("marker") ||
@@ -52,8 +53,8 @@ bool has_meaning(std::string_view name) {
                          "versionId");
 }
 
-// What SDKs put into a URL that they sign before its body exists: the checksum of no body at all.
-// S3 passes it over there, and programs rely on it; a checksum in a header is verified.
+// SDKs that presign a URL before the body exists add the checksum of an empty body. S3 ignores it
+// there, and programs rely on that. A checksum in a header is verified.
 bool is_checksum_of_no_body(std::string_view lower_name) {
   return lower_name.starts_with("x-amz-checksum-crc") ||
          lower_name.starts_with("x-amz-checksum-sha") ||

@@ -1,5 +1,5 @@
-// From a request head to bucket, key and query. Names are decoded here, once, and nowhere else:
-// what access decides on is what storage is asked for.
+// ParsedRequest: extracts bucket, key and query from a request head. Names are decoded only here,
+// so authorization and storage always see the same name.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ namespace strata::s3 {
 
 using Query = front::Parameters;
 
-// A request as it was understood, not yet believed. The head outlives it.
+// A parsed but unauthenticated request. The head outlives it.
 class ParsedRequest {
  public:
   // domains: for virtual-host addressing, "bucket.DOMAIN"; lower case, without port.
@@ -39,7 +39,7 @@ class ParsedRequest {
         *head_, virtual_host_ ? http::HostNames::kResource : http::HostNames::kServer);
   }
 
-  // A POST to a bucket as the request on an object that its form stands for.
+  // Converts a form POST to a bucket into the equivalent object request.
   [[nodiscard]] static ParsedRequest of_form(const ParsedRequest& post, std::string key,
                                              http::Fields fields);
 
@@ -47,8 +47,8 @@ class ParsedRequest {
   [[nodiscard]] static Result<ParsedRequest> of_control(const http::RequestHead& head,
                                                         std::string bucket, std::string_view list);
 
-  // The header fields, with the query parameters that presigning clients write in place of headers
-  // among them: x-amz-*, conditions and Content-MD5.
+  // The headers, merged with the query parameters that presigned URLs use instead of headers:
+  // x-amz-*, conditions and Content-MD5.
   [[nodiscard]] const http::Fields& fields() const noexcept {
     return merged_ ? *merged_ : head_->fields;
   }

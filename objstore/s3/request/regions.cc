@@ -1,3 +1,4 @@
+// The sorted list of AWS regions.
 #include "objstore/s3/request/regions.h"
 
 #include <algorithm>

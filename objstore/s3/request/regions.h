@@ -1,4 +1,4 @@
-// The regions of AWS.
+// Recognizes AWS region names.
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
-// The query names that select an operation. The operation table is held against them when it is
-// compiled.
+// The query parameters that select an S3 operation. The operation table is checked against this
+// list at compile time.
 #pragma once
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 
 namespace strata::s3 {
 
-// Sorted: every parameter of every request is looked for.
+// Sorted for binary search, which runs for every parameter of every request.
 inline constexpr auto kSelectors = std::to_array<std::string_view>({
     "abac",
     "accelerate",

@@ -1,3 +1,4 @@
+// Decides whether a host looks like BUCKET.DOMAIN, and builds the hint.
 #include "objstore/s3/request/unknown_host.h"
 
 #include <algorithm>

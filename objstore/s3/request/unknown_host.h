@@ -1,4 +1,4 @@
-// A request that may have meant its bucket by a host name that this server does not know.
+// Error hints for virtual-hosted requests whose domain is not configured on this server.
 #pragma once
 
 #include <span>

@@ -1,3 +1,4 @@
+// Hashes an upload as it streams, and compares the digests at its end.
 #include "objstore/s3/request/upload_body.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
-// UploadBody: the body of a verified request as a chain of sources, each of which verifies what the
-// request promised: framing and chunk signatures, length, SHA-256, checksum, Content-MD5.
+// UploadBody: streams an authenticated request's body while verifying its framing, chunk
+// signatures, length, SHA-256, checksum and Content-MD5.
 #pragma once
 
 #include <memory>
@@ -27,7 +27,7 @@ class UploadBody final : public async::ByteSource {
       const VerifiedRequest& request, async::ByteSource& raw, uint64_t bytes_max,
       ChecksumMeaning meaning = ChecksumMeaning::kOfBody);
 
-  // Ends well only if everything promised held.
+  // The stream ends successfully only if every check passed.
   [[nodiscard]] async::Task<Result<Bytes>> next() override { return pass_on(upstream_->next()); }
   [[nodiscard]] async::Task<Result<Bytes>> next_into(async::PieceRoom& room) override {
     return pass_on(upstream_->next_into(room));
@@ -44,7 +44,7 @@ class UploadBody final : public async::ByteSource {
 
  private:
   UploadBody() = default;
-  // Looks at the piece that comes.
+  // Counts and hashes the next piece.
   [[nodiscard]] async::Task<Result<Bytes>> pass_on(async::Task<Result<Bytes>> next);
   [[nodiscard]] Status verify_end();
   [[nodiscard]] Status verify_checksum();
