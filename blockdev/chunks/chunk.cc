@@ -1,3 +1,4 @@
+// Computes, formats and parses chunk ids.
 #include "blockdev/chunks/chunk.h"
 
 #include <cstring>

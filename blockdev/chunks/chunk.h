@@ -1,5 +1,5 @@
-// A chunk: 512 KiB of a volume, called by the SHA-256 of its bytes. What two volumes, or two times
-// of one volume, have in common is stored once; a chunk of zeroes is not stored at all.
+// Chunks: 512 KiB pieces of a volume, addressed by their SHA-256. Identical chunks are stored once,
+// across snapshots and volumes. All-zero chunks are not stored.
 #pragma once
 
 #include <array>
@@ -16,7 +16,7 @@ namespace strata::chunks {
 // The size of EBS's snapshot blocks. The last chunk of a volume is filled up with zeroes.
 inline constexpr uint64_t kChunkBytes = 512 * kKiB;
 inline constexpr size_t kHashBytes = 32;
-// Of the greatest volume: 64 TiB.
+// Chunks in the largest volume, 64 TiB.
 inline constexpr uint64_t kVolumeChunksMax = 64 * kTiB / kChunkBytes;
 
 struct ChunkId {
@@ -30,7 +30,7 @@ struct ChunkId {
 // 64 lower-case hexadecimal digits; nullopt for anything else.
 [[nodiscard]] std::optional<ChunkId> parse_chunk_id(std::string_view text);
 
-// Chunks of a volume of that size, the last one cut short by its end included.
+// The number of chunks in a volume of that size, including a partial last one.
 [[nodiscard]] constexpr uint64_t chunks_of(uint64_t size_bytes) noexcept {
   return (size_bytes + kChunkBytes - 1) / kChunkBytes;
 }

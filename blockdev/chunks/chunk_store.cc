@@ -1,3 +1,4 @@
+// ChunkStore: writes, verifies, lists and removes chunks and manifests.
 #include "blockdev/chunks/chunk_store.h"
 
 #include <fmt/format.h>
@@ -62,7 +63,7 @@ Status ChunkStore::remove_chunk(const ChunkId& id) {
 
 Result<std::vector<ChunkId>> ChunkStore::list_chunks(std::string& after) {
   std::vector<ChunkId> out;
-  // A page may hold nothing but objects of others: then the next one is asked for.
+  // A page may hold only foreign objects; then fetch the next one.
   while (out.empty()) {
     TRY_ASSIGN(const auto page, place_->list(std::string(kChunksPrefix), after));
     if (page.empty()) break;
@@ -141,7 +142,7 @@ Status ChunkStore::remove_manifest(const std::string& name) {
   TRY(check_snapshot_name(name));
   TRY(place_->remove(manifest_key(name)));
   remember(name, false);
-  // The snapshot is gone; a note that stays says so.
+  // Best effort: the snapshot is gone even if its metadata record stays.
   (void)place_->remove(std::string(kNotesPrefix) + name);
   return {};
 }

@@ -1,7 +1,8 @@
-// ChunkStore: the chunks and manifests of snapshots in an ObjectPlace, under the keys that
-// docs/internals/snapshot-format.md names. What it gives has been verified: chunks against the
-// SHA-256 that they are called by, manifests against their own checksum and the name they were
-// asked for.
+// ChunkStore: stores the chunks and manifests of snapshots on a RepositoryBackend, under the keys
+// in docs/internals/snapshot-format.md.
+//
+// All reads are verified: chunks against their SHA-256, manifests against their checksum and the
+// requested name.
 //
 // Thread rule: from any thread; every call may block.
 #pragma once
@@ -25,11 +26,11 @@ inline constexpr std::string_view kManifestsPrefix = "snapshots/";
 inline constexpr std::string_view kClaimsPrefix = "claims/";
 // "damaged/HASH": an empty object that says that a read found this chunk damaged.
 inline constexpr std::string_view kDamagedPrefix = "damaged/";
-// "notes/NAME": what others want to know of a snapshot. It goes with it.
+// "notes/NAME": a metadata record that other libraries keep about a snapshot. Removed with it.
 inline constexpr std::string_view kNotesPrefix = "notes/";
 inline constexpr size_t kSnapshotsMax = 100'000;
 
-// A manifest that is there, without its content.
+// A manifest's entry in a listing.
 struct StoredManifest {
   std::string name;
   uint64_t size_bytes = 0;
@@ -41,10 +42,11 @@ class ChunkStore {
  public:
   explicit ChunkStore(std::unique_ptr<ObjectPlace> place) : place_(std::move(place)) {}
 
-  // Stores the chunk unless the place returns these very bytes for it: true if it was stored.
+  // Stores the chunk unless the backend returns these very bytes for it: true if it was stored.
   // bytes: kChunkBytes, of that id.
   [[nodiscard]] Result<bool> put_chunk(const ChunkId& id, Bytes bytes);
-  // kNotFound; kCorrupt if what is stored is another chunk, which is then noted. into: kChunkBytes.
+  // kNotFound; kCorrupt if what is stored is another chunk, which is then recorded. into:
+  // kChunkBytes.
   [[nodiscard]] Status get_chunk(const ChunkId& id, MutableBytes into);
   [[nodiscard]] Status remove_chunk(const ChunkId& id);
   // After `after`, ascending, a page of them; empty at the end. Other objects below the chunks'
@@ -52,12 +54,13 @@ class ChunkStore {
   [[nodiscard]] Result<std::vector<ChunkId>> list_chunks(std::string& after);
 
   // The indexes, ascending, of the chunks of a snapshot that a new one must not reuse unchecked:
-  // missing, of another size, written after the manifest, or noted as damaged. All of them if the
-  // place has seen damage since. It lists, and reads no chunk. kConflict once `give_up` says so.
+  // missing, of another size, written after the manifest, or recorded as damaged. All of them if
+  // the backend has seen damage since. It lists, and reads no chunk. kConflict once `give_up` says
+  // so.
   [[nodiscard]] Result<std::vector<uint32_t>> suspect_chunks(
       const Manifest& manifest, const std::function<bool()>& give_up = {});
-  // The chunks that are noted as damaged, by any server. From then on a note is removed when its
-  // chunk is stored or read intact.
+  // The chunks that any server has recorded as damaged. After this call, a record is removed when
+  // its chunk is stored or read intact.
   [[nodiscard]] Result<std::set<ChunkId>> damaged_chunks();
   void forget_damage(const ChunkId& id);
 
@@ -68,8 +71,8 @@ class ChunkStore {
   [[nodiscard]] Status remove_manifest(const std::string& name);
   // By name. kTooLarge past kSnapshotsMax.
   [[nodiscard]] Result<std::vector<StoredManifest>> list_manifests();
-  // Names of snapshots that are known in other ways than by the listing of now: this store has
-  // made, read or listed them, or they have a note. They may be gone.
+  // Snapshot names known independently of the current listing: those that this store has written,
+  // read or listed, and those with a metadata record. Some may be deleted.
   [[nodiscard]] Result<std::set<std::string>> names_heard_of();
 
   [[nodiscard]] ObjectPlace& place() noexcept { return *place_; }
@@ -81,7 +84,7 @@ class ChunkStore {
 
   const std::unique_ptr<ObjectPlace> place_;
   Mutex mutex_;
-  std::set<ChunkId> damaged_ GUARDED_BY(mutex_);    // also those whose note could not be written
+  std::set<ChunkId> damaged_ GUARDED_BY(mutex_);    // even if the record could not be written
   std::set<std::string> names_ GUARDED_BY(mutex_);  // of manifests, kSnapshotsMax at most
 };
 

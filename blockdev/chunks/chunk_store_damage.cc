@@ -1,4 +1,4 @@
-// The part of the store that knows which chunks a new snapshot must not rely on.
+// ChunkStore: records damaged chunks, and finds those that a new snapshot must not reuse unchecked.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -52,7 +52,7 @@ void ChunkStore::forget_damage(const ChunkId& id) {
     const MutexLock lock(mutex_);
     if (damaged_.erase(id) == 0) return;
   }
-  // A note that stays costs the next snapshot one comparison.
+  // A leftover record only costs the next snapshot one comparison.
   (void)place_->remove(damage_key(id));
 }
 

@@ -1,3 +1,4 @@
+// Claims: taking, renewing, expiring and cleaning up claims.
 #include "blockdev/chunks/claims.h"
 
 #include <fmt/format.h>
@@ -196,7 +197,7 @@ Status Claims::still_collecting(CollectClaim& claim) {
   TRY(place_.put(std::string(kCollectClaims), {}, false));
   TRY_ASSIGN(const Activity others, activity(claim.key));
   if (others.creates) return creates_first();
-  // Whoever passed over the claim may have come and gone since the chunks were marked.
+  // A snapshot that treated the claim as stale may have completed since the mark phase.
   if (clock_.steady_now() - claim.renewed > kCollectPauseMax) {
     return Error(Code::kBusy, "the collection was held up for too long and begins again");
   }

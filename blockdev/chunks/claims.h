@@ -1,21 +1,20 @@
-// Claims: who uses the chunks of a place without a manifest saying so yet, or any more. Small
-// objects below "claims/" of the place, so that servers that share it see each other's.
+// Claims: marker objects that protect chunks from garbage collection while no manifest refers to
+// them. They are stored under "claims/", so all servers that share the repository see them.
 //
-//   claims/create-SERVER-ID   a snapshot is being made: chunks without a manifest are its own
-//   claims/create-upload-NAME the same for one that a client writes through any server
-//   claims/volume-SERVER-ID   a volume that is restored lazily; holds the manifest that it needs
-//   claims/collect-SERVER-ID  a collector is at work; empty, so that a full disk accepts it
+//   claims/create-SERVER-ID   a snapshot is in progress and may need any unreferenced chunk
+//   claims/create-upload-NAME the same for a snapshot that a client uploads through any server
+//   claims/volume-SERVER-ID   a lazily restored volume; holds the manifest that it needs
+//   claims/collect-SERVER-ID  a collector is running; empty, so that a full disk accepts it
 //   claims/collect            the same for older releases, which know only this key
 //
-// The rule between them: a create or restore puts its claim first and then waits until there is no
-// claim to collect; the collector puts its claim first and then gives up if there is a create. So
-// of two that begin at once at least one sees the other (the place is strongly consistent). Claims
-// to create and to collect whose server died are ignored once they are old: a living server renews
-// them. A claim of a volume never gets old: only its server takes it back. Nor does that of an
-// upload, which any server ends.
+// A create or restore writes its claim and then waits until there is no collect claim. A collector
+// writes its claim and then gives up if there is a create claim. The backend is strongly
+// consistent, so if both start together at least one sees the other.
 //
-// Nobody waits for so long for a dead collector among the servers of one store: its claim ends in
-// ".locked", and counts only while it holds the lock of that name.
+// Create and collect claims expire unless their server renews them. A volume claim never expires,
+// and only its server removes it. Nor does an upload claim, which any server can remove. Among the
+// servers of one store a dead collector is noticed sooner: its claim ends in ".locked", and counts
+// only while it holds the lock of that name.
 //
 // Thread rule: from any thread; every call may block.
 #pragma once
@@ -35,20 +34,20 @@
 
 namespace strata::chunks {
 
-// What the keys of these claims begin with.
+// Key prefixes.
 inline constexpr std::string_view kCreateClaims = "claims/create-";
 inline constexpr std::string_view kUploadClaims = "claims/create-upload-";
 inline constexpr std::string_view kCollectClaims = "claims/collect";
 
 inline constexpr std::chrono::minutes kClaimRenewal{5};
 inline constexpr std::chrono::minutes kClaimStale{60};
-// A collector says so with every step; one that was held up for longer than the second of these
-// does not go on, long before others pass over its claim.
+// A collector renews its claim at every step. If it stalls for longer than kCollectPauseMax it
+// aborts, long before others treat its claim as stale.
 inline constexpr std::chrono::minutes kCollectStale{5};
 inline constexpr std::chrono::minutes kCollectPauseMax{1};
 inline constexpr size_t kClaimsMax = 100'000;
 
-// Keys of claims, for any thread.
+// A thread-safe set of claim keys.
 class ClaimSet {
  public:
   void insert(const std::string& key);
@@ -70,13 +69,13 @@ struct CollectClaim {
 class Claims {
  public:
   // server_id: hexadecimal digits, the same at every start of the server. held: the claims that
-  // this process holds; one set for all its places, since two URLs may name the same bucket. Place
-  // and clock outlive this.
+  // this process holds; one set for all its backends, since two URLs may name the same bucket.
+  // Backend and clock outlive this.
   Claims(ObjectPlace& place, std::string server_id, const io::Clock& clock,
          std::shared_ptr<ClaimSet> held = std::make_shared<ClaimSet>())
       : place_(place), server_id_(std::move(server_id)), clock_(clock), held_(std::move(held)) {}
 
-  // Before anything else, if these are all who use the place. They outlive this.
+  // Call first, and only if no server outside `peers` uses the backend. `peers` outlives this.
   void share_with(worker::Peers& peers) noexcept { peers_ = &peers; }
 
   // The key of a claim of this server's.
@@ -90,19 +89,20 @@ class Claims {
   [[nodiscard]] Status enter(const std::string& key, Bytes content, Deadline deadline,
                              Duration pause = std::chrono::milliseconds(200),
                              const std::function<bool()>& give_up = {});
-  // Says again that the claim's owner lives.
+  // Rewrites the claim so that it does not expire.
   [[nodiscard]] Status renew(const std::string& key, Bytes content);
   // If it fails, the next collection removes the claim.
   [[nodiscard]] Status leave(const std::string& key);
-  // Whether such a claim may be there. False for a place that never worked, as with a wrong URL.
+  // Whether a released claim may still be stored. False if the backend never worked, as with a
+  // wrong URL.
   [[nodiscard]] bool has_leftovers() const { return reached_.load() && !leftovers_.keys().empty(); }
 
   // kBusy while somebody else collects or a snapshot is being made.
   [[nodiscard]] Result<CollectClaim> enter_collect();
-  // The same question in the middle of it: kBusy says to leave, since somebody waits, or may have
-  // passed over a claim that was not renewed for too long.
+  // Repeats that check during a pass. kBusy means abort: another operation is waiting, or may have
+  // treated the claim as stale.
   [[nodiscard]] Status still_collecting(CollectClaim& claim);
-  // Asks again only if a while has passed. Before every removal.
+  // The same, but skipped if the last check was recent. Call before every removal.
   [[nodiscard]] Status still_collecting_now_and_then(CollectClaim& claim);
   [[nodiscard]] Status leave_collect(const CollectClaim& claim);
 
@@ -123,7 +123,7 @@ class Claims {
   [[nodiscard]] bool stale(const PlacedObject& claim) const;
   // Removes the claim of a collector that has lost its lock. Whether it was one.
   [[nodiscard]] bool remove_if_dead(const std::string& key);
-  // What others do, who are not known to be dead. own: the caller's claim, or empty.
+  // The activity of other claim holders not known to be dead. own: the caller's claim, or empty.
   [[nodiscard]] Result<Activity> activity(const std::string& own);
   // kBusy if somebody else creates or collects.
   [[nodiscard]] Status alone(const std::string& own);
@@ -135,7 +135,7 @@ class Claims {
   const io::Clock& clock_;
   const std::shared_ptr<ClaimSet> held_;
   worker::Peers* peers_ = nullptr;
-  ClaimSet leftovers_;                // given up, and perhaps still in the place
+  ClaimSet leftovers_;                // given up, and perhaps still in the backend
   std::atomic<bool> reached_{false};  // a claim has been written
 };
 

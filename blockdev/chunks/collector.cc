@@ -1,3 +1,4 @@
+// Collector: the mark, look-up and sweep phases.
 #include "blockdev/chunks/collector.h"
 
 #include <fmt/format.h>
@@ -100,7 +101,7 @@ Status Collector::mark_next() {
   return {};
 }
 
-// Listings may all be short in the same way.
+// Every listing may omit the same manifests, so known names are looked up directly.
 Status Collector::begin_look_ups() {
   TRY_ASSIGN(unlisted_, store_.names_heard_of());
   std::erase_if(unlisted_, [this](const std::string& name) {

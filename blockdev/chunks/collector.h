@@ -1,10 +1,10 @@
-// Collector: removes the chunks that no snapshot and no volume needs any more.
+// Collector: mark-and-sweep garbage collection of the chunks in a repository.
 //
-// A pass: claim to collect; mark every chunk that a manifest, or the manifest that a lazily
-// restored volume claims, names; ask by name for each snapshot that was heard of and is not listed;
-// then go through the chunks and remove what is not marked. It gives up, and has removed only what
-// it might, if a manifest cannot be read or was not listed, somebody begins a snapshot, or the
-// place fails. Crashing anywhere is safe: what was removed was needed by nobody.
+// A pass takes a collect claim, marks the chunks of every manifest (including those in the claims
+// of lazily restored volumes), looks up each known snapshot that the listing omitted, and removes
+// the unmarked chunks. It aborts if a manifest is unreadable or was not listed, a snapshot begins,
+// or the backend fails. An abort or crash is safe at any point, since only unneeded chunks are
+// removed.
 //
 // Thread rule: one thread at a time; every step blocks.
 #pragma once
@@ -18,7 +18,7 @@
 
 namespace strata::chunks {
 
-// Chunks that the manifests of one place may name together: 4 TiB of different data.
+// Chunks that the manifests of one backend may name together: 4 TiB of different data.
 inline constexpr size_t kMarkedChunksMax = 8 * kMiB;
 
 class Collector {
@@ -38,7 +38,7 @@ class Collector {
   // kBusy: it is given up, since somebody else is at work. After an error the next step
   // begins a new pass.
   [[nodiscard]] Result<bool> step();
-  // Of the pass under way, or the last one.
+  // For the current pass, or else the last one.
   [[nodiscard]] const Totals& totals() const noexcept { return totals_; }
 
  private:

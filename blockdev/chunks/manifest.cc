@@ -1,3 +1,4 @@
+// Encodes, decodes and compares manifests.
 #include "blockdev/chunks/manifest.h"
 
 #include <fmt/format.h>
@@ -59,7 +60,7 @@ class Writer {
   ByteVector out_;
 };
 
-// Where nothing else is said the caller has made sure that what it takes is there.
+// Unless stated otherwise, the caller has checked that enough bytes remain.
 class Reader {
  public:
   explicit Reader(Bytes bytes) : left_(bytes) {}
@@ -225,7 +226,7 @@ Result<Manifest> decode_manifest(Bytes file) {
     return corrupt("the checksum does not match");
   }
   TRY_ASSIGN(Manifest manifest, read_fields(covered));
-  // One file for one meaning.
+  // Accept only the canonical form.
   const ByteVector again = encode_manifest(manifest);
   if (!std::equal(again.begin(), again.end(), file.begin(), file.end())) {
     return corrupt("it is not in the canonical form");

@@ -1,6 +1,5 @@
-// The manifest of a snapshot: which chunk of the volume is which stored chunk. It is written last,
-// in one piece: a snapshot is complete, or it is not there. The format is
-// docs/internals/snapshot-format.md.
+// Manifest: maps each chunk of a snapshot to a stored chunk. It is written last and atomically, so
+// a snapshot is either complete or absent. The format is in docs/internals/snapshot-format.md.
 #pragma once
 
 #include <cstdint>
@@ -51,7 +50,7 @@ struct Manifest {
 // A letter or digit, then letters, digits, '.', '_' or '-', at most kSnapshotNameBytesMax.
 [[nodiscard]] Status check_snapshot_name(std::string_view name);
 
-// In the oldest version that can say it, so that few snapshots need a new program.
+// Uses the oldest format version that can express it, so older releases can read most snapshots.
 [[nodiscard]] ByteVector encode_manifest(const Manifest& manifest);
 
 // kUnsupported for a newer version; kCorrupt, with what is wrong, for anything else that
@@ -64,7 +63,7 @@ struct ChangedRange {
   uint64_t length = 0;
   friend bool operator==(const ChangedRange&, const ChangedRange&) = default;
 };
-// Where `to` differs from `from`, ascending, neighbours joined, cut at the end of the greater one.
+// The ranges where `to` differs from `from`: ascending, merged, and clipped to the larger size.
 [[nodiscard]] std::vector<ChangedRange> changed_ranges(const Manifest& from, const Manifest& to);
 
 }  // namespace strata::chunks

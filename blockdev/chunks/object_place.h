@@ -1,7 +1,8 @@
-// ObjectPlace: somewhere to keep objects by key, as a bucket is. The roof makes one of the object
-// half of this program, and one of any other S3 endpoint; tests have one in memory.
+// RepositoryBackend: the bucket-like object storage under a snapshot repository. There are
+// implementations for this program's object server, for other S3 endpoints, and in memory for
+// tests.
 //
-// Thread rule: from any thread; every call may block, for as long as the place's own timeouts say.
+// Thread rule: any thread. Every call may block, up to the backend's own timeouts.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +19,8 @@ namespace strata::chunks {
 struct PlacedObject {
   std::string key;
   uint64_t size_bytes = 0;
-  int64_t modified_ms = 0;  // wall time, by the clock of the place
-  std::string etag = {};    // differs for other bytes; empty: the place does not say
+  int64_t modified_ms = 0;  // wall time, by the clock of the backend
+  std::string etag = {};    // differs for other bytes; empty: the backend does not say
 
   // Whether it is still the object that an earlier listing showed.
   friend bool operator==(const PlacedObject&, const PlacedObject&) = default;
@@ -35,9 +36,10 @@ class ObjectPlace {
   // if there is an object of that key; decided atomically. It may succeed if that has the same
   // bytes.
   [[nodiscard]] virtual Status put(const std::string& key, Bytes bytes, bool if_absent) = 0;
-  // kNotFound only if the place itself says that there is no such object; kTooLarge past bytes_max.
+  // kNotFound only if the backend itself says that there is no such object; kTooLarge past
+  // bytes_max.
   [[nodiscard]] virtual Result<ByteVector> get(const std::string& key, uint64_t bytes_max) = 0;
-  // The same into memory that is there: how long the object is. kTooLarge past the end of `into`.
+  // Like get(), into the caller's buffer. Returns the length; kTooLarge if it does not fit.
   [[nodiscard]] virtual Result<size_t> get_into(const std::string& key, MutableBytes into) {
     TRY_ASSIGN(const ByteVector bytes, get(key, into.size()));
     if (!bytes.empty()) std::memcpy(into.data(), bytes.data(), bytes.size());
@@ -52,7 +54,7 @@ class ObjectPlace {
   [[nodiscard]] virtual Status remove(const std::string& key) = 0;
   // Replaces a small object with what `edit` makes of it (null: there is none), by
   // compare-and-swap: `edit` runs again if another writer came between. Its error changes nothing.
-  // Only the server's own place can do this.
+  // Only the server's own backend can do this.
   using Edit = std::function<Result<std::string>(const ByteVector* before)>;
   [[nodiscard]] virtual Status update(const std::string& /*key*/, uint64_t /*bytes_max*/,
                                       const Edit& /*edit*/) {
@@ -60,12 +62,12 @@ class ObjectPlace {
   }
   // For people: "s3://bucket/prefix".
   [[nodiscard]] virtual std::string name() const = 0;
-  // The server stops: calls still work, but no longer wait for a place that does not answer.
+  // For shutdown: calls still work, but no longer wait for an unresponsive backend.
   virtual void stop() {}
   // Closes connections that are not in use. Called now and then.
   virtual void close_idle() {}
-  // When the place last learned that some objects are damaged, without knowing which: wall time by
-  // this server's clock. 0: never.
+  // When the backend last learned that some objects are damaged, without knowing which: wall time
+  // by this server's clock. 0: never.
   [[nodiscard]] virtual int64_t damage_seen_ms() { return 0; }
 };
 

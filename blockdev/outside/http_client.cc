@@ -1,3 +1,4 @@
+// HttpClient: libcurl options, callbacks, and the pool of idle connections.
 #include "blockdev/outside/http_client.h"
 
 #include <curl/curl.h>

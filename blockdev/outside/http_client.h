@@ -26,7 +26,7 @@ class HttpClient {
     std::string target;  // path and query, percent-encoded
     std::vector<std::pair<std::string, std::string>> fields;
     Bytes body;                   // of a PUT
-    size_t answer_bytes_max = 0;  // of the answer's body
+    size_t answer_bytes_max = 0;  // of the response's body
   };
   struct Response {
     int status = 0;
@@ -45,7 +45,7 @@ class HttpClient {
   void stop();
   // Closes the connections that were not used for some seconds.
   void close_idle();
-  // The value of the Host field.
+  // The value of the Host header.
   [[nodiscard]] std::string host() const;
 
  private:

@@ -1,3 +1,4 @@
+// S3Client: request signing, error documents and the retry policy.
 #include "blockdev/outside/s3_client.h"
 
 #include <fmt/format.h>
@@ -36,7 +37,7 @@ bool is_temporary(const S3Client::Call& call, const Result<S3Client::Reply>& rep
     case 404:  // without an error document it is a proxy's
       return reply->code.empty() && call.method != "HEAD";
     case 408:
-    case 409:  // another write of the same key is under way
+    case 409:  // another write of the same key is in flight
     case 429:
       return true;
     case 501:

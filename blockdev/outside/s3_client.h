@@ -19,10 +19,10 @@ class S3Client {
     std::string query = {};  // encoded and sorted
     Bytes body = {};
     bool if_absent = false;
-    size_t answer_bytes_max = 0;  // there is always room for an error document
+    size_t answer_bytes_max = 0;  // an error document is accepted regardless
   };
   struct Reply : HttpClient::Response {
-    // Of S3's error document, which may come with any status. Empty if the body is none.
+    // From S3's error document, which may come with any status. Empty if the body is not one.
     std::string code = {};
     std::string message = {};
     [[nodiscard]] bool succeeded() const {
@@ -33,7 +33,7 @@ class S3Client {
   // The clock outlives this.
   S3Client(S3Endpoint endpoint, const io::Clock& clock);
 
-  // Repeats the call while it fails in a way that may be temporary. Returns the last answer,
+  // Repeats the call while it fails in a way that may be temporary. Returns the last response,
   // whatever its status, or why there was none: never kNotFound.
   [[nodiscard]] Result<Reply> call(const Call& call);
   [[nodiscard]] HttpClient& http() noexcept { return http_; }

@@ -1,3 +1,4 @@
+// Parses and validates one page of a ListObjectsV2 response.
 #include "blockdev/outside/s3_listing.h"
 
 #include <chrono>

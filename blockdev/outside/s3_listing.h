@@ -1,5 +1,5 @@
-// The answer to ListObjectsV2 of another S3 endpoint. Chunks are deleted by what listings say, so
-// whatever is not clearly a whole page of the listing that was asked for is an error.
+// A strict parser for ListObjectsV2 responses. Chunks are deleted based on listings, so anything
+// but a complete page of the requested listing is an error.
 #pragma once
 
 #include <string>
@@ -16,7 +16,7 @@ struct S3Listing {
   std::string token;  // for the next page; may be missing
 };
 
-// prefix: that was asked for. kIo, with what is wrong.
+// prefix: the requested prefix. Fails with kIo and a description of the problem.
 [[nodiscard]] Result<S3Listing> parse_s3_listing(std::string_view body, std::string_view prefix);
 
 }  // namespace strata::outside

@@ -1,3 +1,4 @@
+// Maps RepositoryBackend calls to S3 requests, and parses s3:// URLs.
 #include "blockdev/outside/s3_place.h"
 
 #include <fmt/format.h>
@@ -67,7 +68,7 @@ Status S3Place::put(const std::string& key, Bytes bytes, bool if_absent) {
              client_.call({.method = "PUT", .key = key, .body = bytes, .if_absent = if_absent}));
   if (confirms_change(answer)) return {};
   if (!if_absent || answer.status != 412) return refused(answer, key);
-  // An earlier attempt may have stored it, and its answer was lost.
+  // An earlier attempt may have stored it, and its response was lost.
   const Result<ByteVector> there = get(key, bytes.size());
   if (there.ok() && std::ranges::equal(*there, bytes)) return {};
   if (there.ok() || there.error().code == Code::kTooLarge ||
@@ -93,7 +94,7 @@ Result<ByteVector> S3Place::get(const std::string& key, uint64_t bytes_max) {
 Result<bool> S3Place::exists(const std::string& key) {
   TRY_ASSIGN(auto answer, client_.call({.method = "HEAD", .key = key}));
   if (answer.status == 404) {
-    // The answer to HEAD has no body that says what is missing.
+    // The response to HEAD has no body that says what is missing.
     TRY_ASSIGN(answer, client_.call({.method = "GET", .key = key}));
   }
   if (answer.succeeded()) return true;

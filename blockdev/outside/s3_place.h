@@ -1,4 +1,4 @@
-// S3Place: snapshots in a bucket of any S3 endpoint.
+// S3Backend: a RepositoryBackend on a bucket of any S3 endpoint.
 //
 // Thread rule: from any thread; calls block.
 #pragma once
@@ -18,7 +18,7 @@ struct S3Endpoint {
   HostPort address;
   bool tls = false;
   std::string region = "us-east-1";
-  std::string bucket;                                // there already
+  std::string bucket;                                // must exist
   std::string prefix;                                // "" or "team/"
   sigv4::Keys keys;                                  // secret: never printed
   std::function<Result<sigv4::Keys>()> find_keys{};  // asked again when the keys are refused

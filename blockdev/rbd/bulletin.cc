@@ -1,3 +1,4 @@
+// PeerNotifier: the RADOS watch, notifications, and the decoding of their responses.
 #include "blockdev/rbd/bulletin.h"
 
 #include <cerrno>
@@ -12,7 +13,7 @@ namespace {
 
 constexpr std::string_view kNews = "changed";
 constexpr std::string_view kQuestion = "alive";
-// A gateway that is slow to hear of news looks at the list anyway.
+// A peer that misses a notification polls the list anyway.
 constexpr uint64_t kTellMs = 1000;
 
 // Takes a number off the front, as Ceph writes it: the lowest byte first.
@@ -58,7 +59,7 @@ Result<std::unique_ptr<Bulletin>> Bulletin::open(std::shared_ptr<Link> link,
 Bulletin::~Bulletin() {
   const ceph::RadosFunctions& api = link_->pool().api();
   if (watch_ != 0) (void)api.unwatch2(link_->handle(), watch_);
-  // No call of ours is under way after this.
+  // No call of ours is in flight after this.
   (void)api.watch_flush(link_->pool().cluster().handle());
 }
 
@@ -91,9 +92,9 @@ Result<std::set<uint64_t>> Bulletin::living() {
                   static_cast<int>(kQuestion.size()), kAnswerMax.count(), &answer, &bytes);
   std::set<uint64_t> out = answering_clients(as_bytes(std::string_view(answer, bytes)));
   api.buffer_free(answer);
-  // Timed out: somebody did not answer, and the others are in the answer.
+  // After a timeout the response still lists the clients that did respond.
   if (result < 0 && result != -ETIMEDOUT) return link_->error(result, "asking who is alive");
-  // Who asks lives. If not even that was heard, the answer says nothing of the others.
+  // If even this server is missing, the response says nothing about its peers.
   if (!out.contains(link_->pool().cluster().number())) {
     return Error(Code::kTimeout, "the cluster is too slow to tell which gateways live");
   }

@@ -1,5 +1,5 @@
-// Bulletin: tells the other gateways that the list of volumes has changed, hears it from them, and
-// finds out which of them live. Every gateway watches the object of the list (records.h).
+// PeerNotifier: exchanges notifications of volume changes with peers and probes which peers are
+// alive. It uses RADOS watch/notify on the records object (records.h), which every server watches.
 //
 // Thread rule: from any thread. `news` is called on one of librados' threads and must not wait.
 #pragma once
@@ -17,7 +17,7 @@ namespace strata::rbd {
 
 class Bulletin {
  public:
-  // How long a gateway that is asked may take to answer before it counts as silent.
+  // A server that does not respond to a probe in this time counts as silent.
   static constexpr std::chrono::milliseconds kAnswerMax{3000};
 
   [[nodiscard]] static Result<std::unique_ptr<Bulletin>> open(std::shared_ptr<Link> link,
@@ -26,11 +26,11 @@ class Bulletin {
   Bulletin(const Bulletin&) = delete;
   Bulletin& operator=(const Bulletin&) = delete;
 
-  // The cluster does not tell it any news: open another one.
+  // True if the watch has failed. The caller must open a new notifier.
   [[nodiscard]] bool broken() const noexcept { return broken_.load(std::memory_order_relaxed); }
-  // The others look at the list again.
+  // Tells the peers to reload the volume list.
   void tell();
-  // The clients (Cluster::number) that answer. Waits as long as one does not, kAnswerMax at most.
+  // The clients (Cluster::number) that respond. Waits for all of them, up to kResponseTimeout.
   [[nodiscard]] Result<std::set<uint64_t>> living();
 
  private:
@@ -46,8 +46,7 @@ class Bulletin {
   std::atomic<bool> broken_{false};
 };
 
-// The clients in the answer to a notification, as librados.h describes it. Nothing if it is not
-// one.
+// The clients listed in a notify response (see librados.h); empty if it is malformed.
 [[nodiscard]] std::set<uint64_t> answering_clients(Bytes answer);
 
 }  // namespace strata::rbd

@@ -1,3 +1,4 @@
+// RbdDisk: opening, capabilities and size changes.
 #include "blockdev/rbd/disk.h"
 
 #include <fmt/format.h>
@@ -42,8 +43,8 @@ Result<std::unique_ptr<device::BlockQueue>> RbdDisk::open_queue(ring::Ring& ring
 }
 
 void RbdDisk::set_size(uint64_t size_bytes) noexcept {
-  // Asking makes librbd look at the image's header again. What it does not know of yet it would cut
-  // off requests.
+  // size() makes librbd reload the image header. Otherwise it would truncate requests to the old
+  // size.
   const auto known = image_->size();
   if (known.ok()) size_.store(std::min(*known, size_bytes), std::memory_order_relaxed);
 }

@@ -1,13 +1,12 @@
-// RbdDisk: an RBD image as the disk of a volume, through librbd's asynchronous calls.
+// RbdDisk: an RBD image as a volume's block device, through librbd's asynchronous calls.
 //
-// librbd answers a write when it is under way (its cache, which is on unless ceph.conf or the image
-// say otherwise). So a flush waits for the writes before it, and a write with FUA is a write and a
-// flush. Without the cache every write is on all its drives when it is answered, and there is
-// nothing to flush. A write that a full pool may refuse is never answered early (object_lengths.h).
+// With its cache (on unless ceph.conf or the image disables it) librbd acknowledges a write while
+// it is still in flight. So a flush waits for earlier writes, and a FUA write is a write plus a
+// flush. Without the cache an acknowledged write is on all its drives, and there is nothing to
+// flush. A write that a full pool might refuse is never acknowledged early (object_lengths.h).
 //
-// Trim and write zeroes give back what they cover of the image's objects; parts of objects become
-// zeroes. Block status has the granularity of objects, 4 MiB, and comes from the image's map of
-// them.
+// Trim and write-zeroes free the objects that they cover, and zero the parts of others. Block
+// status comes from the object map, with a granularity of 4 MiB.
 //
 // Thread rule: as every BlockDevice. The destructor waits for the cluster.
 #pragma once
@@ -26,11 +25,11 @@ namespace strata::rbd {
 
 class RbdDisk final : public volume::ClusterDisk {
  public:
-  // Of a volume; `records` and `peers` are for its lock. kCorrupt if the image is too small.
+  // Opens a volume; `records` and `peers` are for its lock. kCorrupt if the image is too small.
   [[nodiscard]] static Result<std::unique_ptr<volume::ClusterDisk>> open(
       std::unique_ptr<Image> image, std::shared_ptr<Records> records,
       const volume::Metadata& volume, Peers peers);
-  // Of a snapshot.
+  // Opens a snapshot, read-only.
   [[nodiscard]] static Result<std::unique_ptr<device::BlockDevice>> open_snapshot(
       std::unique_ptr<Image> image);
 

@@ -1,3 +1,4 @@
+// DiskQueue: maps block requests to librbd calls, and returns completions to the ring.
 #include "blockdev/rbd/disk_queue.h"
 
 #include <sys/eventfd.h>
@@ -43,7 +44,7 @@ DiskQueue::DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd bell)
 
 DiskQueue::~DiskQueue() {
   CHECK(in_flight_ == 0 && !listening_, "a queue was destroyed before its requests completed");
-  // Who put the last request on the list may not have let go of the bell yet.
+  // The thread that completed the last request may still be using the eventfd.
   while (ringing_.load(std::memory_order_acquire) != 0) std::this_thread::yield();
 }
 

@@ -1,8 +1,8 @@
-// DiskQueue: the requests of one ring to an RbdDisk.
+// DiskQueue: submits the requests of one ring to an RbdDisk.
 //
-// librbd answers on threads of its own. Such a thread puts the request on a list without a lock,
-// and rings the queue's bell, an event descriptor that the ring reads, only if the list was empty.
-// So requests that end together cost the ring's thread one completion.
+// librbd completes requests on its own threads. They push each request onto a lock-free list, and
+// signal an eventfd that the ring reads only if the list was empty. So requests that complete
+// together cost the ring's thread one completion.
 #pragma once
 
 #include <atomic>
@@ -48,7 +48,7 @@ class DiskQueue final : public device::BlockQueue {
   bool listening_ = false;
   uint32_t in_flight_ = 0;
   std::atomic<device::IoRequest*> served_{nullptr};  // by state.next_queued; the last one first
-  std::atomic<uint32_t> ringing_{0};                 // threads that may still use the bell
+  std::atomic<uint32_t> ringing_{0};                 // threads that may still use the eventfd
 };
 
 }  // namespace strata::rbd

@@ -1,3 +1,4 @@
+// ExtentScanner: the thread, and the conversion of allocated ranges to extents.
 #include "blockdev/rbd/extent_teller.h"
 
 #include <algorithm>
@@ -11,7 +12,7 @@
 namespace strata::rbd {
 namespace {
 
-// Of one answer: the map of so many objects is read quickly.
+// Limit per request, so that its part of the object map is read quickly.
 constexpr uint64_t kAnswerBytesMax = 64 * kGiB;
 
 }  // namespace
@@ -33,7 +34,7 @@ size_t describe_extents(uint64_t offset, uint64_t length,
   };
   for (const volume::ByteRange& range : data) {
     add(std::clamp(range.offset, at, end), true);
-    // Without room for the hole there is none for what follows.
+    // If the hole did not fit, nothing after it does.
     if (at < std::min(range.offset, end)) return count;
     add(std::min(range.offset + range.length, end), false);
   }

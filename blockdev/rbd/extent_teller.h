@@ -1,7 +1,7 @@
-// ExtentTeller: which parts of an image have objects, asked on a thread of its own, for librbd has
-// no asynchronous call for it.
+// ExtentScanner: serves block-status requests for an RBD image on its own thread, because librbd
+// has no asynchronous call for them.
 //
-// Thread rule: ask() from any thread. The answer goes to the request's queue (disk_queue.h).
+// Thread rule: ask() from any thread. The response goes to the request's queue (disk_queue.h).
 #pragma once
 
 #include <condition_variable>
@@ -20,7 +20,7 @@ class RbdDisk;
 class ExtentTeller {
  public:
   explicit ExtentTeller(RbdDisk& disk) noexcept : disk_(disk) {}
-  // Every request has been answered.
+  // All requests must have completed.
   ~ExtentTeller();
   ExtentTeller(const ExtentTeller&) = delete;
   ExtentTeller& operator=(const ExtentTeller&) = delete;
@@ -40,8 +40,8 @@ class ExtentTeller {
   std::thread thread_ GUARDED_BY(mutex_);  // begun by the first request
 };
 
-// Describes [offset, offset + length), of which only the ranges hold data, as far as `into` has
-// room; how many extents it took. The ranges are ascending and not empty.
+// Fills `into` with as many extents of [offset, offset + length) as fit, and returns their number.
+// data: the allocated ranges, ascending, none of them empty.
 [[nodiscard]] size_t describe_extents(uint64_t offset, uint64_t length,
                                       const std::vector<volume::ByteRange>& data,
                                       std::span<device::Extent> into) noexcept;

@@ -1,3 +1,4 @@
+// DeferredWrites: the thread that acquires the lock.
 #include "blockdev/rbd/first_writes.h"
 
 #include <cerrno>
@@ -17,7 +18,7 @@ FirstWrites::~FirstWrites() {
 void FirstWrites::hold(device::IoRequest& request) noexcept {
   const MutexLock lock(mutex_);
   if (waiting_.empty()) {
-    // The one before has nothing left to wait for.
+    // The previous thread is done waiting, so the join is quick.
     if (thread_.joinable()) thread_.join();
     auto thread = start_thread("taking a volume over", [this] { run(); });
     if (!thread.ok()) return DiskQueue::served(request, -EAGAIN);

@@ -1,5 +1,5 @@
-// FirstWrites: the writes to a disk whose lock was put off (writer_lock.h). They wait on a thread
-// that takes the lock, and then go back to their queue.
+// DeferredWrites: holds the writes to a disk whose lock was deferred (writer_lock.h). A thread
+// acquires the lock, then returns them to their queues.
 //
 // Thread rule: from any thread. The disk outlives this.
 #pragma once
@@ -17,13 +17,12 @@ class RbdDisk;
 class FirstWrites {
  public:
   explicit FirstWrites(RbdDisk& disk) : disk_(disk) {}
-  // No request waits any more.
+  // No request may still be waiting.
   ~FirstWrites();
   FirstWrites(const FirstWrites&) = delete;
   FirstWrites& operator=(const FirstWrites&) = delete;
 
-  // DiskQueue::served gets the request: with 0 when the lock is held, -EPERM if another gateway
-  // keeps it.
+  // DiskQueue::served gets the request: with 0 when the lock is held, -EPERM if a peer keeps it.
   void hold(device::IoRequest& request) noexcept;
 
  private:

@@ -1,3 +1,4 @@
+// Image: wrappers for librbd's blocking calls.
 #include "blockdev/rbd/image.h"
 
 #include <fmt/format.h>
@@ -11,11 +12,11 @@
 namespace strata::rbd {
 namespace {
 
-constexpr size_t kImageTextBytes = 256;  // of ids, names and notes
+constexpr size_t kImageTextBytes = 256;  // of ids, names and metadata values
 constexpr size_t kListTriesMax = 8;      // of a list that grows while it is asked for
 
-// Asks for a list until there is room for all of it. ask(items, &count) gives -ERANGE, and the
-// count that it needs, if there is not.
+// Retries with a larger buffer until the list fits. ask(items, &count) returns -ERANGE and sets the
+// required count if it does not.
 template <typename Item, typename Count, typename Ask>
 int ask_list(std::vector<Item>& items, Count& count, Ask ask) {
   int result = -ERANGE;

@@ -16,7 +16,7 @@ namespace strata::rbd {
 class Image {
  public:
   // By its id, which renaming leaves as it is. One that is open for writing counts as used on all
-  // gateways, and is not removed.
+  // servers, and is not removed.
   [[nodiscard]] static Result<std::unique_ptr<Image>> open(std::shared_ptr<Link> link,
                                                            const std::string& id);
   [[nodiscard]] static Result<std::unique_ptr<Image>> open_by_name(std::shared_ptr<Link> link,
@@ -40,10 +40,10 @@ class Image {
   [[nodiscard]] Result<std::string> name();
   [[nodiscard]] Result<uint64_t> size();
   [[nodiscard]] Status grow(uint64_t size_bytes);
-  // A text that is kept with the image; empty if there is none.
+  // A value of the image's RBD metadata; empty if there is none.
   [[nodiscard]] Result<std::string> note(const char* key);
   [[nodiscard]] Status set_note(const char* key, const std::string& text);
-  // Whether a write may be answered before it is on the drives.
+  // Whether a write may be acknowledged before it is on the drives.
   [[nodiscard]] Result<bool> has_cache();
   // Clients that have it open for writing, this handle included.
   [[nodiscard]] Result<size_t> users();
@@ -53,8 +53,8 @@ class Image {
   // kConflict if the owner lives and keeps it.
   [[nodiscard]] Status acquire_lock();
   void release_lock() noexcept;
-  // Keeps the owner away from the cluster, then takes the lock from it. All is well if it has gone
-  // or changed meanwhile: look again.
+  // Blocklists the owner, then breaks its lock. Also succeeds if the owner has gone or changed
+  // meanwhile, so check again afterwards.
   [[nodiscard]] Status break_lock(const std::string& owner);
 
   [[nodiscard]] Result<std::vector<volume::ClusterSnapshot>> snapshots();
@@ -62,9 +62,8 @@ class Image {
   [[nodiscard]] Status remove_snapshot(const std::string& name);
   [[nodiscard]] Status roll_back(const std::string& name);
 
-  // Where bytes are that may differ from those of the snapshot `from`, or, if that is empty, from
-  // zeroes; within [offset, offset + length), ascending. exact: asks each object of the image, not
-  // only the map of objects that there are.
+  // The ranges within [offset, offset + length) that may differ from the snapshot `from`, or from
+  // zeroes if that is empty; ascending. exact: queries each object, not just the object map.
   [[nodiscard]] Result<std::vector<volume::ByteRange>> changes(const std::string& from,
                                                                uint64_t offset, uint64_t length,
                                                                bool exact);

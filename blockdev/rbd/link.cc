@@ -1,3 +1,4 @@
+// Opens and pools Ceph connections, and detects fencing and full pools.
 #include "blockdev/rbd/link.h"
 
 #include <fmt/format.h>
@@ -13,17 +14,17 @@
 namespace strata::rbd {
 namespace {
 
-// What Ceph answers to a client that was fenced: its EBLOCKLISTED.
+// Ceph's EBLOCKLISTED, returned to a fenced client.
 constexpr int kFencedError = -ESHUTDOWN;
 
 // A request changes threads as seldom as librbd allows.
 constexpr auto kLinkPreferences = std::to_array<ceph::Preference>({
     // The ring's thread sends it, not one of librbd's.
     {"rbd_non_blocking_aio", "true", "false"},
-    // So nothing may make that thread wait. The protocols' buffers bound what is under way.
+    // So nothing may make that thread wait. The protocols' buffers bound what is in flight.
     {"objecter_inflight_ops", "1024", "0"},
     {"objecter_inflight_op_bytes", "104857600", "0"},
-    // Answers are handled in order anyway: two threads only wake each other.
+    // Responses are handled in order anyway: two threads only wake each other.
     {"librados_thread_count", "2", "1"},
 });
 
@@ -43,7 +44,7 @@ Result<std::shared_ptr<Link>> Link::open(const std::string& pool,
 }
 
 Status Link::look_for_room() {
-  // Without an answer all stays as it was: the cluster itself refuses what does not fit.
+  // If the query fails, keep the old state: the cluster itself refuses writes that do not fit.
   Result<ceph::Pools> pools = ceph::ask_pools(pool_->cluster());
   const Result<std::string> data_pool = ceph::data_pool_of(pool_->cluster(), pool_->name());
   if (!pools.ok() || !data_pool.ok()) return {};
@@ -103,7 +104,7 @@ void DiskLinks::note_drives_full(bool full) {
 }
 
 void DiskLinks::end_spare() {
-  std::vector<std::shared_ptr<Link>> ending;  // after the lock
+  std::vector<std::shared_ptr<Link>> ending;  // destroyed after the mutex is released
   const MutexLock lock(mutex_);
   bool has_spare = false;
   for (std::shared_ptr<Link>& link : links_) {

@@ -1,7 +1,7 @@
-// Link: one of this gateway's connections to the pool that holds the volumes.
+// Connection: one of this server's connections to the Ceph pool that holds the volumes.
 //
-// When another gateway has fenced it (writer_lock.h), nothing that goes over the link is
-// carried out any more: it is lost, and stays so. Volumes that are opened later get a new one.
+// Once a peer has fenced it (writer_lock.h), it is lost for good and the cluster executes none of
+// its requests. Volumes opened later get a new connection.
 //
 // Thread rule: from any thread.
 #pragma once
@@ -31,19 +31,20 @@ class Link {
 
   // Asks the monitors whether the pool, or its data pool, is full: kNoSpace if so.
   [[nodiscard]] Status look_for_room();
-  // At the last look, and not by a quota. Ceph would go on filling the holes of objects then, and
-  // copying them for snapshots, until a drive has no block left and fails.
+  // Whether the last check found the drives full, as opposed to a quota reached. Ceph would then
+  // still fill holes in objects and copy objects for snapshots, until a drive runs out of blocks
+  // and fails.
   [[nodiscard]] bool drives_full() const noexcept {
     return drives_full_.load(std::memory_order_relaxed);
   }
-  // What another link to the pool has seen.
+  // Adopts the result of a check on another connection.
   void note_drives_full(bool full) noexcept { drives_full_ = full; }
   // Where the bytes of a new image go; empty: as ceph.conf says, by default into the pool itself.
   [[nodiscard]] Result<std::string> pool_for_data();
 
-  // The error of a call that gave this, which is below 0.
+  // Converts a negative result of a Ceph call to an Error.
   [[nodiscard]] Error error(int64_t result, std::string_view what) noexcept;
-  // Takes note of a request's result.
+  // Marks the connection as lost if the result shows that it was fenced.
   void note(int64_t result) noexcept;
 
  private:
@@ -55,17 +56,17 @@ class Link {
   std::atomic<bool> drives_full_{false};
 };
 
-// The links of open volumes. Ceph fences a connection, not an image, so each volume gets its own as
-// far as there are enough: taking one volume from a gateway leaves it the others.
+// The connections of open volumes. Ceph fences a connection, not an image, so each volume gets its
+// own, up to a limit. A server that loses one volume then keeps the others.
 class DiskLinks {
  public:
   // Each costs a dozen threads.
   static constexpr size_t kLinksMax = 16;
 
   explicit DiskLinks(std::string pool) : pool_(std::move(pool)) {}
-  // One that no volume uses, or else the one that the fewest do.
+  // An unused connection, or else the least used one.
   [[nodiscard]] Result<std::shared_ptr<Link>> take();
-  // Ends those that are lost, and all but one of those that nobody uses.
+  // Closes lost connections, and all unused ones but one.
   void end_spare();
   void note_drives_full(bool full);
 

@@ -1,3 +1,4 @@
+// ObjectLengths: the lock-free table of known object ends.
 #include "blockdev/rbd/object_lengths.h"
 
 #include <algorithm>
@@ -8,7 +9,7 @@ namespace strata::rbd {
 namespace {
 
 constexpr uint64_t kObjectBytes = 4 * kMiB;
-// The image may grow while it is open. The most are 2 MiB, for 1 TiB.
+// Bounds on the table size. The image may grow while open. The maximum takes 2 MiB for 1 TiB.
 constexpr uint64_t kEndsMin = 1024;
 constexpr uint64_t kEndsMax = 256 * kKiB;
 

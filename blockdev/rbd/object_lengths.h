@@ -1,11 +1,12 @@
-// ObjectLengths: how long the objects of an image are at least, as its writer has learnt.
+// ObjectLengths: known lower bounds on the lengths of an image's objects, used to decide which
+// writes may be cached.
 //
-// A full pool refuses the writes that make an object longer, and only those. librbd's cache would
-// answer such a write before it is refused, and it would be lost. So a write may be answered early
-// only if this covers it; any other one waits for the cluster and gets its own ENOSPC.
+// A full pool refuses exactly those writes that extend an object. librbd's cache would acknowledge
+// such a write and then lose it. So a write may be acknowledged early only if cover() is true; any
+// other waits for the cluster and gets its own ENOSPC.
 //
-// It may forget, which costs a wait. If it is wrong, as for an image with other objects than
-// Ceph's usual 4 MiB, the next flush fails: nothing is taken for flushed that is not.
+// Entries may be dropped, which costs a wait. If an entry is wrong, as with an object size other
+// than the default 4 MiB, the next flush fails, so lost data is never reported as flushed.
 //
 // Thread rule: any thread.
 #pragma once
@@ -29,8 +30,8 @@ class ObjectLengths {
   void forget() noexcept;
 
  private:
-  // By an object's number, modulo their count: the offset in the image behind its last known byte,
-  // which tells the object too; or 0.
+  // Indexed by object number modulo the size. Each is the image offset past the object's last known
+  // byte, which also identifies the object; or 0.
   std::vector<std::atomic<uint64_t>> ends_;
 };
 

@@ -1,3 +1,4 @@
+// Loads librbd and resolves its functions.
 #include "blockdev/rbd/rbd_functions.h"
 
 namespace strata::rbd {
@@ -6,7 +7,7 @@ namespace {
 Result<RbdFunctions> load() {
   TRY_ASSIGN(ceph::Library library, ceph::Library::load("librbd.so.1", "librbd1"));
   RbdFunctions functions{std::move(library)};
-  // What a volume needs came one release after what objects need.
+  // Volumes need a Ceph release one newer than objects do.
   if (const Status whole = functions.library.complete(); !whole.ok()) {
     return whole.error().with_context("volumes on Ceph need Ceph 16 (Pacific) or later");
   }

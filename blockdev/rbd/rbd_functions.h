@@ -44,7 +44,7 @@ struct RbdFunctions {
   CEPH_FUNCTION(rbd, lock_release);
   CEPH_FUNCTION(rbd, lock_get_owners);
   CEPH_FUNCTION(rbd, lock_get_owners_cleanup);
-  // Keeps the owner away from the cluster before it takes the lock from it.
+  // Blocklists the owner before it breaks the lock.
   CEPH_FUNCTION(rbd, lock_break);
 
   CEPH_FUNCTION(rbd, snap_list);

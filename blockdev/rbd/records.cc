@@ -1,3 +1,4 @@
+// Records: encodes the rows, and reads and conditionally writes them.
 #include "blockdev/rbd/records.h"
 
 #include <fmt/format.h>
@@ -24,7 +25,7 @@ constexpr const char* kImageKey = "image";
 // librbd removes an image by way of this object, which it cannot make in a full pool.
 constexpr const char* kTrashObject = "rbd_trash";
 constexpr uint8_t kEqual = LIBRADOS_CMPXATTR_OP_EQ;
-constexpr uint64_t kRowsMax = 1000;  // of one answer
+constexpr uint64_t kRowsMax = 1000;  // of one response
 constexpr int kUsersTriesMax = 200;
 
 // The end of one operation on an object, awaited by the thread that began it.

@@ -1,13 +1,13 @@
-// Records: what is known of the pool's volumes besides their bytes, in one object of the pool.
+// Records: the metadata of a pool's volumes, stored as omap rows of one RADOS object.
 //
 //   volume.ID   "image IMAGE-ID\n", then the text of docs/internals/volume-format.md
-//   name.NAME   ID: no two volumes have one name, whichever gateways make them
-//   writer.ID   "ADDRESS CLIENT HOST [LIFE-SIGN]": the gateway that writes to it, or did last
-//   users.ID    the gateways that have it open (users.h)
+//   name.NAME   ID: no two volumes have one name, whichever servers make them
+//   writer.ID   "ADDRESS CLIENT HOST [LIVENESS-TOKEN]": the server that writes to it, or did last
+//   users.ID    the servers that have it open (users.h)
 //   removed.ID  IMAGE-ID: the volume is gone, and its image is still to be removed
 //
-// Every change is one operation of the cluster's on all the rows that it needs, and is refused if
-// another gateway came first.
+// Every change is one operation of the cluster's on all the rows that it needs, and is refused if a
+// peer came first.
 //
 // Thread rule: from any thread; every call waits for the cluster.
 #pragma once
@@ -30,9 +30,9 @@ inline constexpr const char* kRecordsObject = "strata.volumes";
 
 struct WriterRecord {
   std::string address;  // as locks name it
-  uint64_t client = 0;  // Cluster::number() of the connection over which its gateway answers
+  uint64_t client = 0;  // Cluster::number() under which its server responds to probes
   std::string host;
-  std::string life_sign = {};  // ceph::LifeSign's text, or its kEnded
+  std::string life_sign = {};  // the text of a ceph::LivenessToken, or its kEnded
 };
 
 class Records {
@@ -56,23 +56,24 @@ class Records {
   [[nodiscard]] Status add(const volume::ClusterVolume& volume);
   // kConflict if the record is not what `volume` says.
   [[nodiscard]] Status change(const volume::ClusterVolume& volume, const volume::Metadata& now);
-  // Also if its users have changed since.
+  // Like change(), and also kConflict if the volume's users have changed.
   [[nodiscard]] Status remove(const volume::ClusterVolume& volume);
-  // kNotFound if the volume is gone. `edit` runs again if another gateway came between.
+  // kNotFound if the volume is gone. `edit` runs again if a peer came between.
   [[nodiscard]] Status change_users(const std::string& volume_id,
                                     const std::function<void(Users& users)>& edit);
 
-  // The image of a removed volume is gone too.
+  // Call once the image of a removed volume is deleted.
   [[nodiscard]] Status forget(const std::string& volume_id);
 
   [[nodiscard]] Result<std::optional<WriterRecord>> writer(const std::string& volume_id);
   [[nodiscard]] Status set_writer(const std::string& volume_id, const WriterRecord& writer);
-  // Tells gateways on other machines that its process is gone, if it still is the writer.
+  // Records, for peers on other hosts, that the writer's process has exited. No effect if the
+  // writer has changed.
   void note_ended(const std::string& volume_id, const WriterRecord& writer);
   [[nodiscard]] Status clear_writer(const std::string& volume_id);
 
  private:
-  // expected: rows and what they must hold, nothing for "". -ECANCELED if one does not.
+  // expected: the values that rows must have; "" for an absent row. -ECANCELED on a mismatch.
   [[nodiscard]] int write(const Rows& expected, const Rows& set,
                           const std::vector<std::string>& removed);
   [[nodiscard]] Result<Rows> read(const std::string& prefix);

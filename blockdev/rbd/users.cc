@@ -1,4 +1,4 @@
-// The row of a volume's users, and what RbdVolumes does with it.
+// Encodes the users.ID row, and implements the methods of RbdVolumes that change it.
 #include "blockdev/rbd/users.h"
 
 #include <fmt/format.h>
@@ -13,7 +13,7 @@
 namespace strata::rbd {
 namespace {
 
-// A gateway that does not answer may only be slow. It is struck off when a row has so many.
+// An unresponsive server may only be slow, so it is dropped only when the row has this many users.
 constexpr size_t kCrowdedRow = 16;
 
 }  // namespace

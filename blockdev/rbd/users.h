@@ -1,10 +1,9 @@
-// Users: which gateways have a volume open, in the row users.ID of the records (records.h).
+// Users: the servers that have a volume open, stored in the row users.ID (records.h).
 //
 //   "CHANGES EVICTIONS\n", then "CLIENT HOST\n" for each
 //
-// A volume is removed only if the row is what it was before its users were looked for, and the row
-// is changed only while the volume is there. So of one who begins to use a volume and one who
-// removes it, only one succeeds.
+// A removal succeeds only if the row is unchanged since the check for users, and the row changes
+// only while the volume exists. So if an open races with a removal, only one succeeds.
 //
 // Thread rule: plain data.
 #pragma once

@@ -1,3 +1,4 @@
+// RbdVolumes: creates, removes, resizes, opens and snapshots volumes.
 #include "blockdev/rbd/volumes.h"
 
 #include <fmt/format.h>
@@ -19,7 +20,7 @@ constexpr uint64_t kVolumeFeatures = RBD_FEATURE_LAYERING | RBD_FEATURE_EXCLUSIV
 using volume::ClusterVolume;
 using volume::Metadata;
 
-// The note that says which volume an image is of.
+// The RBD metadata key that holds an image's volume id.
 constexpr const char* kVolumeNote = "strata.volume";
 // So many digits of an id are not in a name by chance.
 constexpr size_t kTellingDigits = 16;
@@ -192,7 +193,7 @@ Status RbdVolumes::make_image(const Session& at, const Metadata& metadata) {
 
 Status RbdVolumes::fill_image(const Session& at, ClusterVolume& made, const Fill& fill) {
   const Metadata& metadata = made.metadata;
-  // Open until the record is there: so nobody takes it for what a crash left.
+  // Stays open until the record exists, so that no peer mistakes it for a crash leftover.
   TRY_ASSIGN(const auto image, Image::open_by_name(at.link, metadata.name));
   TRY(image->set_note(kVolumeNote, metadata.id));
   TRY_ASSIGN(made.image, image->id());
@@ -202,7 +203,7 @@ Status RbdVolumes::fill_image(const Session& at, ClusterVolume& made, const Fill
     const int flushed = at.link->api().flush(image->handle());
     if (flushed < 0) return at.link->error(flushed, "flushing the image of a new volume");
   }
-  // If this gateway stood still for long, another one has removed the image.
+  // If this server stood still for long, another one has removed the image.
   TRY(Image::open_to_read(at.link, made.image));
   return at.records->add(made);
 }
@@ -312,7 +313,7 @@ Status RbdVolumes::set(const ClusterVolume& volume, const volume::Provision& pro
 Result<std::unique_ptr<volume::ClusterDisk>> RbdVolumes::open(const ClusterVolume& volume) {
   TRY_ASSIGN(std::shared_ptr<Link> link, disk_links_.take());
   Result<std::unique_ptr<Image>> opened = Image::open(link, volume.image);
-  // It had been fenced, and nothing has used it since.
+  // A connection may have been fenced while it was idle.
   for (size_t tries = 0; link->lost() && tries < DiskLinks::kLinksMax; ++tries) {
     TRY_ASSIGN(link, disk_links_.take());
     opened = Image::open(link, volume.image);
@@ -320,7 +321,7 @@ Result<std::unique_ptr<volume::ClusterDisk>> RbdVolumes::open(const ClusterVolum
   TRY_ASSIGN(std::unique_ptr<Image> image, std::move(opened));
   link->note_drives_full(session().link->drives_full());
   TRY(enter_as_user(session(), volume.metadata.id, *image));
-  // Over the same link: once that is fenced, the row of the next writer is safe from it.
+  // Over the same connection: once fenced, it cannot overwrite the next writer's row.
   return RbdDisk::open(std::move(image), std::make_shared<Records>(link), volume.metadata, peers());
 }
 

@@ -1,13 +1,12 @@
-// RbdVolumes: volumes as RBD images of one pool, for all gateways that use the pool.
+// RbdVolumes: implements ClusterVolumes with the RBD images of one pool.
 //
-// A volume is an image and a record (records.h); the record names the image by its id, and the
-// image is called as the volume, so that Ceph's programs find it. The record comes last and goes
-// first: what a crash leaves is an image without a record, which carries the id of its volume in a
-// note. It is removed when its name is needed or, if it was being removed, by any gateway.
+// A volume is an image plus a record (records.h). The record refers to the image by id. The image
+// has the volume's name, so that Ceph's tools find it. The record is added last and removed first,
+// so a crash can only leave an image without a record; its RBD metadata holds the volume id. Such
+// an image is removed when its name is needed or, if its removal had begun, by any server.
 //
-// A thread looks after what changes without us: it hears of news and tells them (bulletin.h),
-// measures how much room volumes take, removes images, and makes a new connection after this
-// gateway was fenced.
+// A maintenance thread exchanges change notifications (PeerNotifier), measures space usage, removes
+// images, and reconnects after this server was fenced.
 #pragma once
 
 #include <atomic>
@@ -34,7 +33,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   // cluster: a connection that others use too, or null: one of its own.
   [[nodiscard]] static Result<std::unique_ptr<RbdVolumes>> open(
       const std::string& pool, std::shared_ptr<ceph::Cluster> cluster = nullptr);
-  // Every disk that was opened is gone.
+  // All opened disks must have been destroyed.
   ~RbdVolumes() override;
   RbdVolumes(const RbdVolumes&) = delete;
   RbdVolumes& operator=(const RbdVolumes&) = delete;
@@ -72,7 +71,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
                                                                const std::string& to) override;
 
  private:
-  // One connection and what hangs on it. A new one follows when the old one is lost.
+  // A connection and the objects that depend on it. Replaced when the connection is lost.
   struct Session {
     std::shared_ptr<Link> link;
     std::shared_ptr<Records> records;
@@ -85,7 +84,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   void tell() noexcept;
   void on_news() noexcept;
   [[nodiscard]] Peers peers();
-  // Asks all, and notes it for these clients.
+  // Probes all peers, and records the result for these clients.
   [[nodiscard]] Result<std::map<uint64_t, Heard>> ask(const std::set<uint64_t>& clients);
   // See WriterLock::reach_owner.
   [[nodiscard]] Result<std::unique_ptr<Image>> open_to_change(const volume::ClusterVolume& volume,
@@ -97,10 +96,10 @@ class RbdVolumes final : public volume::ClusterVolumes {
   [[nodiscard]] Result<std::string> name_to_remove(const Session& at,
                                                    const volume::ClusterVolume& volume);
 
-  // users.cc. Until the image is closed.
+  // users.cc. Registers this server as a user until the image is closed.
   [[nodiscard]] Status enter_as_user(const Session& at, const std::string& volume_id, Image& image);
 
-  // volumes_upkeep.cc: the thread
+  // The maintenance thread.
   void run();
   void renew_session() REQUIRES(own_thread_);
   void look_for_writers(const Session& at, const Records::List& known) REQUIRES(own_thread_);
@@ -131,7 +130,7 @@ class RbdVolumes final : public volume::ClusterVolumes {
   std::thread thread_;
 };
 
-// Images that are being removed are called so, with the id of their volume behind it.
+// Name prefix of images that are being removed. The volume id follows.
 inline constexpr std::string_view kRemovedImage = ".strata-removed-";
 
 }  // namespace strata::rbd

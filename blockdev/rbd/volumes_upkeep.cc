@@ -1,4 +1,5 @@
-// RbdVolumes: the thread that looks after what changes without us.
+// RbdVolumes: the maintenance thread. It handles notifications, reconnects, detects dead peers,
+// measures usage and removes images.
 #include <algorithm>
 
 #include "blockdev/rbd/volumes.h"
@@ -7,11 +8,11 @@
 namespace strata::rbd {
 namespace {
 
-// How often it looks when nobody calls it.
+// Polling interval.
 constexpr std::chrono::seconds kLook{5};
-// And while another gateway is silent: only a silence that was watched throughout counts.
+// The interval while a peer is silent: only continuously observed silence counts.
 constexpr std::chrono::seconds kLookInDoubt{1};
-// How often the room of volumes is measured, and of how many at once.
+// Interval and batch size for measuring the space usage of volumes.
 constexpr std::chrono::seconds kMeasure{30};
 constexpr size_t kMeasuredAtOnce = 16;
 
@@ -53,7 +54,7 @@ void RbdVolumes::run() {
     lock.unlock();
     renew_session();
     const Session at = session();
-    // Whoever waits for news gets them first.
+    // Notify the local subscriber first.
     {
       const MutexLock calling(calling_);
       if (changed_) changed_();
@@ -94,7 +95,7 @@ void RbdVolumes::renew_session() {
     }
     now = std::move(made).value();
   } else {
-    // The same connection: others know by its number who writes to their volumes.
+    // Keep the connection: peers identify the writer of a volume by its number.
     auto bulletin = Bulletin::open(now.link, [this] { on_news(); });
     if (!bulletin.ok()) {
       return log::warning("ceph.not_watching", {{"error", bulletin.error().to_string()}});
@@ -102,12 +103,12 @@ void RbdVolumes::renew_session() {
     now.bulletin = std::move(bulletin).value();
   }
   silences_.returned(std::chrono::steady_clock::now());
-  // The old one ends after the lock does: its end waits for calls that take the lock.
+  // The old session is destroyed after the unlock: it waits for callbacks that take the mutex.
   const MutexLock lock(mutex_);
   std::swap(session_, now);
 }
 
-// Other gateways that have volumes open and do not answer have died.
+// Peers that have volumes open and do not respond count as dead.
 void RbdVolumes::look_for_writers(const Session& at, const Records::List& known) {
   const uint64_t own = at.link->pool().cluster().number();
   std::set<uint64_t> others;
@@ -191,7 +192,7 @@ void RbdVolumes::measure_some(const Session& at, std::vector<volume::ClusterVolu
   }
 }
 
-// Who has removed a volume removes its image; the others do when that takes long.
+// The server that removed a volume removes its image. Peers step in if that takes long.
 void RbdVolumes::remove_images(const Session& at, const Records::List& known) {
   const auto now = std::chrono::steady_clock::now();
   if (known.removed.empty()) removals_since_ = now;
@@ -214,7 +215,7 @@ void RbdVolumes::remove_images(const Session& at, const Records::List& known) {
   for (size_t i = 0; i < count; ++i) {
     const std::string name = images[i].name;
     const auto row = known.removed.find(images[i].id);
-    // Older gateways only rename the image.
+    // Older servers only rename the image.
     if (row == known.removed.end() && !name.starts_with(kRemovedImage)) continue;
     const std::string volume_id =
         row == known.removed.end() ? name.substr(kRemovedImage.size()) : row->second;

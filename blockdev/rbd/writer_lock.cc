@@ -1,3 +1,4 @@
+// WriterLock: acquires the lock, probes its owner, and fences it.
 #include "blockdev/rbd/writer_lock.h"
 
 #include <fmt/format.h>
@@ -14,7 +15,7 @@ namespace {
 
 // Others may take the lock between two looks at it.
 constexpr int kEnterTries = 5;
-// A question that nobody is waited for ends at once.
+// Pause between probes: a probe returns at once if there is no watcher to wait for.
 constexpr std::chrono::milliseconds kAskEvery{250};
 constexpr std::chrono::seconds kWaitMax{60};
 
@@ -60,7 +61,7 @@ Result<Heard> WriterLock::wait_for(const WriterRecord& owner) {
 }
 
 Status WriterLock::fence(const WriterRecord& owner) {
-  // It may have let go in good order meanwhile.
+  // The owner may have released the lock meanwhile.
   TRY_ASSIGN(const std::string address, image_.lock_owner());
   if (address != owner.address) return {};
   log::warning("volume.gateway_fenced",
@@ -91,7 +92,7 @@ Status WriterLock::take() {
 }
 
 Status WriterLock::begin_as_owner() {
-  // Before the first write, so that who takes over knows whom to fence.
+  // Before the first write, so that a successor knows which client to fence.
   TRY_ASSIGN(const std::string address, image_.lock_owner());
   TRY(records_->set_writer(volume_.id,
                            {.address = address,

@@ -1,14 +1,13 @@
-// WriterLock: one gateway writes to an image, by RBD's exclusive lock.
+// WriterLock: lets one server at a time write to an image, with RBD's exclusive lock and fencing.
 //
-// A gateway that dies leaves the lock and a row that says whose it was (records.h). Another one
-// that needs it asks who lives (bulletin.h). If the owner's process is known to have ended, or it
-// stays silent for ceph::kSilenceMax, the cluster is told to take nothing more from it (fencing),
-// and only then its lock is taken. So what it still had under way never arrives after the first
-// write of the new owner. An owner that may be alive is fenced for a write only, never for a client
-// that just connects, nor for a snapshot.
+// A server that dies leaves the lock, and a row that names it as the owner (records.h). A server
+// that needs the lock probes its peers (PeerNotifier). If the owner's process is known to have
+// exited, or it stays silent for ceph::kSilenceMax, it is fenced (blocklisted), and only then is
+// the lock taken. So none of its writes can arrive after the new owner's first. An owner that may
+// be alive is fenced only for a write, never for a mere connection or a snapshot.
 //
-// A lock that no gateway has is another program's, as QEMU's: that is asked for it, as RBD's
-// clients do, and broken by librbd when its owner has been gone for half a minute.
+// A lock held by another program, such as QEMU, is requested as any RBD client would. librbd breaks
+// it once its owner has been gone for half a minute.
 //
 // Thread rule: from any thread. All but `held` and `put_off` wait for the cluster.
 #pragma once
@@ -32,9 +31,9 @@ enum class Heard : uint8_t {
   kOverdue,  // for so long that it may be fenced
 };
 
-// The gateways of the pool, as one of them sees them.
+// This server's view of the other servers of the pool.
 struct Peers {
-  uint64_t own = 0;  // the client as which this one answers
+  uint64_t own = 0;  // this server's client number in probes
   std::function<Result<Heard>(uint64_t client)> ask;
   const ceph::Silences& silences;
 };
@@ -51,26 +50,27 @@ class WriterLock {
   WriterLock(const WriterLock&) = delete;
   WriterLock& operator=(const WriterLock&) = delete;
 
-  // kConflict, naming the gateway that writes.
+  // kConflict, naming the server that writes.
   [[nodiscard]] Status enter();
-  // The same, but if the owner is silent the lock is put off until the first write.
+  // The same, but if the owner is silent, locking is deferred until the first write.
   [[nodiscard]] Status enter_or_put_off();
-  // For that write. kConflict also if the owner has answered or changed since: then what the
-  // client has read may be out of date.
+  // Takes a deferred lock. Also kConflict if the owner has responded or changed since, because data
+  // that the client has read may be stale.
   [[nodiscard]] Status enter_late();
   void leave() noexcept;
   [[nodiscard]] bool held() const noexcept { return held_.load(std::memory_order_acquire); }
   [[nodiscard]] bool put_off() const noexcept { return put_off_.load(std::memory_order_acquire); }
 
-  // Before a change that librbd has the lock's owner make, and for which it would fence a silent
-  // one itself: waits until the owner answers. kBusy if it does not, unless it may be fenced.
+  // Waits until the lock's owner responds. Call before an operation that librbd forwards to the
+  // owner, since librbd would fence a silent one. kBusy if there is no response, unless may_fence.
   [[nodiscard]] Status reach_owner(bool may_fence);
 
  private:
-  // Nothing: the lock is free or this gateway's, or nobody knows its owner. It can be asked for.
+  // Nullopt if the lock is free, is this server's, or has an unknown owner. It can then be
+  // requested.
   [[nodiscard]] Result<std::optional<WriterRecord>> other_owner();
   [[nodiscard]] bool has_ended(const WriterRecord& owner) const;
-  // Asks until it answers or is overdue.
+  // Probes the owner until it responds or is overdue.
   [[nodiscard]] Result<Heard> wait_for(const WriterRecord& owner);
   [[nodiscard]] Status fence(const WriterRecord& owner);
   [[nodiscard]] Status take() REQUIRES(mutex_);
@@ -85,11 +85,11 @@ class WriterLock {
   std::atomic<bool> held_{false};
   std::atomic<bool> put_off_{false};
   Mutex mutex_;                                   // held while the lock is taken or given back
-  WriterRecord silent_owner_ GUARDED_BY(mutex_);  // for whom the lock was put off
+  WriterRecord silent_owner_ GUARDED_BY(mutex_);  // the owner when locking was deferred
   SteadyTime put_off_at_ GUARDED_BY(mutex_){};
 };
 
-// What a gateway is called in messages to others: this host's name.
+// What a server is called in messages to others: this host's name.
 [[nodiscard]] std::string host_name();
 
 }  // namespace strata::rbd

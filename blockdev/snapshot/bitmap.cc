@@ -1,3 +1,4 @@
+// Bitmap: the anonymous memory mapping and the range operations.
 #include "blockdev/snapshot/bitmap.h"
 
 #include <sys/mman.h>

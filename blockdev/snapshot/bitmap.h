@@ -1,7 +1,5 @@
-// Bitmap: one bit a chunk of a volume, read and set by many threads without a lock.
-//
-// Its memory is taken from the system page by page as bits are set, so that it can be made for the
-// greatest volume at once and need not grow with one.
+// Bitmap: a lock-free bitmap with one bit per chunk of a volume. Pages are allocated only as bits
+// are set, so it is sized for the largest volume and never has to grow.
 //
 // Thread rule: single bits from any thread; clear_all and assign while nobody else uses it.
 #pragma once
@@ -45,7 +43,7 @@ class Bitmap {
   }
   void set_range(ChunkRange range) noexcept;
   [[nodiscard]] bool all(ChunkRange range) const noexcept { return !find(range, false); }
-  // The first bit in the range that is as asked.
+  // The first bit in the range that equals `is_set`.
   [[nodiscard]] std::optional<uint64_t> find(ChunkRange range, bool is_set) const noexcept;
   [[nodiscard]] uint64_t count(ChunkRange range) const noexcept;
   // Sets what is set in the other one.
@@ -55,7 +53,7 @@ class Bitmap {
   [[nodiscard]] uint64_t word(uint64_t index) const noexcept {
     return words_[index].load(std::memory_order_acquire);
   }
-  // Clears, in the range, what is not set in the other one. The number of bits that it cleared.
+  // Clears the bits in the range that are not set in `but`. Returns how many it cleared.
   uint64_t clear_range(ChunkRange range, const Bitmap& but) noexcept;
   void or_word(uint64_t index, uint64_t bits) noexcept {
     if (bits == 0) return;

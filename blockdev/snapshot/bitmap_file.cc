@@ -1,3 +1,4 @@
+// BitmapFile: encodes, loads and saves checksummed pages.
 #include "blockdev/snapshot/bitmap_file.h"
 
 #include <fmt/format.h>
@@ -44,7 +45,7 @@ void seal(MutableBytes page) {
   store_little<uint64_t>(page.data(), digest::xxh3(page.subspan(8)));
 }
 
-// The file's own page: as one of an index that no page of bits has, with the magic after its head.
+// The file header is a page with this reserved index, and the magic number after its head.
 constexpr uint64_t kFileHeadIndex = UINT64_MAX;
 // It also says how long the file is at least. That shares a sector with the checksum, so the two
 // change together.

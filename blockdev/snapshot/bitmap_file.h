@@ -1,13 +1,11 @@
-// BitmapFile: a bitmap of chunks on disk, of which bits are only ever set. The format is
+// BitmapFile: a persistent chunk bitmap whose bits are only ever set. The format is in
 // docs/internals/snapshot-format.md.
 //
-// Two kinds, after what a page that does not match its checksum means:
-//   changes    chunks that may have changed. One copy: a damaged page counts as all changed, which
-//   is
-//              always right and costs a longer snapshot.
-//   hydration  chunks whose bytes are in the image. Two copies, written one after the other: of a
-//              page that a crash tore the other copy is whole. Both damaged: kCorrupt, since
-//              neither guess would be safe.
+// The two kinds differ in how they treat a page with a bad checksum:
+//   changes    chunks that may have changed. One copy. A damaged page counts as all changed, which
+//              is safe and only makes the next snapshot slower.
+//   hydration  chunks whose data is in the image. Two copies, written in turn, so a crash tears at
+//              most one. If both are damaged: kCorrupt, since no default is safe.
 //
 // Thread rule: one thread at a time.
 #pragma once
@@ -51,10 +49,10 @@ class BitmapFile {
                                                                 const std::string& path,
                                                                 const BitmapIdentity& identity);
 
-  // Sets the bits; they are durable when it returns. What a full disk refused, the next call
-  // writes. After any other failure every further call fails.
+  // Sets the bits durably. If the disk is full, the next call writes them again. After any other
+  // failure every further call fails.
   [[nodiscard]] Status set(std::span<const ChunkRange> ranges);
-  // What is durable, and what a call that failed wanted to set.
+  // The durable bits, plus those of failed calls.
   [[nodiscard]] const Bitmap& bits() const noexcept { return *bits_; }
 
  private:
@@ -75,8 +73,8 @@ class BitmapFile {
   bool broken_ = false;
 };
 
-// Whether the page's bytes are a page of that identity and place; its bits are then ORed into
-// `into`. For the fuzzer, and for looking at a file.
+// Checks that the page has this identity and index, and if so ORs its bits into `into`. For fuzzing
+// and inspection.
 [[nodiscard]] bool decode_bitmap_page(Bytes page, const BitmapIdentity& identity, uint64_t index,
                                       Bitmap& into);
 [[nodiscard]] ByteVector encode_bitmap_page(const BitmapIdentity& identity, uint64_t index,

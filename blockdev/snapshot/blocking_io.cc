@@ -1,3 +1,4 @@
+// BlockingIo: submits requests and runs the ring until they complete.
 #include "blockdev/snapshot/blocking_io.h"
 
 #include <fmt/format.h>
@@ -131,7 +132,7 @@ std::span<const device::Extent> BlockingIo::extents(uint64_t offset, uint64_t le
 
 Status BlockingIo::write_chunk(uint64_t chunk, uint64_t size_bytes, Bytes from) {
   const uint64_t bytes = chunks::bytes_of_chunk(chunk, size_bytes);
-  // A device reads from the buffer of a write, and only reads.
+  // A device never modifies the buffer of a write.
   const MutableBytes buffer(const_cast<std::byte*>(from.data()), bytes);
   return run(device::Op::kWrite, chunk * chunks::kChunkBytes, buffer);
 }

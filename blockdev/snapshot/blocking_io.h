@@ -1,5 +1,5 @@
-// BlockingIo: reads and writes of a BlockDevice that wait for their end, on a ring of its own: for
-// the work of threads that are no queue's.
+// BlockingIo: synchronous I/O on a BlockDevice through a private ring, for threads that have no
+// event loop.
 //
 // Thread rule: one thread, the one that made it.
 #pragma once
@@ -14,7 +14,7 @@
 
 namespace strata::snapshot {
 
-// 512 KiB at an address that direct I/O takes.
+// A 512 KiB buffer, aligned for direct I/O.
 class ChunkBuffer {
  public:
   // kNoSpace if there is no memory.
@@ -44,12 +44,12 @@ class BlockingIo {
     uint64_t offset = 0;
     MutableBytes into;
   };
-  // All of them at once.
+  // Reads all pieces concurrently.
   [[nodiscard]] Status read(std::span<const Piece> pieces);
   // The same; a piece of zeroes may become a hole.
   [[nodiscard]] Status write(std::span<const Piece> pieces);
-  // What of the range is allocated, from its start on and as far as `into` has room; nothing if the
-  // device cannot tell.
+  // The extents of the range from its start, as many as fit in `into`; empty if the device cannot
+  // report them.
   [[nodiscard]] std::span<const device::Extent> extents(uint64_t offset, uint64_t length,
                                                         std::span<device::Extent> into);
   [[nodiscard]] Status write_chunk(uint64_t chunk, uint64_t size_bytes, Bytes from);

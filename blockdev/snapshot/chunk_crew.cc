@@ -1,3 +1,4 @@
+// The threads of run_chunk_workers, and the claim renewal while they run.
 #include "blockdev/snapshot/chunk_crew.h"
 
 #include <condition_variable>

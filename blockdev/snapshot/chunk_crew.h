@@ -1,4 +1,4 @@
-// Work on many chunks by several threads, while a claim on them is kept up (chunks/claims.h).
+// Processes chunks on several threads while renewing the claim on them (blockdev/chunks/claims.h).
 #pragma once
 
 #include <cstddef>
@@ -9,10 +9,10 @@
 
 namespace strata::snapshot {
 
-// A place far away is waited for most of the time.
+// With a remote backend the threads mostly wait.
 inline constexpr size_t kCrewThreads = 4;
 
-// What one thread does with one item; buffer: a chunk's, its own.
+// Processes one item. buffer: chunk-sized, private to the thread.
 using ChunkWork = std::function<Status(size_t item, MutableBytes buffer)>;
 
 // Does the items from 0 to count - 1, each once; returns when all threads have ended. The first

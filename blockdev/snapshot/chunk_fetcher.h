@@ -1,5 +1,5 @@
-// ChunkFetcher: brings chunks from where a snapshot is, on threads of its own, so that a slow place
-// holds up nobody but who asked for that chunk.
+// ChunkFetcher: the interface for fetching chunks from a repository asynchronously, so that a slow
+// backend delays only the requests that need those chunks.
 //
 // Thread rule: fetch from any thread.
 #pragma once

@@ -1,3 +1,4 @@
+// Takes a cluster snapshot, copies its changes into a repository, and removes the old base.
 #include "blockdev/snapshot/cluster_snapshotter.h"
 
 #include <algorithm>
@@ -17,7 +18,7 @@ using chunks::ManifestEntry;
 constexpr std::chrono::minutes kClusterCollectorWaitMax{10};
 constexpr std::chrono::minutes kClusterReadyWaitMax{1};
 constexpr std::chrono::milliseconds kClusterLook{50};
-// What a gateway that died left is removed then; before, another one may be at it.
+// A dead server's cluster snapshots are removed at this age. Younger ones may be in use by a peer.
 constexpr std::chrono::milliseconds kLeftoverAge = std::chrono::hours(24);
 
 Error cancelled() {
@@ -77,7 +78,7 @@ Result<std::optional<ClusterSnapshotter::Base>> ClusterSnapshotter::find_base(
                      one->name.size() > prefix + chunks::kIdDigits + 1;
     if (!own) continue;
     auto manifest = repository_.store().manifest(one->name.substr(prefix + chunks::kIdDigits + 1));
-    // Deleted, in another place, or another one of the same name.
+    // Deleted, in another repository, or another one of the same name.
     if (!manifest.ok() || one->name != instant_name(manifest->id, manifest->name)) continue;
     if (manifest->data_key != volume_.metadata.data_key) continue;
     return std::optional<Base>(Base{one->name, std::move(manifest).value()});
@@ -113,8 +114,8 @@ Result<Manifest> ClusterSnapshotter::run_claimed(const Snapshotter::Request& req
   return made;
 }
 
-// A write that is in one of the snapshots was submitted before all volumes stood still. So whatever
-// was answered before it is in them, too.
+// A write in any of the snapshots was submitted before all volumes were paused. So every write
+// acknowledged before it is in them too.
 Status ClusterSnapshotter::take_together(const std::string& instant, CommonInstant& common) {
   // Waits for a dead server before the pause, not during it.
   TRY(pause_(false));
@@ -181,7 +182,7 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
   if (out.chunks.size() > chunks::kManifestChunksMax) {
     return Error(Code::kTooLarge, "the volume holds more data than one snapshot can name: 1 TiB");
   }
-  // One that somebody has removed meanwhile reads as zeroes.
+  // A cluster snapshot that was removed meanwhile reads as zeroes.
   TRY_ASSIGN(const auto kept, find_instant(cluster_, volume_, request.id, request.name));
   if (!kept) return Error(Code::kIo, "its RBD snapshot was removed before it was complete");
   if (request.resumed) out.created_ms = kept->created_ms;
@@ -205,7 +206,7 @@ Status ClusterSnapshotter::copy_chunk(uint32_t chunk, Bytes bytes,
   return {};
 }
 
-// What the next chunk will cost is owed before it is read.
+// Charges the rate limit for the next chunk before it is read.
 Status ClusterSnapshotter::pause_for_rate() {
   SteadyTime ready;
   {

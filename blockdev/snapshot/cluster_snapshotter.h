@@ -1,15 +1,13 @@
-// ClusterSnapshotter: makes one snapshot of a volume in a cluster, also while other gateways write.
+// ClusterSnapshotter: takes one snapshot of a cluster volume, even while peers write to it.
 //
-//   claim      as for a volume on this host (snapshotter.h)
-//   instant    a snapshot that the cluster takes. For one moment with other volumes, all servers
-//              hold back new requests to all of them first
-//   copy       what the cluster says has changed since its snapshot of the last time; without one,
-//              all that holds data
-//   manifest   then the cluster's snapshot stays, as the base of the next time, and the old one
-//              goes
+//   claim      as for a local volume (snapshotter.h)
+//   instant    the cluster takes its own snapshot. For a consistency group, all servers first hold
+//              back new requests to all its volumes
+//   copy       the changes since the previous cluster snapshot, or all data if there is none
+//   manifest   the new cluster snapshot then becomes the base, and the old one is removed
 //
-// The base is with the volume, so the next snapshot copies only changes whichever gateway makes it.
-// So is the instant: another gateway can resume a snapshot whose own has stopped or died.
+// Both cluster snapshots are stored with the volume. So the next snapshot is incremental on any
+// server, and a peer can resume a snapshot whose server has stopped or died.
 //
 // Thread rule: run by one thread, which blocks; progress and cancel from any other.
 #pragma once
@@ -30,11 +28,11 @@ inline constexpr std::chrono::seconds kClusterPauseMax{10};
 
 class ClusterSnapshotter {
  public:
-  // Requests to the volume wait for up to kClusterPauseMax on every server, or go on again.
+  // Pauses requests to the volume on every server, for up to kClusterPauseMax, or resumes them.
   using Pause = std::function<Status(bool on)>;
-  // Whether a snapshot that ends unfinished now is left to another gateway, with its instant.
+  // Whether an unfinished snapshot is left for a peer to resume, with its cluster snapshot.
   using IsLeft = std::function<bool()>;
-  // What is handed in by reference outlives this.
+  // Reference arguments outlive this.
   ClusterSnapshotter(volume::ClusterVolumes& cluster, volume::ClusterVolume volume,
                      Repository& repository, const io::Clock& clock, JobProgress& progress,
                      Pause pause, IsLeft is_left)
@@ -84,7 +82,7 @@ class ClusterSnapshotter {
     volume::ClusterVolumes& cluster, const volume::ClusterVolume& volume, const std::string& id,
     const std::string& name);
 
-// The chunks that the ranges touch, ascending. The ranges are.
+// The chunks that the ranges touch, ascending. The ranges must be ascending too.
 [[nodiscard]] std::vector<uint32_t> chunks_in(const std::vector<volume::ByteRange>& ranges);
 
 }  // namespace strata::snapshot

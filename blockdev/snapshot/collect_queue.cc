@@ -1,3 +1,4 @@
+// CollectQueue: the file format and the scheduling of passes.
 #include "blockdev/snapshot/collect_queue.h"
 
 #include <fmt/format.h>
@@ -56,7 +57,7 @@ void CollectQueue::save() {
   });
   std::string lines;
   for (const auto& [place, entry] : entries_) {
-    // The own place is collected at every start anyway.
+    // The own repository is collected at every start anyway.
     if (place == kOwnPlace && entry.pass.released.empty()) continue;
     lines += fmt::format("place {}\n", place);
     for (const std::string& id : entry.pass.released) lines += fmt::format("release {}\n", id);
@@ -103,7 +104,7 @@ void CollectQueue::request(const std::string& place) {
 
 void CollectQueue::forget_own() {
   const MutexLock lock(mutex_);
-  // Only the name of another server's place has a query.
+  // Only a remote location has a query string.
   std::erase_if(entries_, [](const auto& one) { return one.first.find('?') == std::string::npos; });
   save();
 }

@@ -1,6 +1,6 @@
-// CollectQueue: the places in which this server has garbage to collect, or would leave some if it
-// died now. It is kept in a file (docs/internals/snapshot-format.md), so that the work goes on
-// after a restart. A lost file costs space in those places, never data.
+// CollectQueue: the repositories in which this server has garbage to collect, or would leave some
+// if it crashed now. It is stored in a file (docs/internals/snapshot-format.md), so the work
+// continues after a restart. Losing the file leaks space, but never loses data.
 //
 // Thread rule: from any thread; changes block on the file.
 #pragma once
@@ -20,26 +20,28 @@ class CollectQueue {
  public:
   struct Pass {
     std::string place;
-    uint64_t requests = 0;           // that this pass answers
+    uint64_t requests = 0;           // that this pass covers
     bool after_restart = false;      // claims of the previous process may be there
     std::set<std::string> released;  // ids of volumes whose claims are to be removed
     uint32_t failures = 0;           // of the passes before it, in a row
   };
 
-  // Reads the file; every place in it is due. An empty path: in memory only. `files` outlives this.
+  // Reads the file; every repository in it is due. An empty path: in memory only. `files` outlives
+  // this.
   CollectQueue(io::FileSystem& files, std::string path);
 
-  // The snapshot or restored volume of that id has a claim in the place, until end_use or release.
+  // The snapshot or restored volume of that id has a claim in the repository, until end_use or
+  // release.
   void begin_use(const std::string& place, const std::string& id);
   void end_use(const std::string& place, const std::string& id);
-  // The volume needs its claim no longer. Does nothing if it uses no place.
+  // The volume needs its claim no longer. Does nothing if it uses no repository.
   void release(const std::string& volume_id);
-  // A pass over the place is due now.
+  // A pass over the repository is due now.
   void request(const std::string& place);
-  // The places in this server's own buckets are gone, with all that was to be collected there.
+  // Drops the entries of repositories in this server's own buckets, which have been removed.
   void forget_own();
 
-  // What a pass over the place would have to do now.
+  // What a pass over the repository would have to do now.
   [[nodiscard]] Pass pending(const std::string& place);
   // The pass that has been due for the longest time. It stays due until one of the two below.
   [[nodiscard]] std::optional<Pass> next(SteadyTime now);
@@ -58,7 +60,7 @@ class CollectQueue {
   io::FileSystem& files_;
   const std::string path_;
   Mutex mutex_;
-  std::map<std::string, Entry> entries_ GUARDED_BY(mutex_);  // by place
+  std::map<std::string, Entry> entries_ GUARDED_BY(mutex_);  // by location
   std::string saved_ GUARDED_BY(mutex_);                     // the lines in the file
 };
 

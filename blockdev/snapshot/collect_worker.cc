@@ -1,3 +1,4 @@
+// CollectWorker: runs collection passes step by step, and backs off per repository.
 #include "blockdev/snapshot/collect_worker.h"
 
 #include <fmt/format.h>
@@ -9,10 +10,10 @@ namespace strata::snapshot {
 namespace {
 
 constexpr std::chrono::hours kPeriod{6};
-// How often the queue is looked at, and a place in which somebody else is at work.
+// Polling intervals for the queue and for a busy repository.
 constexpr std::chrono::seconds kQueueLook{1};
 constexpr std::chrono::seconds kBusyWait{2};
-// After the n-th failure in a row a place is left alone for n seconds: this is about a day.
+// After the n-th failure in a row a repository is left alone for n seconds: this is about a day.
 constexpr uint32_t kPassFailuresMax = 400;
 
 }  // namespace
@@ -54,7 +55,7 @@ void CollectWorker::postpone(const Error& error) {
   errors_[pass_->place] = error.message;
 }
 
-// A failed pass is not a failed step: the crew's back-off would delay the other places too.
+// A failed pass is not a failed step: the scheduler's back-off would delay other repositories too.
 Result<worker::Step> CollectWorker::step() {
   thread_.check();
   if (!pass_) look_for_work();

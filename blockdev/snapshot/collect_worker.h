@@ -1,5 +1,5 @@
-// CollectWorker: removes the chunks that nobody needs any more: in every place of the queue, and in
-// the own place also now and then and whenever it is begun.
+// CollectWorker: garbage-collects chunks in the background. It visits every repository in the
+// queue, and the server's own also periodically and on begin().
 //
 // Thread rule: as every worker.
 #pragma once
@@ -20,9 +20,9 @@ namespace strata::snapshot {
 class CollectWorker final : public worker::Worker {
  public:
   struct Places {
-    // The places that are open now.
+    // The repositories that are open now.
     std::function<std::vector<Repository*>()> open;
-    // Opens the place of a pass, and removes the claims in it that are not needed any more.
+    // Opens the repository of a pass, and removes the claims in it that are not needed any more.
     std::function<Result<Repository*>(const CollectQueue::Pass&)> prepare;
   };
   // Queue and clock outlive this.
@@ -52,7 +52,7 @@ class CollectWorker final : public worker::Worker {
   std::optional<chunks::Collector> collector_ GUARDED_BY(thread_);
   mutable Mutex mutex_;
   chunks::Collector::Totals totals_ GUARDED_BY(mutex_);
-  std::map<std::string, std::string> errors_ GUARDED_BY(mutex_);  // of the last pass, by place
+  std::map<std::string, std::string> errors_ GUARDED_BY(mutex_);  // last pass, by location
 };
 
 }  // namespace strata::snapshot

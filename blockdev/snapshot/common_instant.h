@@ -1,10 +1,7 @@
-// CommonInstant: one moment for the snapshots of several volumes, so that together they are what a
-// crash at that moment would have left.
+// ConsistencyGroup: makes the snapshots of several volumes crash-consistent with each other. Each
+// volume is prepared while writes continue. Then each pauses its writers until all have done so.
 //
-// Each volume is made ready first, while it is written to; then all hold their writers back, and
-// let them go on only when the last one does.
-//
-// Thread rule: from any thread; meet() blocks.
+// Thread rule: any thread; arrive_and_wait() blocks.
 #pragma once
 
 #include <condition_variable>
@@ -14,12 +11,12 @@
 
 namespace strata::snapshot {
 
-// Where a number of threads wait for each other, once.
+// A single-use thread barrier with a timeout and cancellation.
 class Meeting {
  public:
   explicit Meeting(size_t expected) : missing_(expected) {}
 
-  // True once all have come; false at the deadline, or if somebody will not come. All get the same.
+  // True once all have arrived; false on timeout or cancel(). All threads get the same result.
   [[nodiscard]] bool meet(Deadline deadline) {
     UniqueLock lock(mutex_);
     if (missing_ > 0) --missing_;
@@ -31,7 +28,7 @@ class Meeting {
     }
     return !called_off_;
   }
-  // Nothing happens if all have come.
+  // No effect if all have arrived.
   void call_off() {
     const MutexLock lock(mutex_);
     if (missing_ == 0) return;
@@ -52,7 +49,7 @@ struct CommonInstant {
     ready.call_off();
     still.call_off();
   }
-  Meeting ready;  // all that takes long has been done
+  Meeting ready;  // all slow preparation is done
   Meeting still;  // no volume is written to
 };
 

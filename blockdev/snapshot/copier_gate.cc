@@ -1,3 +1,4 @@
+// CopierThrottle: gathers the copiers and times their pause.
 #include "blockdev/snapshot/copier_gate.h"
 
 #include <thread>

@@ -1,8 +1,8 @@
-// CopierGate: where the copiers of a snapshot pause together, as a Pace says.
+// CopierThrottle: pauses all copier threads of a snapshot together, when the Pacer says so.
 //
-// While no pause is due they pass without waiting for each other. Else the gate closes, and the
-// pause begins when the last one has arrived. Each waits with a chunk that is ready to be stored,
-// so after the pause all are stored at once and share the flushes of the disk.
+// While no pause is due, copiers pass independently. Otherwise they block, and the pause begins
+// when the last one arrives. Each waits with a chunk ready to store, so after the pause the chunks
+// are stored together and share disk flushes.
 //
 // Thread rule: from any thread; pass blocks.
 #pragma once
@@ -18,10 +18,10 @@ namespace strata::snapshot {
 
 class CopierGate {
  public:
-  // use: what the clients have done up to now.
+  // use: samples the clients' activity.
   CopierGate(Pace pace, std::function<ClientUse()> use) : use_(std::move(use)), pace_(pace) {}
 
-  // One copier. The others wait for it at a closed gate for as long as this lives.
+  // Registers one copier. While it lives, a pause does not begin without it.
   class Copier {
    public:
     explicit Copier(CopierGate& gate);
@@ -40,7 +40,7 @@ class CopierGate {
   std::condition_variable changed_;
   Pace pace_ GUARDED_BY(mutex_);
   size_t copiers_ GUARDED_BY(mutex_) = 0;
-  size_t waiting_ GUARDED_BY(mutex_) = 0;    // not 0: the gate is closed
+  size_t waiting_ GUARDED_BY(mutex_) = 0;    // not 0: arriving copiers block
   uint64_t pauses_ GUARDED_BY(mutex_) = 0;   // that have ended
   bool pausing_ GUARDED_BY(mutex_) = false;  // one of those who wait times the pause
 };

@@ -1,3 +1,4 @@
+// CopySet, the copiers' side: skips zeroes, picks the next chunk and restores its old data.
 #include "blockdev/snapshot/copy_set.h"
 
 #include <algorithm>
@@ -65,11 +66,11 @@ std::optional<uint64_t> CopySet::leave_out_zeroes(uint64_t from, BlockingIo& ima
   }
   end_zeroes();
   if (extents.empty() || at == size) return std::nullopt;
-  // A chunk that the answer cuts is asked for again, unless it is the first one.
+  // A partly covered chunk is queried again, unless it is the first one.
   return std::max(at / chunks::kChunkBytes, *first + 1);
 }
 
-// By invariant 3 what the image has, or had since the instant, is what the snapshot is to have.
+// Safe by invariant 3: a pending chunk with nothing kept is unchanged since the instant.
 void CopySet::leave_out(ChunkRange zeroes) {
   while (zeroes.first < zeroes.end) {
     const uint64_t end = std::min(zeroes.end, zeroes.first + kLeftOutAtOnce);
@@ -161,7 +162,7 @@ Result<std::optional<uint64_t>> CopySet::next(BlockingIo& image, MutableBytes in
   UniqueLock lock(mutex_);
   CHECK(pending_ != nullptr);
   std::optional<uint64_t> chunk;
-  // One that is being preserved right now is neither pending nor kept yet; it comes.
+  // Wait for a chunk that is being preserved: it is neither pending nor kept yet.
   changed_.wait(lock, [&]() REQUIRES(mutex_) {
     if (error_ || !in_memory_.empty()) return true;
     chunk = choose();
@@ -215,7 +216,7 @@ void CopySet::end() {
   in_memory_.clear();
   in_scratch_.clear();
   forget_kept();
-  // Who is still reading into a piece of it keeps it.
+  // Reads still in flight keep the pool alive through their pieces.
   room_.reset();
   const MutexLock scratch_lock(scratch_mutex_);
   if (scratch_ == nullptr) return;

@@ -1,38 +1,34 @@
-// CopySet: the chunks that a snapshot in progress still has to copy, and those that were kept for
-// it because they are about to be overwritten.
+// CopySet: the copy-before-write state of a snapshot in progress: the chunks still to be copied,
+// and the old data kept from before overwrites.
 //
-// The copiers take chunks with next(); whoever must overwrite bytes of one keeps them first, in one
-// of two ways:
+// Copiers take chunks with next(). A writer first keeps the old data, in one of two ways:
 //
-//   blocks   a small write keeps the 4 KiB blocks that it touches: in memory, where its own queue
-//            reads them (room_for, kept), or, when there is no more room, in the scratch file, by
-//            the office (keep_blocks). The chunk stays closed. Whoever copies it puts the kept
-//            blocks over what it read, so it need not keep writers away while it reads.
-//   a chunk  a large write, and one more to a chunk of which many blocks are kept already, keeps
-//            all of the chunk, which can then be opened. Kept chunks wait in memory, and in the
-//            scratch file when there are many.
+//   blocks   a small write keeps the 4 KiB blocks that it touches. Its own queue reads them into
+//            memory (buffer_for, kept); when memory runs out, the slow-path thread puts them in the
+//            scratch file (keep_blocks). The chunk stays closed. The copier overlays the kept
+//            blocks on the data it read, so it need not exclude writers while reading.
+//   a chunk  a large write, or a write to a chunk with many kept blocks, keeps the whole chunk,
+//            which can then be opened. Kept chunks spill from memory to the scratch file.
 //
-// So a slow place for the snapshot costs disk space and not the writers' time: what is kept is
-// appended to the scratch file, which holds at most what the volume does, and as much again for
-// blocks. Its space is used once. It need not be durable: a crash ends the snapshot.
+// So a slow backend costs disk space, not write latency. The scratch file is append-only and holds
+// at most the volume's size in chunks, and as much again in blocks. It need not be durable: a crash
+// aborts the snapshot.
 //
-// What the filesystem knows to be zeroes, holes of a sparse image and what was discarded, need not
-// be copied, nor kept. That is found out after the instant, while writers go on (leave_out_zeroes).
+// Holes and discarded ranges are neither copied nor kept. They are found after the instant, while
+// writes continue (skip_zeroes).
 //
-// If keeping fails the snapshot fails and the writers go on.
+// If keeping fails, the snapshot fails and writes continue.
 //
 // Invariants
-//   1. A block is kept before the first write to it since the instant is let go. So of a chunk that
-//      is still to be copied the image has the instant's bytes everywhere but in blocks that are
-//      kept, whatever is being written there.
-//   2. Of two who read the same block to keep it the first one to say so counts: until then nobody
-//      has written to it.
-//   3. So a chunk that is still to be copied and of which nothing is kept is in the image as it was
-//      at the instant, and was so at any time in between.
+//   1. A block is kept before the first write to it after the instant proceeds. So in a pending
+//      chunk, every block that is not kept still has the data of the instant.
+//   2. If two writers read the same block to keep it, the first to report it wins: until then the
+//      block has not been written.
+//   3. So a pending chunk with nothing kept has been unchanged in the image since the instant.
 //
-// Thread rule: begin, keep_blocks, preserve and end by the volume's office; plan, room_for and kept
-// from any thread, without blocking for long; leave_out_zeroes by one thread, then next by any
-// number of copiers, each with its own BlockingIo, none of them at the time of end.
+// Thread rule: begin, keep_blocks, preserve and end on the slow-path thread; plan, buffer_for and
+// kept on any thread, without blocking for long; skip_zeroes on one thread, then next on any number
+// of copiers, each with its own BlockingIo, and not concurrently with end.
 #pragma once
 
 #include <bitset>
@@ -59,22 +55,22 @@ class CopySet {
   static constexpr size_t kInMemoryMax = 32;
   static constexpr uint64_t kBlockBytes = KeptRoom::kBlockBytes;
   static constexpr size_t kBlocksPerChunk = chunks::kChunkBytes / kBlockBytes;
-  // Blocks that a write touches at most to be a small one.
+  // A small write touches at most this many blocks.
   static constexpr size_t kSmallWriteBlocksMax = KeptRoom::kPieceBlocksMax;
-  // Kept blocks of a chunk: reading 512 KiB once takes about as long as keeping so many.
+  // Limit per chunk: keeping this many blocks takes about as long as reading all 512 KiB.
   static constexpr size_t kBlocksKeptMax = 32;
   // Kept runs of all chunks together, in memory and in the scratch file: bounds the memory for
   // knowing where they are (20 MiB).
   static constexpr size_t kRunsMax = 131072;
 
-  // Kept runs of a chunk from which on keep_ahead keeps all of it: a volume that is hardly written
-  // to is not copied twice.
+  // keep_ahead keeps a whole chunk once it has this many kept runs, so a rarely written volume is
+  // not copied twice.
   static constexpr size_t kRunsBeforeAhead = 2;
   static constexpr uint64_t kAheadSpaceDivisor = 8;
 
   // What must be kept before a write may go ahead.
   enum class Keep : uint8_t { kNothing, kBlocks, kChunk };
-  // Neighbouring blocks of one chunk.
+  // Consecutive blocks of one chunk.
   struct BlockRun {
     uint64_t chunk = 0;
     size_t first = 0;
@@ -83,8 +79,8 @@ class CopySet {
       return chunk * chunks::kChunkBytes + first * kBlockBytes;
     }
   };
-  // kBlocks: the run has what is not kept yet, perhaps with what is in between; it is empty when
-  // all is kept, and then the write may go ahead.
+  // With kBlocks, the run covers the blocks not kept yet and any between them. If it is empty, the
+  // write may proceed.
   struct Plan {
     Keep keep = Keep::kNothing;
     BlockRun run{};
@@ -101,9 +97,9 @@ class CopySet {
 
   // The chunks of a volume of that size that are in `frozen` (nullptr: all) are to be copied.
   [[nodiscard]] Status begin(const Bitmap* frozen, uint64_t size_bytes);
-  // Asks the image for zeroes among the chunks that are to be copied, from chunk `from` on, and
-  // takes them out. Where to go on; nullopt: all has been asked for, or the image cannot tell.
-  // Before the first next().
+  // Drops pending chunks that the image reports as zeroes, starting at chunk `from`. Returns where
+  // to continue; nullopt at the end, or if the image cannot report extents. Call before the first
+  // next().
   [[nodiscard]] std::optional<uint64_t> leave_out_zeroes(uint64_t from, BlockingIo& image);
   // Keeps all of the chunks that are written to again and again, before a write has to wait for it;
   // returns after end_keeping_ahead. The scratch file grows by it only while an eighth of its
@@ -112,11 +108,11 @@ class CopySet {
   void end_keeping_ahead();
   // For a write to these bytes.
   [[nodiscard]] Plan plan(uint64_t offset, uint64_t length) const;
-  // Memory for the run's bytes; nullptr: there is no more, and the office has to keep it.
+  // Memory for the run's data; nullptr if exhausted, and the slow-path thread has to keep the run.
   [[nodiscard]] KeptRoom::Piece room_for(const BlockRun& run);
-  // Of the run, the bytes that are inside the snapshot: what is to be read.
+  // The number of bytes to read: the part of the run inside the snapshot.
   [[nodiscard]] uint64_t bytes_inside(const BlockRun& run) const;
-  // The run's bytes were read into the piece, or could not be.
+  // Reports the result of reading the run into the piece.
   void kept(const BlockRun& run, KeptRoom::Piece piece, const Status& read);
   // Reads the runs and keeps them, in memory or in the scratch file.
   void keep_blocks(const std::vector<BlockRun>& runs, BlockingIo& image);
@@ -198,7 +194,7 @@ class CopySet {
   std::unique_ptr<Bitmap> has_kept_ GUARDED_BY(mutex_);  // the chunks of partly_kept_
   // For keep_ahead; some are copied already.
   std::deque<uint64_t> written_often_ GUARDED_BY(mutex_);
-  std::condition_variable ahead_;  // there is one, or it ends
+  std::condition_variable ahead_;  // written_often_ grew, or ahead_ends_ was set
   bool ahead_ends_ GUARDED_BY(mutex_) = false;
   Mutex scratch_mutex_ ACQUIRED_AFTER(mutex_);
   // Stays from its making to the end of the snapshot, so its I/O needs no mutex.

@@ -1,4 +1,4 @@
-// The writers' half of the copies: what is kept because it is about to be overwritten.
+// CopySet, the writers' side: keeps old data before it is overwritten.
 #include <algorithm>
 #include <utility>
 
@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::string_view kNoRoom = "no room to preserve what a snapshot in progress still needs";
 
-// Of one write to the scratch file: the kernel keeps it as one piece of its page cache, and pieces
-// of this size cost it least.
+// Size of one write to the scratch file. The page cache keeps each write as one unit, and this size
+// is the cheapest.
 constexpr size_t kScratchWriteBytes = 64 * kKiB;
 
 }  // namespace
@@ -98,7 +98,7 @@ void CopySet::note_kept(const BlockRun& run, KeptRoom::Piece piece, uint64_t off
 }
 
 void CopySet::keep_blocks(const std::vector<BlockRun>& runs, BlockingIo& image) {
-  // As many at once as a chunk has room for.
+  // As many runs as fit in a chunk buffer.
   constexpr size_t kAtOnce = kBlocksPerChunk / kSmallWriteBlocksMax;
   std::span<const BlockRun> left = runs;
   while (!left.empty()) {
@@ -172,8 +172,8 @@ void CopySet::preserve(ChunkRange range, BlockingIo& image) {
   const ChunkRange inside{range.first, std::min(range.end, chunks::chunks_of(size_bytes_))};
   std::optional<ChunkBuffer> buffer;
   for (;;) {
-    // Whoever reads a chunk of the range has it soon. Each time: somebody may have taken a chunk of
-    // the range while another one of it was being preserved.
+    // Wait for reads of the range, which finish soon. Check every time: a copier may have taken one
+    // chunk while another was being preserved.
     changed_.wait(lock, [&]() REQUIRES(mutex_) { return none_being_read(inside); });
     if (pending_ == nullptr) return;
     const auto chunk = pending_->find(inside, true);
@@ -213,7 +213,7 @@ bool CopySet::has_space_ahead() const {
   return space.ok() && space->available_bytes > space->capacity_bytes / kAheadSpaceDivisor;
 }
 
-// The mutex is let go meanwhile.
+// Releases the mutex during the I/O.
 void CopySet::preserve_pending(uint64_t chunk, BlockingIo& image,
                                std::optional<ChunkBuffer>& buffer) {
   pending_->clear(chunk);
@@ -244,7 +244,7 @@ Status CopySet::preserve_one(uint64_t chunk, uint64_t size_bytes, BlockingIo& im
     const MutexLock lock(mutex_);
     std::erase(being_read_, chunk);
     kept = take_kept(chunk);
-    // Who waits to write to it need not wait until it is in the scratch file.
+    // Waiting writers may proceed before the chunk is in the scratch file.
     changed_.notify_all();
   }
   TRY(put_over(kept, chunk, buffer->bytes()));

@@ -1,3 +1,4 @@
+// Hydrator: fetches a few chunks per step, taking the volumes in turn.
 #include "blockdev/snapshot/hydrator.h"
 
 #include <fmt/format.h>
@@ -10,7 +11,7 @@
 namespace strata::snapshot {
 namespace {
 
-// What one step fetches at most: together, so that a distant place is asked for several at once.
+// Chunks per step. They are fetched concurrently, which helps with a remote backend.
 constexpr uint64_t kChunksAStep = 4;
 constexpr std::chrono::seconds kLetGo{5};
 // How long a volume whose step failed leaves the worker to the others.
@@ -99,7 +100,7 @@ Result<worker::Step> Hydrator::step() {
   const bool others = note_outcome(volume->volume_id, fetched);
   if (!fetched.ok()) {
     held_.reset();
-    // The crew's back-off would delay them too.
+    // The scheduler's back-off would delay the other volumes too.
     if (others) return worker::Step{.more = true};
     return std::move(fetched).error().with_context(fmt::format("volume {}", volume->volume));
   }

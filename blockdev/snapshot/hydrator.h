@@ -1,5 +1,5 @@
-// Hydrator: fetches in the background what restored volumes do not have in their images yet. A
-// worker: its rate is the rate of the hydration, and it can be paused.
+// Hydrator: the background worker that fetches the missing chunks of lazily restored volumes. Like
+// any worker it can be paused and rate-limited.
 //
 // Thread rule: as every worker; add, forget, let_go and list from any thread.
 #pragma once
@@ -18,7 +18,7 @@
 
 namespace strata::snapshot {
 
-// A volume that is not all in its image yet.
+// A volume that is not fully hydrated yet.
 struct HydrationInfo {
   std::string volume_id;
   std::string volume;

@@ -1,3 +1,4 @@
+// Jobs: starts, cancels and joins the job threads.
 #include "blockdev/snapshot/jobs.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,4 @@
-// Jobs: what takes long and was asked for by a person, each on a thread of its own, with progress
-// to look at.
+// Jobs: long-running operations requested by users. Each has its own thread and reports progress.
 //
 // Thread rule: from any thread; stop by one, at the end.
 #pragma once
@@ -16,9 +15,9 @@
 
 namespace strata::snapshot {
 
-// Under way at once; kBusy beyond.
+// Limit on concurrent jobs; kBusy beyond it.
 inline constexpr size_t kJobsMax = 8;
-// Ended ones that can still be looked at.
+// Finished jobs whose status stays available.
 inline constexpr size_t kEndedJobsKept = 64;
 
 struct JobStatus {
@@ -26,8 +25,8 @@ struct JobStatus {
   std::string what;  // "snapshot db-1 of db"
   bool ended = false;
   bool failed = false;
-  bool instant = false;         // of a snapshot: its moment is past
-  std::string message;          // of its end
+  bool instant = false;         // the snapshot's point in time has passed
+  std::string message;          // the final message
   Code code = Code::kInternal;  // if it failed
   uint64_t done_bytes = 0;
   uint64_t total_bytes = 0;  // 0: not known
@@ -44,7 +43,7 @@ class Jobs {
 
   [[nodiscard]] Result<uint64_t> begin(std::string what, Work work);
   [[nodiscard]] Result<JobStatus> show(uint64_t id) const;
-  // The job ends soon, as one that failed.
+  // The job fails soon afterwards.
   [[nodiscard]] Status cancel(uint64_t id);
   // Cancels all, waits for them and forgets them. Others may begin meanwhile.
   void clear();

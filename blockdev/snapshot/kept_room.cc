@@ -1,3 +1,4 @@
+// SlabPool: slab allocation, and a free list per size class.
 #include "blockdev/snapshot/kept_room.h"
 
 #include <bit>
@@ -29,7 +30,7 @@ KeptRoom::Piece KeptRoom::take(size_t blocks) {
 
 bool KeptRoom::add_slab(size_t size_class) {
   if (slabs_.size() >= slabs_max_) return false;
-  // There is another way, the scratch file.
+  // Spare memory only: the caller can fall back to the scratch file.
   if (memory_ != nullptr && !memory_->take_spare(kSlabBytes)) return false;
   auto* const slab = static_cast<std::byte*>(std::aligned_alloc(kBlockBytes, kSlabBytes));
   if (slab == nullptr) {
@@ -38,7 +39,7 @@ bool KeptRoom::add_slab(size_t size_class) {
   }
   slabs_.push_back(slab);
   const size_t piece_bytes = kBlockBytes << size_class;
-  // All that are ever given back find room in the list.
+  // Reserve enough that release() never allocates.
   unused_[size_class].reserve(slabs_.size() * (kSlabBytes / piece_bytes));
   for (size_t at = 0; at < kSlabBytes; at += piece_bytes) {
     unused_[size_class].push_back(slab + at);

@@ -1,7 +1,7 @@
-// KeptRoom: memory for the blocks that a snapshot in progress keeps, up to a limit.
+// SlabPool: a bounded memory pool for the copy-before-write blocks of a snapshot in progress.
 //
-// Pieces are of 1, 2, 4 or 8 blocks. Memory is taken in slabs as it is needed; a slab is cut into
-// pieces of one size, which are used again, and all of it goes back when the room does.
+// Pieces have 1, 2, 4 or 8 blocks. Slabs are allocated on demand, and each is cut into reusable
+// pieces of one size. All slabs are freed with the pool.
 //
 // Thread rule: from any thread.
 #pragma once
@@ -30,17 +30,17 @@ class KeptRoom : public std::enable_shared_from_this<KeptRoom> {
     size_t size_class = 0;
     void operator()(std::byte* piece) const noexcept { room->give_back(piece, size_class); }
   };
-  // Aligned for direct I/O. It keeps the room alive.
+  // Aligned for direct I/O. Keeps the pool alive.
   using Piece = std::unique_ptr<std::byte, GiveBack>;
 
-  // Of at most slabs_max slabs. memory: where they are taken from, or null; outlives this.
+  // memory: the account charged for the slabs, or null; outlives this.
   [[nodiscard]] static std::shared_ptr<KeptRoom> create(size_t slabs_max = kSlabsMax,
                                                         MemoryAccount* memory = nullptr);
   ~KeptRoom();
   KeptRoom(const KeptRoom&) = delete;
   KeptRoom& operator=(const KeptRoom&) = delete;
 
-  // Room for 1 to kPieceBlocksMax blocks; nullptr if there is none left.
+  // A buffer of 1 to kPieceBlocksMax blocks; nullptr if the pool is exhausted.
   [[nodiscard]] Piece take(size_t blocks);
 
  private:

@@ -1,5 +1,5 @@
-// OpenVolumes: the tracked devices of the volumes that are open now, so that who holds a volume
-// finds its device, whatever layers lie over it.
+// OpenVolumes: maps the id of each open volume to its TrackedDevice, which other layers hide from a
+// lease holder.
 //
 // Thread rule: from any thread. What find gives is valid while the caller holds the volume.
 #pragma once

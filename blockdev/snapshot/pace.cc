@@ -1,3 +1,4 @@
+// Pacer: estimates the clients' speed and accounts for the time owed to them.
 #include "blockdev/snapshot/pace.h"
 
 #include <algorithm>
@@ -7,16 +8,17 @@ namespace {
 
 using Seconds = std::chrono::duration<double>;
 
-// Seconds. What was lost long ago is forgotten, and good times do not pay for bad ones.
+// Bounds on the debt, in seconds: old losses are forgotten, and little credit accumulates.
 constexpr double kOwedMax = 3;
 constexpr double kOwedMin = -0.1;
-// Seconds of pauses in which the known speed follows a new one. A short pause still feels the work
-// before it, so a lower speed counts for less, and for much less if the clients wait for old data
-// to be kept.
+// Time constants of the speed estimate, in seconds of pause. A short pause is still affected by the
+// preceding work, so a lower speed has less weight, and much less if clients wait for
+// copy-before-write.
 constexpr double kFollowUpSeconds = 0.5;
 constexpr double kFollowDownSeconds = 1;
 constexpr double kFollowHeldSeconds = 30;
-// They do if one of so many requests is held. That explains a fall to a quarter, and no further.
+// Clients count as waiting if one in this many requests is held. That can explain a drop to a
+// quarter of their speed, but no more.
 constexpr double kRequestsPerHeld = 16;
 constexpr double kHeldShareMin = 0.25;
 // So many requests in a pause, at twice the known speed, are a new load and not chance.

@@ -1,12 +1,14 @@
-// Pace: when the copying of a snapshot pauses, and for how long, so that the volume's clients keep
+// Pacer: decides when and for how long snapshot copying pauses, so that the volume's clients keep
 // kClientShare of their speed.
 //
-// Their speed is the rate of their requests while nothing is copied: before the instant, and in
-// every pause. What they lose beyond their share, by the copying or by the keeping of old data, is
-// owed to them, and pauses pay it back. So the copying runs at full speed beside clients that it
-// does not slow down. Pauses are bounded, so that a snapshot ends under any load.
+// Their speed is their request rate while nothing is copied: before the instant, and in every
+// pause. Any loss beyond the allowed share, from copying or copy-before-write, is a debt that
+// pauses repay. So copying runs at full speed if it does not slow the clients. Pauses are bounded,
+// so a snapshot finishes under any load.
 //
-// It is given the time, and never waits. Thread rule: one thread at a time.
+// The caller supplies the time; no method blocks.
+//
+// Thread rule: one thread at a time.
 #pragma once
 
 #include <chrono>
@@ -16,12 +18,12 @@
 
 namespace strata::snapshot {
 
-// What the clients of a volume have done up to a moment.
+// A sample of the request counters of a volume's clients.
 struct ClientUse {
   SteadyTime at;
-  uint64_t requests = 0;  // of the queues that there are: it falls when one is closed
+  uint64_t requests = 0;  // summed over open queues, so it falls when one closes
   uint64_t held = 0;      // of them, writes that found their chunk closed
-  bool writing = false;   // a write is under way
+  bool writing = false;   // a write is in flight
 };
 
 class Pace {
@@ -34,11 +36,11 @@ class Pace {
   static constexpr std::chrono::milliseconds kProbe{25};
   static constexpr std::chrono::milliseconds kProbeEvery{500};
 
-  // Nothing was copied or kept between the two.
+  // Takes the baseline from two samples between which nothing was copied or kept.
   Pace(const ClientUse& from, const ClientUse& to) noexcept;
 
   [[nodiscard]] bool pause_is_due(const ClientUse& now) noexcept;
-  // The copying has stopped: for how long. end_pause follows.
+  // Call when copying has stopped. Returns the length of the pause; end_pause follows.
   [[nodiscard]] Duration begin_pause(const ClientUse& now) noexcept;
   void end_pause(const ClientUse& now) noexcept;
 

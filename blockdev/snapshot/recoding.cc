@@ -1,3 +1,4 @@
+// Reencryptor: unseals both keys, then decrypts and encrypts chunks in place.
 #include "blockdev/snapshot/recoding.h"
 
 #include "blockdev/chunks/chunk.h"

@@ -1,5 +1,5 @@
-// Recoding: chunks that are stored under one data key, or in the clear, as another one stores them.
-// So a volume, or a copy, is encrypted although its snapshot is not, or is with another key.
+// Reencryptor: converts chunks from one data key, or plaintext, to another. It lets a restored
+// volume or a copy be encrypted differently from its snapshot.
 //
 // Thread rule: one thread at a time.
 #pragma once
@@ -18,7 +18,7 @@ using DataKey = std::optional<crypto::SealedKey>;  // nothing: in the clear
 
 class Recoding {
  public:
-  // Null if both are the same: then there is nothing to do. keys: null where there are none.
+  // Returns null if `from` equals `to`. keys: null if the server has none.
   [[nodiscard]] static Result<std::unique_ptr<Recoding>> make(crypto::DataKeys* keys,
                                                               const DataKey& from,
                                                               const DataKey& to);

@@ -1,3 +1,4 @@
+// FetchPool: the threads that fetch chunks from a repository.
 #include "blockdev/snapshot/repository.h"
 
 #include <optional>

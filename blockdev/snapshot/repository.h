@@ -1,5 +1,5 @@
-// Repository: one place of snapshots with all that is needed to use it: its store, its claims, and
-// threads that fetch chunks from it.
+// Repository: the snapshots on one backend. Bundles the chunk store, the claims and the threads
+// that fetch chunks.
 //
 // Thread rule: from any thread.
 #pragma once
@@ -19,7 +19,7 @@
 
 namespace strata::snapshot {
 
-// Fetches of one place under way at once.
+// Concurrent fetches per repository.
 inline constexpr size_t kFetchThreads = 6;
 
 // Fetches chunks of a store. The destructor ends what is queued with kClosed.
@@ -58,12 +58,12 @@ class Repository {
         claims_(store_.place(), std::move(server_id), clock, std::move(held)),
         fetcher_(store_) {}
 
-  // As a volume's files call it.
+  // The location, as recorded in a volume's files.
   [[nodiscard]] const std::string& name() const noexcept { return name_; }
   [[nodiscard]] chunks::ChunkStore& store() noexcept { return store_; }
   [[nodiscard]] chunks::Claims& claims() noexcept { return claims_; }
   [[nodiscard]] ChunkFetcher& fetcher() noexcept { return fetcher_; }
-  // Chunks may have become garbage: the collecting worker looks at the place soon.
+  // Chunks may have become garbage: the collecting worker looks at the repository soon.
   void note_garbage() noexcept { garbage_.store(true); }
   [[nodiscard]] bool take_garbage_note() noexcept { return garbage_.exchange(false); }
 

@@ -1,3 +1,4 @@
+// SnapshotService: start and stop, volume hooks, and creating, restoring and exporting snapshots.
 #include "blockdev/snapshot/service.h"
 
 #include <fmt/format.h>
@@ -81,7 +82,7 @@ Status SnapshotService::start() {
                    .snapshot_id = tracking->origin->id,
                    .place = tracking->origin->place});
   }
-  // Claims that stay keep chunks that nobody needs, and that is all: no reason not to start.
+  // Stale claims only waste space, so a failure here does not prevent the start.
   CollectQueue::Pass own = queue_.pending(std::string(kOwnPlace));
   own.after_restart = true;
   const Result<Repository*> cleaned = prepare_pass(own);
@@ -159,7 +160,7 @@ Result<std::unique_ptr<device::BlockDevice>> SnapshotService::wrap(
   parts.files = &ground_.files;
   parts.memory = ground_.memory;
   parts.on_close = [this, id = volume.id] { open_.remove(id); };
-  // What a crash in the middle of a snapshot left.
+  // Left by a crash during a snapshot.
   (void)ground_.files.remove_file(parts.preserved_path);
   TRY_ASSIGN(auto device, TrackedDevice::open(std::move(parts)));
   open_.add(volume.id, *device);

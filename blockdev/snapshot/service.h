@@ -1,10 +1,11 @@
-// SnapshotService: snapshots of the volumes of a catalogue: make, list, delete, compare, restore,
-// read, collect. It is the catalogue's hooks: every volume is opened through it.
+// SnapshotService: creates, lists, deletes, compares, restores, exports and garbage-collects
+// snapshots of a catalogue's volumes. It implements VolumeHooks, so every volume is opened through
+// it.
 //
-// What takes long is a job on a thread of its own; whoever asked looks at its progress.
+// A `location` names a repository: "own" or a URL. Long operations run as jobs (jobs.h), which the
+// caller polls.
 //
-// Thread rule: from any thread that may block; the catalogue outlives this and stops leasing
-// before.
+// Thread rule: any thread that may block. The catalogue outlives this, and stops leasing first.
 #pragma once
 
 #include <functional>
@@ -45,9 +46,9 @@ struct SnapshotInfo {
   DataKey data_key = {};    // of an encrypted one
 };
 
-// What ties a job to whoever began it.
+// The caller's lock and completion callback for a job.
 struct JobTies {
-  // Held until the job has ended. If it is lost, the job fails: others take it for dead.
+  // Held until the job ends. If it is lost the job fails, because peers consider it dead.
   std::shared_ptr<worker::PeerLock> lock = {};
   // The job's last step, on its thread; absent: none.
   std::function<void(const Status& outcome)> ended = {};
@@ -59,7 +60,7 @@ struct JobTies {
   }
 };
 
-// What a new snapshot may have besides its name.
+// Optional settings of a new snapshot.
 struct SnapshotOptions {
   std::string id = {};                         // 32 hexadecimal digits; empty: random
   std::shared_ptr<CommonInstant> common = {};  // with the snapshots of other volumes; or null
@@ -69,18 +70,18 @@ struct SnapshotOptions {
   JobTies ties = {};
 };
 
-// What the new volume of a snapshot has of its own.
+// Optional settings of a restored volume.
 struct RestoreOptions {
   uint64_t size_bytes = 0;  // 0: that of the snapshot; never less
   volume::Provision provision = {};
-  bool in_cluster = false;  // then all its data is there before it is
+  bool in_cluster = false;  // then all data is copied before the volume appears
   std::string id = {};      // as CreateOptions::id
   DataKey data_key = {};    // a new one, whatever the snapshot has; absent: as the snapshot
 };
 
 class SnapshotService final : public volume::VolumeHooks {
  public:
-  // Makes the place of a name ("own", a URL); does not use it yet.
+  // Creates the backend for a location, without accessing it.
   using MakePlace =
       std::function<Result<std::unique_ptr<chunks::ObjectPlace>>(const std::string& place)>;
   struct Ground {
@@ -91,36 +92,37 @@ class SnapshotService final : public volume::VolumeHooks {
     MakePlace make_place;
     MemoryAccount* memory = nullptr;  // for what snapshots in progress keep; null: no limit
     std::string queue_path = {};      // the file of the CollectQueue; empty: none
-    worker::Peers* peers = nullptr;   // the servers that share the own place; null: no others
+    worker::Peers* peers = nullptr;   // servers sharing the own repository; null: none
   };
   explicit SnapshotService(Ground ground);
   ~SnapshotService() override;
   SnapshotService(const SnapshotService&) = delete;
   SnapshotService& operator=(const SnapshotService&) = delete;
 
-  // Finds the volumes that are restored lazily, and takes back what this server claimed before it
-  // died, if its own place can be read now. Once, before anything else.
+  // Finds lazily restored volumes, and releases the claims left by a crash of this server if its
+  // own repository is readable. Call once, before anything else.
   [[nodiscard]] Status start();
-  // The first step of a shutdown: nothing waits any longer for a place that does not answer.
+  // The first step of a shutdown: stops waiting for unresponsive backends.
   void stop_retries();
   // Cancels the jobs and lets go of every volume; nothing is begun afterwards.
   void stop();
 
-  // The id of the job. name: empty for VOLUME-TIME. kConflict while one of the volume is being
-  // made.
+  // Returns the job id. name: empty for VOLUME-TIME. kConflict while another snapshot of the volume
+  // is in progress.
   [[nodiscard]] Result<uint64_t> create(const std::string& volume, const std::string& name,
                                         const std::string& place, uint64_t rate,
                                         const SnapshotOptions& options = {});
-  // Whether the job that has this lock leaves what it does not finish to another server, or to the
-  // next start: this server stops, or has lost the lock.
+  // True if this server is stopping or has lost the job's lock. Unfinished work is then left to a
+  // peer or to the next start.
   [[nodiscard]] bool is_left(const worker::PeerLock& job);
   // Whether the volume is in a cluster that still has the instant of that unfinished snapshot.
   [[nodiscard]] Result<bool> can_resume(const std::string& volume, const std::string& name,
                                         const std::string& id) const;
-  // Whether one of the volume is being made, by any server.
+  // Whether any server is taking a snapshot of the volume.
   [[nodiscard]] bool is_making(const std::string& volume_id);
   [[nodiscard]] Result<uint64_t> verify(const std::string& name, const std::string& place);
-  // A copy in the same place that is encrypted with another key: every chunk is read and stored.
+  // A copy in the same repository that is encrypted with another key: every chunk is read and
+  // stored.
   struct CopyOptions {
     std::string name;
     std::string id;  // 32 hexadecimal digits
@@ -129,9 +131,9 @@ class SnapshotService final : public volume::VolumeHooks {
   };
   [[nodiscard]] Result<uint64_t> copy_encrypted(const std::string& name, const std::string& place,
                                                 const CopyOptions& options);
-  // forget_missing: also what is kept for restored volumes that the catalogue does not have.
+  // forget_missing: also releases the claims of restored volumes that are not in the catalogue.
   [[nodiscard]] Result<uint64_t> collect(const std::string& place, bool forget_missing = false);
-  // The job of that server for the snapshot of that id is known to be dead: its chunks are garbage.
+  // Removes the claim of a snapshot job that is known to be dead, so its chunks become garbage.
   [[nodiscard]] Status drop_claim(const std::string& server_id, const std::string& id);
   [[nodiscard]] Jobs& jobs() noexcept { return jobs_; }
 
@@ -139,8 +141,8 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] Result<SnapshotInfo> show(const std::string& name, const std::string& place);
   // kConflict while it is exported, by any server.
   [[nodiscard]] Status remove(const std::string& name, const std::string& place);
-  // All snapshots in this server's own buckets are removed by somebody else. kConflict while one
-  // is exported.
+  // For a caller that itself removes all snapshots in this server's buckets: drops the state about
+  // them. kConflict while one is exported.
   [[nodiscard]] Status forget_own();
   [[nodiscard]] Result<std::vector<chunks::ChangedRange>> diff(const std::string& from,
                                                                const std::string& to,
@@ -151,10 +153,10 @@ class SnapshotService final : public volume::VolumeHooks {
                                                    const std::string& volume,
                                                    const RestoreOptions& options = {});
   [[nodiscard]] std::vector<HydrationInfo> hydrating() const { return hydrator_.list(); }
-  // What works in the background; lives as long as this.
+  // The background workers. They live as long as this.
   [[nodiscard]] std::vector<worker::Job> workers();
 
-  // A snapshot of the own place as a disk. While the lease lives it is not deleted.
+  // A snapshot of the own repository as a disk. While the lease lives it is not deleted.
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(const std::string& name);
 
   [[nodiscard]] Result<Repository*> repository(const std::string& place);
@@ -226,7 +228,7 @@ class SnapshotService final : public volume::VolumeHooks {
   std::map<std::string, uint32_t> exported_ GUARDED_BY(mutex_);  // leases by snapshot
   // Of the exported snapshots.
   std::map<std::string, std::weak_ptr<worker::PeerLock>> read_locks_ GUARDED_BY(mutex_);
-  std::map<std::string, SnapshotInfo> known_ GUARDED_BY(mutex_);  // by place and name
+  std::map<std::string, SnapshotInfo> known_ GUARDED_BY(mutex_);  // by location and name
   Hydrator hydrator_;
   CollectWorker collector_;
   Jobs jobs_;

@@ -1,4 +1,4 @@
-// The half of the service that does not touch volumes: list, show, delete, compare, verify.
+// SnapshotService: list, show, delete, compare and verify, which touch no volume.
 #include <fmt/format.h>
 
 #include "blockdev/snapshot/service.h"
@@ -113,7 +113,7 @@ Status SnapshotService::remove(const std::string& name, const std::string& place
     }
   }
   const Status deleted = from->store().remove_manifest(name);
-  // Also after an error: perhaps only the answer was lost.
+  // Also after an error: perhaps only the response was lost.
   queue_.request(place);
   if (!deleted.ok()) return deleted.error();
   log::info("snapshot.deleted", {{"snapshot", name}, {"place", place}});

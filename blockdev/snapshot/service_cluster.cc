@@ -1,4 +1,4 @@
-// The half of the service for volumes in a cluster.
+// SnapshotService: snapshots and restores of cluster volumes.
 #include <algorithm>
 
 #include "blockdev/snapshot/chunk_crew.h"
@@ -56,7 +56,7 @@ Result<chunks::Manifest> SnapshotService::snapshot_in_cluster(const Snapshotter:
   return snapshotter.run(request);
 }
 
-// All of it is copied before the volume is there: other gateways could not fetch what is missing.
+// Copies all data before the volume appears, because peers could not fetch missing chunks.
 Result<volume::VolumeInfo> SnapshotService::restore_in_cluster(const chunks::Manifest& manifest,
                                                                Repository& repository,
                                                                const std::string& claim,

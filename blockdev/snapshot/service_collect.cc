@@ -1,4 +1,4 @@
-// The part of the service that gives space back: when claims end, and when garbage is collected.
+// SnapshotService: releases claims and starts garbage collection.
 #include <fmt/format.h>
 
 #include "blockdev/chunks/collector.h"
@@ -8,7 +8,7 @@
 namespace strata::snapshot {
 namespace {
 
-// A collection that somebody else's work keeps away tries again this often, this many times.
+// Retry interval and limit for a collection that finds the repository busy.
 constexpr std::chrono::milliseconds kCollectPause{200};
 constexpr int kCollectTries = 300;
 

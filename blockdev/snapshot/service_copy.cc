@@ -1,4 +1,4 @@
-// The half of the service that copies snapshots to another data key.
+// SnapshotService: copies a snapshot, re-encrypted with another data key.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// SlowPath: the thread that marks and opens chunks for held writes, and freezes snapshots.
 #include "blockdev/snapshot/slow_path.h"
 
 #include <fmt/format.h>
@@ -88,7 +89,7 @@ device::IoRequest* SlowPath::take_granted(Lane& lane) noexcept {
 }
 
 void SlowPath::writes_ended() noexcept {
-  // Under the mutex, so that it is not lost between the office's look at the counts and its sleep.
+  // Under the mutex, so the wake-up is not lost between the check of the counts and the wait.
   const MutexLock lock(mutex_);
   news_.notify_all();
 }
@@ -128,7 +129,7 @@ Status SlowPath::run(std::function<Status()> command) {
 void SlowPath::work(std::promise<Status> opened) {
   auto image = BlockingIo::open(*device_.image_);
   if (!image.ok()) return opened.set_value(std::move(image).error());
-  // Only now: after an office that could not begin, another thread is tried.
+  // Bind the checker only now: if this thread fails to start up, another one is tried.
   thread_.check();
   image_ = std::move(image).value();
   opened.set_value({});
@@ -155,7 +156,7 @@ void SlowPath::work(std::promise<Status> opened) {
     }
     serve(std::move(demands));
   }
-  // What was fetched and is not noted would only be fetched again.
+  // If this fails, the chunks are merely fetched again.
   (void)note_fetched();
   image_.reset();
 }
@@ -182,9 +183,9 @@ void SlowPath::open_for(const std::vector<Demand>& writes) {
   for (const Demand& demand : writes) grant(demand, marked);
 }
 
-// Every mark costs a flush that its writer waits for. Where many neighbours have been written to
-// since the last instant, the others soon are, too: marked together they cost one. If they are not,
-// the next snapshot reads them for nothing.
+// Each mark costs a flush that its writer waits for. If many chunks of a region were written since
+// the last instant, the rest probably will be, and marking them together costs one flush. At worst
+// the next snapshot reads them needlessly.
 ChunkRange SlowPath::with_neighbours(ChunkRange range) const {
   const uint64_t first = range.first / kNeighbours * kNeighbours;
   const ChunkRange all{
@@ -210,9 +211,9 @@ Status SlowPath::note_marks(const std::vector<Demand>& writes) {
   return {};
 }
 
-// Whom a few blocks hold up goes first, together; then, one by one, who needs whole chunks kept.
-// A small write finds its way once its chunk is marked, and its blocks kept if its queue has no
-// room for them.
+// First grants, as a batch, the writes that need only a few blocks kept; then, one by one, those
+// that need whole chunks. A small write can proceed once its chunk is marked and, if its queue had
+// no buffer, its blocks are kept.
 void SlowPath::let_go(const std::vector<Demand>& writes) {
   std::vector<CopySet::BlockRun> runs;
   std::vector<const Demand*> small;

@@ -1,5 +1,5 @@
-// SlowPath: what happens to requests that a TrackedDevice keeps, and the instant of a snapshot. One
-// thread a volume, the office, does it all in order: what it does to a chunk nobody else does.
+// SlowPath: handles the requests that a TrackedDevice holds back, and freezes the volume for a
+// snapshot. One thread per volume does this work in order, so operations on a chunk never race.
 //
 // Thread rule: demand, take_granted and writes_ended by the queues' threads, without blocking for
 // long; the rest by any other thread; those calls block.
@@ -24,14 +24,14 @@
 
 namespace strata::snapshot {
 
-// Fetches of one volume under way at once.
+// Concurrent fetches per volume.
 inline constexpr size_t kFetchesMax = 16;
-// Fetched chunks after which the image is flushed and the bitmap on disk follows.
+// After this many fetched chunks the image is flushed and the hydration bitmap is saved.
 inline constexpr size_t kUnnotedMax = 64;
-// Of so many neighbouring chunks (32 MiB) all are marked as changed once so many are.
+// A whole region (32 MiB) is marked as changed once kRegionMarkedMin of its chunks are.
 inline constexpr uint64_t kNeighbours = 64;
 inline constexpr uint64_t kNeighboursMarked = 16;
-// A disk that does not end its writes in this time makes a snapshot fail, not the volume.
+// If writes in flight do not complete in this time, the snapshot fails; the volume does not.
 inline constexpr std::chrono::seconds kGateMax{20};
 // How long the writers of a volume wait for other volumes.
 inline constexpr std::chrono::seconds kCommonGateMax{5};
@@ -39,7 +39,7 @@ inline constexpr std::chrono::seconds kCommonGateMax{5};
 class SlowPath {
  public:
   SlowPath(TrackedDevice& device, TrackedDevice::Parts& parts);
-  // Waits for the fetches under way.
+  // Waits for the fetches in flight.
   ~SlowPath();
   SlowPath(const SlowPath&) = delete;
   SlowPath& operator=(const SlowPath&) = delete;
@@ -52,17 +52,17 @@ class SlowPath {
   [[nodiscard]] device::IoRequest* take_granted(Lane& lane) noexcept;
   void writes_ended() noexcept;
 
-  // A snapshot. begin: prepares, and freezes at one instant; from then on copies() gives what has
-  // to be copied: everything, if `whole`, else what may have changed since the base, which frozen()
-  // tells (nullptr: everything). Each begin that succeeded is followed by one finish or abandon.
-  // common: with other volumes; or null.
+  // Prepares a snapshot and freezes its instant. copies() then yields the chunks to copy: all if
+  // `whole`, otherwise those in frozen(), which may have changed since the base (nullptr: all).
+  // After success, call either finish_snapshot or abandon_snapshot once. common: the consistency
+  // group, or null.
   [[nodiscard]] Status begin_snapshot(bool whole, CommonInstant* common = nullptr);
   [[nodiscard]] CopySet& copies() noexcept { return copies_; }
   [[nodiscard]] const Bitmap* frozen() const noexcept { return state_->frozen(); }
   [[nodiscard]] Status finish_snapshot(SnapshotReference base);
   [[nodiscard]] Status abandon_snapshot();
 
-  // What the volume's files say. A copy, taken by the office.
+  // A copy of the volume's tracking state, taken on the slow-path thread.
   [[nodiscard]] Tracking tracking();
   // Makes the next snapshot copy these chunks, as if they had changed. The volume has a base.
   [[nodiscard]] Status mark_changed(const std::vector<uint32_t>& indexes);
@@ -79,7 +79,7 @@ class SlowPath {
     uint64_t total = 0;
   };
   [[nodiscard]] Hydration hydration() const noexcept;
-  // Notes durably what has been fetched; ends the hydration if nothing is absent any more.
+  // Records durably what has been fetched; ends the hydration if nothing is absent any more.
   [[nodiscard]] Status note_hydration();
 
  private:
@@ -130,11 +130,11 @@ class SlowPath {
   bool started_ GUARDED_BY(mutex_) = false;
   std::thread office_ GUARDED_BY(mutex_);
 
-  ThreadChecker thread_;  // the office
+  ThreadChecker thread_;  // the slow-path thread
   std::unique_ptr<BlockingIo> image_ GUARDED_BY(thread_);
   std::vector<Demand> waiting_ GUARDED_BY(thread_);  // for fetches
   std::set<uint64_t> fetching_ GUARDED_BY(thread_);
-  // Fetched and in the image, not yet noted on disk.
+  // Fetched and in the image, not yet recorded on disk.
   std::vector<ChunkRange> unnoted_ GUARDED_BY(thread_);
   std::atomic<uint64_t> absent_{0};
   uint64_t origin_chunks_ = 0;

@@ -1,4 +1,4 @@
-// The fetching half of the slow path: chunks that are not in the image yet.
+// SlowPath: fetches the chunks of a lazily restored volume that are not in its image yet.
 #include <algorithm>
 
 #include "blockdev/snapshot/slow_path.h"
@@ -22,7 +22,7 @@ void SlowPath::start_fetches(ChunkRange range) {
       const MutexLock lock(mutex_);
       fetched_.push_back({at, std::move(bytes)});
       --fetches_under_way_;
-      // Under the mutex: whoever waits for the last one may end this right after.
+      // Under the mutex: the destructor may finish right after the last fetch.
       news_.notify_all();
     });
   }
@@ -35,7 +35,7 @@ void SlowPath::take_fetched(Fetched fetched) {
   if (stored.ok()) return;
   log::error("snapshot.fetch_failed",
              {{"volume", name_}, {"chunk", fetched.chunk}, {"error", stored.error().to_string()}});
-  // Who needs this chunk is told; the next request for it fetches again.
+  // Fail the requests that need this chunk. The next request fetches it again.
   std::erase_if(waiting_, [&](const Demand& demand) {
     const bool mine = demand.range.first <= fetched.chunk && fetched.chunk < demand.range.end;
     if (mine) grant(demand, stored);
@@ -51,7 +51,7 @@ Status SlowPath::store_fetched(uint64_t chunk, MutableBytes bytes) {
   unnoted_.push_back({chunk, chunk + 1});
   if (unnoted_.size() >= kUnnotedMax || absent_.load() == 0) {
     const Status noted = note_fetched();
-    // The bytes are there for readers; writers ask again and are told.
+    // Readers can use the data anyway. Writers try again and get the error.
     if (!noted.ok()) {
       log::error("snapshot.note_failed", {{"volume", name_}, {"error", noted.error().message}});
     }

@@ -1,3 +1,4 @@
+// SnapshotDevice: the queue, and reads through an LRU cache of chunks.
 #include "blockdev/snapshot/snapshot_device.h"
 
 #include <poll.h>
@@ -199,7 +200,7 @@ void SnapshotDevice::fetched(uint64_t chunk, Result<ChunkBuffer> bytes) {
   }
   waiting_.erase(chunk);
   if (bytes.ok()) keep(chunk, std::move(*bytes));
-  // Under the mutex: whoever waits for the last one may end this right after.
+  // Under the mutex: the destructor may finish right after the last fetch.
   idle_.notify_all();
 }
 

@@ -46,7 +46,7 @@ class SnapshotDevice final : public device::BlockDevice {
     device::IoRequest* granted GUARDED_BY(&SnapshotDevice::mutex_) = nullptr;
   };
   void tell_status(device::IoRequest& request) const;
-  // True: all of it has been copied. False: it comes back by its lane.
+  // True if the read is complete. Otherwise the request returns through its QueueState.
   [[nodiscard]] bool read(device::IoRequest& request, Lane& lane);
   void fetched(uint64_t chunk, Result<ChunkBuffer> bytes);
   void give(device::IoRequest& request) REQUIRES(mutex_);

@@ -1,3 +1,4 @@
+// Snapshotter: finds the base, runs the copier threads and builds the manifest.
 #include "blockdev/snapshot/snapshotter.h"
 
 #include <sys/resource.h>
@@ -20,15 +21,14 @@ using chunks::ManifestEntry;
 
 constexpr std::chrono::minutes kCollectorWaitMax{10};
 constexpr std::chrono::minutes kReadyWaitMax{1};
-// How soon a cancel takes effect, and a copier that its rate holds back looks again.
+// Polling interval for cancellation and the rate limit.
 constexpr std::chrono::milliseconds kLook{50};
-// For so long the clients of a volume in use are watched before the instant.
+// How long the clients of an active volume are measured before the instant.
 constexpr std::chrono::milliseconds kWatch{100};
-// Chunks under way at once: what is stored together shares the flushes of the disk.
+// Concurrent copiers. Chunks that are stored together share disk flushes.
 constexpr size_t kCopiers = 16;
-// Where there is no idle core, who uses the volume goes before who copies it: a copier's own
-// thread gets about a tenth of what they get, and all that they leave. The place and the disk do
-// not know: hence the pauses.
+// Without an idle core, a copier gets about a tenth of the CPU share of a client's thread. Niceness
+// does not affect the backend or the disk, hence the pauses.
 constexpr int kCopierNice = 10;
 
 }  // namespace
@@ -178,8 +178,8 @@ Status Snapshotter::copy(const Manifest* base, const Request& request, const std
   return copied;
 }
 
-// What was copied may be in a cache of the disk's only. Lost with the power, it would be in the
-// snapshot and not in the volume, and nothing would say that the two differ.
+// Copied data may be only in the disk's volatile cache. After a power loss it would be in the
+// snapshot but not in the volume, with no record of the difference.
 Status Snapshotter::flush_image() {
   TRY_ASSIGN(const auto image, BlockingIo::open(device_.image()));
   return image->flush();
@@ -211,7 +211,7 @@ Status Snapshotter::copy_chunk(const Manifest* base, BlockingIo& image, CopierGa
   return {};
 }
 
-// What the next chunk will cost is owed before it is read.
+// Charges the rate limit for the next chunk before it is read.
 Status Snapshotter::pause_for_rate() {
   SteadyTime ready;
   {

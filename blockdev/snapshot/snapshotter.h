@@ -1,11 +1,12 @@
-// Snapshotter: makes one snapshot of a volume, from the instant to the manifest.
+// Snapshotter: takes one snapshot of a local volume. The "instant" is the point in time that the
+// snapshot captures. The steps:
 //
 //   claim      so that the collector leaves the chunks alone that no manifest names yet
 //   check      chunks of the base that are missing or may be damaged count as changed
 //   freeze     the instant (slow_path.h)
 //   copy       what may have changed since the base, if the base is still there; else everything.
 //              What the filesystem knows to be zeroes is not read; other chunks of zeroes, and
-//              chunks that are there already, are not stored. It gives way to clients (pace.h)
+//              chunks that are there already, are not stored. It gives way to clients (Pacer)
 //   flush      so that what is in the snapshot is on the volume's disk, too
 //   manifest   last: before it there is no snapshot, after it there is a whole one
 //   base       the volume's next snapshot needs only what changes from here on
@@ -32,7 +33,7 @@ namespace strata::snapshot {
 struct JobProgress {
   std::atomic<uint64_t> done_bytes{0};
   std::atomic<uint64_t> total_bytes{0};  // 0: not known yet
-  std::atomic<bool> instant{false};      // it is past: what is written now is not in the snapshot
+  std::atomic<bool> instant{false};      // once set, new writes are not in the snapshot
   std::atomic<bool> cancelled{false};
 };
 
@@ -65,7 +66,7 @@ class Snapshotter {
   [[nodiscard]] std::optional<chunks::Manifest> find_base(const DataKey& data_key);
   [[nodiscard]] Status make_present(bool whole);
   [[nodiscard]] Pace watch_clients(const ClientUse& before);
-  // gate: null if the copying never pauses.
+  // throttle: null if the copying never pauses.
   [[nodiscard]] Status copy(const chunks::Manifest* base, const Request& request,
                             const std::string& claim, CopierGate* gate);
   [[nodiscard]] Status leave_out_zeroes();

@@ -1,37 +1,37 @@
-// TrackedDevice: the layer over a volume's image that makes snapshots and lazy restores possible.
+// TrackedDevice: the layer over a volume's image that does changed-block tracking,
+// copy-before-write and lazy restore.
 //
-// Every chunk is `open` for writing or not. A write to an open chunk costs two atomic operations of
-// a counter of its queue's and a look at a bit; the request goes straight on. A write to one that
-// is not is kept, and the office (slow_path.h), a thread of the volume's, opens the chunk:
+// Each chunk is either open for writing or closed. A write to an open chunk costs two atomic
+// operations on a per-queue counter and one bit test. A write to a closed chunk is held until the
+// volume's slow-path thread (slow_path.h) opens the chunk:
 //
-//   absent      not fetched yet from the snapshot the volume is restored from: fetch it, write it
-//               to the image, flush it, and note durably that it is there
-//   unmarked    note durably that it may change, before it does
-//   preserved   a snapshot in progress needs its bytes: keep a copy of them
+//   absent      not yet fetched from the origin snapshot: fetch it, write it to the image, flush,
+//               and durably record that it is present
+//   unmarked    durably mark it as changed, before it changes
+//   preserved   a snapshot in progress needs its data: keep a copy
 //
-// To a chunk that is marked already and that a snapshot in progress needs, a small write makes its
-// way without the office: its queue reads the blocks that it touches, so that they are kept
-// (copy_set.h), and then writes. The chunk stays closed until it was copied.
+// A small write to an already marked chunk that a snapshot needs bypasses that thread: its queue
+// reads and keeps the affected blocks (copy_set.h), then writes. The chunk stays closed until it is
+// copied.
 //
-// A volume that was never in a snapshot has every chunk open, and no office.
+// A volume that never had a snapshot has all chunks open, and no slow-path thread.
 //
-// The instant of a snapshot: the gate is closed, so that new writes wait; the writes under way end;
-// every chunk is closed; the gate opens. So what was answered before the instant is in the
-// snapshot, and nothing that was submitted after it. Nothing is written to disk while the gate is
-// closed.
+// At the instant (the snapshot's point in time) new writes are paused, writes in flight drain, all
+// chunks are closed, and writes resume. So the snapshot has every write acknowledged before the
+// instant, and none submitted after it. The snapshot writes nothing to disk during the pause.
 //
 // Invariants
-//   1. A writer raises its lane's count before it looks at the gate; the office closes the gate
-//      before it looks at the counts (both sequentially consistent). So one of the two sees the
-//      other.
-//   2. A chunk is opened by the office, or by a writer of which the office knows that it is under
-//      way; it is closed only while no write is.
-//   3. A chunk counts as marked from when that is durable until the next instant, and what is
-//      marked is in the image.
-//   4. A request that is kept has handed in exactly one demand, and comes back by its lane.
+//   1. A writer increments its queue's count before it reads writes_paused_; the slow-path thread
+//      sets that flag before it reads the counts (both sequentially consistent). So at least one
+//      sees the other.
+//   2. A chunk is opened by the slow-path thread, or by a write that is counted as in flight. It is
+//      closed only while no write is in flight.
+//   3. A chunk counts as marked from when the mark is durable until the next instant. A marked
+//      chunk is present in the image.
+//   4. A held request has posted exactly one demand, and returns through its QueueState.
 //
-// Thread rule: as every BlockDevice; the snapshot's and hydration's methods from any thread that is
-// no queue's: they block.
+// Thread rule: as every BlockDevice. Snapshot and hydration methods block, so they must not run on
+// a queue's thread.
 #pragma once
 
 #include <atomic>
@@ -54,9 +54,9 @@ namespace strata::snapshot {
 
 class SlowPath;
 
-// One queue's side of the device.
+// The state that one queue shares with the slow path.
 struct alignas(64) Lane {
-  std::atomic<uint32_t> writing{0};      // writes under way in the image
+  std::atomic<uint32_t> writing{0};      // writes in flight in the image
   std::atomic<uint64_t> passed{0};       // requests so far; only the owner adds
   std::atomic<uint64_t> held{0};         // writes that found their chunk closed; as passed
   UniqueFd signal;                       // readable when `granted` may hold requests
@@ -69,7 +69,7 @@ class TrackedDevice final : public device::BlockDevice {
     std::unique_ptr<device::BlockDevice> image;
     std::unique_ptr<VolumeState> state;
     ChunkFetcher* fetcher = nullptr;  // outlives the device; needed while the state has an origin
-    // What chunks of the origin go through on their way to the image; null: they are as there.
+    // Applied to fetched chunks before they go to the image; null: they are written unchanged.
     std::unique_ptr<Recoding> recoding = {};
     std::string name;                 // for the log
     std::string preserved_path;       // a scratch file for preserved chunks; none there now
@@ -87,11 +87,11 @@ class TrackedDevice final : public device::BlockDevice {
   }
   [[nodiscard]] Result<std::unique_ptr<device::BlockQueue>> open_queue(ring::Ring& ring) override;
 
-  // What a snapshot and the hydration ask for; see slow_path.h.
+  // The snapshot and hydration operations; see slow_path.h.
   [[nodiscard]] SlowPath& slow_path() noexcept { return *slow_path_; }
-  // The bytes as they are, past everything that is done here: for copying.
+  // The underlying image, bypassing this layer, for copying.
   [[nodiscard]] device::BlockDevice& image() noexcept { return *image_; }
-  // What the device is used for right now: for those who stand back from it.
+  // Samples client activity, for background work that yields to it.
   [[nodiscard]] ClientUse use();
   // Whether some chunks have not been fetched yet.
   [[nodiscard]] bool hydrating() const noexcept {
@@ -104,7 +104,7 @@ class TrackedDevice final : public device::BlockDevice {
   explicit TrackedDevice(std::unique_ptr<device::BlockDevice> image) : image_(std::move(image)) {}
 
   enum class Way : uint8_t { kOpen, kMarked, kOffice };
-  // For writers, between raising their lane's count and starting.
+  // A writer calls this after incrementing its queue's count and before starting.
   [[nodiscard]] Way way_to_write(ChunkRange range) const noexcept {
     if (gate_closed_.load(std::memory_order_seq_cst)) return Way::kOffice;
     if (all_open_.load(std::memory_order_acquire) || open_->all(range)) return Way::kOpen;

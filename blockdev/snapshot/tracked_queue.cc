@@ -1,3 +1,4 @@
+// TrackedQueue: the fast path of reads and writes, and the handover to the slow path.
 #include "blockdev/snapshot/tracked_queue.h"
 
 #include <poll.h>
@@ -73,8 +74,8 @@ void TrackedQueue::submit(IoRequest& request) noexcept {
   }
 }
 
-// Of chunks that were not fetched yet the image knows nothing: they count as data. An answer may be
-// about less than was asked for, so it ends where the one kind of chunks does.
+// Chunks not fetched yet count as data, whatever the image says. A result may cover less than was
+// requested, so it ends at the first boundary between present and absent chunks.
 void TrackedQueue::start_status(IoRequest& request) noexcept {
   const ChunkRange range = chunks_touched(request.offset, request.length);
   const bool is_there = device_.present_->test(range.first);
@@ -126,7 +127,7 @@ void TrackedQueue::submit_write(Slot& slot) noexcept {
   image_->submit(slot);
 }
 
-// False: it takes the office.
+// False if the write needs the slow-path thread.
 bool TrackedQueue::keep_and_write(IoRequest& request) noexcept {
   CopySet& copies = device_.slow_path_->copies();
   const CopySet::Plan plan = copies.plan(request.offset, length_of(request));
@@ -170,7 +171,7 @@ void TrackedQueue::written(Slot& slot, int32_t error) noexcept {
   outer.error_offset = slot.error_offset;
   outer.complete(outer, error);
   if (std::exchange(in_waiting_, true)) return;
-  // One that is kept takes no slot, so the next one has its turn.
+  // A held request takes no slot, so go on to the next.
   while (first_waiting_ != nullptr && free_ != nullptr) {
     IoRequest& next = *first_waiting_;
     first_waiting_ = std::exchange(next.state.next_queued, nullptr);

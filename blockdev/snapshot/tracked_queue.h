@@ -59,7 +59,7 @@ class TrackedQueue final : public device::BlockQueue {
   Slot* free_ = nullptr;
   device::IoRequest* first_waiting_ = nullptr;  // for a slot, by state.next_queued
   device::IoRequest* last_waiting_ = nullptr;
-  bool in_waiting_ = false;  // starting those that wait: an end inside it does not start over
+  bool in_waiting_ = false;  // prevents recursion while waiting writes are started
   uint32_t kept_ = 0;
   bool wakeup_armed_ = false;
   Wakeup wakeup_;

@@ -1,3 +1,4 @@
+// Encodes and decodes the tracking file.
 #include "blockdev/snapshot/tracking.h"
 
 #include <fmt/format.h>

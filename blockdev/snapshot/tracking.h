@@ -1,5 +1,5 @@
-// What a volume remembers of its snapshots: a small text file in its folder. The format is
-// docs/internals/snapshot-format.md.
+// The tracking file in a volume's folder: its base snapshot, change bitmaps and restore origin. The
+// format is in docs/internals/snapshot-format.md.
 #pragma once
 
 #include <cstdint>
@@ -16,16 +16,16 @@ namespace strata::snapshot {
 inline constexpr uint64_t kTrackingVersion = 1;
 inline constexpr uint64_t kTrackingBytesMax = 8192;
 inline constexpr size_t kPlaceBytesMax = 1024;
-// The place that is meant when none is named: the object half of this program.
+// The default location: this program's own object server.
 inline constexpr std::string_view kOwnPlace = "own";
-// The volume's own, while a snapshot is being made, and the one that follows.
+// While a snapshot is in progress: the current bitmap and its successor.
 inline constexpr size_t kGenerationsMax = 2;
 
 // A snapshot, and where it is.
 struct SnapshotReference {
   std::string id;  // 32 hexadecimal digits
   std::string name;
-  std::string place;  // "own", or the URL of another place
+  std::string place;  // "own", or the URL of another repository
   friend bool operator==(const SnapshotReference&, const SnapshotReference&) = default;
 };
 
@@ -35,7 +35,7 @@ struct Tracking {
   std::optional<SnapshotReference> base;
   // Generations of bitmaps, ascending: together the chunks that may have changed since the base.
   std::vector<uint64_t> changes;
-  // Chunks that are not in the image yet are this snapshot's.
+  // The snapshot that supplies the chunks not yet in the image.
   std::optional<SnapshotReference> origin;
   friend bool operator==(const Tracking&, const Tracking&) = default;
 };

@@ -1,3 +1,4 @@
+// UploadJournal: encodes and stores the heads and block pages of uploads.
 #include "blockdev/snapshot/upload_journal.h"
 
 #include <fmt/format.h>
@@ -47,7 +48,7 @@ std::optional<uint64_t> take_number(std::string_view& rest, std::string_view key
   return value ? parse_u64(*value) : std::nullopt;
 }
 
-// The wish at the beginning of the text, and its length.
+// Decodes the UploadSpec at the start of the text, and returns it with its length.
 Result<std::pair<UploadWish, size_t>> decode_wish(std::string_view text) {
   std::string_view rest = text;
   const uint64_t version = take_number(rest, kJournalKey).value_or(0);
@@ -63,7 +64,7 @@ Result<std::pair<UploadWish, size_t>> decode_wish(std::string_view text) {
   wish.created_ms =
       static_cast<int64_t>(std::min<uint64_t>(take_number(rest, "created").value_or(0), INT64_MAX));
   if (version == 2) wish.data_key = volume::take_data_key(rest);
-  // One text for one meaning, its checksum included.
+  // Accept only the canonical form, checksum included.
   const std::string again = encode_wish(wish);
   const bool good = text.starts_with(again) && chunks::check_snapshot_name(wish.name).ok() &&
                     volume::is_volume_id(wish.id) &&

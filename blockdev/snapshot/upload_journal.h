@@ -1,8 +1,9 @@
-// UploadJournal: what clients have stored so far of the snapshots that they write block by block.
-// Objects in the place of the snapshots, so that any server goes on with an upload. The format is
+// UploadJournal: the persistent state of snapshots that clients upload block by block. It is stored
+// in the repository, so any server can continue an upload. The format is in
 // docs/internals/snapshot-format.md.
 //
-// An upload exists as long as its head, which is also its claim on the chunks (chunks/claims.h).
+// An upload exists as long as its head object, which is also its claim on the chunks
+// (blockdev/chunks/claims.h).
 //
 // Thread rule: from any thread; calls block.
 #pragma once
@@ -28,11 +29,11 @@ struct UploadWish {
   std::string id;  // 32 hexadecimal digits
   uint64_t size_bytes = 0;
   std::string parent_id = {};         // of the snapshot that it begins as; empty: zeroes
-  std::chrono::minutes patience{60};  // how long it waits for its client
+  std::chrono::minutes patience{60};  // idle timeout
   int64_t created_ms = 0;
   std::optional<crypto::SealedKey> data_key = {};  // its chunks are encrypted with it
 
-  // The time of the last block is stored only when it has moved on by so much.
+  // The granularity at which the time of the last block is stored.
   [[nodiscard]] int64_t use_step_ms() const {
     return std::chrono::milliseconds(patience).count() / 60;
   }
@@ -41,24 +42,23 @@ struct UploadWish {
 struct UploadHead {
   UploadWish wish;
   int64_t used_ms = 0;    // about when the last block came
-  uint64_t percent = 0;   // the most that the client has said of its progress
+  uint64_t percent = 0;   // the highest progress that the client has reported
   bool closing = false;   // somebody has begun to complete it: a block may come too late
-  bool taken_up = false;  // from a file: it was without a claim, and may have lost chunks
+  bool taken_up = false;  // from a legacy file: it had no claim, and may have lost chunks
 };
 
-// What is known of a block: the stored chunk and, of an encrypted one, the SHA-256 of its plain
-// bytes, hidden (uploads.cc).
+// A block's stored chunk and, if encrypted, the masked SHA-256 of its plaintext (uploads.cc).
 struct UploadedBlock {
   chunks::ChunkId id;
-  chunks::ChunkId hidden;  // zeroes in the clear
+  chunks::ChunkId hidden;  // zeroes if unencrypted
   friend bool operator==(const UploadedBlock&, const UploadedBlock&) = default;
 };
 using UploadedBlocks = std::map<uint32_t, UploadedBlock>;
 
 [[nodiscard]] std::string encode_upload_head(const UploadHead& head);
 
-// The file in which older releases kept an upload. What a crash cut off at its end was told to
-// nobody, and is left out. kCorrupt for what is no such file.
+// The upload file of older releases. A tail torn by a crash was never acknowledged, and is ignored.
+// Decoding any other kind of file gives kCorrupt.
 struct UploadFile {
   static constexpr size_t kBytesMax = 320 * kMiB;
   UploadWish wish;
@@ -68,22 +68,22 @@ struct UploadFile {
 
 class UploadJournal {
  public:
-  // The place outlives this.
+  // The repository outlives this.
   explicit UploadJournal(chunks::ObjectPlace& place) : place_(place) {}
 
   [[nodiscard]] static std::string head_key(const std::string& name);
-  // Of all uploads.
+  // The names of all uploads.
   [[nodiscard]] Result<std::vector<std::string>> names();
   // Both: kNotFound if there is no such upload.
   [[nodiscard]] Result<UploadHead> head(const std::string& name);
-  // By compare-and-swap; what it is afterwards.
+  // Edits the head by compare-and-swap, and returns the new value.
   [[nodiscard]] Result<UploadHead> change(const std::string& name,
                                           const std::function<void(UploadHead& head)>& edit);
 
-  // The blocks are these chunks from now on; durable when it returns.
+  // Durably maps the blocks to these chunks.
   [[nodiscard]] Status add(const UploadWish& wish, const UploadedBlocks& blocks);
   [[nodiscard]] Result<UploadedBlocks> blocks(const UploadWish& wish);
-  // Its own copy: the parent may be deleted before the upload ends.
+  // Stores a copy of the manifest, since the parent may be deleted before the upload ends.
   [[nodiscard]] Status keep_parent(const UploadWish& wish, const chunks::Manifest& parent);
   [[nodiscard]] Result<chunks::Manifest> parent(const UploadWish& wish);
 

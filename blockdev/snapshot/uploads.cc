@@ -1,3 +1,4 @@
+// SnapshotUploads: begin, put, complete and abandon.
 #include "blockdev/snapshot/uploads.h"
 
 #include <fmt/format.h>
@@ -22,8 +23,8 @@ const chunks::ChunkId& zero_chunk() {
   return kZero;
 }
 
-// The SHA-256 of what a client wrote, hidden or shown again. On disk as it is it would tell who has
-// the same bytes that they are here.
+// Masks or unmasks the SHA-256 of a block's plaintext. Stored unmasked, it would let anyone who has
+// the same data confirm that it is here.
 chunks::ChunkId hide(const crypto::Secret& key, uint32_t index, const chunks::ChunkId& stored,
                      const chunks::ChunkId& shown) {
   std::string message = "strata upload hash 1";
@@ -178,7 +179,7 @@ Status SnapshotUploads::confirm(Repository& own, const UploadWish& wish, unsigne
   TRY_ASSIGN(const UploadHead seen, journal.head(wish.name));
   Lock alone;
   if (seen.closing) {
-    // With the lock, an attempt that has left the upload there has failed.
+    // If the upload still exists once the lock is held, the attempt to complete it has failed.
     TRY_ASSIGN(alone, lock(wish.name));
     TRY(unfinished(own, wish.name));
   }

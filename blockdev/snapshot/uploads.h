@@ -1,14 +1,13 @@
-// SnapshotUploads: snapshots that clients write block by block, without a volume. Every step may
-// come to another server.
+// SnapshotUploads: snapshots that clients write block by block, without a volume. Each step may
+// arrive at a different server.
 //
-//   begin      the journal's head, which keeps the collector away from the chunks
-//   put        the chunk is stored, the journal says where it belongs, and then the head is read:
-//              if it is not closing, whoever completes the upload will see the block
-//   complete   the head is marked as closing, the blocks are read, the manifest is stored: from
-//              here on it is a snapshot as any other
+//   begin      stores the journal's head, which protects the chunks from the collector
+//   put        stores the chunk, journals its position, then reads the head: if that is not
+//              closing, complete() will see the block
+//   complete   marks the head as closing, reads the blocks and stores the manifest, which makes it
+//              an ordinary snapshot
 //
-// All but put() hold the upload's lock. An upload that its client forgot ends by itself: this is
-// the worker that looks after them.
+// All but put() hold the upload's lock. This class is also the worker that expires idle uploads.
 //
 // Thread rule: start() once, before anything else; then from any thread; calls block.
 #pragma once
@@ -29,10 +28,10 @@ inline constexpr size_t kUploadsMax = 64;
 // The volume that the manifest of such a snapshot names.
 inline constexpr std::string_view kNoVolumeName = "upload";
 inline constexpr std::string_view kNoVolumeId = "00000000000000000000000000000000";
-// Of errors: what the client says of the whole is not what it has written.
+// Error reason: the client's UploadSummary does not match the blocks that it wrote.
 inline constexpr std::string_view kUploadDiffers = "upload_differs";
 
-// What a client says of all the blocks that it has written.
+// The block count and checksum that a client states when it completes an upload.
 struct UploadClaim {
   uint64_t blocks = 0;
   std::optional<std::string> checksum;  // SHA-256 of their SHA-256s, by ascending index; raw
@@ -59,12 +58,12 @@ class SnapshotUploads final : public worker::Worker {
   // there is no such upload (any more), kOutOfRange for a block past its end.
   [[nodiscard]] Status put(const std::string& name, uint64_t index, const chunks::ChunkId& id,
                            Bytes bytes, unsigned percent = 0);
-  // kInvalidArgument with kUploadDiffers: it goes on.
+  // After kInvalidArgument with kUploadMismatch the upload stays open.
   [[nodiscard]] Status complete(const std::string& name, const UploadClaim& claim);
-  // It was never there. Succeeds if there is none.
+  // Discards the upload. Succeeds if there is none.
   [[nodiscard]] Status abandon(const std::string& name);
   [[nodiscard]] Status abandon_all();
-  // As its client has said; nothing if there is no such upload.
+  // The progress reported by the client; nullopt if there is no such upload.
   [[nodiscard]] Result<std::optional<unsigned>> percent_of(const std::string& name);
 
   [[nodiscard]] std::string_view name() const noexcept override { return "snapshot-uploads"; }
@@ -81,7 +80,7 @@ class SnapshotUploads final : public worker::Worker {
                                   Duration patience = worker::kLockPatience);
   [[nodiscard]] Result<Repository*> repository();
   [[nodiscard]] int64_t now_ms() const;
-  // Nothing for one in the clear.
+  // Nullopt for an unencrypted upload.
   [[nodiscard]] Result<std::optional<crypto::Secret>> key_of(const UploadWish& wish) const;
   // After a block: kNotFound unless it will be in the snapshot.
   [[nodiscard]] Status confirm(Repository& own, const UploadWish& wish, unsigned percent);
@@ -89,16 +88,16 @@ class SnapshotUploads final : public worker::Worker {
   [[nodiscard]] Status check_chunks(Repository& own, const UploadHead& head,
                                     const UploadedBlocks& written, const chunks::Manifest& parent,
                                     const chunks::Manifest& manifest);
-  // These two under the upload's lock. The head of one that goes on: a server may have died between
-  // the manifest and the end.
+  // Both need the upload's lock. unfinished() returns the head only if the upload is still open: a
+  // server may have died between storing the manifest and removing the head.
   [[nodiscard]] Result<UploadHead> unfinished(Repository& own, const std::string& name);
   [[nodiscard]] Status forget(Repository& own, const UploadWish& wish);
 
-  // The worker's parts (uploads_upkeep.cc).
+  // The steps of the background worker.
   [[nodiscard]] Status take_up_files();
   [[nodiscard]] Status take_up(Repository& own, const std::string& name);
   [[nodiscard]] Status end_if_forgotten(Repository& own, const std::string& name);
-  // What ended uploads have left in the journal. Whether there is more.
+  // Removes the journal objects of ended uploads. Returns whether more remain.
   [[nodiscard]] Result<bool> sweep(Repository& own);
 
   const Ground ground_;

@@ -1,4 +1,4 @@
-// SnapshotUploads: the worker, and the uploads that older releases left in the data folder.
+// SnapshotUploads: expires idle uploads, and imports those that older releases kept in files.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::chrono::seconds kUploadLook{30};
 
-// Somebody else is at the upload, or has ended it.
+// True if another caller is working on the upload, or has ended it.
 bool is_no_fault(const Error& error) {
   return error.code == Code::kNotFound || error.reason == worker::kLockTaken;
 }
@@ -32,7 +32,7 @@ Status SnapshotUploads::take_up_files() {
     if (!chunks::check_snapshot_name(one).ok() || one.ends_with(io::kTemporarySuffix)) continue;
     const Status taken = take_up(*own, one);
     if (taken.ok()) continue;
-    // The others are no worse for it.
+    // Go on with the other uploads.
     log::warning("snapshot.upload", {{"snapshot", one}, {"error", taken.error().message}});
     files_left_ = files_left_ || taken.error().code != Code::kCorrupt;
   }
@@ -91,7 +91,7 @@ Result<bool> SnapshotUploads::sweep(Repository& own) {
   TRY_ASSIGN(const std::vector<UploadWish> owners, journal.owners());
   for (const UploadWish& owner : owners) {
     if (!has_ended(owner)) continue;
-    // One that is beginning has no head yet, but the lock.
+    // An upload that is just beginning has no head yet, but holds the lock.
     const auto alone = lock(owner.name, {});
     if (!alone.ok() || !has_ended(owner)) continue;
     TRY_ASSIGN(const bool more, journal.remove_some(owner));

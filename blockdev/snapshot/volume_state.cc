@@ -1,3 +1,4 @@
+// VolumeState: loading, crash recovery, and the switch between bitmap generations.
 #include "blockdev/snapshot/volume_state.h"
 
 #include <fmt/format.h>
@@ -87,7 +88,7 @@ Status VolumeState::load() {
       current_ = std::move(file);
       continue;
     }
-    // A snapshot was under way when the power went.
+    // A crash interrupted a snapshot.
     frozen_ = std::exchange(current_, std::move(file));
     // On a full disk both generations stay until the next snapshot.
     const Status merged = abandon_snapshot();
@@ -157,7 +158,7 @@ void VolumeState::remove_quietly(const std::string& path) const {
 
 Status VolumeState::prepare_snapshot() {
   CHECK(!switched_, "one snapshot of a volume at a time");
-  // An abandoned one whose end failed, before the switch or after it.
+  // Finish an earlier abandon_snapshot() that failed, before or after the switch.
   if (next_ != nullptr) TRY(abandon_snapshot());
   if (frozen_ != nullptr) TRY(abandon_snapshot());
   const uint64_t generation = tracking_.changes.empty() ? 1 : tracking_.changes.back() + 1;

@@ -1,19 +1,19 @@
-// VolumeState: what one volume knows of its snapshots, kept crash-safely in its folder.
+// VolumeState: a volume's crash-safe change-tracking and hydration state, kept in its folder.
 //
-//   FOLDER/tracking       docs/internals/snapshot-format.md; missing: the volume was never in a
-//   snapshot FOLDER/changes-N      a generation of the bitmap of chunks that may have changed
-//   FOLDER/hydration      chunks that are in the image, of a volume that is restored lazily
-//   FOLDER/origin         the manifest of the snapshot that it is restored from
+//   FOLDER/tracking    docs/internals/snapshot-format.md; missing if it never had a snapshot
+//   FOLDER/changes-N   a generation of the bitmap of chunks that may have changed
+//   FOLDER/hydration   the chunks of a lazily restored volume that are in the image
+//   FOLDER/origin      the manifest of the snapshot that it is restored from
 //
-// A snapshot, as this file sees it:
+// State transitions during a snapshot:
 //
-//   tracks [A]  --prepare-->  [A, B]   a new bitmap B, empty, counts too; marks still go to A
-//               --switch-->   in memory only: marks go to B; A is frozen: the snapshot's changes
+//   tracks [A]  --prepare-->  [A, B]: a new, empty bitmap B counts too; marks still go to A
+//               --switch-->   in memory only: marks go to B; A is frozen as the changes to copy
 //               --finish-->   [B], base = the snapshot, once its manifest is durable
 //               --abandon-->  A's bits are added to B, then [B] with the old base
 //
-// A crash anywhere leaves [A] or [A, B] with the old base, or [B] with the new one; each is right.
-// Two generations found at open are joined as abandon does.
+// A crash leaves [A] or [A, B] with the old base, or [B] with the new one; all are valid. Two
+// generations found at open are merged as in abandon.
 //
 // Thread rule: one thread at a time; calls block on files.
 #pragma once
@@ -40,8 +40,8 @@ class VolumeState {
   // Only the tracking file. Without a volume id if the volume has none.
   [[nodiscard]] static Result<Tracking> read_tracking(io::FileSystem& files,
                                                       const std::string& folder);
-  // The files of a new volume that begins as the snapshot, none of it fetched yet. recoded: the
-  // image holds other bytes for them, so that its own next snapshot is not based on that one.
+  // The seed files of a volume restored from the snapshot, with nothing fetched yet. reencrypted:
+  // the image's bytes differ from the snapshot's, so that cannot be the base of the next snapshot.
   [[nodiscard]] static std::vector<volume::SeedFile> restored(const std::string& volume_id,
                                                               const chunks::Manifest& manifest,
                                                               const std::string& place,
@@ -62,7 +62,7 @@ class VolumeState {
   [[nodiscard]] Status finish_snapshot(SnapshotReference base);
   [[nodiscard]] Status abandon_snapshot();
 
-  // Of a volume that is restored lazily; nullptr for others.
+  // The origin's manifest for a lazily restored volume; otherwise nullptr.
   [[nodiscard]] const chunks::Manifest* origin() const noexcept {
     return origin_ ? &*origin_ : nullptr;
   }

@@ -1,3 +1,4 @@
+// Finds allocated ranges, then compares, writes and verifies them in batches.
 #include "blockdev/transfer/range_copy.h"
 
 #include <fmt/format.h>
@@ -16,7 +17,7 @@ namespace {
 using snapshot::BlockingIo;
 
 constexpr uint64_t kPieceBytes = 256 * kKiB;
-// A batch is under way together.
+// The pieces of a batch are in flight together.
 constexpr size_t kBatchPieces = 32;
 constexpr uint64_t kBatchBytes = 4 * kMiB;
 // A call opens and flushes both disks once.
@@ -117,7 +118,7 @@ Result<Copied> copy_some(device::BlockDevice& from, device::BlockDevice& to, uin
     if (rest.ranges.empty()) copy.survey(rest);
     TRY(copy.copy_batch(rest.ranges));
   }
-  // Also without a write: what was found alike may be of an attempt that ended before its flush.
+  // Flush even without a write: matching data may be from an attempt that ended before its flush.
   TRY(target->flush());
   left = std::move(rest);
   return copy.copied;

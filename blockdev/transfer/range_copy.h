@@ -1,5 +1,5 @@
-// Makes parts of one disk hold what they hold on another. Only what differs is written, zeroes as
-// holes, and it is read back and compared.
+// Copies ranges from one disk to another. It writes only data that differs, writes zeroes as holes,
+// and verifies by reading back.
 #pragma once
 
 #include <cstdint>

@@ -1,3 +1,4 @@
+// The cluster and folder implementations of VolumeDestination.
 #include "blockdev/transfer/volume_place.h"
 
 #include <fmt/format.h>
@@ -75,8 +76,8 @@ class FolderPlace final : public VolumePlace {
   FolderPlace(io::FileSystem& files, std::string root, bool in_use)
       : files_(files), folder_(files, std::move(root)), in_use_(in_use) {}
 
-  // What a crash has left half-done is ended. In a folder that is in use the catalogue has ended
-  // what is its own, and may be making a volume now.
+  // Completes changes interrupted by a crash. If the folder is in use, its catalogue has recovered
+  // its own volumes and may be creating one now.
   [[nodiscard]] Status recover() {
     TRY_ASSIGN(const auto names, in_use_ ? files_.list(folder_.root()) : folder_.open_all());
     for (const std::string& name : names) {
@@ -93,7 +94,7 @@ class FolderPlace final : public VolumePlace {
     std::vector<Metadata> out;
     for (const std::string& name : names) {
       if (!volume::check_volume_name(name).ok()) continue;
-      // One that cannot be read keeps its name, which create() then says.
+      // An unreadable volume keeps its name, so create() reports the conflict.
       if (auto one = folder_.read(name); one.ok()) out.push_back(std::move(*one));
     }
     return out;

@@ -1,4 +1,5 @@
-// VolumePlace: where the copies of volumes are made, and no catalogue serves them yet.
+// VolumeDestination: the folder or cluster that receives volume copies during a migration. No
+// catalogue serves the copies yet.
 //
 // Thread rule: one thread at a time; every call blocks.
 #pragma once
@@ -14,7 +15,7 @@
 
 namespace strata::transfer {
 
-// A name that no other volume has.
+// A unique temporary name for a copy.
 [[nodiscard]] inline std::string interim_name(const volume::Metadata& copy) {
   return "move-" + copy.id;
 }
@@ -22,17 +23,17 @@ namespace strata::transfer {
 class VolumePlace {
  public:
   virtual ~VolumePlace() = default;
-  // Also those that are no copies.
+  // All volumes, including those that are not copies.
   [[nodiscard]] virtual Result<std::vector<volume::Metadata>> list() = 0;
   // Full of zeroes. kAlreadyExists if the name is taken.
   [[nodiscard]] virtual Status create(const volume::Metadata& copy) = 0;
-  // The rest take a volume as it is now.
+  // The remaining methods take the copy's current metadata.
   [[nodiscard]] virtual Status remove(const volume::Metadata& copy) = 0;
   [[nodiscard]] virtual Status rename(const volume::Metadata& copy, const std::string& name) = 0;
   [[nodiscard]] virtual Status grow(const volume::Metadata& copy, uint64_t size_bytes) = 0;
   [[nodiscard]] virtual Status set(const volume::Metadata& copy,
                                    const volume::Provision& provision) = 0;
-  // For writing; goes before this does.
+  // Opens the copy for writing. Destroy the device before this destination.
   [[nodiscard]] virtual Result<std::shared_ptr<device::BlockDevice>> open(
       const volume::Metadata& copy) = 0;
 };
@@ -40,8 +41,8 @@ class VolumePlace {
 [[nodiscard]] std::unique_ptr<VolumePlace> place_in_cluster(
     std::unique_ptr<volume::ClusterVolumes> cluster);
 
-// root: the folder of a catalogue. in_use: that of a server on Ceph, which leaves the copies to the
-// server on drives that follows it. `files` outlives the place.
+// root: the folder of a catalogue. in_use: a server on Ceph is using the folder; it leaves the
+// copies to the server on drives that replaces it. `files` outlives the result.
 [[nodiscard]] Result<std::unique_ptr<VolumePlace>> place_in_folder(io::FileSystem& files,
                                                                    std::string root, bool in_use);
 

@@ -1,3 +1,4 @@
+// VolumeMigration: plans each pass, finds the written ranges and copies them.
 #include "blockdev/transfer/volume_transfer.h"
 
 #include <fmt/format.h>
@@ -124,7 +125,7 @@ Result<VolumeTransfer::Volumes> VolumeTransfer::weed(const Volumes& wanted) {
       TRY(ground_.place.remove(copy));
       continue;
     }
-    // By way of a name of its own, for two volumes may have swapped theirs.
+    // Rename through a temporary name, since two volumes may have swapped names.
     const std::string interim = interim_name(copy);
     if (copy.name != original->second.name && copy.name != interim) {
       TRY(ground_.place.rename(copy, interim));
@@ -159,7 +160,7 @@ Status VolumeTransfer::plan() {
     TRY_ASSIGN(wanted[volume.id], metadata_of_copy(volume));
   }
   TRY_ASSIGN(const Volumes there, weed(wanted));
-  // Before they are made.
+  // Record the ids before the copies are created.
   std::string ids;
   for (const auto& [id, metadata] : wanted) ids += id;
   if (ids != ground_.copies) TRY(ground_.remember(ids));

@@ -1,7 +1,7 @@
-// VolumeTransfer: makes a place hold the volumes of a catalogue, while they are in use.
+// VolumeMigration: copies the volumes of a catalogue to a destination while they are in use.
 //
-// A pass copies what has changed before it came to each volume. When the catalogue changes no more,
-// a pass that finds nothing to do is the end.
+// Each pass copies the changes made before it reached each volume. Once the catalogue stops
+// changing, a pass that finds no differences completes the migration.
 //
 // Thread rule: one thread at a time; every call blocks.
 #pragma once
@@ -17,25 +17,25 @@
 
 namespace strata::transfer {
 
-// Which volumes need no copy: the server of the new place finds them where they are.
+// The volumes that need no copy, because the destination's server can use them where they are.
 enum class Staying { kNone, kInCluster, kOnHost, kAll };
 
 // kConflict, naming the volume and what to do, if one cannot be copied.
 [[nodiscard]] Status check_volumes_can_move(const volume::Catalog& catalog, Staying staying);
 
-// The catalogue refuses changes. Returns when those that it took before have ended, and every write
-// to a volume in a cluster is there; kTimeout at the deadline.
+// Call once the catalogue refuses changes. Waits until earlier changes have finished and all writes
+// to cluster volumes have reached the cluster; kTimeout at the deadline.
 [[nodiscard]] Status settle_volumes(volume::Catalog& catalog, Deadline deadline);
 
 class VolumeTransfer {
  public:
-  // What it refers to outlives this.
+  // The referenced objects outlive this.
   struct Ground {
     volume::Catalog& catalog;
     VolumePlace& place;
     Staying staying = Staying::kNone;
-    // The ids of the copies, one after the other; other volumes of the place are left alone.
-    // `remember` keeps that text for the next transfer, durably.
+    // The concatenated ids of the copies; other volumes at the destination are left alone.
+    // `remember` stores this text durably for the next migration.
     std::string copies;
     std::function<Status(std::string copies)> remember;
   };
@@ -56,7 +56,7 @@ class VolumeTransfer {
     Differences left;
     std::string snapshot;  // of a volume in a cluster: what the copy is to hold
     bool in_cluster = false;
-    bool looked = false;  // in this pass, for what has changed
+    bool looked = false;  // checked for changes in this pass
   };
   using Volumes = std::map<std::string, volume::Metadata>;  // by id
 

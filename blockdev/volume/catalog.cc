@@ -1,3 +1,4 @@
+// Catalog: opening, and looking up, describing and listing volumes.
 #include "blockdev/volume/catalog.h"
 
 #include <fmt/format.h>
@@ -14,7 +15,7 @@ std::shared_ptr<Entry> Catalog::Impl::find(std::string_view name) const {
 Result<std::shared_ptr<Entry>> Catalog::Impl::get(std::string_view name) const {
   auto entry = find(name);
   if (entry != nullptr) return entry;
-  // The name is echoed only if it is one; anything may come from a client.
+  // Clients can send anything, so only a valid name is echoed.
   if (!check_volume_name(name).ok()) return Error(Code::kNotFound, "there is no such volume");
   return Error(Code::kNotFound, fmt::format("there is no volume '{}'", name));
 }
@@ -78,7 +79,7 @@ VolumeInfo Catalog::Impl::describe(Entry& entry) {
     info.image_path = info.device ? info.device->path : folder.image_path(info.name);
   }
   if (info.in_cluster) {
-    // The cluster has said so.
+    // The cluster has reported the allocated size.
   } else if (info.device && !info.device->is_image()) {
     info.allocated_bytes = info.size_bytes;
   } else if (const auto image = files.info(info.image_path); image.ok()) {

@@ -1,23 +1,23 @@
-// Catalog: the named volumes of one data folder.
+// Catalog: creates, changes, lists and leases the named volumes of one data folder.
 //
-// A volume is a folder: the image in place (sparse), and a small versioned metadata file. Or its
-// bytes are a block device or an image file of the host, which nothing but its clients changes:
-// no creation, resize or removal ever writes to it. What a change leaves half-done after a crash is
-// finished or undone at the next open.
+// A volume is a folder with a sparse raw image and a small versioned metadata file. Alternatively
+// its data is on a block device or image file of the host. Only clients write to those: create,
+// resize and remove never do. A change interrupted by a crash is completed or undone at the next
+// open.
 //
-// A volume whose files are damaged or gone keeps its name and refuses clients; the others are
-// served. It is examined again whenever it is shown or asked for, and returns when its files do.
+// A volume with damaged or missing files keeps its name and refuses clients; the others are served.
+// It is examined again whenever it is shown or requested, and recovers when its files do.
 //
-// One writer. Whoever leases a volume first, to write, is its writer: a host (all its connections
-// are one client), or an attachment. While it is, another host gets the volume read-only, another
-// attachment is refused, and anybody may read. export_name.h says what a name may ask for.
+// A volume has one writer: the first host (all its connections count as one client) or attachment
+// to lease it for writing. Meanwhile other hosts get it read-only, other writing attachments are
+// refused, and anyone may read. export_name.h lists the options in an export name.
 //
-// Volumes in a cluster (cluster_volumes.h) are in the same catalogue, on every gateway that uses
-// the cluster, and follow the same rules. Their names are unique among all: one that a volume on
-// this host has, too, is not served here.
+// Cluster volumes (cluster_volumes.h) appear in the catalogue of every server that uses the
+// cluster, and follow the same rules. A cluster volume that has the name of a local volume is not
+// served here.
 //
-// Thread rule: every method from any thread; methods that change the catalogue block on files, and
-// so do leases and changes of volumes in a cluster on that.
+// Thread rule: any thread. Changes block on file I/O. Leases and changes of cluster volumes block
+// on the cluster.
 #pragma once
 
 #include <cstdint>
@@ -54,17 +54,17 @@ inline constexpr uint64_t kVolumeBytesMin = 4096;
 inline constexpr uint64_t kVolumeBytesMax = 64 * kTiB;  // and a multiple of 4096
 
 inline constexpr std::chrono::seconds kClusterPatience{30};
-// For who can do without the cluster, as with volumes of this host.
+// For callers that can go on without the cluster, for example with local volumes.
 inline constexpr std::chrono::seconds kClusterGlance{2};
 
-// Of errors: somebody uses the volume.
+// Error reason: the volume is in use.
 inline constexpr std::string_view kInUseReason = "volume_in_use";
 
-// A file in the folder of a volume that has moved: it names the store, kDrivesStore or "ceph:POOL",
-// whose servers alone have this folder's volume.
+// A file in the folder of a migrated volume. It names a store, kDrivesStore or "ceph:POOL"; only
+// servers of that store serve the volume.
 inline constexpr std::string_view kStoreFile = "store";
 inline constexpr std::string_view kDrivesStore = "drives";
-// What the snapshots are called that a move takes of volumes in a cluster begins so.
+// Name prefix of the snapshots that a migration takes of cluster volumes.
 inline constexpr std::string_view kMoveClusterSnapshot = "strata-move-";
 
 struct Health {
@@ -88,8 +88,8 @@ struct VolumeHealth {
   Health health;
 };
 
-// Of a volume that is not usable: what was last known. If nothing is, the size is 0 and the id is a
-// stand-in.
+// For an unusable volume these are the last known values. If there are none, the size is 0 and the
+// id is a placeholder.
 struct VolumeInfo {
   std::string name;
   std::string id;  // 128 random bits, hex
@@ -98,17 +98,17 @@ struct VolumeInfo {
   int64_t created_ms = 0;                // wall time
   uint32_t clients = 0;                  // leases now
   std::string writer;                    // who may write now; empty: nobody
-  std::vector<std::string> attachments;  // those that hold leases now, as short_token has them
+  std::vector<std::string> attachments;  // short_token() of each that holds a lease
   std::string folder;
   std::string image_path;  // the device's, of a volume on one; ClusterVolumes::address
   std::optional<DeviceReference> device;
   bool in_cluster = false;
-  std::string user_elsewhere;                 // another gateway that has it open; empty: none
+  std::string user_elsewhere;                 // a peer that has it open; empty: none
   std::optional<crypto::SealedKey> data_key;  // of an encrypted one
   Provision provision;
-  layers::StackSettings limits;  // what the provision means for this size
-  // While the volume is open: what its meter saw, burst credits left, and requests that fault
-  // layers hit.
+  layers::StackSettings limits;  // derived from the provision and the size
+  // Only while the volume is open: I/O statistics, remaining burst credits, and the number of
+  // injected faults.
   bool open = false;
   std::vector<layers::Meter::Snapshot> meter;  // by kind; empty without a layer `meter`
   uint64_t iops_credit = 0;
@@ -125,52 +125,53 @@ struct VolumeKey {
   bool in_cluster = false;
 };
 
-// A block device or raw image file that a new volume is to be on.
+// A block device or raw image file to back a new volume.
 struct DeviceWish {
   std::string path;
-  bool adopt = false;  // what is on a device becomes the volume's; else it must be blank
+  bool adopt = false;  // keep the device's data; otherwise it must be blank
   DiskKind kind = DiskKind::kDevice;
 };
 
-// What a new volume may have besides its name and size.
+// Optional settings of a new volume.
 struct CreateOptions {
   std::string id = {};               // 32 hexadecimal digits that nobody else has; empty: random
-  std::vector<SeedFile> seeds = {};  // names that are none of the catalogue's own
+  std::vector<SeedFile> seeds = {};  // must not use the catalogue's own file names
   Provision provision = {};
   std::optional<DeviceWish> device = {};  // the size is then 0, and comes from the device
   // The name of a file in the catalogue's folder that becomes the image, flushed and not longer
   // than the volume; it begins with kIncomingImage. Empty: the volume is full of zeroes.
   std::string image = {};
-  // The volume is encrypted with it, and so is what an image holds; absent: in the clear. Seeds and
-  // `fill` bring encrypted bytes.
+  // Encrypts the volume, including the content of `image`; absent: unencrypted. Seeds and `fill`
+  // supply data that is already encrypted.
   std::optional<crypto::SealedKey> data_key = {};
-  // In the cluster; then without seeds or a device. What `fill` writes is there before the volume.
+  // Create it in the cluster; excludes seeds and a device. `fill` finishes before the volume
+  // becomes visible.
   bool in_cluster = false;
   ClusterVolumes::Fill fill = {};
 };
 
-// What a catalogue uses that has a usual choice.
+// Dependencies and settings of a catalogue that have defaults.
 struct CatalogOptions {
   metrics::Registry* registry = nullptr;     // for layers `meter`; outlives the catalogue
   layers::Timekeeper* timekeeper = nullptr;  // null: real time
   HostDevices* devices = nullptr;            // null: those of this host
   bool direct = true;                        // images bypass the page cache
-  // The free space of the filesystems, shared with others who write to them; null: images take all
-  // that there is. It need not outlive the opening.
+  // Free-space accounting shared with other writers to the same filesystems; null: images may use
+  // all space. Only needed during open().
   io::SpaceLedger* ledger = nullptr;
-  // Opens the keys of encrypted volumes; outlives the catalogue. Null: there are none, and those
-  // that are there cannot be used.
+  // Unseals the keys of encrypted volumes; outlives the catalogue. Null: encrypted volumes can be
+  // neither created nor used.
   crypto::DataKeys* data_keys = nullptr;
-  // Says what is missing where volumes in a cluster are asked for and there is none.
+  // Returns the error for a request that needs a cluster when none is configured.
   std::function<Error()> why_no_cluster = {};
-  // What is wrong with the way a sound volume is attached; empty: nothing. The volume is then shown
-  // as impaired. Any thread; may block.
+  // Describes a problem with the attachment of a healthy volume, which is then shown as impaired;
+  // empty: none. Any thread; may block.
   std::function<std::string(const VolumeInfo&)> attachment_problem = {};
   MemoryAccount* memory = nullptr;  // for volatile caches; outlives the catalogue
   std::string store{kDrivesStore};  // of the server's objects; see kStoreFile
 };
 
-// A volume whose power is to be cut.
+// Holds a volume during a simulated power cut.
 struct PowerHold {
   std::unique_ptr<device::ExportLease> lease;  // as Catalog::hold gives it
   std::shared_ptr<layers::VolatileCache> cache;
@@ -186,46 +187,48 @@ class Catalog final : public device::ExportTable {
                                                              CatalogOptions options = {});
   ~Catalog() override;
 
-  // Of encrypted volumes; null: there are none.
+  // The keys of encrypted volumes, or null.
   [[nodiscard]] crypto::DataKeys* data_keys() const noexcept;
 
   // Before the first lease; the hooks outlive every lease and hold. Without hooks clients get the
   // image as it is.
   void set_hooks(VolumeHooks* hooks);
 
-  // Once, before the first lease; outlives the catalogue. Its volumes are there when this returns.
+  // Call once, before the first lease. Loads the cluster's volumes. `cluster` outlives the
+  // catalogue.
   [[nodiscard]] Status use_cluster(ClusterVolumes& cluster);
   // A volume as its cluster knows it. kUnsupported for one that is on this host.
   [[nodiscard]] Result<ClusterVolume> in_cluster(std::string_view name) const;
   [[nodiscard]] ClusterVolumes* cluster() const noexcept;
-  // Learns of all that other gateways have changed before this call. Otherwise their news comes a
-  // moment later. kTimeout if the cluster does not answer.
+  // Loads every change that peers made before this call. Without it, their changes arrive with a
+  // short delay. kTimeout if the cluster does not respond.
   [[nodiscard]] Status catch_up(Duration patience = kClusterPatience) const;
-  // As ClusterVolumes has them; nothing for a volume on this host.
+  // See ClusterVolumes. No-ops for a local volume.
   [[nodiscard]] Status claim(std::string_view name);
   [[nodiscard]] Status evict(std::string_view name);
-  // Gets the names of volumes that a gateway has evicted, and must not wait. Empty: nobody does.
+  // `disconnect` is called with the name of each volume that a server evicts, and must not block.
+  // An empty function unsubscribes.
   void on_eviction(std::function<void(const std::string& name)> disconnect);
-  // Of a volume that nobody uses.
+  // Reverts an unused cluster volume to one of the cluster's snapshots.
   [[nodiscard]] Status roll_back(std::string_view name, const std::string& snapshot);
 
-  // On a device also: kConflict if it is in use, belongs to another volume, or is not blank;
-  // kUnsupported if it could not be known again.
-  // Names: a letter or digit, then letters, digits, '.', '_' or '-', at most kNameBytesMax.
+  // A name is a letter or digit, then letters, digits, '.', '_' or '-', at most kNameBytesMax. For
+  // a device: kConflict if it is in use, belongs to another volume, or is not blank; kUnsupported
+  // if it has no stable identity.
   [[nodiscard]] Result<VolumeInfo> create(std::string_view name, uint64_t size_bytes,
                                           const CreateOptions& options = {});
   [[nodiscard]] Result<VolumeInfo> show(std::string_view name) const;
   [[nodiscard]] std::vector<VolumeInfo> list() const;
-  // By name. Unlike show() and list() it waits for nobody who opens a volume.
+  // Sorted by name. Unlike show() and list(), it does not wait for a volume that is being opened.
   [[nodiscard]] std::vector<VolumeKey> keys() const;
-  // As VolumeInfo has them; it waits as little as keys().
+  // VolumeInfo::attachments, without waiting for a volume that is being opened.
   [[nodiscard]] std::vector<std::string> attachments(std::string_view name) const;
   // Examines the files of every volume, as list() does.
   void examine();
   // The volumes that were not ok when they were last examined, by name. Never blocks.
   [[nodiscard]] std::vector<VolumeHealth> unhealthy() const;
-  // kConflict while a client is connected or work that cannot be given up holds the volume.
-  // may_go: asked of a volume in a cluster, which stays if it is claimed after that.
+  // kConflict while a client is connected or uninterruptible work holds the volume. may_remove:
+  // checked for a cluster volume; a claim() after that check prevents the removal.
   [[nodiscard]] Status remove(std::string_view name, const std::function<Status()>& may_go = {});
   // Makes the volume larger, also while clients use it: those that ask for its size again see the
   // new one, and the new part reads as zeroes, or as what the device holds there. kInvalidArgument
@@ -233,7 +236,7 @@ class Catalog final : public device::ExportTable {
   [[nodiscard]] Result<VolumeInfo> resize(std::string_view name, uint64_t size_bytes);
   // kConflict while anybody uses the volume, kAlreadyExists if the new name is taken.
   [[nodiscard]] Result<VolumeInfo> rename(std::string_view name, std::string_view new_name);
-  // Holds at once, also for clients that are connected, and after a restart.
+  // Durable, and applies at once, also to connected clients.
   [[nodiscard]] Result<VolumeInfo> set(std::string_view name, const ProvisionChange& change);
 
   // With `repair` like a removal: kConflict while anybody uses the volume.
@@ -245,29 +248,30 @@ class Catalog final : public device::ExportTable {
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease_for(
       std::string_view name, std::string_view client) override;
   [[nodiscard]] bool may_wait(std::string_view name) const override;
-  // A lease of the program's own, for work on the volume: it keeps the volume, is given while
-  // clients have leases too, does not count as a client, and has none of the volume's limits.
+  // An internal lease for background work. It keeps the volume in existence, coexists with client
+  // leases, does not count as a client, and bypasses the volume's limits.
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> hold(std::string_view name);
-  // The same with the right to write, which in a cluster no other gateway has meanwhile.
-  // kInvalidArgument without the layer `volatile-cache`.
+  // Like hold(), with write access; in a cluster no peer can write meanwhile. kInvalidArgument
+  // without the layer `volatile-cache`.
   [[nodiscard]] Result<PowerHold> hold_for_cut(std::string_view name);
 
-  // New requests of this server's clients to the volume wait for so long; zero ends that.
+  // Holds back new requests of this server's clients to the volume for `time`; zero resumes them.
   void pause(std::string_view name, Duration time);
   // No request waits for a limit or a delay any more: the server is about to stop.
   void release_layers();
 
-  // For a move. From now on changes are kBusy and writes fail, also those of clients that are
-  // connected; or no longer. What was begun before goes on.
+  // For migration. While set, changes fail with kBusy and writes fail, also for connected clients.
+  // Operations already in flight continue.
   void refuse_changes(bool refuse) noexcept;
   [[nodiscard]] bool changes_under_way() const;
-  // Where was written through this catalogue since the last call; nothing if that is not known.
+  // The ranges written through this catalogue since the last call; nullopt if they were not
+  // tracked.
   [[nodiscard]] Result<std::optional<RangeSet>> take_written(const VolumeKey& volume);
-  // As hold(), with the bytes as they are stored: encrypted. For moments only: a removal waits.
+  // Like hold(), but below the encryption layer. Hold it only briefly: a removal waits for it.
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> hold_stored(const VolumeKey& volume);
-  // Removes the volume's kMoveClusterSnapshots but one.
+  // Removes the volume's migration snapshots (kMoveClusterSnapshot), except `keep`.
   [[nodiscard]] Status end_move_snapshots(const ClusterVolume& volume, std::string_view keep);
-  // Writes are not noted any more, and no volume has such snapshots.
+  // Stops write tracking and removes the migration snapshots of all volumes.
   [[nodiscard]] Status end_move();
   // Writes the kStoreFile of every volume on this host, or removes it.
   [[nodiscard]] Status tie_to_store(bool tied);

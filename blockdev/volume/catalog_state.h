@@ -1,4 +1,4 @@
-// The catalogue's tables and what its sources share. Private to the room.
+// The internal state of Catalog, shared by its source files. Private to this library.
 #pragma once
 
 #include <functional>
@@ -18,8 +18,8 @@
 
 namespace strata::volume {
 
-// An open volume, from the disk up: the image, what the hooks put over it, the gate, the cipher
-// of an encrypted one, the limits and layers.
+// The device stack of an open volume, bottom up: image, layers of the hooks, write tracker, cipher
+// (if encrypted), limits and layers.
 struct OpenDevice {
   device::FileDevice* image = nullptr;    // inside `disk`; null: in a cluster
   ClusterDisk* cluster = nullptr;         // `disk`, of a volume in a cluster
@@ -47,7 +47,7 @@ struct Entry {
   uint32_t writers GUARDED_BY(&Tables::mutex) = 0;  // leases that may write, all of `writer`
   // Kept after the last lease, and counts only while there is one.
   std::string writer GUARDED_BY(&Tables::mutex);
-  std::multiset<std::string> attachments GUARDED_BY(&Tables::mutex);  // a short token a lease
+  std::multiset<std::string> attachments GUARDED_BY(&Tables::mutex);  // one short token per lease
   // No new leases: it is being removed or renamed.
   bool changing GUARDED_BY(&Tables::mutex) = false;
   // Why it cannot be opened; kNotFound: it is missing.
@@ -71,7 +71,7 @@ struct Entry {
   [[nodiscard]] OpenDevice& leased_device() const noexcept NO_THREAD_SAFETY_ANALYSIS {
     return *device;
   }
-  // What the layers keep while the volume is closed. follow_layers sets them.
+  // Layer state that survives while the volume is closed. Set by sync_layers.
   std::shared_ptr<layers::VolatileCache> cache GUARDED_BY(device_mutex);
   std::vector<layers::LayerSpec> layers GUARDED_BY(device_mutex);
   std::optional<SteadyTime> layers_since GUARDED_BY(device_mutex);
@@ -123,7 +123,7 @@ struct Catalog::Impl : Tables {
   void release(Entry& entry, Use use, const std::string& attachment);
   // kAlreadyExists.
   [[nodiscard]] Status check_name_free(std::string_view name) const;
-  // A volume of this metadata, but for the id where the options give none, is there.
+  // Creates and registers the volume. Generates an id if the options have none.
   [[nodiscard]] Result<VolumeInfo> add(Metadata metadata, const CreateOptions& options,
                                        std::unique_ptr<ImageLock> image_lock = nullptr)
       REQUIRES(change);
@@ -133,7 +133,7 @@ struct Catalog::Impl : Tables {
       REQUIRES(change);
   // kConflict if a volume has the device or a part of it.
   [[nodiscard]] Status check_device_free(const std::string& identity) const;
-  // Whether the volume's device has room for the size.
+  // Fails if the volume's device is smaller than the size.
   [[nodiscard]] Status check_device_room(const Metadata& metadata, uint64_t size_bytes);
   // Writes the metadata and, once it is durable, makes it the volume's.
   [[nodiscard]] Status store(Entry& entry, Metadata metadata) REQUIRES(change, entry.files_mutex);
@@ -141,10 +141,10 @@ struct Catalog::Impl : Tables {
   // `cluster_change` for a volume in a cluster.
   [[nodiscard]] Status begin_exclusive(Entry& entry, std::string_view name);
   void end_exclusive(Entry& entry);
-  // Gives an open volume the limits that its metadata has now.
-  // `restart`: the layers begin anew, though they are the same.
+  // Applies the limits in the metadata to an open volume. `restart`: resets the layers even if they
+  // are unchanged.
   void apply_limits(Entry& entry, bool restart = false);
-  // Gives the metadata that it went by.
+  // Updates the entry's layer state from its metadata, and returns that metadata.
   Metadata follow_layers(Entry& entry) REQUIRES(entry.device_mutex);
 
   // health.cc.
@@ -161,13 +161,13 @@ struct Catalog::Impl : Tables {
   // Also locks an image file of the user. open: the volume has clients.
   [[nodiscard]] Status check_disk(Entry& entry, const Metadata& metadata, bool open)
       REQUIRES(entry.files_mutex);
-  // Notes what has happened to an open image.
+  // Records failures of an open image.
   [[nodiscard]] Status check_open_image(Entry& entry) REQUIRES(entry.device_mutex);
   // The volume's fault as the error for its users, which is never kNotFound.
   [[nodiscard]] Status check_usable(const Entry& entry) const;
   // The volume, if it is usable now.
   [[nodiscard]] Result<std::shared_ptr<Entry>> get_usable(std::string_view name);
-  // Notes why a volume could not be opened; gives the error for the client.
+  // Records why a volume could not be opened, and returns the error for the client.
   [[nodiscard]] Error not_opened(Entry& entry, const Error& error);
   [[nodiscard]] Result<FsckReport> fsck(Entry& entry, FsckOptions wanted);
 
@@ -181,33 +181,33 @@ struct Catalog::Impl : Tables {
 
   // encrypted.cc. The error names the volume.
   [[nodiscard]] Result<crypto::Secret> open_data_key(const Metadata& metadata) const;
-  // Before the volume is made: its key opens, and what it begins as is encrypted.
+  // Before creation: checks that the key can be unsealed, and encrypts the initial image.
   [[nodiscard]] Status prepare_encrypted(const Metadata& metadata, const CreateOptions& options);
-  // Puts the plain bytes over the disk of an encrypted volume.
+  // Adds the cipher layer to the disk of an encrypted volume.
   [[nodiscard]] Status unlock(const Metadata& metadata, OpenDevice& open) const;
 
-  // cluster.cc. All but the last two are for volumes that are there.
+  // cluster.cc. All but the last two operate on a cluster volume.
   [[nodiscard]] bool is_in_cluster(std::string_view name) const;
   [[nodiscard]] Result<VolumeInfo> add_to_cluster(Metadata metadata, const CreateOptions& wanted);
   [[nodiscard]] Status remove_from_cluster(std::string_view name,
                                            const std::function<Status()>& may_go);
   [[nodiscard]] Result<VolumeInfo> rename_in_cluster(std::string_view name,
                                                      std::string_view new_name);
-  // change(volume) has the cluster change it.
+  // `change` applies the change in the cluster.
   [[nodiscard]] Result<VolumeInfo> change_in_cluster(
       std::string_view name, const std::function<Status(const ClusterVolume& volume)>& change);
   // Does the work while nobody can lease the volume; kConflict if somebody has.
   [[nodiscard]] Status with_unused(std::string_view name,
                                    const std::function<Status(const ClusterVolume& volume)>& work);
-  // Runs the change with what the cluster says now, and again if another gateway came between.
+  // Runs `attempt` on the current cluster state, and retries if a peer changed it concurrently.
   [[nodiscard]] Status when_current(const std::function<Status()>& attempt);
-  // Takes over what the cluster says: the only way for its volumes into the tables and out.
+  // Reloads the cluster's volume list. Cluster volumes enter and leave the tables only here.
   [[nodiscard]] Status refresh_cluster();
   [[nodiscard]] std::vector<std::shared_ptr<Entry>> merge(const std::vector<ClusterVolume>& all,
                                                           std::vector<std::string>& evicted)
       REQUIRES(refreshing);
 
-  // moving.cc. A turn lives as long as a change does.
+  // Migration. A ChangeGuard counts one change as in flight while it lives.
   using Turn = std::unique_ptr<std::atomic<uint32_t>, void (*)(std::atomic<uint32_t>*)>;
   [[nodiscard]] Result<Turn> begin_change();
   [[nodiscard]] Result<std::shared_ptr<Entry>> get_same(const VolumeKey& volume) const;
@@ -215,7 +215,7 @@ struct Catalog::Impl : Tables {
   [[nodiscard]] Status end_move_snapshots(const ClusterVolume& volume, std::string_view keep) const;
 
   std::atomic<bool> refuses{false};  // changes and writes
-  std::atomic<uint32_t> changes{0};  // under way; raised before `refuses` is looked at
+  std::atomic<uint32_t> changes{0};  // in flight; incremented before `refuses` is read
   io::FileSystem& files;
   const VolumeFolder folder;
   const KnownVolumes known_volumes;
@@ -231,7 +231,7 @@ struct Catalog::Impl : Tables {
   ClusterVolumes* cluster = nullptr;
   Mutex cluster_change;  // one change of a volume there
   Mutex refreshing ACQUIRED_AFTER(cluster_change) ACQUIRED_BEFORE(evicting, &Entry::device_mutex);
-  // Volumes there whose names this host uses.
+  // Cluster volumes that are hidden by a local volume of the same name.
   std::set<std::string> names_hidden GUARDED_BY(refreshing);
   Mutex evicting;
   std::function<void(const std::string&)> disconnect GUARDED_BY(evicting);

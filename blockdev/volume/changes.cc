@@ -1,4 +1,4 @@
-// Catalog: what changes volumes. Each change is durable before it is answered.
+// Catalog: create, remove, resize, rename and set. Each change is durable before it returns.
 #include <fmt/format.h>
 
 #include <filesystem>
@@ -9,7 +9,7 @@
 namespace strata::volume {
 namespace {
 
-// For a move that is reading the volume.
+// How long a change waits for a migration that is reading the volume.
 constexpr std::chrono::seconds kCopyPatience{10};
 
 std::string hexadecimal(Bytes bytes) {

@@ -1,4 +1,4 @@
-// Catalog: the volumes that are in a cluster.
+// Catalog: operations on cluster volumes, and synchronization with the cluster's volume list.
 #include <fmt/format.h>
 
 #include "blockdev/volume/catalog_state.h"
@@ -9,7 +9,7 @@
 namespace strata::volume {
 namespace {
 
-constexpr uint64_t kFillBytes = 4 * kMiB;  // of an incoming image at once: an object of RBD's
+constexpr uint64_t kFillBytes = 4 * kMiB;  // per write of an incoming image: one RBD object
 constexpr int kChangeTriesMax = 16;
 
 std::string random_volume_id() {
@@ -140,7 +140,7 @@ Status Catalog::Impl::with_unused(std::string_view name,
   }
   TRY(begin_exclusive(*entry, name));
   Status done = work(volume);
-  // Before somebody can lease it again, what has changed is known.
+  // Load the change before the volume can be leased again.
   if (done.ok()) done = refresh_cluster();
   end_exclusive(*entry);
   return done;
@@ -208,7 +208,7 @@ Status Catalog::roll_back(std::string_view name, const std::string& snapshot) {
   TRY(in_cluster(name));
   const auto go_back = [&](const ClusterVolume& volume) -> Status {
     TRY(impl_->cluster->roll_back(volume, snapshot));
-    // A move's snapshots would not show what this has changed: it compares everything again.
+    // A migration's snapshots would not show what this has changed: it compares everything again.
     return impl_->end_move_snapshots(volume, {});
   };
   TRY(impl_->with_unused(name, go_back));

@@ -1,5 +1,5 @@
-// ClusterVolumes: volumes whose bytes and records are in a cluster, where other gateways use them
-// too. blockdev/rbd has them on Ceph.
+// ClusterVolumes: the interface to volumes whose data and metadata are in a cluster, shared with
+// peers. blockdev/rbd implements it on Ceph.
 //
 // Thread rule: from any thread. Everything but `pool` and `address` waits for the cluster.
 #pragma once
@@ -20,26 +20,26 @@ namespace strata::volume {
 
 struct ClusterVolume {
   Metadata metadata;
-  std::string image = {};        // what the cluster calls its bytes; renaming leaves it as it is
-  std::string writer = {};       // the other gateway that writes to it, if one does
+  std::string image = {};        // the image's id in the cluster; unchanged by a rename
+  std::string writer = {};       // the peer that writes to it, if one does
   uint64_t allocated_bytes = 0;  // as far as it is known
   bool image_missing = false;    // at the last look
-  std::string user = {};         // another gateway that has it open, if one does
+  std::string user = {};         // a peer that has it open, if one does
   uint64_t evictions = 0;        // counts ClusterVolumes::evict
   std::string use_stamp = {};    // changes whenever it is opened, closed or claimed
 };
 
-// Of errors: another gateway has changed the volume since it was listed.
+// Error reason: a peer has changed the volume since it was listed.
 inline constexpr std::string_view kChangedReason = "volume_changed";
 
-// One that the cluster keeps; not to be confused with those of blockdev/snapshot.
+// A snapshot kept by the cluster itself, as opposed to those of blockdev/snapshot.
 struct ClusterSnapshot {
   std::string name;
   uint64_t size_bytes = 0;
   int64_t created_ms = 0;
 };
 
-// What Strata calls the snapshots that it needs itself begins so.
+// Name prefix of the cluster snapshots that Strata takes for its own use.
 inline constexpr std::string_view kOwnClusterSnapshot = "strata-";
 
 struct ByteRange {
@@ -47,23 +47,23 @@ struct ByteRange {
   uint64_t length = 0;
 };
 
-// The disk of a volume that is open on this gateway.
+// The disk of a volume that is open on this server.
 class ClusterDisk : public device::BlockDevice {
  public:
-  // Before the first write: from here on no other gateway writes. One that did and does not answer
-  // any more is fenced first, so that nothing of it arrives later. kConflict, naming it, if it
-  // lives.
+  // Makes this server the only writer; call before the first write. An unresponsive previous writer
+  // is fenced first, so none of its writes can arrive later. kConflict, naming the writer, if it is
+  // alive.
   [[nodiscard]] virtual Status begin_writing() = 0;
-  // For a client that may never write. The same, but a gateway that does not answer is left alone
-  // until the first write. That waits for it, and fails with -EPERM if it comes back.
+  // The same for a client that may never write: an unresponsive writer is not fenced until the
+  // first write. That write waits, and fails with -EPERM if the writer comes back.
   [[nodiscard]] virtual Status offer_writing() { return begin_writing(); }
-  // Once for any number of those two.
+  // One call ends any number of calls to the two above.
   virtual void end_writing() noexcept = 0;
-  // The volume has grown, perhaps through another gateway.
+  // The volume has grown, perhaps through a peer.
   virtual void set_size(uint64_t size_bytes) noexcept = 0;
-  // It answers nothing but errors for good: another gateway has taken over.
+  // True if a peer has taken over. All requests then fail permanently.
   [[nodiscard]] virtual bool lost() const noexcept = 0;
-  // Since it was opened: answered writes may be lost.
+  // True if a flush has failed since the open, so acknowledged writes may be lost.
   [[nodiscard]] virtual bool flush_failed() const noexcept { return false; }
 };
 
@@ -80,37 +80,39 @@ class ClusterVolumes {
   virtual ~ClusterVolumes() = default;
 
   [[nodiscard]] virtual std::string pool() const = 0;
-  // How programs of the cluster's name the volume: "rbd:POOL/NAME".
+  // The volume's name for Ceph's tools: "rbd:POOL/NAME".
   [[nodiscard]] virtual std::string address(const ClusterVolume& volume) const = 0;
-  // changed: called from a thread of this when a list may have news, until another one is given.
+  // `changed` is called on an internal thread when list() may have changed. Replaces the previous
+  // callback.
   virtual void on_change(std::function<void()> changed) = 0;
-  // What is under way ends soon, with an error.
+  // Makes operations in flight fail soon.
   virtual void stop() noexcept = 0;
 
   [[nodiscard]] virtual Result<std::vector<ClusterVolume>> list() = 0;
-  // A volume is there when it has been filled, and on all gateways. kAlreadyExists.
+  // The volume becomes visible to all servers once it is filled. kAlreadyExists if the name is
+  // taken.
   [[nodiscard]] virtual Status create(const Metadata& metadata, const Fill& fill) = 0;
-  // These are kConflict if another gateway has changed the volume just now, and the first two while
-  // it is used there.
+  // These are kConflict if a peer has changed the volume just now, and the first two while it is
+  // used there.
   [[nodiscard]] virtual Status remove(const ClusterVolume& volume) = 0;
   [[nodiscard]] virtual Status rename(const ClusterVolume& volume, const std::string& name) = 0;
   [[nodiscard]] virtual Status resize(const ClusterVolume& volume, uint64_t size_bytes) = 0;
   [[nodiscard]] virtual Status set(const ClusterVolume& volume, const Provision& provision) = 0;
   [[nodiscard]] virtual Result<std::unique_ptr<ClusterDisk>> open(const ClusterVolume& volume) = 0;
-  // No removal succeeds of the volume as it was listed before. kNotFound if one has.
+  // Makes any removal based on an earlier listing fail. kNotFound if the volume is already removed.
   [[nodiscard]] virtual Status claim(const ClusterVolume& volume) = 0;
-  // Asks all gateways to disconnect the volume's clients; does not wait for that.
+  // Asks all servers to disconnect the volume's clients; does not wait for that.
   [[nodiscard]] virtual Status evict(const ClusterVolume& volume) = 0;
 
   // Oldest first.
   [[nodiscard]] virtual Result<std::vector<ClusterSnapshot>> snapshots(
       const ClusterVolume& volume) = 0;
-  // Of one moment, also while any gateway writes.
+  // A point-in-time snapshot, even while any server writes.
   [[nodiscard]] virtual Status take_snapshot(const ClusterVolume& volume,
                                              const std::string& name) = 0;
   [[nodiscard]] virtual Status remove_snapshot(const ClusterVolume& volume,
                                                const std::string& name) = 0;
-  // Nobody uses the volume.
+  // The volume must be unused.
   [[nodiscard]] virtual Status roll_back(const ClusterVolume& volume, const std::string& name) = 0;
   [[nodiscard]] virtual Result<std::unique_ptr<device::BlockDevice>> open_snapshot(
       const ClusterVolume& volume, const std::string& name) = 0;

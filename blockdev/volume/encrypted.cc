@@ -1,4 +1,4 @@
-// Catalog: what is special about encrypted volumes. Everything above the disk sees plain bytes.
+// Catalog: the keys and the cipher layer of encrypted volumes. Layers above it see plaintext.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,7 +12,7 @@ namespace strata::volume {
 namespace {
 
 constexpr uint64_t kReadAtOnce = kMiB;
-// Of so many bytes that are all zero nothing is written, so that images stay sparse.
+// All-zero blocks of this size are not written, so that images stay sparse.
 constexpr uint64_t kSparseBytes = 64 * kKiB;
 
 bool holds_data(Bytes bytes) {

@@ -1,3 +1,4 @@
+// Parses and formats export names.
 #include "blockdev/volume/export_name.h"
 
 #include "blockdev/device/exclusive_name.h"

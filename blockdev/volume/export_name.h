@@ -1,4 +1,4 @@
-// What a client may ask for by an export's name, besides the volume.
+// Export names: the volume and the access options that a client requests.
 //
 //   db                        the volume; read-only while somebody else writes to it
 //   db:ro                     the volume, read-only in any case
@@ -22,7 +22,7 @@ struct ExportName {
   std::string_view token = {};  // empty: no attachment
 };
 
-// Nothing if the part behind the volume's name is not one of these.
+// Nullopt if the suffix after the volume name is invalid.
 [[nodiscard]] std::optional<ExportName> parse_export_name(std::string_view text) noexcept;
 
 // The beginning of an attachment's token: enough to tell one from another, and shown to people.

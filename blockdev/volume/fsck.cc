@@ -1,3 +1,4 @@
+// The checks and repairs of a volume's metadata and image.
 #include "blockdev/volume/fsck.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// fsck: whether a volume's files are what they should be, and repairs that cannot lose data.
+// fsck: checks a volume's files, and makes the repairs that cannot lose data.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ namespace strata::volume {
 
 struct FsckOptions {
   bool repair = false;  // needs a volume that nobody uses
-  // Reads every byte that is on the disk, to find what it cannot give back.
+  // Reads all allocated data to find unreadable ranges.
   bool read_image = false;
 };
 
@@ -30,15 +30,13 @@ struct FsckReport {
   [[nodiscard]] bool clean() const noexcept;
 };
 
-// Of findings about unreadable parts of the image no more than this many are listed.
+// At most this many unreadable ranges are listed.
 inline constexpr size_t kUnreadableMax = 100;
 
-// root: the catalogue's folder; the volume's folder is `name` in it. kNotFound without one.
-//
-// Repaired are: a change that a crash cut short (finished or undone), a leftover temporary file,
-// an image that is too long with nothing but zeroes behind its end, and metadata that is damaged or
-// missing if `known`, its last known state, fits the image. Everything else is only told: nothing
-// is guessed.
+// Checks the folder `name` in the catalogue's folder `root`; kNotFound if it is missing. Repair
+// covers an interrupted change (completed or undone), a leftover temporary file, an oversized image
+// whose excess is all zeroes, and damaged or missing metadata if `known`, the last known copy,
+// matches the image. Anything else is only reported.
 [[nodiscard]] Result<FsckReport> fsck_volume(io::FileSystem& files, HostDevices& devices,
                                              const std::string& root, const std::string& name,
                                              FsckOptions options, const Metadata* known = nullptr);

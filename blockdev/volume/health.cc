@@ -19,7 +19,7 @@ Metadata stand_in(const std::string& name) {
   return {.name = name, .id = checksum_text(name) + checksum_text(name)};
 }
 
-// The protocols answer these two codes with "there is no such volume".
+// The protocols report these two codes as "there is no such volume".
 Error as_refusal(Error error) {
   if (error.code == Code::kNotFound || error.code == Code::kInvalidArgument) error.code = Code::kIo;
   return error;
@@ -119,7 +119,7 @@ Status Catalog::Impl::find_fault(Entry& entry, Depth depth) {
     TRY(check_open_image(entry));
     depth = Depth::kFiles;
   }
-  // The routine look keeps no client waiting.
+  // The routine check must not block clients.
   if (depth == Depth::kFiles) closed.unlock();
   if (depth == Depth::kReload) {
     TRY_ASSIGN(metadata, folder.recover(metadata.name));

@@ -1,3 +1,4 @@
+// Reads device identities from sysfs, checks that a device is blank, and opens it exclusively.
 #include "blockdev/volume/host_device.h"
 
 #include <fcntl.h>
@@ -30,8 +31,7 @@ constexpr uint64_t kEdgeBytes = 16 * kMiB;
 constexpr uint64_t kSamples = 256;
 constexpr std::string_view kStart = "/start:";
 
-// The first line of a file of the kernel's, as text that a line of metadata can hold; empty
-// without one.
+// The first line of a sysfs file, sanitized for the metadata file; empty if there is none.
 std::string attribute(const fs::path& path) {
   std::ifstream file(path);
   std::string line;
@@ -65,7 +65,7 @@ std::string disk_identity(const fs::path& folder) {
       const std::string offset = attribute(folder / "loop/offset");
       if (!offset.empty() && offset != "0") value += "@" + offset;
     }
-    // Leaves room for where a partition begins.
+    // Leaves space for a partition's start offset.
     constexpr size_t kValueBytesMax = kDeviceIdentityBytesMax - 64;
     if (value.size() > kValueBytesMax) value = "xxh3-" + checksum_text(value);
     return fmt::format("{}:{}", source.kind, value);

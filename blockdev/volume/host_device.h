@@ -1,8 +1,7 @@
-// Block devices of the host as the disks of volumes: what is at a path now, how it is known again,
-// and the claim to it.
+// Host block devices as backing storage for volumes: probing, identifying and claiming them.
 //
-// A device is known by what the kernel says of it, never by its path alone: after a restart another
-// disk may be called /dev/sdb. Nothing is written to a device but what the volume's clients write.
+// A device is identified by its kernel attributes, never by its path alone: after a reboot another
+// disk may be /dev/sdb. Only the volume's clients write to a device.
 #pragma once
 
 #include <cstdint>
@@ -18,8 +17,8 @@ namespace strata::volume {
 inline constexpr size_t kDevicePathBytesMax = 512;
 inline constexpr size_t kDeviceIdentityBytesMax = 256;
 
-// What a volume is on, if not on an image of its own: a block device, or a raw image file of the
-// user (image_file.h).
+// External backing storage of a volume: a block device, or a raw image file of the user
+// (image_file.h).
 enum class DiskKind : uint8_t { kDevice, kImage, kReadOnlyImage };
 
 // Where a volume's device is, and which one it is.
@@ -47,8 +46,8 @@ struct ClaimedDevice {
 class HostDevices {
  public:
   virtual ~HostDevices() = default;
-  // kNotFound, kPermissionDenied; kInvalidArgument for what is no block device; kUnsupported if the
-  // kernel knows nothing by which it would be known again.
+  // kNotFound, kPermissionDenied; kInvalidArgument if the path is not a block device; kUnsupported
+  // if the device has no stable identity.
   [[nodiscard]] virtual Result<FoundDevice> look(const std::string& path) = 0;
   // The same, open for reading and writing, and claimed as mount does: kConflict if it, or a part
   // of it, is mounted or claimed by anybody else.
@@ -65,10 +64,9 @@ class SystemDevices final : public HostDevices {
   io::FileSystem& files_;
 };
 
-// What the kernel's folder of a block device (/sys/dev/block/MAJOR:MINOR) says of it that will be
-// the same after a restart: the UUID of LVM, device mapper or RAID, the WWID, the serial number, or
-// the file behind a loop device; of a partition that of its disk, and where it begins. Empty if
-// there is nothing.
+// An identity that survives a reboot, read from /sys/dev/block/MAJOR:MINOR: the UUID of LVM, device
+// mapper or RAID, the WWID, the serial number, or a loop device's backing file. For a partition:
+// its disk's identity and its start. Empty if there is none.
 [[nodiscard]] std::string device_identity(const std::string& sysfs_folder);
 
 // Whether two volumes on devices of these identities would share bytes: one disk, or a disk and a

@@ -1,3 +1,4 @@
+// Validates image files, and locks them with flock and QEMU's byte-range locks.
 #include "blockdev/volume/image_file.h"
 
 #include <fcntl.h>
@@ -23,7 +24,7 @@ constexpr off_t kReading = 0;
 constexpr off_t kWriting = 1;
 constexpr off_t kResizing = 3;
 
-// Both take a filesystem without locks for one on which nobody holds any.
+// Both treat a filesystem without lock support as unlocked.
 bool share_byte(int fd, off_t offset) {
   struct flock lock = device::byte_lock(F_RDLCK, offset);
   return fcntl(fd, F_OFD_SETLK, &lock) == 0 || (errno != EAGAIN && errno != EACCES);
@@ -36,7 +37,7 @@ bool others_hold_byte(int fd, off_t offset) {
 
 bool lock_image(int fd, bool writes) {
   if (flock(fd, (writes ? LOCK_EX : LOCK_SH) | LOCK_NB) != 0 && errno == EWOULDBLOCK) return false;
-  // Announce first and look second, so that of two that come at once not both go on.
+  // Lock first and check second, so that two concurrent callers cannot both succeed.
   for (const off_t offset : {kUses + kReading, kForbids + kWriting, kForbids + kResizing}) {
     if (!share_byte(fd, offset)) return false;
   }

@@ -24,7 +24,7 @@ inline constexpr uint64_t kImageSectorBytes = 512;
 // As check_volume_size, but an image may end at any sector.
 [[nodiscard]] Status check_image_size(uint64_t size_bytes);
 
-// What is at the reference's path now, be it a device or an image file.
+// Probes the device or image file that is now at the reference's path.
 [[nodiscard]] Result<FoundDevice> look_at_disk(HostDevices& devices, const DeviceReference& disk);
 
 class ImageLock {

@@ -1,3 +1,4 @@
+// Describes a volume's metadata file and image.
 #include "blockdev/volume/inspect.h"
 
 #include <fmt/format.h>
@@ -7,7 +8,7 @@
 namespace strata::volume {
 namespace {
 
-// The file of a volume's bytes, if it is one in a file.
+// Describes the image of a file-backed volume.
 void describe_image(io::FileSystem& files, const std::string& path,
                     const Result<Metadata>& metadata, Description& out) {
   if (metadata.ok() && metadata->device) return;

@@ -1,4 +1,4 @@
-// A volume on disk, described for people. Reads only.
+// Human-readable descriptions of a volume's files on disk. Read-only.
 #pragma once
 
 #include <string>

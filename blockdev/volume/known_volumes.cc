@@ -1,3 +1,4 @@
+// Reads and writes the metadata copies in ROOT.known.
 #include "blockdev/volume/known_volumes.h"
 
 #include "blockdev/volume/catalog.h"

@@ -1,4 +1,4 @@
-// Catalog: who has a volume, and the devices that they get.
+// Catalog: grants leases, enforces the single writer, and builds each volume's device stack.
 #include <fmt/format.h>
 
 #include "blockdev/volume/catalog_state.h"
@@ -81,8 +81,8 @@ class Catalog::Impl::Lease final : public device::ExportLease {
     return entry_->in_cluster ? open_in_cluster() : Status();
   }
 
-  // Nobody else writes, on whichever gateway. A host that comes second gets the volume read-only,
-  // as it would here.
+  // Excludes writers on all other servers. A second host gets the volume read-only, as with a local
+  // volume.
   [[nodiscard]] Status open_in_cluster() REQUIRES(entry_->device_mutex) {
     ClusterDisk& disk = *entry_->device->cluster;
     if (disk.lost()) {

@@ -1,3 +1,4 @@
+// Encodes and decodes all versions of the volume metadata file.
 #include "blockdev/volume/metadata.h"
 
 #include <fmt/format.h>
@@ -21,7 +22,7 @@ Error corrupt(std::string_view what) {
   return Error(Code::kCorrupt, "volume_metadata", std::string(what));
 }
 
-// The oldest version that can say it.
+// The oldest format version that can express the metadata.
 uint64_t version_of(const Metadata& metadata) {
   if (!std::ranges::all_of(metadata.provision.layers, layers::is_classic)) return 8;
   if (metadata.device && metadata.device->is_image()) return 7;
@@ -194,8 +195,7 @@ Result<Metadata> decode_metadata(Bytes file) {
       (!good || !take_change(rest, metadata) || *version != version_of(metadata))) {
     return corrupt("a limit, layer, device, key or change is not one that this program writes");
   }
-  // One text for one meaning: no leading zeroes, nothing that a reader could take for another
-  // value, nothing behind the end.
+  // Accept only the canonical form: no leading zeroes, ambiguous values or trailing bytes.
   if (encode_version(*version, metadata) != text) return corrupt("it is not in the canonical form");
   return metadata;
 }

@@ -15,7 +15,7 @@
 namespace strata::volume {
 
 inline constexpr uint64_t kMetadataVersion = 8;
-// Longer than any valid file: what is longer is not read.
+// Larger than any valid file; larger files are not read.
 inline constexpr uint64_t kMetadataBytesMax = 4096;
 inline constexpr size_t kIdBytes = 32;  // hexadecimal digits
 
@@ -27,13 +27,13 @@ struct Metadata {
   Provision provision = {};
   std::optional<DeviceReference> device = {};      // the volume's bytes; nothing: its image
   std::optional<crypto::SealedKey> data_key = {};  // of an encrypted volume
-  // A change that is under way, so that a crash does not leave it half-done. At most one of
-  // them; a volume on a device does not grow in steps.
+  // The change in progress, so that recovery can complete it after a crash. At most one is set. A
+  // volume on a device grows in one step.
   uint64_t growing_to = 0;       // 0: none
   std::string renaming_to = {};  // empty: none
 };
 
-// In the oldest version that can say it, so that few volumes need a new program.
+// Uses the oldest format version that can express it, so older releases can read most volumes.
 [[nodiscard]] std::string encode_metadata(const Metadata& metadata);
 
 // Reads every version up to kMetadataVersion. kUnsupported for a newer one; kCorrupt, with what is

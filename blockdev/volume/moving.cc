@@ -1,4 +1,4 @@
-// Catalog: what a move of its volumes to another place needs (blockdev/transfer).
+// Catalog: support for volume migration (blockdev/transfer).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,7 +11,7 @@ namespace strata::volume {
 namespace {
 
 constexpr uint64_t kStoreNameBytesMax = 4096;
-// Of snapshots. Each waits for a decision of the monitors, which take many at once.
+// Concurrent snapshot removals. Each waits for a decision of Ceph's monitors, which batch them.
 constexpr size_t kRemovalsAtOnce = 16;
 
 // Keeps the volume from being removed or renamed by making those wait, not fail.

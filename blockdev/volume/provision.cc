@@ -1,3 +1,4 @@
+// The table of volume profiles, and the rate and latency limits derived from it.
 #include "blockdev/volume/provision.h"
 
 #include <fmt/format.h>
@@ -54,7 +55,7 @@ RateSettings gp3_rate(const Provision& given, uint64_t) {
 }
 
 RateSettings io2_rate(const Provision& given, uint64_t) {
-  // 0.256 MiB a second for each I/O a second.
+  // 256 KiB/s per provisioned IOPS.
   const uint64_t bytes = std::min(given.iops * (256 * kKiB), 4000 * kMiB);
   return {.iops = {given.iops, 0}, .bytes = {bytes, 0}};
 }
@@ -68,7 +69,7 @@ RateSettings io1_rate(const Provision& given, uint64_t) {
 
 constexpr uint64_t kMibInKib = kMiB / kKiB;
 
-// What a disk of Google has by itself, for each GiB, and at most: operations, and KiB a second.
+// The base, per-GiB and maximum IOPS and throughput of a Google disk type.
 struct GoogleSpeed {
   uint64_t iops = 0;
   uint64_t iops_per_gib = 0;

@@ -1,9 +1,9 @@
-// Provision: what a volume is allowed to do, by a named profile, by numbers, or both; and the
-// layers that its owner put over it.
+// Provision: a volume's performance limits (a named profile, explicit numbers, or both) and the
+// layers that its owner configured.
 //
 // The profiles follow the volume types of Amazon EBS and the disk types of Google
-// (docs/guides/volumes.md has the table). A number that is given counts instead of the profile's
-// own, within the profile's bounds.
+// (docs/guides/volumes.md has the table). An explicit number overrides the profile's, within the
+// profile's bounds.
 #pragma once
 
 #include <cstdint>
@@ -31,8 +31,7 @@ struct Provision {
 
 // A change: what is absent stays as it is.
 struct ProvisionChange {
-  std::optional<std::string> profile =
-      {};  // a new profile forgets the numbers that are not given too
+  std::optional<std::string> profile = {};  // also resets the numbers that are not given
   std::optional<uint64_t> iops = {};
   std::optional<uint64_t> bytes_per_second = {};
   std::optional<std::string> latency = {};  // "2ms", "500us/4ms", "0", or "profile"

@@ -1,3 +1,4 @@
+// RangeSet: merges ranges, and coarsens them when there are too many.
 #include "blockdev/volume/range_set.h"
 
 #include <algorithm>

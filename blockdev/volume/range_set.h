@@ -1,5 +1,5 @@
-// RangeSet: parts of a volume, in whole blocks. When they become too many, the blocks become
-// larger: it may hold more than was added, never less.
+// RangeSet: a bounded set of byte ranges, rounded out to whole blocks. When there are too many
+// ranges the block size grows, so the set may cover more than was added, never less.
 //
 // Thread rule: one thread at a time.
 #pragma once
@@ -18,7 +18,7 @@ class RangeSet {
   void add(ByteRange range);
   void add(const RangeSet& other);
   [[nodiscard]] bool empty() const noexcept { return ends_.empty(); }
-  // Removes and gives the beginning of the first range; there is one.
+  // Removes and returns up to bytes_max of the first range. The set must not be empty.
   [[nodiscard]] ByteRange take(uint64_t bytes_max);
 
  private:

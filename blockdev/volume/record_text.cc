@@ -1,3 +1,4 @@
+// Parses "KEY VALUE" lines, and formats data keys and checksums.
 #include "blockdev/volume/record_text.h"
 
 #include <fmt/format.h>
@@ -42,7 +43,7 @@ std::optional<crypto::SealedKey> take_data_key(std::string_view& text) {
   out.generation = master->substr(std::min(space + 1, master->size()));
   if (sealed->size() != out.sealed.size() || !is_sealed_key(out)) return std::nullopt;
   std::ranges::copy(as_bytes(*sealed), out.sealed.begin());
-  // One text for one key.
+  // Accept only the canonical form.
   if (!text.starts_with(encode_data_key(out))) return std::nullopt;
   text = rest;
   return out;

@@ -1,5 +1,4 @@
-// The lines of the small texts that a volume keeps on disk: "KEY VALUE\n" one after the other, and
-// a checksum of them at the end.
+// The text format of a volume's small files: "KEY VALUE\n" lines, followed by their checksum.
 #pragma once
 
 #include <optional>

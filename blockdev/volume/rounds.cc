@@ -1,3 +1,4 @@
+// CoalescingRunner: the thread, and the wait for a run.
 #include "blockdev/volume/rounds.h"
 
 #include "common/base/thread.h"

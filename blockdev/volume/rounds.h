@@ -1,7 +1,7 @@
-// Rounds: work that may hang, such as a read from a cluster, done on a thread of its own so that
-// those who need it can give up. All who ask during one round share the next.
+// CoalescingRunner: runs an operation that may hang, such as a cluster read, on its own thread so
+// that callers can time out. All callers that arrive during one run share the next.
 //
-// Thread rule: from any thread that may block. The destructor waits for the round under way.
+// Thread rule: any thread that may block. The destructor waits for the current run.
 #pragma once
 
 #include <condition_variable>
@@ -24,7 +24,7 @@ class Rounds {
   Rounds(const Rounds&) = delete;
   Rounds& operator=(const Rounds&) = delete;
 
-  // How a round ended that began after this call; nothing if the deadline came first.
+  // The result of a run that began after this call; nullopt if the deadline passes first.
   [[nodiscard]] std::optional<Status> await(Deadline deadline);
 
  private:
@@ -34,7 +34,7 @@ class Rounds {
   const std::function<Status()> work_;
   Mutex mutex_;
   std::condition_variable changed_;
-  uint64_t wanted_ GUARDED_BY(mutex_) = 0;  // numbers of rounds
+  uint64_t wanted_ GUARDED_BY(mutex_) = 0;  // sequence numbers of runs
   uint64_t begun_ GUARDED_BY(mutex_) = 0;
   uint64_t ended_ GUARDED_BY(mutex_) = 0;
   Status last_ GUARDED_BY(mutex_);

@@ -1,4 +1,4 @@
-// What a volume may be called and how large it may be.
+// Validates volume names and sizes.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,3 +1,4 @@
+// Creates, removes, grows and renames volume folders, and recovers them after a crash.
 #include "blockdev/volume/volume_folder.h"
 
 #include <fmt/format.h>
@@ -107,7 +108,7 @@ Status VolumeFolder::remove(const Metadata& metadata) const {
   }
   Status flushed = files_.sync_directory(root_);
   if (!flushed.ok()) {
-    // Not certain to be gone, so it must be there.
+    // The removal may not be durable, so undo it.
     (void)files_.rename(dying, folder);
     return flushed;
   }
@@ -135,7 +136,7 @@ Status VolumeFolder::set_image_size(std::string_view name, uint64_t size_bytes) 
 Result<Metadata> VolumeFolder::grow(const Metadata& metadata, uint64_t size_bytes) const {
   Metadata changed = metadata;
   if (metadata.device) {
-    // The room is there already.
+    // The device already has the capacity.
     changed.size_bytes = size_bytes;
     TRY(store(changed));
     return changed;
@@ -238,7 +239,7 @@ Result<Metadata> VolumeFolder::read(const std::string& name) const {
 Result<Metadata> VolumeFolder::recover(const std::string& name) const {
   TRY_ASSIGN(Metadata metadata, read(name));
   const std::string file = metadata_path(name);
-  // Left by a change that was cut before it counted.
+  // Left by a change that was interrupted before it committed.
   const std::string temporary = file + std::string(io::kTemporarySuffix);
   if (files_.info(temporary).ok()) TRY(files_.remove_file(temporary));
   if (metadata.growing_to != 0 || !metadata.renaming_to.empty()) {

@@ -1,14 +1,14 @@
-// The folders of a catalogue on disk, and the changes to them that a crash cannot break.
+// VolumeFolder: the on-disk layout of a catalogue, and crash-safe changes to it.
 //
 //   ROOT/NAME/image          the volume's bytes, sparse; none of a volume on a block device
 //   ROOT/NAME/metadata       docs/internals/volume-format.md
-//   ROOT/NAME/*              seeds, and what other rooms keep there
+//   ROOT/NAME/*              seeds, and what other libraries keep there
 //   ROOT/.creating-ID/       a volume that is being made; undone at the next open
 //   ROOT/.removing-ID/       a volume that is being removed; finished at the next open
 //   ROOT/.incoming-*         an image that is about to become a volume's; removed at the next open
 //
 // A volume has files exactly while ROOT/NAME exists: creation ends, and removal begins, with one
-// rename that is flushed. Both are answered only after that flush.
+// rename that is flushed. Both are acknowledged only after that flush.
 //
 // Thread rule: one change at a time; the catalogue sees to it.
 #pragma once
@@ -22,7 +22,7 @@
 
 namespace strata::volume {
 
-// What the name of an incoming image begins with.
+// Name prefix of incoming images.
 inline constexpr std::string_view kIncomingImage = ".incoming-";
 
 class VolumeFolder {
@@ -34,8 +34,8 @@ class VolumeFolder {
   [[nodiscard]] std::string image_path(std::string_view name) const;
   [[nodiscard]] std::string metadata_path(std::string_view name) const;
 
-  // The volume is there, whole and for good, or it is not there. incoming: the name of the image
-  // that it gets, which is gone from ROOT then; empty: one of zeroes.
+  // Atomic and durable. incoming: the name of a file in ROOT that is moved in as the image; empty:
+  // an image of zeroes.
   [[nodiscard]] Status create(const Metadata& metadata, const std::vector<SeedFile>& seeds = {},
                               const std::string& incoming = {}) const;
   // The volume is gone for good when this returns; its space is given back before it returns,
@@ -43,8 +43,8 @@ class VolumeFolder {
   [[nodiscard]] Status remove(const Metadata& metadata) const;
   // Replaces the metadata of the volume; old or new after a crash.
   [[nodiscard]] Status store(const Metadata& metadata) const;
-  // Both give the new metadata. The metadata says first what is going to happen, so that after a
-  // crash the next open finishes it; after an error all is as before, if the disk still allows it.
+  // Both return the new metadata. They record their intent in the metadata first, so the next open
+  // completes the change after a crash. After an error they roll back, if the disk allows it.
   [[nodiscard]] Result<Metadata> grow(const Metadata& metadata, uint64_t size_bytes) const;
   [[nodiscard]] Result<Metadata> rename(const Metadata& metadata, const std::string& name) const;
   // The metadata as it is on disk. kNotFound only if the volume's whole folder is gone; kCorrupt if
@@ -67,7 +67,7 @@ class VolumeFolder {
   // kTooLarge, saying what the filesystem can hold, for a size that it cannot.
   [[nodiscard]] Status check_size_fits(uint64_t size_bytes) const;
   [[nodiscard]] Status remove_tree(const std::string& folder) const;
-  // Ends the change that the metadata in the folder `name` says was under way.
+  // Completes the interrupted change recorded in the metadata of the folder `name`.
   [[nodiscard]] Result<Metadata> finish_change(const std::string& name, Metadata metadata) const;
   [[nodiscard]] Status set_image_size(std::string_view name, uint64_t size_bytes) const;
 

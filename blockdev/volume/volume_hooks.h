@@ -1,5 +1,5 @@
-// What other rooms add to every volume of a catalogue: layers over its image, and background work
-// that uses it without being a client. Snapshots are such a room.
+// VolumeHooks: lets another library, such as blockdev/snapshot, put layers over every volume's
+// image and run background work on it without being a client.
 //
 // Thread rule: from any thread; never called with the catalogue's own locks held, but wrap() is
 // called while the volume is being opened: it does not lease or hold volumes.
@@ -28,16 +28,15 @@ struct OpenVolume {
 class VolumeHooks {
  public:
   virtual ~VolumeHooks() = default;
-  // The device that clients get, made of the one of the image. It lives until the last lease and
-  // hold are gone.
+  // Wraps the image in the device that clients get. It lives until the last lease and hold end.
   [[nodiscard]] virtual Result<std::unique_ptr<device::BlockDevice>> wrap(
       const OpenVolume& volume, std::unique_ptr<device::BlockDevice> image) = 0;
   // Whether the files that wrap() needs are sound. The volume is closed; nothing is changed.
   [[nodiscard]] virtual Status check_files(const OpenVolume& /*volume*/) { return {}; }
   // After check_files() failed: repairs them if that loses no data, and says whether it did.
   [[nodiscard]] virtual Result<bool> repair_files(const OpenVolume& /*volume*/) { return false; }
-  // The volume is about to be removed: background work that can be given up gives up its hold, and
-  // takes none for some seconds.
+  // The volume is about to be removed: interruptible background work releases its hold, and takes
+  // no new one for some seconds.
   virtual void let_go(const std::string& volume_id) = 0;
   // The volume was removed on request. Not called for one whose files have only gone missing. It
   // does not change the catalogue.

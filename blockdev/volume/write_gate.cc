@@ -1,3 +1,4 @@
+// WriteTracker: the device and queue that count, record and refuse writes.
 #include "blockdev/volume/write_gate.h"
 
 #include <algorithm>
@@ -31,7 +32,7 @@ class WriteGate::Queue final : public layers::LayerQueue {
   void hurry() noexcept override { next_.hurry(); }
 
  private:
-  // One that failed may have changed some of its range.
+  // A failed write is recorded too: it may have changed part of its range.
   void completed(Shadow& passed, int32_t error) noexcept override {
     const device::IoRequest& request = *passed.original;
     if (gate_.noting_.load()) gate_.note({request.offset, device::length_of(request)});

@@ -1,11 +1,12 @@
-// WriteGate: what every write to a volume passes, whichever protocol brings it. For a move it notes
-// where was written, and at its end it refuses writes with -EPERM.
+// WriteTracker: dirty-range tracking for migration. Every write to a volume passes through it, from
+// any protocol. At cutover it refuses writes with -EPERM.
 //
 // Invariants
-//   1. A write raises its queue's count before it looks at `closed`; who closes looks at the counts
-//      afterwards (all sequentially consistent). So one of the two sees the other.
-//   2. A write is noted when it has ended, and before its count falls. So who takes the notes and
-//      then reads the volume misses nothing that the next notes do not have.
+//   1. A write increments its queue's count before it reads `closed`; the closing thread sets
+//      `closed` before it reads the counts (all sequentially consistent). So at least one sees the
+//      other.
+//   2. A write is recorded after it completes and before its count is decremented. So a write that
+//      is missed by a read after take_written() is in the next take_written().
 //
 // Thread rule: any thread.
 #pragma once
@@ -23,11 +24,11 @@ namespace strata::volume {
 
 class WriteGate {
  public:
-  // The disk behind this gate. This and `closed` outlive it.
+  // Wraps the disk. This tracker and `closed` outlive the result.
   [[nodiscard]] std::unique_ptr<device::BlockDevice> over(std::unique_ptr<device::BlockDevice> disk,
                                                           const std::atomic<bool>& closed);
   [[nodiscard]] bool writes_under_way() const;
-  // Where was written since the last call; nothing if that is not known. It is from now on.
+  // The ranges written since the last call; nullopt if tracking was off. Turns tracking on.
   [[nodiscard]] std::optional<RangeSet> take_written();
   void stop_noting();
 

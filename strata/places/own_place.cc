@@ -1,3 +1,4 @@
+// Maps RepositoryBackend calls to ObjectStore tasks on the event loops.
 #include "strata/places/own_place.h"
 
 #include <fmt/format.h>
@@ -21,8 +22,8 @@ using object::ObjectStore;
 constexpr int kUpdateAttemptsMax = 200;
 constexpr size_t kEtagDigits = 32;
 
-// Of the form that S3 gives to objects that came in parts, so that no client takes it for an MD5,
-// which would cost several times as much as the rest of a chunk's way.
+// An ETag in S3's multipart form, so that no client takes it for an MD5. Computing an MD5 would
+// cost several times as much as the rest of storing a chunk.
 std::string quick_etag(const std::string& key, Bytes bytes) {
   // A chunk's key ends with the hash of its bytes.
   if (key.starts_with(chunks::kChunksPrefix) && key.size() > kEtagDigits) {
@@ -47,7 +48,7 @@ async::Task<Status> put_object(ObjectStore& objects, object::PutRequest request,
   co_return Status();
 }
 
-// Where the bytes of an object of that length go.
+// Returns the buffer for an object of that length.
 using Room = std::function<MutableBytes(size_t length)>;
 
 async::Task<Result<size_t>> get_object(ObjectStore& objects, object::GetRequest request,

@@ -1,7 +1,7 @@
-// OwnPlace: snapshots in a bucket of this program's own object half, so that they are as durable as
-// its objects and can be looked at with any S3 client.
+// ObjectStoreBackend: a RepositoryBackend on a bucket of this program's own object server.
+// Snapshots are then as durable as its objects, and any S3 client can inspect them.
 //
-// Thread rule: from any thread that is none of the loops'; calls block.
+// Thread rule: any thread but an event loop's; calls block.
 #pragma once
 
 #include <functional>
@@ -17,9 +17,9 @@ class ObjectStore;
 
 namespace strata::roof {
 
-// In the bucket, below the prefix ("" or "team/"). The bucket is made when something is first
-// stored, for `owner` (empty: the root user). objects and loops outlive it.
-// damage_seen_ms: answers ObjectPlace::damage_seen_ms; may be empty.
+// Stores under `prefix` ("" or "team/"). The first write creates the bucket for `owner` (empty: the
+// root user). `objects` and `loops` outlive the backend. damage_seen_ms: implements the method of
+// that name; may be empty.
 [[nodiscard]] std::unique_ptr<chunks::ObjectPlace> make_own_place(
     object::ObjectStore& objects, async::LoopThreads& loops, std::string bucket, std::string prefix,
     std::string region, std::string owner = {}, std::function<int64_t()> damage_seen_ms = {});

@@ -1,3 +1,4 @@
+// Reads AWS credentials from the environment or the shared credentials file.
 #include "strata/places/s3_keys.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The keys of another S3 endpoint, found as AWS's own tools find them.
+// Finds the credentials for another S3 endpoint, as AWS's own tools do.
 #pragma once
 
 #include "common/base/result.h"

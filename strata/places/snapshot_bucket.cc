@@ -1,3 +1,4 @@
+// Creates or takes over the snapshot bucket.
 #include "strata/places/snapshot_bucket.h"
 
 #include <fmt/format.h>

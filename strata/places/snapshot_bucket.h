@@ -1,7 +1,6 @@
-// The bucket in which snapshots of volumes are kept: the program's own and nobody's to empty.
-//
-// It belongs to an account that no key signs for, so it is in no list of buckets and a clean-up of
-// all buckets does not meet it; the account of the server's own keys may look at what is in it.
+// The system bucket that holds volume snapshots. Its owner is an account without access keys, so it
+// appears in no bucket listing and survives a client's clean-up of all buckets. The account of the
+// server's own keys may read it.
 #pragma once
 
 #include <string>
@@ -13,11 +12,11 @@
 namespace strata::roof {
 
 inline constexpr const char* kSnapshotBucket = "strata-snapshots";
-// No account's number: those have twelve digits.
+// Cannot clash with an account id, which has twelve digits.
 inline constexpr const char* kProgramAccount = "strata";
 
-// Makes the bucket, or takes over the one that a version before this made for the root user, with
-// what is in it. reader: the account that may look. objects outlives the task.
+// Creates the bucket, or takes over, with its content, the one that an older release created for
+// the root user. reader: the account with read access. `objects` outlives the task.
 [[nodiscard]] async::Task<Status> keep_snapshot_bucket(object::ObjectStore& objects,
                                                        std::string region, std::string reader);
 
