@@ -1,3 +1,4 @@
+// The table of commands, argument rewriting, and usage errors.
 #include "strata/command_line.h"
 
 #include <CLI/CLI.hpp>
@@ -37,7 +38,7 @@ constexpr const char* kFooter =
     "Exit status: 0 done, 1 failed, 2 wrong usage or configuration, 3 no server answers,\n"
     "4 the data folder is in use by another server.";
 
-// `strata help VERB` is `strata VERB --help`, and `strata help` is `strata --help`.
+// `strata help COMMAND` is `strata COMMAND --help`, and `strata help` is `strata --help`.
 void rewrite_help(std::vector<std::string>& arguments) {
   if (arguments.empty() || arguments.front() != "help") return;
   arguments.erase(arguments.begin());

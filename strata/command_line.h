@@ -1,4 +1,4 @@
-// The program's command line: every verb, and what is said of a line that names none.
+// Parses the program's command line and dispatches to a command.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace strata::roof {
 
-// Parses the arguments (without the program's name) and runs the verb they name.
+// Parses the arguments (without the program's name) and runs the command they name.
 [[nodiscard]] ExitCode run_command_line(std::vector<std::string> arguments);
 
 }  // namespace strata::roof

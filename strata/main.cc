@@ -1,3 +1,4 @@
+// The program's entry point.
 #include "strata/command_line.h"
 #include "strata/serve/process.h"
 

@@ -1,3 +1,4 @@
+// The sequence of an attach (connect, mkfs, mount) and a detach, and reports on attachments.
 #include "strata/attach/attach.h"
 
 #include <fmt/format.h>
@@ -50,8 +51,8 @@ Status equip(AttachJob& job, Attached& attached, const AttachRequest& request,
   host::Attachment& attachment = attached.attachment;
   if (!request.mkfs.empty()) {
     TRY(host::check_blank(attachment.device, allocated_bytes));
-    // In blocks that volumes are best at, which small filesystems would not have by themselves.
-    // They fit smaller sectors too.
+    // Force the block size that suits volumes, which mkfs would not choose for a small filesystem.
+    // It works with smaller sectors too.
     const std::vector<std::string> blocks = request.mkfs == "xfs"
                                                 ? std::vector<std::string>{"-s", "size=4096"}
                                                 : std::vector<std::string>{"-b", "4096"};

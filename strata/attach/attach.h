@@ -1,4 +1,4 @@
-// attach and detach: a volume becomes a block device of this host, and is none again.
+// Attaches a volume as a block device of this host, and detaches it.
 //
 //   ublk   the server is the device's driver, and takes it up again after a restart
 //   nbd    the kernel's own NBD client, through nbd-client
@@ -34,8 +34,8 @@ struct Attached {
   bool already = false;  // it was attached before
 };
 
-// What this kernel offers, of the method that is asked for; kUnsupported says what is missing.
-// no_ublk: why ublk is not to be had, if that is known already.
+// Picks a method that the kernel supports; kUnsupported says what is missing. no_ublk: why ublk is
+// unavailable, if that is already known.
 [[nodiscard]] Result<std::string> choose_method(const std::string& wanted, std::string& why,
                                                 std::string no_ublk = {});
 
@@ -43,17 +43,16 @@ struct Attached {
 // to get a filesystem and is not blank.
 [[nodiscard]] Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& request);
 
-// True if it was attached. kConflict, saying who, while it is in use; then it stays attached.
+// True if it was attached. While it is in use: kConflict naming the user, and it stays attached.
 [[nodiscard]] Result<bool> detach_volume(io::FileSystem& files, const std::string& data,
                                          const std::string& volume);
 
-// If the volume's device has lost its connection to the server, as every restart does to all but
-// ublk: a sentence that says so, with the command that mends it. Else empty.
+// A warning with the repair command, if the volume's device has lost its connection; else empty. A
+// server restart breaks every method but ublk.
 [[nodiscard]] std::string broken_attachment(io::FileSystem& files, const std::string& data,
                                             const volume::VolumeInfo& volume);
 
-// What a server that stops takes away: the volumes whose devices are mounted or used in another
-// way, each in a line for people.
+// A volume whose device is mounted or otherwise in use, for the warning when the server stops.
 struct VolumeInUse {
   std::string volume;
   std::string device;

@@ -1,5 +1,5 @@
-// One attach or detach of one volume: the steps, each of which is remembered before it leaves
-// something in the kernel.
+// AttachJob: the steps of one attach or detach. Each step is recorded before it leaves state in the
+// kernel.
 //
 // Thread rule: one thread.
 #pragma once
@@ -19,23 +19,24 @@
 
 namespace strata::roof {
 
-// With ublk the server does it, and mount says by itself that it needs root.
+// Checks the user's privileges. With ublk the server creates the device, and mount reports by
+// itself that it needs root.
 [[nodiscard]] Status check_attach_rights(const std::string& method);
 
 class AttachJob {
  public:
   AttachJob(io::FileSystem& files, std::string data, std::string volume)
       : files_(files), store_(files, data), data_(std::move(data)), volume_(std::move(volume)) {}
-  // Keeps other attaches and detaches of the volume away for as long as this lives.
+  // Locks out other attaches and detaches of the volume for the life of this object.
   [[nodiscard]] Status begin();
-  // What is remembered of an earlier attach.
+  // The record of an earlier attach.
   [[nodiscard]] const std::optional<host::Attachment>& known() const noexcept { return known_; }
   void remember(const host::Attachment& attachment) { known_ = attachment; }
-  // The device is there, and the server is connected to it. That a read succeeds says neither: what
-  // the page cache holds can be read long after the server died. `shown` is what the server says of
-  // the volume. kBusy while the process that serves its file is stopped.
+  // Whether the device exists and is connected to the server. A successful read proves neither: the
+  // page cache serves reads long after the server died. `shown`: the server's JSON for the volume.
+  // kBusy while the process that serves its file is stopped.
   [[nodiscard]] Result<bool> alive(const nlohmann::json& shown) const;
-  // Makes the device, with its partitions. What the user should know of it is added to `why`.
+  // Creates the device and its partitions. Appends remarks for the user to `why`.
   [[nodiscard]] Status connect(host::Attachment& attachment, const UblkOptions& options,
                                std::string& why);
   // On an empty folder, which is made if it is missing.
@@ -57,11 +58,11 @@ class AttachJob {
   [[nodiscard]] bool connected(const nlohmann::json& shown) const;
   [[nodiscard]] bool server_answers() const;
   [[nodiscard]] Status release_device(const std::string& device, bool force);
-  // It ends when the server has released the volume.
+  // The FUSE process exits when the server has released the volume.
   [[nodiscard]] Status wait_for_file_server();
   // The process that serves the file if a signal or a debugger keeps it stopped, else 0.
   [[nodiscard]] pid_t stopped_file_server() const;
-  // The server may not have seen them end, and would keep the volume for them.
+  // The server may have missed the disconnects, and would keep the volume leased.
   void end_connections() const;
   // The process that serves exactly this file, or 0.
   [[nodiscard]] static pid_t process_with_argument(const std::string& argument);

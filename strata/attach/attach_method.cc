@@ -1,4 +1,4 @@
-// Which of the ways to make a block device of a volume this host has.
+// Detects which attach methods this host supports, and chooses one.
 #include <fmt/format.h>
 
 #include <filesystem>

@@ -1,3 +1,4 @@
+// Creates, finds and removes ublk devices through the control API or the kernel.
 #include "strata/attach/attach_ublk.h"
 
 #include <fmt/format.h>

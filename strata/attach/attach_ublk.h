@@ -1,4 +1,4 @@
-// attach and detach by ublk: the server itself is the device's driver.
+// Attaches and detaches volumes through ublk, with the server as the device's driver.
 #pragma once
 
 #include <cstdint>
@@ -12,26 +12,26 @@ namespace strata::roof {
 
 struct UblkOptions {
   uint32_t queues = 0;  // 0: as many as fit the host
-  bool copy = false;    // data is copied, though the kernel and the volume could do without
+  bool copy = false;    // copy data even where zero-copy is possible
 };
 
 // What this kernel lacks for ublk; empty: nothing that can be seen from here.
 [[nodiscard]] std::string ublk_lacks();
 
-// Asks the server of the data folder to make the volume a device; its path. why: what of the device
-// the user should know is added to it.
+// Has the data folder's server create the volume's device, and returns its path. Appends remarks
+// for the user to `why`.
 [[nodiscard]] Result<std::string> connect_ublk(const std::string& data,
                                                const host::Attachment& attachment,
                                                const UblkOptions& options, uint32_t sector_bytes,
                                                std::string& why);
 
-// The device of the volume, which the server's list has and the kernel too; empty: none. The device
-// that an attachment remembers may be somebody else's after a restart of the host.
+// The volume's device, if both the server's list and the kernel have it; else empty. After a
+// reboot, the device in an attachment's record may belong to someone else.
 [[nodiscard]] Result<std::string> find_ublk(io::FileSystem& files, const std::string& data,
                                             const std::string& volume);
 
-// The device is gone; nothing to do if there is none. kConflict while it is in use, but with
-// `force`. Without a server the kernel is asked: what waits for the server fails.
+// Removes the device, if any. kConflict while it is in use, unless `force` is set. Without a server
+// it is removed through the kernel, and its waiting I/O fails.
 [[nodiscard]] Status release_ublk(io::FileSystem& files, const std::string& data,
                                   const std::string& volume, bool force);
 

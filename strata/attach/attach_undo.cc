@@ -92,7 +92,7 @@ Status AttachJob::undo_ublk(bool force) {
     TRY(host::check_unused(device, true));
     return release_ublk(files_, data_, volume_, false);
   }
-  // Who uses a device that nobody serves waits, and goes on when the server is there again.
+  // I/O on a device without a server blocks, and continues when the server is back.
   if (const Status unused = host::check_unused(device, false); !unused.ok() && !server_answers()) {
     return Error(Code::kConflict,
                  fmt::format("{}. It waits for the server: start that, and it goes on",

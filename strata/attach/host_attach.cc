@@ -1,3 +1,4 @@
+// Runs `strata volume attach` and `detach`, and maintains the link in /dev/disk/by-id.
 #include "strata/attach/host_attach.h"
 
 #include <algorithm>
@@ -17,7 +18,7 @@ namespace fs = std::filesystem;
 
 constexpr std::chrono::seconds kAttachTime{55};  // clients wait for a minute
 
-// The program does the steps, so that what it starts is no child of the server.
+// A separate process does the work, so that the programs it starts are not the server's children.
 Result<std::string> run_verb(const std::vector<std::string>& words) {
   std::vector<std::string> command = {own_program(), "volume"};
   command.insert(command.end(), words.begin(), words.end());

@@ -1,4 +1,4 @@
-// Makes a volume a block device of this host, as `strata volume attach` does, and takes it back.
+// Attaches and detaches volumes on this host for the cloud APIs, by running `strata volume`.
 //
 // The device also gets the name in /dev/disk/by-id that programs on a cloud's machines look for.
 // Thread rule: any thread that may block.
@@ -17,7 +17,7 @@ struct HostAttachment {
   bool read_only = false;
 };
 
-// The device's path. IncorrectState with what the program said, if it cannot be done.
+// Returns the device's path, or IncorrectState with the command's error message.
 [[nodiscard]] Result<std::string> attach_to_host(const HostAttachment& wish);
 [[nodiscard]] Status detach_from_host(const HostAttachment& there);
 

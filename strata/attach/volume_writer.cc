@@ -1,3 +1,4 @@
+// Polls the running server for a volume's writer, and checks the volume's state.
 #include "strata/attach/volume_writer.h"
 
 #include <nlohmann/json.hpp>

@@ -1,4 +1,4 @@
-// Who writes to a volume of the running server.
+// Finds the client that has a volume open for writing.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -8,8 +8,7 @@
 
 namespace strata::roof {
 
-// Empty: nobody. Whoever has just left is known to a busy server a little longer; that is waited
-// for, two seconds at most.
+// Empty if there is none. Waits up to two seconds, since a busy server notices a disconnect late.
 [[nodiscard]] Result<std::string> writer_of(const std::string& data, const std::string& volume);
 
 // shown: a volume as the server shows it. An error with the reason if it has failed or is missing.

@@ -1,3 +1,4 @@
+// Builds the command tree from CLI11's parser, and finds the nearest match for a typo.
 #include "strata/base/command_tree.h"
 
 #include <fmt/format.h>

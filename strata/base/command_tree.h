@@ -1,5 +1,5 @@
-// The command line as plain data: what help, manual pages, shell completion and advice on a
-// mistyped verb are made from.
+// The command line as plain data, for help, manual pages, shell completion and spelling
+// suggestions.
 #pragma once
 
 #include <optional>
@@ -31,8 +31,8 @@ struct Command {
 
 [[nodiscard]] Command describe(const CLI::App& program);
 
-// If the words (without the program's name) name a verb, an action or an option that does not
-// exist: what to say of it, with the nearest one that does.
+// If the words (without the program's name) contain an unknown command, action or option, returns
+// an error message that suggests the nearest match.
 [[nodiscard]] std::optional<std::string> advise_on_verb(const Command& program,
                                                         const std::vector<std::string>& words);
 

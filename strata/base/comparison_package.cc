@@ -1,3 +1,4 @@
+// The search paths for the comparison package and its interpreter.
 #include "strata/base/comparison_package.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Where the comparison is: the Python package bench/compare, which `strata compare` becomes.
+// Locates the Python package bench/compare, which `strata compare` executes.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace strata::roof {
 
-// The Python that runs it: what STRATA_COMPARE_PYTHON names (the wheel names its own), else the
-// system's, whose packages bring what draws the charts, else python3 on the PATH. kNotFound.
+// The interpreter: STRATA_COMPARE_PYTHON (set by the wheel), else the system's, which has the
+// charting packages, else python3 on the PATH. kNotFound if there is none.
 [[nodiscard]] Result<std::string> comparison_python();
 
 // The path of the running program.

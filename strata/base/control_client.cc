@@ -1,3 +1,4 @@
+// Sends HTTP requests over the control socket, and maps errors to exit codes.
 #include "strata/base/control_client.h"
 
 #include <fmt/format.h>
@@ -19,8 +20,7 @@ namespace {
 
 constexpr std::string_view kUnreachable = "unreachable";
 
-// Whose server it is, when the caller may not ask it: " It belongs to user backup: ...", else
-// nothing.
+// Names the server's owner when access is denied: " It belongs to user backup: ...". Else empty.
 std::string owner_note(const std::string& socket, const std::string& data) {
   struct stat info{};
   if (::access(socket.c_str(), R_OK | W_OK) == 0 || errno != EACCES) return {};
@@ -31,7 +31,7 @@ std::string owner_note(const std::string& socket, const std::string& data) {
       "the server of {} belongs to user {}: run this command as that user or as root", data, name);
 }
 
-// The code that the server wrote, as the command line tells exit statuses apart by it.
+// Parses the server's error code, which decides the exit status.
 Code code_from_name(std::string_view name) {
   for (int i = 0; i <= static_cast<int>(Code::kInternal); ++i) {
     if (code_name(static_cast<Code>(i)) == name) return static_cast<Code>(i);

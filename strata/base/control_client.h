@@ -1,4 +1,4 @@
-// How the verbs talk to the running server.
+// The client of the control API, by which commands call the running server.
 #pragma once
 
 #include <chrono>
@@ -14,17 +14,17 @@ namespace strata::roof {
 
 inline constexpr std::chrono::seconds kAnswerTimeout{60};
 
-// Asks the server of the data folder. kClosed if none answers there; else the server's own error.
+// Calls the data folder's server. kClosed if none responds; other errors are the server's.
 [[nodiscard]] Result<nlohmann::json> ask_server(const std::string& data, std::string_view method,
                                                 std::string_view target, std::string_view body,
                                                 std::chrono::seconds timeout = kAnswerTimeout);
 
-// Who reads what is printed. A program gets every text as it is; a person gets lines in which the
-// users' text is nothing but text (terminal.h).
+// The audience of the output. Programs get text verbatim; for people, user-supplied text is escaped
+// (terminal.h).
 enum class Reader { kPerson, kProgram };
 
-// Prints what `text` makes of the answer, which must be an object; nlohmann's exceptions about
-// members of another type than expected end here.
+// Formats the response, which must be an object, with `text` and prints it. Catches nlohmann's type
+// errors.
 [[nodiscard]] ExitCode print_answer(const nlohmann::json& answer, Reader reader,
                                     const std::function<std::string(const nlohmann::json&)>& text);
 

@@ -1,4 +1,4 @@
-// Where on the control socket the server answers what: one path for each control_NAME.h.
+// The paths of the control API: one for each control_NAME.h.
 #pragma once
 
 namespace strata::roof {

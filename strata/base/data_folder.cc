@@ -1,3 +1,4 @@
+// Creates and locks the data folder, and writes the pid file.
 #include "strata/base/data_folder.h"
 
 #include <fmt/format.h>
@@ -64,7 +65,7 @@ Result<std::unique_ptr<DataFolder>> DataFolder::open(io::FileSystem& files, cons
   const std::string pid = fmt::format("{}\n", process_id);
   Status noted = write_file_atomic(files, pid_path(data), as_bytes(pid));
   if (!noted.ok() && noted.error().code == Code::kNoSpace) {
-    // The block of the old one may be the last. The server can do without: the lock decides.
+    // On a full disk this frees the last block. The pid file is optional: the lock decides.
     (void)files.remove_file(pid_path(data));
     noted = write_file_atomic(files, pid_path(data), as_bytes(pid));
   }

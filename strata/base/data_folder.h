@@ -1,8 +1,8 @@
-// The data folder: who may use it, and where things are inside it.
+// The data folder's lock and layout.
 //
 //   server.lock     held by the running server; server.pid holds its process id
-//   control.sock    where the other verbs reach it
-//   nbd.sock        volumes over a Unix socket, unless --nbd-socket names another place
+//   control.sock    where the other commands reach it
+//   nbd.sock        volumes over a Unix socket, unless --nbd-socket names another path
 //   volumes/        the volume catalogue
 //   volumes.known/  a copy of each volume's metadata (blockdev/volume/known_volumes.h)
 //   keys            master keys of encrypted objects, unless --kms-key-file names another file
@@ -10,8 +10,8 @@
 //   vhost-user.json volumes that are virtual machines' disks (vhost_exports.h)
 //   instances.json  other machines that volumes are attached to (exports/instances.h)
 //   image-tasks.json of older releases; moved into the store (images/image_tasks.h)
-//   workers         what people asked of the workers (common/worker/settings.h)
-//   testing         the folder was made with --testing, and only ever used so (serve/house.h)
+//   workers         the operator's worker settings (common/worker/settings.h)
+//   testing         only ever used with --testing (strata/serve/testing_mark.h)
 //   reset.begun     a reset has not ended; the next start finishes it
 //   clock           how far the clock was advanced (common/io/movable_clock.h)
 //   compare/        reports of comparisons that were started in the web console

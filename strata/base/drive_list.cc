@@ -1,3 +1,4 @@
+// Reads and writes DATA/drives, the list of added and removed drives.
 #include "strata/base/drive_list.h"
 
 #include <fmt/format.h>

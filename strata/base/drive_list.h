@@ -20,8 +20,8 @@ inline constexpr size_t kRememberedMax = 64;
 
 class DriveList {
  public:
-  // configured: from the options; by_default: nobody asked for these. `files` outlives the list.
-  // kCorrupt for a file that is not as it was written.
+  // configured: from the options. by_default: they are the defaults. `files` outlives the list.
+  // kCorrupt if the file is damaged.
   [[nodiscard]] static Result<std::unique_ptr<DriveList>> open(io::FileSystem& files,
                                                                const std::string& data,
                                                                std::vector<std::string> configured,
@@ -29,9 +29,9 @@ class DriveList {
 
   // All of them, each folder once.
   [[nodiscard]] std::vector<std::string> paths() const;
-  // From now on the folder is one of them: written before this returns. True if it is new.
+  // Adds a folder, and writes the list before returning. True if it is new.
   [[nodiscard]] Result<bool> remember(const std::string& path);
-  // No longer, unless somebody named it with --drive: written before this returns.
+  // Removes a folder unless --drive names it, and writes the list before returning.
   [[nodiscard]] Status forget(const std::string& path);
 
  private:
@@ -53,8 +53,7 @@ class DriveList {
   std::vector<std::string> left_ GUARDED_BY(mutex_);  // the data folder's own that have left
 };
 
-// The path as it is from the root, without "." and "..": two names of one folder become the same,
-// links aside.
+// The absolute path without "." and "..". Symbolic links are not resolved.
 [[nodiscard]] std::string absolute_path(const std::string& path);
 
 }  // namespace strata::roof

@@ -1,4 +1,4 @@
-// What the program's exit status means; docs/reference/configuration.md lists the same.
+// The program's exit codes; docs/reference/configuration.md lists the same.
 #pragma once
 
 namespace strata::roof {
@@ -7,7 +7,7 @@ enum class ExitCode {
   kOk = 0,
   kFailed = 1,       // the operation was understood, tried and failed
   kUsage = 2,        // the command line, environment or configuration file is wrong
-  kUnreachable = 3,  // no server answers on the data folder's control socket
+  kUnreachable = 3,  // no server responds on the data folder's control socket
   kDataInUse = 4,    // another server holds the data folder
 };
 

@@ -1,3 +1,4 @@
+// Looks for the data folder in options, variables and configuration files.
 #include "strata/base/find_server.h"
 
 #include <cstdlib>

@@ -1,4 +1,4 @@
-// Which data folder the verbs mean.
+// Finds the data folder of the server that a command should call.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
+// Chooses the patterns of the data folder's .gitignore, and writes it.
 #include "strata/base/git_ignore.h"
 
 #include <fnmatch.h>

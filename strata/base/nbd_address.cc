@@ -1,3 +1,4 @@
+// Reads the NBD endpoint from the server's status, and forms URIs and connections from it.
 #include "strata/base/nbd_address.h"
 
 #include <fcntl.h>
@@ -43,7 +44,7 @@ Result<NbdAddress> NbdAddress::of_socket(std::string path) {
   const std::string folder = io::parent_path(path);
   out.folder_ = UniqueFd(open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (!out.folder_.valid()) return errno_error(errno, "opening " + folder);
-  // By the process' number: other programs take this path.
+  // Not /proc/self: other processes use this path.
   out.socket_ = fmt::format("/proc/{}/fd/{}/{}", getpid(), out.folder_.get(),
                             path.substr(path.rfind('/') + 1));
   return out;

@@ -1,4 +1,4 @@
-// Where the running server's volumes are, for programs of this machine that speak NBD.
+// NbdAddress: the running server's NBD endpoint, for clients on this machine.
 #pragma once
 
 #include <string>
@@ -10,17 +10,17 @@
 
 namespace strata::roof {
 
-// "nbd+unix:///EXPORT?socket=PATH", with what means something in a URI encoded.
+// "nbd+unix:///EXPORT?socket=PATH", with reserved characters percent-encoded.
 [[nodiscard]] std::string nbd_unix_uri(const std::string& export_name, const std::string& socket);
 
-// Programs may connect while this lives.
+// The address is valid only while this object lives.
 class NbdAddress {
  public:
   // Of the server of the data folder: its Unix socket, else its TCP port. kNotFound if it serves no
   // NBD, kUnsupported if only under TLS.
   [[nodiscard]] static Result<NbdAddress> find(const std::string& data);
 
-  // A socket whose path is longer than an address can be is reached by a shorter one.
+  // A path that is too long for a socket address is replaced by a shorter alias.
   [[nodiscard]] static Result<NbdAddress> of_socket(std::string path);
   explicit NbdAddress(HostPort tcp) : tcp_(std::move(tcp)) {}
 

@@ -1,3 +1,4 @@
+// A CLI11 formatter that hides the rarely used options.
 #include "strata/base/short_help.h"
 
 #include <fmt/format.h>
@@ -11,7 +12,7 @@
 namespace strata::roof {
 namespace {
 
-// Writes a line in the place of the further options, unless all help is asked for.
+// Prints one line instead of the further options, unless all help is requested.
 class ShortHelp final : public CLI::Formatter {
  public:
   std::string make_help(const CLI::App* app, std::string name,

@@ -1,4 +1,4 @@
-// The help of a verb with many options: --help shows those that people set, --help-all the rest.
+// Two-level help for commands with many options: --help shows the common ones, --help-all the rest.
 #pragma once
 
 namespace CLI {
@@ -10,7 +10,7 @@ namespace strata::roof {
 // The group of the options that --help leaves out.
 inline constexpr const char* kMoreOptions = "More options";
 
-// Gives the verb --help-all.
+// Gives the command --help-all.
 void shorten_help(CLI::App& verb);
 
 }  // namespace strata::roof

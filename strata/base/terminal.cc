@@ -1,3 +1,4 @@
+// Writes escaped or verbatim text and progress lines to standard output and error.
 #include "strata/base/terminal.h"
 
 #include <unistd.h>

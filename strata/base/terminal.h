@@ -1,9 +1,8 @@
-// Terminal: the one place where the verbs print. A test of the house keeps standard output and
-// error out of all other files here.
+// All terminal output of the commands. A source check keeps standard output and error out of all
+// other files here.
 //
-// Names, keys, paths and messages of the server are text of users, and stay text: whatever they
-// hold, they take one line and no terminal obeys them (common/base/shown.h). What programs read is
-// printed exactly as it is.
+// Names, keys, paths and messages of the server are untrusted, so their line breaks and control
+// characters are escaped (common/base/shown.h). Output for programs is printed verbatim.
 #pragma once
 
 #include <fmt/format.h>
@@ -17,7 +16,7 @@
 
 namespace strata::roof {
 
-// Every text in it shown(), names of members too. What is laid out in lines is made of this.
+// Escapes every string, including member names. Output for people is built from the result.
 [[nodiscard]] nlohmann::json shown_json(const nlohmann::json& value);
 
 // Lines for people, on standard output.
@@ -27,12 +26,12 @@ void print_exact(std::string_view text);
 // A line on standard error, print_error() with "strata: " before it.
 void print_note(std::string_view line);
 void print_error(std::string_view message);
-// In the place of the last one, on standard error if that is a terminal; end_progress() goes on
-// below it.
+// Overwrites the previous progress line, if standard error is a terminal. end_progress() moves to
+// the next line.
 void print_progress(std::string_view line);
 void end_progress();
 
-// What a value is in a line of print_line: texts are shown().
+// The type of an argument of lines() after escaping.
 template <typename T>
 using InLine =
     std::conditional_t<std::is_convertible_v<const T&, std::string_view>, std::string, T>;
@@ -45,7 +44,7 @@ template <typename T>
   }
 }
 
-// As fmt::format, but no argument can end a line or be more than text. For lines of print().
+// Like fmt::format, but escapes string arguments. For use with print().
 template <typename... Arguments>
 [[nodiscard]] std::string lines(fmt::format_string<InLine<Arguments>...> layout,
                                 const Arguments&... arguments) {

@@ -1,3 +1,4 @@
+// Chooses the units of a duration, and formats UTC times.
 #include "strata/base/time_text.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Times and durations as the verbs print them for people.
+// Formats times and durations for people.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
-// The verbs of the command line: one table, one file a verb.
+// The functions that register the program's commands with the parser.
 //
-// To add a verb, write verb_NAME.cc with a function add_NAME_verb, declare it here and add its line
-// to the table in strata/command_line.cc.
+// To add a command, write NAME_command.cc with a function add_NAME_command, declare it here and add
+// its line to the table in strata/command_line.cc.
 #pragma once
 
 #include <functional>
@@ -16,11 +16,10 @@ class App;
 
 namespace strata::roof {
 
-// What the chosen verb does once the whole command line has been parsed. Errors are printed by the
-// verb, to standard error, and say what to do.
+// Runs the chosen command after parsing. It prints its own errors, with advice, to standard error.
 using VerbAction = std::function<ExitCode()>;
 
-// Describes the verb to the parser. Its callback stores what to do into `chosen`, which outlives
+// Describes the command to the parser. Its callback stores what to do into `chosen`, which outlives
 // the parsing.
 using AddVerb = void (*)(CLI::App& program, VerbAction& chosen);
 

@@ -1,3 +1,4 @@
+// Matches a name or file against the volumes, and derives a volume name for a new image.
 #include "strata/cli/attach_target.h"
 
 #include <fmt/format.h>

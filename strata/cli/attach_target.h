@@ -1,4 +1,4 @@
-// What `volume attach` and `detach` are given: the name of a volume, or a raw image file.
+// Resolves the argument of `volume attach` and `detach`: a volume name or a raw image file.
 #pragma once
 
 #include <string>
@@ -13,8 +13,8 @@ struct AttachTarget {
   std::string new_image = {};
 };
 
-// A volume of that name comes before a file of that name. Works without a server for what is
-// attached. kInvalidArgument for what is neither a file nor fit to be a name.
+// A volume wins over a file of the same name. Needs no server for attached volumes.
+// kInvalidArgument if the argument is neither a file nor a valid name.
 [[nodiscard]] Result<AttachTarget> find_attach_target(const std::string& data,
                                                       const std::string& name_or_file);
 

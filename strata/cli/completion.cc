@@ -1,3 +1,4 @@
+// Generates the completion scripts for bash, zsh and fish.
 #include "strata/cli/completion.h"
 
 #include <fmt/format.h>

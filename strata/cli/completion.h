@@ -1,4 +1,4 @@
-// Shell completion: a script that completes verbs, actions, options and file names.
+// Shell completion: a script that completes commands, actions, options and file names.
 #pragma once
 
 #include <string>

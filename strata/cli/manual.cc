@@ -1,3 +1,4 @@
+// Renders the command tree as troff.
 #include "strata/cli/manual.h"
 
 #include <fmt/format.h>

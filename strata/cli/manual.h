@@ -1,4 +1,4 @@
-// Manual pages, written from what --help says: strata(1), and strata-VERB(1) for each verb.
+// Manual pages, written from what --help says: strata(1), and strata-COMMAND(1) for each command.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace strata::roof {
 
-// In troff's man macros. `verb`: one of the program's actions, or empty for the program itself.
-// kNotFound for a verb that there is not.
+// In troff's man macros. `command`: one of the program's actions, or empty for the program itself.
+// kNotFound for an unknown command.
 [[nodiscard]] Result<std::string> manual_page(const Command& program, const std::string& verb,
                                               std::string_view version);
 

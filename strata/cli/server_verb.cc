@@ -1,3 +1,4 @@
+// Resolves the data folder before a command runs, and prints the server's response.
 #include "strata/cli/server_verb.h"
 
 #include <nlohmann/json.hpp>

@@ -1,4 +1,4 @@
-// What the verbs that ask the running server have in common: --data, and an answer as text or JSON.
+// Shared code of the commands that call the running server: --data, and output as text or JSON.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -15,15 +15,14 @@
 
 namespace strata::roof {
 
-// Asks the server of the data folder that was given, and prints its answer: as JSON if that was
-// asked for, else what `text` makes of it.
+// Calls the data folder's server and prints the response, as JSON or formatted by `text`.
 [[nodiscard]] ExitCode ask_and_print(const std::string& data, std::string_view method,
                                      std::string_view target, std::string_view body, bool json,
                                      const std::function<std::string(const nlohmann::json&)>& text,
                                      std::chrono::seconds timeout = kAnswerTimeout);
 
-// Gives the verb --data and --config, and makes `run` what it does. By then `data`, which lives as
-// long as `run`, is the server's data folder.
+// Adds --data and --config, and sets `run` as the command's action. `data`, which must live as long
+// as `run`, is resolved to the server's data folder first.
 void find_server_first(CLI::App& verb, std::string& data, VerbAction& chosen, VerbAction run);
 
 // The same for Arguments with a string `data`.
@@ -36,7 +35,7 @@ void make_server_verb(CLI::App& verb, const std::shared_ptr<Arguments>& argument
 // Accepts one of the words, in any letter case.
 [[nodiscard]] CLI::Validator one_of(std::vector<std::string> words);
 
-// One of the verb's subcommands, made so.
+// Adds a subcommand that calls the server.
 template <typename Arguments>
 CLI::App* add_action(CLI::App& verb, const char* name, const char* help,
                      const std::shared_ptr<Arguments>& arguments, VerbAction& chosen,

@@ -1,3 +1,4 @@
+// strata account and strata user: manage accounts and their users.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

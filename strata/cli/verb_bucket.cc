@@ -1,3 +1,4 @@
+// strata bucket: create, list and delete buckets, and set their public access.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

@@ -1,3 +1,4 @@
+// strata clock: show or advance the server's clock.
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>

@@ -1,5 +1,5 @@
 // `strata compare` is a Python package, bench/compare, because all that it does is start other
-// programs and read their numbers. This verb finds it and becomes it.
+// programs and read their numbers. This command finds it and execs it.
 #include <fmt/format.h>
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-// `strata completion` and `strata manual`: the command line described by itself, for packages.
+// strata completion and strata manual: generate shell completion and manual pages.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

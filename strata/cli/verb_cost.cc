@@ -1,3 +1,4 @@
+// strata cost: estimate what the server's usage would cost in a cloud.
 #include <nlohmann/json.hpp>
 
 #include "common/cost/bill.h"

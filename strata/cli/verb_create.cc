@@ -18,7 +18,7 @@
 namespace strata::roof {
 namespace {
 
-// A volume on Ceph is there when all data of its snapshot is.
+// Creating a volume on Ceph returns only when all of the snapshot's data is copied.
 constexpr std::chrono::hours kFillTimeout{24};
 
 // The command that `strata move --finish` prints for scripts, of a volume that has arrived.
@@ -29,7 +29,7 @@ bool names_moved_volume(const VolumeArguments& arguments) {
          arguments.from_snapshot == "move-" + arguments.name + "-" + there->value("id", "");
 }
 
-// With its size and limits from the first moment: what cannot have them is not made.
+// Size and limits apply from the start: if they cannot, no volume is created.
 Status create_from_snapshot(const VolumeArguments& arguments, nlohmann::json request,
                             std::optional<uint64_t> size) {
   request["action"] = "restore";
@@ -42,7 +42,7 @@ Status create_from_snapshot(const VolumeArguments& arguments, nlohmann::json req
   return {};
 }
 
-// How long the look at a device may take that must be blank: it may be a slow one.
+// Checking that a slow device is blank can take this long.
 constexpr std::chrono::minutes kDeviceTimeout{5};
 
 Status create_on_device(const VolumeArguments& arguments, nlohmann::json request) {

@@ -1,3 +1,4 @@
+// strata drive: list, add, drain, replace and return drives.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -55,7 +56,7 @@ std::string drives_text(const nlohmann::json& answer) {
   return out;
 }
 
-// An id stays what it is; a path is told to the server as it is from the root.
+// An id is passed as it is; a path is made absolute.
 std::string drive_name(const std::string& given) {
   const bool is_id = given.find_first_not_of("0123456789abcdef") == std::string::npos;
   return is_id ? given : absolute_path(given);
@@ -65,7 +66,7 @@ ExitCode list_drives(const DriveArguments& arguments) {
   return ask_and_print(arguments.data, "GET", kDrivesPath, "", arguments.json, drives_text);
 }
 
-// Asks for it and says what happens now.
+// Sends the action and prints what happens next.
 ExitCode tell_drive(const DriveArguments& arguments, const nlohmann::json& request,
                     const std::string& what) {
   const auto text = [&](const nlohmann::json& drives) {

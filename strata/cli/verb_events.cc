@@ -1,3 +1,4 @@
+// strata events: list, retry and drop undelivered bucket events.
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>

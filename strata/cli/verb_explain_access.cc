@@ -1,3 +1,4 @@
+// strata explain-access: show why policies allow or deny an action.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

@@ -1,4 +1,4 @@
-// The verbs `fault` and `profile`.
+// strata fault and strata profile: manage fault injection rules and object profiles.
 #include <fmt/format.h>
 
 #include <map>

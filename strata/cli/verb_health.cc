@@ -1,3 +1,4 @@
+// strata health: report whether the server is ready, for health checks.
 #include <CLI/CLI.hpp>
 #include <memory>
 #include <nlohmann/json.hpp>

@@ -125,8 +125,8 @@ Status import_image(const VolumeArguments& arguments, const std::string& source,
   TRY_ASSIGN(const host::ImageSource image,
              host::ImageSource::open(source, arguments.format, data));
   TRY_ASSIGN(const uint64_t size, size_for(image, arguments.size));
-  // Beside the volumes, so that it becomes the image of one by its name alone. Until it is whole no
-  // server knows of it, and nobody has to remove it.
+  // Created beside the volumes, so that it can become a volume's image without a copy. Until it is
+  // complete no server knows of it, and it needs no cleanup.
   const std::string volumes = volumes_path(data);
   const std::string incoming = fmt::format("{}{:x}", volume::kIncomingImage, random_number());
   constexpr mode_t kOwnerOnly = 0600;

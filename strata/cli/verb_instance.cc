@@ -1,3 +1,4 @@
+// strata instance: manage the other machines that volumes can be attached to.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

@@ -1,3 +1,4 @@
+// strata key: list, create and rotate master keys.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

@@ -1,3 +1,4 @@
+// strata move: start, follow, finish or cancel a migration to another store.
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -29,7 +30,7 @@ struct MoveArguments {
 };
 
 constexpr std::chrono::milliseconds kAskEvery{200};
-// The other place is opened, and may be a cluster that does not answer.
+// The server opens the destination, which may be an unresponsive cluster.
 constexpr std::chrono::minutes kTellTimeout{10};
 
 constexpr const char* kInterrupted =
@@ -98,7 +99,7 @@ std::string next_text(const nlohmann::json& answer) {
   return out + commands_for_scripts(answer);
 }
 
-// Why there is no use in waiting. failures_before: those that there were when the wait began.
+// An error if waiting is pointless. failures_before: the failure count when the wait began.
 Status check_move_goes_on(const nlohmann::json& answer, uint64_t failures_before) {
   const std::string state = answer.value("state", "");
   if (state == "finished") return {};

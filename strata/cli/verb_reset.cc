@@ -1,3 +1,4 @@
+// strata reset: erase the data of a server that runs with --testing.
 #include <nlohmann/json.hpp>
 
 #include "strata/base/control_paths.h"

@@ -1,3 +1,4 @@
+// strata scrub: start a scrub and show its findings.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

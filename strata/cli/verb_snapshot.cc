@@ -1,3 +1,4 @@
+// strata snapshot: create, inspect, restore, verify and delete snapshots, and collect garbage.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

@@ -1,3 +1,4 @@
+// strata status: show the running server's state.
 #include <CLI/CLI.hpp>
 #include <memory>
 #include <nlohmann/json.hpp>

@@ -1,3 +1,4 @@
+// strata trace: print the requests to the cloud APIs.
 #include <nlohmann/json.hpp>
 
 #include "common/base/parse.h"

@@ -1,3 +1,4 @@
+// strata verify: check every copy of an object, or of all objects in a bucket.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

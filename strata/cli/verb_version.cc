@@ -1,3 +1,4 @@
+// strata version: print the program's version.
 #include <CLI/CLI.hpp>
 
 #include "strata/base/terminal.h"

@@ -1,5 +1,5 @@
-// strata volume: show, change and delete volumes. What makes them is verb_create.cc, what moves
-// whole images verb_image.cc, what makes block devices of them verb_attach.cc.
+// strata volume: show, change and delete volumes. See verb_create.cc for creation, verb_image.cc
+// for import and export, and verb_attach.cc for block devices.
 #include "strata/cli/verb_volume.h"
 
 #include <fmt/format.h>
@@ -196,7 +196,7 @@ ExitCode fsck_volume(const VolumeArguments& arguments) {
   return answer->value("clean", false) ? ExitCode::kOk : ExitCode::kFailed;
 }
 
-// A name goes into a request's path: what no volume can be called is a wrong usage.
+// The name becomes part of a request path, so an invalid one is a usage error.
 std::string check_name(const std::string& name) {
   const Status good = volume::check_volume_name(name);
   return good.ok() ? std::string() : good.error().message;

@@ -1,4 +1,4 @@
-// What the sources of `strata volume` share.
+// The arguments and helpers shared by the subcommands of `strata volume`.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -51,20 +51,20 @@ struct VolumeArguments {
 };
 using SharedVolumeArguments = std::shared_ptr<VolumeArguments>;
 
-// The volume on the control socket.
+// The volume's path in the control API.
 [[nodiscard]] std::string volume_target(const std::string& name);
 void add_volume_name(CLI::App& action, const SharedVolumeArguments& arguments);
 
-// The limits that a volume is to have: their options, and what was given as the control socket
-// takes it. kInvalidArgument for a size that is none.
+// Add the options for a volume's limits, and convert their values to the control API's JSON.
+// kInvalidArgument for a malformed size.
 void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments);
 [[nodiscard]] Result<nlohmann::json> volume_limits(const VolumeArguments& arguments);
 
 // Says what is wrong with the arguments.
 [[nodiscard]] ExitCode report_usage(const Error& error);
 
-// Makes the volume of the image at `source`, a file or URL, as `import` does, with the limits. A
-// volume of the name is never half an image, and what ends the copy leaves nothing.
+// Creates a volume with these limits from the image at `source`, a file or URL. Atomic: the volume
+// never holds a partial image, and an interrupted copy leaves nothing.
 [[nodiscard]] Status import_image(const VolumeArguments& arguments, const std::string& source,
                                   nlohmann::json limits);
 
@@ -72,11 +72,11 @@ void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments)
 [[nodiscard]] Status create_in_place(const VolumeArguments& arguments, const std::string& file,
                                      nlohmann::json limits);
 
-// --encrypted and --key, of what makes a volume, and the same in a request.
+// Add --encrypted and --key to a subcommand, and their values to a request.
 void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& arguments);
 void ask_for_encryption(const VolumeArguments& arguments, nlohmann::json& request);
 
-// --on host|ceph, of what makes a volume.
+// Adds --on host|ceph to a subcommand that creates a volume.
 CLI::Option* add_volume_place(CLI::App& action, const SharedVolumeArguments& arguments);
 
 // create

@@ -1,3 +1,4 @@
+// strata watch: print bucket events as they happen.
 #include <nlohmann/json.hpp>
 
 #include "common/base/parse.h"

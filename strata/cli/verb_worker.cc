@@ -1,3 +1,4 @@
+// strata worker: list, start, pause, resume and throttle background workers.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -104,7 +105,7 @@ ExitCode set_rate(const WorkerArguments& arguments) {
   return print_told_worker(arguments, request);
 }
 
-// A name goes into a request's path: what no worker can be called is a wrong usage.
+// The name becomes part of a request path, so an invalid one is a usage error.
 std::string check_worker_name(const std::string& name) {
   return worker::is_worker_name(name) ? std::string() : "'" + name + "' is not a worker's name";
 }

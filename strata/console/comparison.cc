@@ -1,3 +1,4 @@
+// Runs `strata compare` as a child process, and reads its log and reports.
 #include "strata/console/comparison.h"
 
 #include <fmt/chrono.h>
@@ -86,7 +87,7 @@ std::vector<std::string> Comparison::last_lines() const {
   ByteVector bytes(static_cast<size_t>(*size - from));
   const Result<size_t> got = (*file)->read_at(from, bytes);
   std::string_view left = as_text(Bytes(bytes).first(got.ok() ? *got : 0));
-  // Of a long text the first line is the rest of one.
+  // When only the log's tail was read, its first line is partial.
   if (from > 0) left.remove_prefix(std::min(left.find('\n'), left.size()));
   while (!left.empty()) {
     const size_t end = left.find('\n');

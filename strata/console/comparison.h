@@ -26,7 +26,7 @@ struct ComparisonState {
   bool running = false;
   bool failed = false;  // the run that ended last
   int64_t started_ms = 0;
-  std::vector<std::string> lines;         // the end of what the run has said
+  std::vector<std::string> lines;         // the last lines of the run's output
   std::vector<ComparisonReport> reports;  // newest first
 };
 
@@ -43,7 +43,7 @@ class Comparison {
   [[nodiscard]] Status start(bool quick);
   // Asks the run to end, which takes it some seconds: what it has measured becomes a report.
   void stop();
-  // For the server's own end: nothing is left running.
+  // For server shutdown: leaves no process running.
   void end();
   [[nodiscard]] ComparisonState state();
   // A file of a run's folder. kNotFound for anything else.

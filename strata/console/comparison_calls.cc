@@ -1,3 +1,4 @@
+// Handles /console/compare and serves the reports' files.
 #include "strata/console/comparison_calls.h"
 
 #include <nlohmann/json.hpp>

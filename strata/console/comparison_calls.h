@@ -1,4 +1,4 @@
-// The comparison in the console:
+// The console's routes for `strata compare`:
 //
 //   GET    /console/compare                       how the run goes, and the reports there are
 //   POST   /console/compare  {"quick": true}      starts one

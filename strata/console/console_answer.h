@@ -1,4 +1,4 @@
-// The console's own answers, and its errors beyond the control API's.
+// The console's JSON responses, and the error reasons that it adds to the control API's.
 #pragma once
 
 #include <nlohmann/json.hpp>

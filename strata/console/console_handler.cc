@@ -1,3 +1,4 @@
+// Routes console requests, after checking their origin, session and administrator rights.
 #include "strata/console/console_handler.h"
 
 #include <fmt/format.h>
@@ -234,7 +235,7 @@ async::Task<front::Dialect*> ConsoleHandler::choose(const http::RequestHead& hea
 }
 
 std::unique_ptr<front::Steps> ConsoleHandler::begin(front::Request& request) {
-  // What HTTP itself refuses has no path, and is refused as it is without the console.
+  // A request that the HTTP layer rejected has no path; it fails as it would without the console.
   if (request.head.path.empty()) return ground_.others.begin(request);
   return std::make_unique<Steps>(request, *this);
 }

@@ -1,4 +1,4 @@
-// The web console's part of the admin port: its page, and what the page calls.
+// ConsoleApi: serves the web console's page and its API on the admin port.
 //
 //   GET  /, /console/NAME.HASH.EXT    the page and its files
 //   GET  /console/info                what a browser may know before anybody has signed in
@@ -33,9 +33,9 @@
 
 namespace strata::roof {
 
-// What the console works with; all that is referred to outlives it.
+// The console's dependencies; the referenced services outlive it.
 struct ConsoleGround {
-  front::Dialect& others;  // answers what is not the console's, such as health and metrics
+  front::Dialect& others;  // serves all other paths, such as health and metrics
   front::Dialect& s3;      // and IAM and STS
   const ControlHandler& control;
   const front::Journal& requests;

@@ -1,3 +1,4 @@
+// Runs imports and exports as child processes, and tracks their progress.
 #include "strata/console/image_jobs.h"
 
 #include <fmt/format.h>
@@ -15,7 +16,7 @@ namespace {
 
 constexpr size_t kSaidBytesMax = 64 * kKiB;
 
-// What the program said last, without the name that it begins its errors with.
+// The process's last message, without the program name in front.
 std::string last_words(std::string_view text) {
   constexpr std::string_view kOwnName = "strata: ";
   while (text.ends_with('\n')) text.remove_suffix(1);
@@ -120,7 +121,7 @@ void ImageJobs::look_at(Running& one) {
   if (!one.job.failed) one.job.done_bytes = one.job.wish.total_bytes;
   const Result<ByteVector> said = io::read_file(files_, one.log, kSaidBytesMax);
   if (said.ok()) one.job.message = last_words(as_text(*said));
-  // It was killed, or the disk had no room for its message.
+  // It was killed, or the disk had no space for its message.
   if (one.job.failed && one.job.message.empty()) {
     one.job.message = fmt::format("the copy ended with status {}", *status);
   }

@@ -35,7 +35,7 @@ struct ImageJob {
   ImageWish wish;
   bool ended = false;
   bool failed = false;
-  std::string message;  // the last thing that it said
+  std::string message;  // the last message of its process
   uint64_t done_bytes = 0;
 };
 
@@ -46,7 +46,7 @@ class ImageJobs {
   // files outlives this. data: the server's data folder.
   ImageJobs(io::FileSystem& files, std::string data) : files_(files), data_(std::move(data)) {}
 
-  // kBusy while as many run as may.
+  // kBusy while kRunningMax jobs are running.
   [[nodiscard]] Status start(uint64_t number, ImageWish wish);
   // Each with its JSON for the page.
   [[nodiscard]] std::vector<sessions::Job> list();

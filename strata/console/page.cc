@@ -1,3 +1,4 @@
+// Sets the content type, caching and security headers of the console's files.
 #include "strata/console/page.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The files of the web console's page, as the build put them into the program.
+// The web console's static files, embedded in the program at build time.
 #pragma once
 
 #include <string_view>

@@ -1,3 +1,4 @@
+// Parses a request to /console/presign, and signs the URL.
 #include "strata/console/presign.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Presigned links: whoever has one may do one thing with one object for a time.
+// Creates presigned URLs, which allow one operation on one object for a limited time.
 #pragma once
 
 #include <string>

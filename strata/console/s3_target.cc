@@ -1,3 +1,4 @@
+// The header filters and content security policy for S3 requests from the console.
 #include "strata/console/s3_target.h"
 
 #include <algorithm>
@@ -18,7 +19,7 @@ constexpr auto kPassedOn = std::to_array<std::string_view>(
     {"cache-control", "content-disposition", "content-encoding", "content-language", "content-md5",
      "content-type", "expires", "if-match", "if-modified-since", "if-none-match",
      "if-unmodified-since", "range"});
-// What S3 gets of the console itself.
+// Headers that the console sets itself when it signs.
 constexpr auto kSigning =
     std::to_array<std::string_view>({"x-amz-content-sha256", "x-amz-date", "x-amz-security-token"});
 
@@ -70,7 +71,7 @@ void make_harmless(const S3Target& target, std::string_view method, http::Respon
   head.fields.set("x-content-type-options", "nosniff");
   head.fields.set("content-security-policy", std::string(kObjectMayLoad));
   head.fields.set("referrer-policy", "no-referrer");
-  // HEAD tells what is stored.
+  // HEAD reports the stored headers.
   if (method != "GET") return;
   const std::string_view given = head.fields.get("content-disposition");
   if (given.starts_with("attachment")) return;

@@ -1,4 +1,4 @@
-// What a request to /console/s3 asks of S3, and how its answer is made harmless in a browser.
+// Translates a request to /console/s3 for S3, and makes the response safe for a browser.
 //
 // The path comes in the query (strata-path=, decoded once), because browsers fold ".." in the path
 // of an address, and keys may hold anything.
@@ -19,12 +19,12 @@ struct S3Target {
 // kInvalidArgument without a path, or with one that is not encoded well.
 [[nodiscard]] Result<S3Target> read_s3_target(std::string_view query);
 
-// The fields that S3 gets of a browser's request: none that sign, and none that browsers add.
+// The headers to forward to S3: all but signature headers and those that browsers add.
 [[nodiscard]] http::Fields fields_for_s3(const http::Fields& from_browser);
 
-// Objects are somebody's bytes at the console's own address. So no script of theirs runs, and a
-// browser shows only pictures, films, sound, PDF and plain text, and these only if the request asks
-// for it (response-content-disposition=inline); everything else is saved as a file.
+// Objects are untrusted content on the console's origin, so their scripts must not run. Only
+// images, video, audio, PDF and plain text are displayed, and only on request
+// (response-content-disposition=inline). Everything else is downloaded.
 void make_harmless(const S3Target& target, std::string_view method, http::ResponseHead& head);
 
 // "attachment" with the last part of the path as the file's name (RFC 6266).

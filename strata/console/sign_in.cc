@@ -1,3 +1,4 @@
+// Sign-in, sign-out, session cookies, and throttling of failed attempts.
 #include "strata/console/sign_in.h"
 
 #include <fmt/format.h>
@@ -15,7 +16,7 @@ namespace {
 
 constexpr size_t kSignInBytesMax = 8 * kKiB;
 constexpr const char* kWhoAmI = "Action=GetCallerIdentity&Version=2011-06-15";
-// What an open page says when it only asks for news.
+// Marks a request as background polling by an open page.
 constexpr std::string_view kOnlyNews = "news";
 
 std::string session_field(const http::RequestHead& request, std::string_view token) {

@@ -1,4 +1,4 @@
-// SignIn: /console/session, where an access key and its secret become a session.
+// SignIn: handles /console/session, which exchanges an access key and secret for a session cookie.
 //
 //   POST    {"access_key": "...", "secret": "..."}, for temporary keys also "session_token":
 //           200 with who that is and the session's cookie; 403; 429 after too many wrong ones
@@ -21,7 +21,7 @@ namespace strata::roof {
 
 using sessions::SignedIn;
 
-// Whether the key may look after the whole server. Must not block.
+// Whether the key may administer the server. Must not block.
 using Administers =
     std::function<bool(const std::string& access_key, const http::RequestHead& head)>;
 
@@ -36,7 +36,7 @@ class SignIn {
         tries_(board),
         administers_(std::move(administers)) {}
 
-  // Who a request's cookie stands for, or null.
+  // The user of the request's session cookie, or null.
   [[nodiscard]] async::Task<Result<std::shared_ptr<const SignedIn>>> who(
       const http::RequestHead& request);
   [[nodiscard]] bool is_administrator(const SignedIn& who, const http::RequestHead& head) const {
@@ -47,7 +47,7 @@ class SignIn {
 
  private:
   [[nodiscard]] front::AnswerTask sign_in(const front::Request& request);
-  // Asks the server itself whom the keys stand for; kPermissionDenied: nobody.
+  // Resolves the keys to an identity by calling this server; kPermissionDenied if they are invalid.
   [[nodiscard]] async::Task<Result<SignedIn>> identify(const front::Request& request,
                                                        sigv4::Keys keys) const;
   [[nodiscard]] front::Answer tell(const SignedIn& who, const http::RequestHead& head) const;

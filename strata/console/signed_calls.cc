@@ -1,3 +1,4 @@
+// Builds signed requests for a console session, and passes them through the S3 pipeline.
 #include "strata/console/signed_calls.h"
 
 #include "common/codec/text.h"

@@ -1,5 +1,5 @@
-// SignedCalls: S3, IAM and STS calls that are signed with a session's key and answered by this
-// server's own S3 dialect. So everything is decided as for any other client that has the key.
+// SignedCalls: signs S3, IAM and STS calls with a session's key, and runs them in this process. So
+// everything is decided as for any other client that has the key.
 //
 // Thread rule: any loop.
 #pragma once
@@ -28,9 +28,9 @@ class SignedCalls {
   SignedCalls(front::Dialect& s3, const io::Clock& clock, std::string region)
       : s3_(s3), clock_(clock), region_(std::move(region)) {}
 
-  // Answers a request to /console/s3, streamed both ways.
+  // Forwards a request to /console/s3, streaming both ways.
   [[nodiscard]] front::AnswerTask pass(front::Request& outer, const sigv4::Keys& keys) const;
-  // Answers a form of IAM or STS.
+  // Forwards an IAM or STS form.
   [[nodiscard]] front::AnswerTask pass_form(front::Request& outer, const sigv4::Keys& keys) const;
   // A call of the console's own. summary: where it is recorded; null: nowhere.
   [[nodiscard]] front::AnswerTask ask(const front::Request& outer, const sigv4::Keys& keys,

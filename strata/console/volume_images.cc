@@ -1,3 +1,4 @@
+// Streams volume images to and from the browser, and starts and lists image jobs.
 #include "strata/console/volume_images.h"
 
 #include <fmt/format.h>
@@ -89,7 +90,7 @@ front::AnswerTask send_image(const front::Request& request, const ImageGround& g
   co_return std::move(answer);
 }
 
-// The body into the file, as far as the filesystem has room.
+// Writes the body to the file, as long as the filesystem has space.
 async::Task<Status> receive_image(async::ByteSource& body, const ImageGround& ground,
                                   const host::UnnamedFile& file) {
   uint64_t at = 0;

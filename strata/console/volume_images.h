@@ -1,4 +1,4 @@
-// Images of volumes in the console:
+// The console's routes for downloading, uploading, importing and exporting volume images:
 //
 //   GET  /console/volumes/NAME/image[?while_in_use=1]   the volume's bytes as a download
 //   PUT  /console/volumes/NAME/image[?size_bytes=N]     a volume of the image in the body: 201
@@ -23,9 +23,9 @@ inline constexpr std::string_view kVolumeImagesPath = "/console/volumes";
 // The bytes of a volume, as its clients see them.
 using OpenVolume = std::function<Result<std::unique_ptr<io::File>>(const std::string& volume)>;
 
-// What the answers work with; all outlive them.
+// The routes' dependencies, which outlive the requests.
 struct ImageGround {
-  const ControlHandler& control;  // tells of volumes
+  const ControlHandler& control;  // describes volumes
   io::FileSystem& files;
   async::BlockingPool& pool;
   ImageJobs& jobs;  // of this server

@@ -1,3 +1,4 @@
+// Checks Host, Origin and Sec-Fetch-Site, and parses cookies.
 #include "strata/console/web_origin.h"
 
 #include "common/base/parse.h"

@@ -1,3 +1,4 @@
+// Lists and reads objects through S3 while the client reads the archive.
 #include "strata/console/zip_download.h"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
-// /console/zip: objects of a bucket as one archive that streams, however large it gets.
+// Handles /console/zip, which streams a bucket's objects as one ZIP archive of any size.
 //
 // Each object is read as the session's key could read it. What cannot be read is named in a text
-// file at the archive's end; an object that fails on the way ends the answer before its time, which
-// browsers report as a failed download.
+// file at the archive's end; an object that fails on the way truncates the response, which browsers
+// report as a failed download.
 //
 // Thread rule: any loop.
 #pragma once
@@ -27,7 +27,7 @@ struct ZipWish {
 // wrong.
 [[nodiscard]] Result<ZipWish> read_zip_wish(std::string_view form);
 
-// All outlive the answer.
+// All outlive the response.
 [[nodiscard]] front::AnswerTask answer_zip(const front::Request& request, const SignedCalls& calls,
                                            const sigv4::Keys& keys);
 

@@ -1,3 +1,4 @@
+// Serves the health and metrics paths, under Strata's and MinIO's names.
 #include "strata/control/admin_handler.h"
 
 #include <fmt/format.h>
@@ -63,7 +64,7 @@ class AdminHandler::Steps final : public front::Steps {
     const std::string_view path = request_.head.path;
     const Readiness state = admin_.readiness_();
     std::string text = state.why + "\n";
-    // MinIO's names are served on the S3 port too, where paths are nobody's business.
+    // MinIO's routes are also served on the S3 port, where file paths must not be disclosed.
     if (!path.starts_with("/minio/")) {
       for (const std::string& drive : state.drives_away) text += shown(drive) + "\n";
       for (const std::string& volume : state.volumes_failed) text += shown(volume) + "\n";

@@ -1,6 +1,6 @@
 // The admin port: health for load balancers and orchestrators, metrics for Prometheus.
 //
-//   GET /health/live    200 while the process answers
+//   GET /health/live    200 while the process responds
 //   GET /health/ready   200 while requests can succeed, else 503 with the reason
 //   GET /metrics        Prometheus text
 // and the same for tools that know MinIO's names: /minio/health/live, /minio/health/ready,

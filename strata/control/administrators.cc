@@ -1,3 +1,4 @@
+// Evaluates strata:Administer for an access key.
 #include "strata/control/administrators.h"
 
 #include "common/access/authorize.h"

@@ -1,4 +1,4 @@
-// Who may use the control API over a network: the web console asks.
+// Decides who may use the control API through the web console.
 #pragma once
 
 #include <string>
@@ -8,12 +8,12 @@
 
 namespace strata::roof {
 
-// What a policy names to allow it, on the resource "*". "Action": "*" does so too.
+// The policy action that allows it, on the resource "*". "Action": "*" does so too.
 inline constexpr const char* kAdministerAction = "strata:Administer";
 
-// Whether the key may look after the whole server: one of the account that the server's own keys
-// belong to, whose policies allow kAdministerAction under the conditions of this request. False for
-// a key that is unknown or switched off. Does not block.
+// Whether the key may administer the server: it must be a key of the account that the server's own
+// keys belong to, whose policies allow kAdministerAction under the conditions of this request.
+// False for a key that is unknown or switched off. Does not block.
 [[nodiscard]] bool may_administer(const AccessGround& ground, const std::string& access_key,
                                   const http::RequestHead& head);
 

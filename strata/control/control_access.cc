@@ -1,3 +1,4 @@
+// Handles /v1/explain-access by evaluating policies for a simulated request.
 #include "strata/control/control_access.h"
 
 #include <map>
@@ -34,7 +35,7 @@ Result<access::Caller> find_caller(const iam::Directory& directory, const std::s
 
 using Stated = std::map<std::string, std::vector<std::string>, std::less<>>;
 
-// What the question states of a request that was never made.
+// The condition values that the caller supplies for a simulated request.
 class ImaginedContext final : public access::Context {
  public:
   explicit ImaginedContext(Stated stated) : stated_(std::move(stated)) {}
@@ -69,7 +70,7 @@ Result<Stated> stated_context(const nlohmann::json& request) {
   return stated;
 }
 
-// The object that is there; without anything if there is none.
+// The existing object's attributes; empty if there is no such object.
 object::Extras object_of(const AccessGround& ground, const access::Resource& target) {
   if (target.key.empty()) return {};
   object::VersionName name{std::string(target.bucket), std::string(target.key), {}};

@@ -1,4 +1,4 @@
-// Access's part of the control socket: why somebody may do something or may not, accounts, users.
+// Control API routes for accounts, users and explanations of access decisions.
 //
 //   POST   /v1/explain-access   {"user": "alice", "action": "s3:GetObject", "resource":
 //   "bucket/key"}
@@ -28,7 +28,7 @@
 
 namespace strata::roof {
 
-// What the routes work with; all outlive them.
+// The routes' dependencies, which outlive them.
 struct AccessGround {
   iam::Directory& directory;
   object::ObjectStore& objects;

@@ -1,3 +1,4 @@
+// Handles /v1/accounts and /v1/users.
 #include "strata/control/control_accounts.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// What the routes of access have in common: accounts by name.
+// Resolves account names for the control API's routes.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
+// Dispatches control requests to the mounted routes, and renders their errors.
 #include "strata/control/control_api.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The control socket: what the command line's verbs ask the running server.
+// ControlApi: the HTTP API on the control socket, by which commands manage the running server.
 //
 //   GET    /v1/status          the server, its drives, volumes and listeners
 //   and what other files mount: control_volumes.h, control_workers.h, control_scrub.h ...
@@ -25,7 +25,7 @@ using front::control_status;
 using front::ControlAnswer;
 using front::ControlRoute;
 
-// Errors in this API's form, which the console's calls have too.
+// A base handler that renders errors in this API's format. The console uses it too.
 class ControlSteps : public front::Steps {
  public:
   using Steps::Steps;
@@ -41,12 +41,12 @@ class ControlHandler final : public front::Dialect {
   // pool outlives the handler.
   ControlHandler(async::BlockingPool& pool, std::function<nlohmann::json()> status);
 
-  // The route answers `prefix` and everything below it ("/v1/workers", "/v1/workers/scrub").
+  // The route handles `prefix` and everything below it ("/v1/workers", "/v1/workers/scrub").
   void mount(std::string prefix, ControlRoute route);
   void mount_waiting(std::string prefix, front::WaitingRoute route);
 
   [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
-  // For whoever was found to be allowed it. The body outlives the task.
+  // Runs a request that the caller has already authorized. The body outlives the task.
   [[nodiscard]] front::AnswerTask call(std::string method, std::string path,
                                        async::ByteSource& body) const;
 

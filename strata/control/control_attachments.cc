@@ -1,3 +1,4 @@
+// Closes an attachment's connections, and waits for their requests to finish.
 #include "strata/control/control_attachments.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The control socket's part about what `strata volume attach` has connected.
+// The control API route that ends the NBD connections of `strata volume attach`.
 //
 //   POST /v1/attachments/end  {"volume": "db", "token": "0123..."}: closes the NBD connections of
 //                             that attachment. 200, {} when their requests have ended, also if

@@ -1,3 +1,4 @@
+// Handles /v1/buckets: list, create, set access, empty and delete.
 #include "strata/control/control_buckets.h"
 
 #include <fmt/format.h>
@@ -14,7 +15,7 @@
 namespace strata::roof {
 namespace {
 
-// Of one request, so that none lasts long: a client asks again.
+// Keeps each request short; the client repeats it.
 constexpr size_t kVersionsEmptiedMax = 1000;
 constexpr size_t kRemovalsAtOnce = 32;
 
@@ -80,7 +81,7 @@ Result<nlohmann::json> make_new(const BucketGround& ground, const std::string& t
   TRY_ASSIGN(const bool if_absent, codec::json_flag(request, "if_absent"));
   const std::string name = create.name;
   const Status made = ground.loops.run(ground.objects.create_bucket(std::move(create)));
-  // One of another account is no success.
+  // An existing bucket of another account is still an error.
   const bool there = !made.ok() && made.error().reason == object::reason::kBucketExists;
   if (!made.ok() && !(there && if_absent)) return made.error();
   return nlohmann::json{{"name", name}, {"made", made.ok()}};
@@ -93,7 +94,7 @@ Status change_access(const BucketGround& ground, const std::string& bucket,
   return ground.loops.run(set_public_access(ground.objects, bucket, access));
 }
 
-// Snapshots are deleted by their own verb.
+// Snapshots are deleted by their own command.
 Status require_users_own(const BucketGround& ground, const std::string& bucket) {
   TRY_ASSIGN(const object::BucketInfo info, ground.loops.run(ground.objects.bucket(bucket)));
   if (info.owner != kProgramAccount) return {};

@@ -1,4 +1,4 @@
-// Buckets' part of the control socket: what needs neither a signature nor a client of S3.
+// Control API routes that manage buckets without an S3 client or a signature.
 //
 //   GET    /v1/buckets              {"buckets": [{"name", "region", "created_ms", "access"} ...]}
 //   POST   /v1/buckets              {"name": "photos", "access": "read"}: 201, a new bucket; with
@@ -21,7 +21,7 @@
 
 namespace strata::roof {
 
-// What the route works with; objects and loops outlive it.
+// The route's dependencies; objects and loops outlive it.
 struct BucketGround {
   object::ObjectStore& objects;
   async::LoopThreads& loops;

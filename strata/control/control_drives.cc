@@ -1,3 +1,4 @@
+// Handles /v1/drives, and keeps the DriveList in step with the store.
 #include "strata/control/control_drives.h"
 
 #include <algorithm>

@@ -1,11 +1,11 @@
-// The drives' part of the control socket.
+// Control API routes for drives.
 //
 //   GET  /v1/drives   {"replicas": 3, "drives": [drive ...]}
 //   POST /v1/drives   {"action": "add", "path": "/mnt/d4"}
 //                     {"action": "drain", "drive": ID-or-PATH}
 //                     {"action": "replace", "drive": ID-or-PATH, "path": "/mnt/d4"}
 //                     {"action": "return", "path": "/mnt/d2"}
-//                     Begins it and answers like GET, with "remembered": true when the path was
+//                     Begins it and responds like GET, with "remembered": true when the path was
 //                     written down for the next start.
 #pragma once
 

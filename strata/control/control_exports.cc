@@ -1,3 +1,4 @@
+// Handles /v1/exports: list, create and end vhost-user exports.
 #include "strata/control/control_exports.h"
 
 #include <algorithm>

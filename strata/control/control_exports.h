@@ -1,4 +1,4 @@
-// The control socket's part about volumes as disks of virtual machines.
+// Control API routes for vhost-user exports, which serve volumes to virtual machines.
 //
 //   GET    /v1/exports              {"exports": [export ...]}
 //   POST   /v1/exports              {"volume", "socket", "queues": 16, "read_only": false}:

@@ -1,3 +1,4 @@
+// Renders the server's readiness as JSON for /v1/health.
 #include "strata/control/control_health.h"
 
 #include <nlohmann/json.hpp>

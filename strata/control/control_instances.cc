@@ -1,3 +1,4 @@
+// Handles /v1/instances: list, register and remove machines.
 #include "strata/control/control_instances.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The control socket's part about other machines that volumes are attached to.
+// Control API routes for instances: other machines that volumes are attached to.
 //
 //   GET    /v1/instances        {"instances": [instance ...]}
 //   POST   /v1/instances        {"name": "node1", "address": "10.0.0.7"}: 201, the instance;

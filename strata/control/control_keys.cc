@@ -1,3 +1,4 @@
+// Handles /v1/keys: list, create and rotate master keys.
 #include "strata/control/control_keys.h"
 
 #include <nlohmann/json.hpp>

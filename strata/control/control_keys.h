@@ -1,7 +1,7 @@
-// The master keys' part of the control socket. What is secret about a key is never told.
+// Control API routes for master keys. Key material is never returned.
 //
 //   GET  /v1/keys   {"keys": [{name, generation, generations, created_ms} ...]}
-//   POST /v1/keys   {"action": "create" | "rotate", "name": "team"}; answers with the key
+//   POST /v1/keys   {"action": "create" | "rotate", "name": "team"}; returns the key
 #pragma once
 
 #include "objstore/encryption/key_ring.h"

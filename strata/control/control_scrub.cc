@@ -1,3 +1,4 @@
+// Handles /v1/scrub, and defines the gauges of the scrub and the workers.
 #include "strata/control/control_scrub.h"
 
 #include <nlohmann/json.hpp>

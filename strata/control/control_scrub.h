@@ -1,9 +1,9 @@
-// The scrub's part of the control socket, and of the metrics.
+// Control API routes for the scrub, and the workers' metrics.
 //
 //   GET  /v1/scrub   {"worker": worker, "period_ms": 604800000, "verified": {"records": ...,
 //                    "small_blobs": ..., "blob_files": ...}, "findings": {"bad": ..., ...},
 //                    "repaired": ..., "failed": ...}; counts since the server's start
-//   POST /v1/scrub   begins a pass now, or hurries the one under way; the same answer
+//   POST /v1/scrub   begins a pass now, or speeds up the running one; the same response
 #pragma once
 
 #include "common/metrics/metrics.h"
@@ -17,7 +17,7 @@ namespace strata::roof {
 // Both outlive the route.
 [[nodiscard]] ControlRoute scrub_route(worker::Crew& crew, const replica::Scrub& scrub);
 
-// What /metrics says of the workers. Both outlive the registry's last scrape.
+// Registers the workers' gauges. Both sources outlive the registry's last scrape.
 void add_worker_gauges(metrics::Registry& registry, const worker::Crew& crew,
                        const replica::Scrub* scrub);  // or null
 

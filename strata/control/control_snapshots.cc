@@ -1,3 +1,4 @@
+// Handles /v1/snapshots, with one function per action.
 #include "strata/control/control_snapshots.h"
 
 #include <nlohmann/json.hpp>
@@ -11,14 +12,14 @@ namespace {
 
 using nlohmann::json;
 
-// Ranges that one answer lists.
+// Ranges that one response lists.
 constexpr size_t kRangesMax = 10'000;
 
 struct SnapshotRooms {
   snapshot::SnapshotService& snapshots;
   worker::Crew& crew;
 
-  // A worker that is paused is so because somebody wants it.
+  // Starts the worker now, unless an operator has paused it.
   void hurry(const char* worker) const {
     const Status begun = crew.begin(worker);
     if (!begun.ok() && begun.error().code != Code::kConflict) {

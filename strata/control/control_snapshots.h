@@ -1,4 +1,5 @@
-// Snapshots on the control socket. Everything is a POST to one path; `place` may be left out.
+// The control API route for snapshots. Everything is a POST to one path; "place" (the repository)
+// may be left out.
 //
 //   POST /v1/snapshots
 //     {"action": "create", "volume": "db", "name": "db-1", "place": "own", "rate": 0,

@@ -1,3 +1,4 @@
+// Handles /v1/ublk: list, create and remove devices.
 #include "strata/control/control_ublk.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The control socket's part about volumes as ublk devices, for `strata volume attach --as ublk`.
+// Control API routes for ublk devices, used by `strata volume attach --as ublk`.
 //
 //   GET    /v1/ublk              {"devices": [device ...]}
 //   POST   /v1/ublk              {"volume", "token": "", "read_only": false, "queues": 0}: 201, the

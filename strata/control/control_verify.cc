@@ -1,3 +1,4 @@
+// Handles /v1/verify for one object or a page of a bucket.
 #include "strata/control/control_verify.h"
 
 #include <fmt/format.h>

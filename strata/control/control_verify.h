@@ -1,4 +1,4 @@
-// Durability receipts over the control socket.
+// The control API route that verifies every copy of an object and returns a report, its receipt.
 //
 //   POST /v1/verify   {"bucket": "b", "key": "k"}: {"objects": [receipt], "next": null}
 //                     {"bucket": "b", "after": "k"}: receipts of the bucket's next objects, as many
@@ -17,7 +17,7 @@
 
 namespace strata::roof {
 
-// Of one answer about a bucket: whichever is reached first ends it.
+// Limits of one response for a bucket: whichever is reached first ends it.
 inline constexpr size_t kReceiptsMax = 100;
 inline constexpr uint64_t kReceiptBytesMax = 256 * kMiB;
 inline constexpr std::chrono::seconds kReceiptTime{2};

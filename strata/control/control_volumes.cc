@@ -1,3 +1,4 @@
+// Handles /v1/volumes and /v1/image-files, and renders volumes as JSON.
 #include "strata/control/control_volumes.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The volumes' part of the control socket.
+// Control API routes for volumes.
 //
 //   GET    /v1/volumes              {"volumes": [volume ...]}
 //   POST   /v1/volumes              {"name": "db", "size_bytes": 1073741824, limits...}: 201
@@ -16,7 +16,7 @@
 //                                   "created_ms"}]}
 //
 // A new volume, an imported one too, is on this host, or on Ceph with {"on": "ceph"}. It is
-// encrypted with {"encrypted": true}, by the master key {"key": NAME} or the usual one.
+// encrypted with {"encrypted": true}, by the master key {"key": NAME} or the default.
 //
 // Limits are "profile", "iops", "throughput" (bytes a second), "latency" ("2ms", "500us/4ms", "0",
 // "profile") and "layers" (texts, outermost first); what is not given stays as it is.

@@ -1,3 +1,4 @@
+// Handles /v1/workers, and renders a worker's status as JSON.
 #include "strata/control/control_workers.h"
 
 #include <nlohmann/json.hpp>

@@ -1,10 +1,10 @@
-// The workers' part of the control socket.
+// Control API routes for background workers.
 //
 //   GET  /v1/workers        {"workers": [worker ...]}
 //   GET  /v1/workers/NAME   the worker
 //   POST /v1/workers/NAME   {"action": "start" | "pause" | "resume"}
 //                           {"action": "rate", "rate": 1048576}, bytes a second, 0: no limit;
-//                           without "rate": the default again. Answers with the worker.
+//                           without "rate": the default again. Returns the worker.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -15,7 +15,7 @@
 
 namespace strata::roof {
 
-// The crew outlives the route.
+// The scheduler outlives the route.
 [[nodiscard]] ControlRoute workers_route(worker::Crew& crew);
 
 // Members: name, purpose, state, rate, rate_is_default, bytes, failures, reason, next_ms (null

@@ -1,3 +1,4 @@
+// Generates and recognizes the bucket policies for public access.
 #include "strata/control/public_bucket.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,4 @@
-// A bucket that everybody may use, in one step: the policy that says so, and no public access block
-// in its way.
+// Makes a bucket public or private in one step, by its policy and its public access block.
 #pragma once
 
 #include <optional>
@@ -16,13 +15,12 @@ namespace strata::roof {
 void open_to_public(object::BucketSettings& settings, const std::string& bucket,
                     PublicAccess access);
 
-// The same for a bucket that is there. kNone: nobody unknown may do anything, and it takes another
-// step to change that. kConflict where the bucket has a policy of somebody's own.
+// The same for an existing bucket. kNone: removes anonymous access and blocks it. kConflict if the
+// bucket has a custom policy.
 [[nodiscard]] async::Task<Status> set_public_access(object::ObjectStore& objects,
                                                     std::string bucket, PublicAccess access);
 
-// What everybody may do there; nullopt where a policy or an access control list of somebody's own
-// decides.
+// The bucket's anonymous access; nullopt if a custom policy or access control list decides.
 [[nodiscard]] std::optional<PublicAccess> public_access_of(const object::BucketInfo& bucket);
 
 }  // namespace strata::roof

@@ -1,3 +1,4 @@
+// Converts the server's status to JSON, and that JSON to text.
 #include "strata/control/server_status.h"
 
 #include <fmt/format.h>

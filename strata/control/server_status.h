@@ -1,4 +1,4 @@
-// What the running server says of itself: gathered once, shown as JSON or as text.
+// ServerStatus: the running server's state, rendered as JSON or text for `strata status`.
 #pragma once
 
 #include <cstdint>
@@ -25,12 +25,12 @@ struct ServerStatus {
   uint64_t resident_bytes = 0;
   uint64_t memory_limit_bytes = 0;     // --memory
   uint64_t memory_used_bytes = 0;      // of it, now: resident without mapped files
-  uint64_t memory_requests_bytes = 0;  // held for requests under way
+  uint64_t memory_requests_bytes = 0;  // held for requests in flight
   int64_t ready_ms = 0;                // from the start of the program until it served
   int64_t uptime_ms = 0;
   int64_t clock_offset_seconds = 0;  // how far the clock was advanced; 0 is left out of the JSON
   ring::EngineInUse io;
-  std::string durability;  // what a success promises
+  std::string durability;  // the guarantee for acknowledged writes
   std::string testing;     // what --testing allows; empty: off, and left out of the JSON
   replica::StoreStatus store;
   std::vector<volume::VolumeInfo> volumes;
@@ -43,12 +43,12 @@ struct ServerStatus {
 
 // "threads (why)".
 [[nodiscard]] std::string engine_words(const ring::EngineInUse& io);
-// What a success promises: begins with "strict" or "relaxed".
+// Describes the guarantee for acknowledged writes; begins with "strict" or "relaxed".
 [[nodiscard]] std::string_view durability_words(const replica::StoreStatus& store) noexcept;
 
-// Members: version, pid, data, resident_bytes, "memory": {limit_bytes, used_bytes,
-// requests_bytes}, ready_ms, uptime_ms, durability, connections, nbd_tls, nbd_socket_encoded (the
-// path, percent-encoded), "io": {engine, reason}, "listeners": {wire: address}, "store": {replicas,
+// Members: version, pid, data, resident_bytes, "memory": {limit_bytes, used_bytes, requests_bytes},
+// ready_ms, uptime_ms, durability, connections, nbd_tls, nbd_socket_encoded (the path,
+// percent-encoded), "io": {engine, reason}, "listeners": {api: address}, "store": {replicas,
 // write_quorum, ..., "drives": [...]}, "volumes": [...] and "warnings": [...]. Listeners that are
 // off are left out.
 [[nodiscard]] nlohmann::json status_json(const ServerStatus& status);

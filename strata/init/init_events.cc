@@ -1,3 +1,4 @@
+// Validates the event entries of an `--init` document, and applies them.
 #include "strata/init/init_events.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Queues, topics and the notifications of buckets in the document of `--init`.
+// Parses and creates the queues, topics and bucket notifications of an `--init` document.
 #pragma once
 
 #include <functional>
@@ -14,7 +14,7 @@ namespace strata::roof {
 [[nodiscard]] Status plan_notifications(InitPlan& plan, const std::string& bucket,
                                         const nlohmann::json& list);
 
-// The buckets exist. carry_out: makes a call of S3.
+// The buckets must exist. carry_out: sends an S3 request.
 [[nodiscard]] Status set_up_events(const InitPlan& plan, const InitGround& ground,
                                    const std::function<Status(const InitCall&)>& carry_out);
 

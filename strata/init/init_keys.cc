@@ -1,3 +1,4 @@
+// Reads string, boolean and list fields, and rejects unknown ones.
 #include "strata/init/init_keys.h"
 
 #include <fmt/format.h>

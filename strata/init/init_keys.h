@@ -1,4 +1,5 @@
-// The keys of an entry in the document of `--init`. what: names the entry in messages.
+// Typed accessors for the fields of one entry in an `--init` document. what: names the entry in
+// messages.
 #pragma once
 
 #include <initializer_list>

@@ -1,3 +1,4 @@
+// Validates an `--init` document, and translates its entries into requests.
 #include "strata/init/init_plan.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// What `--init` is to set up, read from TOML or JSON into calls of S3 and IAM, users, volumes and
+// InitPlan: an `--init` document (TOML or JSON), parsed into S3 and IAM calls, users, volumes and
 // uploads. docs/guides/init.md describes the document.
 #pragma once
 
@@ -33,7 +33,7 @@ struct InitUser {
   std::string name;
   std::string access_key;  // both or neither
   std::string secret_key;
-  std::string secret_key_file;        // in its place; relative to the document
+  std::string secret_key_file;        // instead of secret_key; relative to the document
   std::vector<std::string> policies;  // managed policies, by name or ARN
 };
 

@@ -1,3 +1,4 @@
+// The fork, signal forwarding and reaping loop of PID 1.
 #include "strata/init/init_process.h"
 
 #include <sys/wait.h>

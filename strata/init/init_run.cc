@@ -1,3 +1,4 @@
+// Executes an InitPlan through a temporary S3 listener, and records that it was applied.
 #include "strata/init/init_run.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
-// Carries out what `--init` names, once: before the server's ports answer, and not again while the
-// document stays the same, also not by another server of the store.
+// Applies an `--init` document before the server's ports are served. No server of the store applies
+// an unchanged document again.
 #pragma once
 
 #include <string>
@@ -28,7 +28,7 @@ struct InitGround {
   const Credentials& owner;
   std::string region;
   std::string data;    // the data folder
-  bool again = false;  // though it was carried out before
+  bool again = false;  // apply it even if it was applied before
 };
 
 // `init`: a file's path, or the document itself if it has a line break or begins with a brace. What

@@ -1,3 +1,4 @@
+// Walks a folder and uploads its files, large ones in parts.
 #include "strata/init/init_uploads.h"
 
 #include <fmt/format.h>
@@ -96,7 +97,7 @@ Status Upload::in_parts(uint64_t size) {
   uint64_t number = 0;
   for (uint64_t at = 0; at < size; at += kPartBytes) {
     TRY_ASSIGN(std::string part, next(std::min(kPartBytes, size - at)));
-    // ETags are not in what this client sees of an answer: the listing of parts has them.
+    // This client does not see the ETag headers, so they are taken from the listing of parts.
     TRY(succeeded(
         call("PUT", fmt::format("partNumber={}&uploadId={}", ++number, id), std::move(part))));
   }
@@ -127,7 +128,7 @@ Status upload_folder(const InitUpload& upload, const std::string& folder, const 
   for (fs::recursive_directory_iterator at(root, error), end; !error && at != end;
        at.increment(error)) {
     const bool is_file = at->is_regular_file(error);
-    // A link to nothing is no file; of anything else that cannot be looked at nobody knows.
+    // A dangling link is skipped; any other entry that cannot be examined is an error.
     if (error && error != std::errc::no_such_file_or_directory) {
       return Error(Code::kIo, fmt::format("{}: {}", at->path().string(), error.message()));
     }

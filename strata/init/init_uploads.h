@@ -1,4 +1,4 @@
-// The files that `--init` copies into buckets.
+// Uploads a folder into a bucket for `--init`.
 #pragma once
 
 #include <functional>

@@ -1,3 +1,4 @@
+// Handles /v1/move, and reports the options and files that the new server needs.
 #include "strata/move/move_route.h"
 
 #include <nlohmann/json.hpp>
@@ -19,7 +20,7 @@ void describe_new_server(const MoveGround& ground, const std::string& to, nlohma
       (staying == transfer::Staying::kInCluster || staying == transfer::Staying::kAll)) {
     words.insert(words.end(), {"--rbd-pool", options.rbd_pool});
   }
-  // The operator has put them there, and they are secret: they enter no other place by themselves.
+  // These files are the operator's secrets, so they are never copied automatically.
   out["files"] = nlohmann::json::array();
   if (options.kms_key_file_given) {
     words.insert(words.end(), {"--kms-key-file", absolute_path(options.kms_key_file)});

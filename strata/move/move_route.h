@@ -1,10 +1,10 @@
-// A move on the control socket.
+// Control API routes for `strata move`, the migration to another store.
 //
 //   GET  /v1/move                        {"state", "to", "error", "rows", "bytes", ...}
-//   POST /v1/move {"to": PLACE}          begins, or goes on
-//   POST /v1/move {"action": "finish"}   or "cancel", whose answer may have a "warning"
+//   POST /v1/move {"to": TARGET}         begins, or goes on
+//   POST /v1/move {"action": "finish"}   or "cancel", whose response may have a "warning"
 //
-// Once it is finished the answer has "options" and "files" that the new server needs, and the
+// Once it is finished the response has "options" and "files" that the new server needs, and the
 // "volumes" that it has.
 #pragma once
 

@@ -1,3 +1,4 @@
+// Implements a migration's target for a data folder or a Ceph pool.
 #include "strata/move/move_target.h"
 
 #include <unistd.h>
@@ -20,7 +21,7 @@ bool is_own_folder(const std::string& to, const ServeOptions& options) {
   return !to.starts_with(kCephPlace) && std::filesystem::equivalent(to, options.data, absent);
 }
 
-// What the place that is left is called.
+// The name of the migration's source.
 std::string source_name(const ServeOptions& options) {
   return options.store_pool.empty() ? absolute_path(options.data)
                                     : std::string(kCephPlace) + options.store_pool;
@@ -155,7 +156,7 @@ Result<bool> Target::take_back() {
              ground_.loops.run(transfer::close_target(*store_, source_name(ground_.options))));
   if (!unused) return false;
   TRY(ground_.catalog.tie_to_store(false));
-  // In the pool that this server uses, a copy would take the place of a volume that is deleted.
+  // In the pool that this server uses, a copy would replace a volume that is deleted.
   if (volumes_staying(to_, ground_.options) == transfer::Staying::kInCluster) {
     TRY(open_volumes());
     TRY(volumes_->remove_copies());

@@ -1,4 +1,4 @@
-// The place that a move goes to: another store, and a place for volumes.
+// Opens the destination of a migration: another store, and a location for volumes.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ namespace strata::roof {
 
 inline constexpr std::string_view kCephPlace = "ceph:";
 
-// Of the server; all of it outlives the targets.
+// The source server's services; they outlive the targets.
 struct MoveGround {
   const ServeOptions& options;
   replica::Store& store;
@@ -26,10 +26,10 @@ struct MoveGround {
   MemoryAccount& memory;
 };
 
-// Which volumes the server of the new place finds where they are.
+// Which volumes need no copy, because the destination's server finds them where they are.
 [[nodiscard]] transfer::Staying volumes_staying(const std::string& to, const ServeOptions& options);
 
-// As transfer::MoveWorker::Ground has them.
+// The callbacks for transfer::MoveWorker::Deps.
 [[nodiscard]] transfer::MoveWorker::Opened open_move_target(const MoveGround& ground,
                                                             const std::string& to);
 [[nodiscard]] transfer::MoveWorker::Opened reopen_move_target(const MoveGround& ground,

@@ -1,3 +1,4 @@
+// Recognizes and describes drives, data folders and single files.
 #include "strata/offline/inspection.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// `strata inspect`: finds out what a path is, has the rooms describe it, and writes that down.
+// `strata inspect`: identifies a file or folder, has the owning library decode it, and reports.
 // Reads only, takes no lock, asks no server.
 #pragma once
 

@@ -1,3 +1,4 @@
+// strata crash-test: parses its options and runs the test.
 #include <CLI/CLI.hpp>
 #include <memory>
 

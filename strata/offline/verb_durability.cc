@@ -1,3 +1,4 @@
+// strata durability: estimate the probability of data loss.
 #include <CLI/CLI.hpp>
 #include <memory>
 #include <nlohmann/json.hpp>

@@ -1,3 +1,4 @@
+// strata inspect: parses its options and prints the inspection.
 #include <CLI/CLI.hpp>
 #include <memory>
 #include <nlohmann/json.hpp>

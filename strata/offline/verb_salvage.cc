@@ -1,3 +1,4 @@
+// Salvages a damaged drive into a new one, and prints the losses and the next steps.
 #include "strata/offline/verb_salvage.h"
 
 #include <sys/stat.h>

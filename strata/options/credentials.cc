@@ -1,3 +1,4 @@
+// Reads the root keys from options and variables, and refuses weak ones on public listeners.
 #include "strata/options/credentials.h"
 
 #include <fmt/format.h>
@@ -49,7 +50,7 @@ Status check_pair(std::string_view user_name, const std::string& user,
   return {};
 }
 
-// What is quickly guessed is for this machine alone, unless the owner says otherwise.
+// Weak keys are allowed on loopback only, unless the owner says otherwise.
 bool weak_ones_will_do(const ServeOptions& options) {
   return options.weak_credentials_anywhere || options.only_loopback();
 }

@@ -1,4 +1,4 @@
-// Which access key and secret the server's owner has.
+// Chooses the root access key and secret.
 //
 // In this order: root_user and root_password from STRATA_ROOT_USER and STRATA_ROOT_PASSWORD or from
 // the configuration file; MINIO_ROOT_USER and MINIO_ROOT_PASSWORD, then MINIO_ACCESS_KEY and
@@ -29,17 +29,18 @@ struct Credentials {
   std::string password;     // secret: printed only if built_in
   bool built_in = false;    // a development pair, which everybody knows
   std::string_view source;  // which names they came from, for the start-up lines
-  // Good for the same: other servers' built-in pairs, or the AWS_* pair beside MinIO's older one.
+  // Further root keys: other servers' built-in pairs, or the AWS_* pair beside MinIO's older one.
   std::vector<KeyPair> others{};
 
-  // Whether somebody who was told nothing could guess them.
+  // Whether the keys are publicly known.
   [[nodiscard]] bool well_known() const;
-  // Whether Google's or Azure's clients on this machine are the owner without a key of their own:
-  // as the option says, else where the pair is a built-in one, however it was set.
+  // Whether local Google or Azure clients act as the owner without a key: as the option says, or by
+  // default if the pair is a built-in one, however it was set.
   [[nodiscard]] bool trusts(LocalClients clients) const;
 };
 
-// As on LocalStack no secret counts; the built-in pair says that only this machine can ask.
+// Whether any key is accepted, as on LocalStack. Needs the built-in pair, which implies local
+// clients.
 [[nodiscard]] bool any_key_is_owner(const ServeOptions& options, const Credentials& credentials);
 
 // The content of the file that the variable NAME_FILE names, else the variable NAME, else empty.
@@ -51,9 +52,8 @@ struct Credentials {
 [[nodiscard]] Result<Credentials> choose_credentials(
     const ServeOptions& options, const std::function<const char*(const char*)>& get_variable);
 
-// The origins of web pages that may use buckets without CORS rules: those that were given. Where
-// none were, every page may try what it has a signature for; but with credentials that everybody
-// knows only pages of this machine, for any other could sign too.
+// The origins that may use buckets without CORS rules: the configured ones. By default any page may
+// send signed requests; with well-known credentials only local pages, since anyone could sign.
 [[nodiscard]] std::vector<std::string> web_origins(const ServeOptions& options,
                                                    const Credentials& credentials);
 

@@ -1,3 +1,4 @@
+// Detects list syntax in drive paths, and splits comma-separated lists.
 #include "strata/options/drive_paths.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Whether what an operator typed as a drive is one folder or a list. These look at the filesystem.
+// Decides whether a value of --drive is one folder or a list. These look at the filesystem.
 #pragma once
 
 #include <string>

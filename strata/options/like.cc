@@ -1,3 +1,4 @@
+// The table of defaults for each value of --like.
 #include "strata/options/like.h"
 
 #include <fmt/format.h>

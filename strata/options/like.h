@@ -1,5 +1,5 @@
-// --like: the defaults that people and programs bring along from another server. They stand in the
-// place of the option table's own, so whatever is given wins over them.
+// --like: option defaults that imitate AWS, MinIO or LocalStack. They replace the option table's
+// own, so whatever is given wins over them.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ enum class Like : uint8_t { kStrata, kAws, kMinio, kLocalStack };
 
 [[nodiscard]] std::optional<Like> parse_like(std::string_view name) noexcept;
 
-// What an option is where nobody gave it; nullopt: what the option table says.
+// The option's default under `like`; nullopt: the option table's default applies.
 [[nodiscard]] std::optional<std::vector<std::string>> default_like(Like like,
                                                                    std::string_view option);
 

@@ -1,3 +1,4 @@
+// Reads the memory limits of cgroup v1 and v2.
 #include "strata/options/memory_bound.h"
 
 #include <unistd.h>
@@ -15,7 +16,7 @@
 namespace strata::roof {
 namespace {
 
-// Of group and machine, as a ratio.
+// The default share of a cgroup's and of a machine's memory, as ratios.
 constexpr uint64_t kGroupParts = 3;
 constexpr uint64_t kGroupWhole = 4;
 constexpr uint64_t kMachineWhole = 2;

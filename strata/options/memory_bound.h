@@ -1,4 +1,4 @@
-// How much memory the process may use: the machine's, or less where a control group says so.
+// Finds the process's memory limit: the machine's memory, or a lower cgroup limit.
 #pragma once
 
 #include <cstdint>
@@ -22,8 +22,8 @@ using ReadText = std::function<std::optional<std::string>(const std::string& pat
 // Of this process on this machine.
 [[nodiscard]] MemoryBound memory_bound();
 
-// What --memory is when it is not given. The group is ours, the machine is not: beside us there is
-// the page cache in the one, and everything else in the other.
+// The default of --memory. A cgroup's memory is shared only with the page cache, but a machine's
+// with all other programs.
 [[nodiscard]] uint64_t default_memory(const MemoryBound& bound) noexcept;
 
 }  // namespace strata::roof

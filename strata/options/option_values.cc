@@ -1,3 +1,4 @@
+// Parses and range-checks each option's value into ServeOptions.
 #include "strata/options/option_values.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// How the value of each option is parsed. Every function takes all values that were given and
-// writes what it read into the options, or says in plain words what is wrong with a value.
+// The parsers of the options' values. Every function takes all values that were given and writes
+// what it read into the options, or says in plain words what is wrong with a value.
 #pragma once
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+// Merges the layers of option values, derives defaults, and checks combinations.
 #include "strata/options/options.h"
 
 #include <fmt/format.h>
@@ -24,8 +25,8 @@ Error bad_options(std::string text) {
   return Error(Code::kInvalidArgument, std::move(text));
 }
 
-// Whoever must show a certificate or a key must not come in without: what lets clients be told
-// apart makes TLS required, and no two of them may undo each other.
+// Client certificates and pre-shared keys must not be bypassable: either makes TLS required, and
+// combinations that would defeat each other are refused.
 Status derive_nbd_tls(ServeOptions& options) {
   TlsFiles& files = options.nbd_tls_files;
   if (files.certificate.empty() != files.key.empty()) {
@@ -60,8 +61,8 @@ Status derive_nbd_tls(ServeOptions& options) {
   return {};
 }
 
-// What is kept for later has its part of all memory: enough for a million small objects where there
-// is enough, and never so much that requests have none.
+// Caches get a share of the memory: enough for a million small objects if possible, but never so
+// much that requests starve.
 void derive_memory(ServeOptions& options) {
   constexpr uint64_t kCacheShare = 8;
   constexpr uint64_t kWriteShare = 8;
@@ -93,7 +94,7 @@ Status check_cluster(const ServeOptions& options) {
 }
 
 Status derive_other_clouds(ServeOptions& options) {
-  // Whoever switches S3 off wants no objects served but where he says.
+  // With S3 switched off, the other object APIs listen only where explicitly configured.
   if (options.s3) {
     if (!options.gcs_given) options.gcs = HostPort{"127.0.0.1", kGcsPort};
     if (!options.azure_given) options.azure = HostPort{"127.0.0.1", kAzurePort};

@@ -37,15 +37,15 @@ inline constexpr size_t kOptionBytesMax = 4096;  // one value
 inline constexpr size_t kConfigBytesMax = kMiB;  // the TOML file
 // The least with which every part of the server works.
 inline constexpr uint64_t kMemoryBytesMin = 96 * kMiB;
-// Of the memory for what is read of the drives' indexes.
+// Bounds of the read cache for the drives' indexes.
 inline constexpr uint64_t kIndexCacheBytesMin = 8 * kMiB;
 inline constexpr uint64_t kIndexCacheBytesMax = kTiB;
 inline constexpr uint32_t kNbdConnectionsMax = 65536;
-// Of credentials that other machines may sign with; on loopback any length will do.
+// Minimum lengths of credentials that other machines may use; on loopback any length will do.
 inline constexpr size_t kUserBytesMin = 3;
 inline constexpr size_t kPasswordBytesMin = 8;
 
-// Who may do what in a bucket without being known.
+// Anonymous access to a bucket.
 enum class PublicAccess : uint8_t { kNone, kRead, kWrite, kUpload };  // kUpload: write, not read
 
 // Whether clients of Google Cloud Storage on this machine may do without credentials. kAuto: where
@@ -57,7 +57,7 @@ struct VolumeWish {
   uint64_t size_bytes = 0;
 };
 
-// Where signatures of Version 2 are believed.
+// Where Signature Version 2 is accepted.
 enum class SignatureV2 : uint8_t { kOff, kUrls, kOn };
 
 // Who gets the web console: nobody; those whose connection is safe enough for a password;
@@ -72,8 +72,8 @@ struct ServeOptions {
   uint32_t replicas = 0;                 // 1 to the number of drives
   bool replicas_given = false;           // else it is only for drives that are new
   std::vector<std::string> accept_loss;  // ids of drives that are gone for good
-  bool relaxed = false;                  // a success need not be flushed yet
-  std::string store_pool;                // of a Ceph cluster, in the place of drives; or empty
+  bool relaxed = false;                  // writes may be acknowledged before they are flushed
+  std::string store_pool;                // a Ceph pool that is used instead of drives; or empty
   std::string data_pool;                 // for its large bodies; empty: as that pool has recorded
   std::optional<HostPort> s3;
   std::optional<HostPort> admin;
@@ -96,7 +96,7 @@ struct ServeOptions {
   std::vector<Network> trusted_proxies;
   Like like = Like::kStrata;
   std::string region = "us-east-1";
-  bool any_region = true;                 // nobody named one: clients may
+  bool any_region = true;                 // no region was configured, so clients may name any
   std::string account;                    // of the server's own keys
   std::vector<std::string> domains;       // BUCKET.DOMAIN addresses a bucket; in lower case
   std::vector<std::string> cors_origins;  // as given; see web_origins
@@ -136,8 +136,8 @@ struct ServeOptions {
   std::string kms_key_file;                                   // master keys of encrypted objects
   bool kms_key_file_given = false;
   std::chrono::milliseconds lifecycle_day{};      // how long a lifecycle rule's day is
-  std::chrono::milliseconds cloud_state_delay{};  // how long EC2's passing states are shown
-  bool testing = false;  // reset, the clock and the doors without credentials exist
+  std::chrono::milliseconds cloud_state_delay{};  // how long transitional states are shown
+  bool testing = false;  // enables reset, the movable clock and the unauthenticated test API
   std::vector<std::string> object_profiles;  // "NAME" or "BUCKET=NAME"
   std::string profile_file;                  // more profiles; empty: none
   std::string root_user;                     // empty: not given under this name
@@ -150,7 +150,7 @@ struct ServeOptions {
 
   // Empty: the listener has none.
   [[nodiscard]] std::string public_url(std::string_view listener) const;
-  // Then a connection from this machine may be anybody's.
+  // Behind a proxy, a local connection may come from any client.
   [[nodiscard]] bool behind_proxy() const {
     return !public_urls.empty() || !trusted_proxies.empty();
   }

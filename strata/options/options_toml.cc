@@ -1,3 +1,4 @@
+// Reads options from a TOML configuration file.
 #include <fmt/format.h>
 
 #include <toml++/toml.h>

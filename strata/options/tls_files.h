@@ -1,11 +1,11 @@
-// The files that a listener's TLS is made of.
+// TlsFiles: the paths of a listener's certificate and keys.
 #pragma once
 
 #include <string>
 
 namespace strata::roof {
 
-// Paths; an empty one is not used. The certificate and its key, both or neither; who signs clients'
+// Paths; an empty one is not used. The certificate and its key, both or neither; the CA for client
 // certificates; pre-shared keys.
 struct TlsFiles {
   std::string certificate;

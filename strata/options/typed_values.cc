@@ -1,3 +1,4 @@
+// The accepted spellings of values, and suggestions for unknown variables.
 #include "strata/options/typed_values.h"
 
 #include <unistd.h>
@@ -12,10 +13,10 @@ namespace strata::roof {
 namespace {
 
 constexpr std::string_view kOwnPrefix = "STRATA_";
-// Without the prefix: what is read beside the options.
+// Variables that are read but are not options, without the prefix.
 constexpr auto kOtherVariables =
     std::to_array<std::string_view>({"CONFIG", "SERVER_FILE", "COMPARE_DIR", "COMPARE_PYTHON"});
-// Guesses that no count of typing errors finds.
+// Likely mistakes that edit distance would not find.
 constexpr auto kGuessedVariables = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"PORT", "S3"},
     {"HOST", "S3"},

@@ -1,4 +1,4 @@
-// The many ways in which people write an option's value or a variable's name.
+// Normalizes the spelling of option values, and detects mistyped STRATA_* variables.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
+// Calls tcmalloc's controls if it is linked, else the C library's.
 #include "strata/serve/allocator.h"
 
 #include <gperftools/malloc_extension_c.h>

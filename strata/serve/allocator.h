@@ -1,11 +1,12 @@
-// The allocator: tcmalloc in the program, the C library's in tests and under sanitizers.
+// Controls the allocator's free memory: tcmalloc in the program, the C library's in tests and under
+// sanitizers.
 #pragma once
 
 namespace strata::roof {
 
 // Keeps it from hoarding what threads free. Called before the first thread starts.
 void bound_allocator_memory() noexcept;
-// Gives back to the system what it keeps for later.
+// Returns cached free memory to the system.
 void release_free_memory() noexcept;
 
 }  // namespace strata::roof

@@ -1,3 +1,4 @@
+// Collects operation names from each API's routing table.
 #include "strata/serve/api_names.h"
 
 #include "blockdev/cloud/ebs/ebs_operations.h"

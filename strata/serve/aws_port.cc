@@ -1,3 +1,4 @@
+// Routes by signed service and path, and emulates MinIO's and LocalStack's status routes.
 #include "strata/serve/aws_port.h"
 
 #include <fmt/format.h>
@@ -26,7 +27,7 @@ bool is_signed(const http::RequestHead& request) {
          request.query.find("Signature=") != std::string::npos;
 }
 
-// What LocalStack and MinIO say of themselves.
+// Serves the special paths of LocalStack and MinIO.
 class OtherServersSteps final : public ControlSteps {
  public:
   explicit OtherServersSteps(front::Request& request) : ControlSteps(request, "s3") {}
@@ -100,7 +101,7 @@ async::Task<front::Dialect*> AwsPort::choose_by_path(const http::RequestHead& he
 }
 
 std::unique_ptr<front::Steps> AwsPort::begin(front::Request& request) {
-  // What HTTP itself refuses has no path, and is refused in S3's words.
+  // A request that the HTTP layer rejected has no path, and gets an S3 error.
   if (request.head.path.empty()) return s3_.begin(request);
   return std::make_unique<OtherServersSteps>(request);
 }

@@ -1,8 +1,8 @@
-// AwsPort: whose a request on the S3 port is. Beside S3 with IAM and STS there are EC2, EBS, SQS
-// and SNS, and what other servers answer there without a signature:
+// AwsRouter: routes each request on the S3 port to its API. Beside S3 with IAM and STS there are
+// EC2, EBS, SQS and SNS, and the unsigned routes of MinIO and LocalStack:
 //
 //   GET /minio/health/live, /ready, /cluster, /cluster/read      as on the admin port
-//   GET /minio/v2/metrics/cluster and its neighbours              if the options say so
+//   GET /minio/v2/metrics/cluster and related paths               if the options say so
 //   GET /_localstack/health, /_localstack/info, /_localstack/init
 #pragma once
 
@@ -19,7 +19,7 @@ namespace strata::roof {
 // Thread rule: as front::Dialect.
 class AwsPort final : public front::Dialect {
  public:
-  // All outlive this. admin: answers health and metrics.
+  // All outlive this. admin: serves health and metrics.
   AwsPort(front::Dialect& s3, const CloudFront& disks, queues::Service& queues,
           front::Dialect& admin, object::ObjectStore& objects, bool public_metrics)
       : s3_(s3),
@@ -33,8 +33,7 @@ class AwsPort final : public front::Dialect {
   [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
 
  private:
-  // A path that other servers have for themselves is theirs, unless it is a key of a bucket that is
-  // called the same.
+  // Routes MinIO's and LocalStack's special paths, unless a bucket of that name exists.
   [[nodiscard]] async::Task<front::Dialect*> choose_by_path(const http::RequestHead& head);
 
   front::Dialect& s3_;
@@ -45,7 +44,7 @@ class AwsPort final : public front::Dialect {
   const bool public_metrics_;
 };
 
-// The JSON that LocalStack answers at this path; empty: nothing of its own.
+// LocalStack's JSON response for this path; empty if the path is not one of its own.
 [[nodiscard]] std::string localstack_answer(std::string_view path);
 
 }  // namespace strata::roof

@@ -1,3 +1,4 @@
+// Formats the banner's endpoints, warnings and shell-quoted examples.
 #include "strata/serve/banner.h"
 
 #include <fmt/format.h>
@@ -24,8 +25,7 @@ std::string_view scheme(const BannerFacts& facts) {
   return facts.s3_tls ? "https://" : "http://";
 }
 
-// Shell words: what is not plain goes into single quotes, and into bash's own when it holds what a
-// terminal would not show.
+// Quotes text for a shell: in single quotes if needed, or in bash's $'...' if it is unprintable.
 std::string shell_word(const std::string& text) {
   constexpr std::string_view kPlain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@%+=,";
@@ -48,7 +48,7 @@ std::string shell_word(const std::string& text) {
   return out + "'";
 }
 
-// What emulators' clients are told is offered only where it works.
+// Emulator-style client settings are shown only where they work.
 std::string other_clouds(const BannerFacts& facts) {
   const auto url = [&](const HostPort& address) {
     return std::string(scheme(facts)) + reachable(address);

@@ -1,4 +1,4 @@
-// The lines that `strata serve` prints when it is ready: where everything is, and what to paste.
+// The start-up banner of `strata serve`: endpoints, and example commands to paste.
 #pragma once
 
 #include <optional>

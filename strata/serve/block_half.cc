@@ -1,3 +1,4 @@
+// Opens, starts and stops the block server's parts, and binds the NBD listeners.
 #include "strata/serve/block_half.h"
 
 #include <fmt/format.h>
@@ -63,7 +64,7 @@ Result<std::unique_ptr<volume::ClusterVolumes>> open_cluster_volumes(const Serve
   } else if (options.rbd_pool_given) {
     return std::move(opened).error();
   } else {
-    // The objects do without, and `--on ceph` says what is missing.
+    // Objects are still served; `--on ceph` reports what is missing.
     log::warning("volumes.ceph", {{"error", opened.error().to_string()}});
   }
   return cluster;
@@ -75,8 +76,7 @@ bool is_unix_socket(int fd) {
   return getsockopt(fd, SOL_SOCKET, SO_DOMAIN, &domain, &bytes) == 0 && domain == AF_UNIX;
 }
 
-// What this server's claims on the chunks of snapshots are called: made once, the same at every
-// start.
+// The server's persistent id, created at the first start. It names its claims on snapshot chunks.
 Result<std::string> server_id_of(io::FileSystem& files, const std::string& data,
                                  RandomSource& random) {
   const std::string path = io::join_path(data, kServerIdFile);
@@ -192,9 +192,9 @@ Result<std::unique_ptr<BlockHalf>> BlockHalf::open(const ServeOptions& options,
 }
 
 Status BlockHalf::listen(const ServeOptions& options) {
-  // First, for somebody may wait for them.
+  // First, because I/O may be blocked on these devices.
   ublk_->start();
-  // Who may open a Unix socket is said by its file's mode; TLS is for who wants it.
+  // The file mode controls access to a Unix socket, so TLS is optional there.
   const nbd::TlsMode unix_tls =
       options.nbd_tls == nbd::TlsMode::kOff ? nbd::TlsMode::kOff : nbd::TlsMode::kOptional;
   if (options.nbd) {
@@ -214,7 +214,7 @@ Status BlockHalf::listen(const ServeOptions& options) {
       async::take_activated_sockets({variable("LISTEN_PID"), variable("LISTEN_FDS")}, getpid()));
   for (UniqueFd& one : activated) {
     const nbd::TlsMode tls = is_unix_socket(one.get()) ? unix_tls : options.nbd_tls;
-    // The first of them is told where the server has none of its own.
+    // Report the first inherited socket if the server has bound none itself.
     const async::SocketPlace place = async::place_of_socket(one.get());
     if (!socket_) socket_ = place.path;
     if (!tcp_) tcp_ = place.tcp;
@@ -244,7 +244,7 @@ Status BlockHalf::start(const ServeOptions& options) {
 }
 
 void BlockHalf::stop(Deadline deadline) {
-  // What waits for a limit is answered at once: the drain has a deadline.
+  // Release throttled requests at once: the drain has a deadline.
   catalog_->release_layers();
   power_->cancel_all();
   if (cluster_) cluster_->stop();

@@ -1,5 +1,5 @@
-// The block half, composed: the volume catalogue, the NBD server on its sockets, the vhost-user
-// servers on theirs, and the ublk devices.
+// BlockServer: owns the volume catalogue, snapshots, the NBD and vhost-user servers, and the ublk
+// devices.
 #pragma once
 
 #include <memory>
@@ -39,10 +39,10 @@ inline constexpr std::string_view kServerIdFile = "server.id";
 // Thread rule: made, started and stopped by one thread.
 class BlockHalf {
  public:
-  // Where snapshots are kept, by name; see snapshot/service.h.
+  // Opens a snapshot repository's backend by name; see snapshot/service.h.
   using MakeSnapshotPlace = snapshot::SnapshotService::MakePlace;
 
-  // What both halves stand on; outlives this.
+  // The referenced services outlive this.
   struct Ground {
     io::FileSystem& files;
     const io::Clock& clock;
@@ -63,7 +63,7 @@ class BlockHalf {
   BlockHalf& operator=(const BlockHalf&) = delete;
 
   // Takes up the ublk devices of the last run, binds the sockets that the options name, and takes
-  // those that a service manager handed over. Whoever connects waits.
+  // those that a service manager handed over. Clients wait until start().
   [[nodiscard]] Status listen(const ServeOptions& options);
   // After listen(): serves volumes on all of them, and to virtual machines.
   [[nodiscard]] Status start(const ServeOptions& options);

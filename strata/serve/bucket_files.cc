@@ -1,3 +1,4 @@
+// Reads an object as a random-access image file, and streams an image into an object.
 #include "strata/serve/bucket_files.h"
 
 #include <algorithm>

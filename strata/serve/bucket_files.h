@@ -1,4 +1,4 @@
-// The object half's buckets, as the clouds' APIs read and write disk images in them.
+// Implements cloud::BucketFiles on the object server, for imports and exports of disk images.
 #pragma once
 
 #include <memory>

@@ -1,3 +1,4 @@
+// Scans the data folder for empty folders with valid bucket names.
 #include "strata/serve/bucket_folders.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Folders that stand for buckets: `mkdir /data/photos && minio server /data` makes one on MinIO.
+// Creates buckets for empty folders, as `mkdir /data/photos && minio server /data` does on MinIO.
 #pragma once
 
 #include "strata/options/options.h"

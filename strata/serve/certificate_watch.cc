@@ -1,3 +1,4 @@
+// Polls the TLS files for changes, and builds a context from them.
 #include "strata/serve/certificate_watch.h"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
-// CertificateWatch: the TLS context made of a listener's files, renewed when they change, so that a
-// certificate can be replaced, and a key added or taken away, without a restart.
+// CertificateMonitor: reloads a listener's TLS context when its files change, so that certificates
+// and keys can be replaced without a restart.
 //
 // Thread rule: made and destroyed on the owner's thread; current() from any.
 #pragma once
@@ -32,7 +32,7 @@ class CertificateWatch {
 
   [[nodiscard]] const tls::CurrentContext& current() const noexcept { return current_; }
 
-  // One look, as the thread does it; whether there is a new context.
+  // Checks the files once, as the thread does. True if it loaded a new context.
   bool look();
 
  private:

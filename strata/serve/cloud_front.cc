@@ -1,3 +1,4 @@
+// Connects the disk APIs to authentication, master keys, buckets and host attachment.
 #include "strata/serve/cloud_front.h"
 
 #include "objstore/encryption/volume_keys.h"

@@ -1,4 +1,4 @@
-// CloudFront: the clouds' APIs for volumes and snapshots: EC2 and EBS direct on the S3 port, and
+// DiskApis: owns the cloud APIs for volumes and snapshots: EC2 and EBS direct on the S3 port, and
 // Compute Engine.
 #pragma once
 
@@ -17,7 +17,7 @@ namespace strata::roof {
 // Thread rule: made before the S3 port serves, started and stopped with it, destroyed after.
 class CloudFront {
  public:
-  // All that is handed in outlives this.
+  // The arguments outlive this.
   [[nodiscard]] static Result<std::unique_ptr<CloudFront>> open(const cloud::CloudGround& ground,
                                                                 ObjectHalf& objects,
                                                                 async::LoopThreads& loops,
@@ -40,8 +40,8 @@ class CloudFront {
   }
   void forget();
 
-  // Whose a request on the S3 port is; null: none of these. Only the service that its signature
-  // names can say so: any path could be a bucket's. On any loop.
+  // The API for a request on the S3 port; null if it is neither EC2 nor EBS. Only the signature's
+  // service can tell, since any path could be a bucket's. Callable on any loop.
   [[nodiscard]] front::Dialect* dialect_for(const http::RequestHead& /*head*/,
                                             std::string_view signed_service) const noexcept {
     if (signed_service == cloud::Ec2Dialect::kService) return ec2_.get();

@@ -1,3 +1,4 @@
+// The tables of Azurite's and fake-gcs-server's flags, and the effect of each.
 #include "strata/serve/emulator_commands.h"
 
 #include <fmt/format.h>
@@ -275,7 +276,7 @@ Result<EmulatorCommand> translate_fake_gcs(const std::vector<std::string>& words
   arguments.defaults["new_buckets"] = "open";
   if (to.has("data")) {
     arguments.init = seed_document(to.value("data"));
-    // The images' own data folder is the usual place of the seed, which must not be written to.
+    // The images' own data folder is the usual location of the seed, which must not be written to.
     const char* const own = variable("STRATA_DATA");
     if (!to.has("filesystem-root") && own != nullptr && to.value("data") == own)
       to.command.in_memory = true;

@@ -1,4 +1,4 @@
-// The command lines of Azurite and of fake-gcs-server in terms of this program's options.
+// Translates the command lines of Azurite and fake-gcs-server into this program's options.
 #pragma once
 
 #include <functional>

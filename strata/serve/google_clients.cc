@@ -1,3 +1,4 @@
+// Builds the options of Google's authenticator from the server's options and account files.
 #include "strata/serve/google_clients.h"
 
 #include "common/base/parse.h"
@@ -5,8 +6,8 @@
 namespace strata::roof {
 namespace {
 
-// Whom clients without credentials stand for. Whoever knows the built-in keys, and everybody does,
-// could sign as the owner.
+// The identity of clients without credentials. The built-in keys are public, so with them anyone
+// could sign as the owner anyway.
 gcs::AuthenticatorOptions gcs_clients(const ServeOptions& options, const Credentials& credentials) {
   gcs::AuthenticatorOptions clients;
   if (!credentials.trusts(options.gcs_clients)) return clients;

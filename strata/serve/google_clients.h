@@ -1,4 +1,4 @@
-// Whom Google's wires take their clients for: that of Cloud Storage and that of Compute Engine.
+// Configures client authentication for Cloud Storage and Compute Engine.
 #pragma once
 
 #include "common/io/file_system.h"

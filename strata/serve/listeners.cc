@@ -1,3 +1,4 @@
+// Binds the HTTP ports, and yields default ports to other servers.
 #include "strata/serve/listeners.h"
 
 #include <fmt/format.h>
@@ -7,7 +8,7 @@
 namespace strata::roof {
 namespace {
 
-// For the requests under way on a port that is given up.
+// For the requests in flight on a port that is given up.
 constexpr std::chrono::seconds kGiveUpTime{3};
 
 void log_off(const std::string& wire, std::string_view why) {

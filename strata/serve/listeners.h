@@ -20,8 +20,8 @@ class Listeners {
     std::string wire;                 // "s3": its name in the log, in metrics and in options
     std::optional<HostPort> address;  // absent: switched off
     front::Dialect* dialect = nullptr;
-    // Nobody asked for it: it does without a port that is taken, and gives its own up to another
-    // server that is asked to listen there.
+    // The listener is only a default: it is skipped if its port is taken, and yields the port to
+    // another server that was configured for it.
     bool by_default = false;
     http::ServerLimits limits{};
     front::WebServer::More more{};  // its site comes from the options
@@ -34,7 +34,7 @@ class Listeners {
 
   [[nodiscard]] Status open(Row row);
   void start();
-  // All but the admin port, so that health and metrics answer while the others drain.
+  // All but the admin port, so that health and metrics respond while the others drain.
   void stop_apis(Deadline deadline);
   void stop_admin(Deadline deadline);
 

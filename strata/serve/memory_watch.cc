@@ -1,3 +1,4 @@
+// The thread that samples memory use and releases the allocator's free memory.
 #include "strata/serve/memory_watch.h"
 
 #include <pthread.h>
@@ -16,7 +17,7 @@ constexpr std::chrono::milliseconds kLookEvery{500};
 // From this part of the limit on, free memory goes back to the system.
 constexpr uint64_t kNearParts = 3;
 constexpr uint64_t kNearWhole = 4;
-// So it does after this many looks in which the server used less than a tenth of a core.
+// So it does after this many samples in which the server used less than a tenth of a core.
 constexpr int kIdleLooks = 8;
 constexpr std::clock_t kIdleCpu = CLOCKS_PER_SEC * kIdleLooks * kLookEvery.count() / 1000 / 10;
 
@@ -58,7 +59,7 @@ void MemoryWatch::look() {
     release_free_memory();
     own = own_bytes();
   }
-  // What was taken and not written to yet is not there either.
+  // Reserved memory that is still untouched is not resident.
   const uint64_t taken = std::min(own, account_.taken());
   account_.set_other(std::max(own - taken, expected_bytes_));
 }

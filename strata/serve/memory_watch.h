@@ -1,8 +1,8 @@
-// MemoryWatch: holds the account of all memory against what the process really has.
+// MemoryMonitor: reconciles the MemoryAccount with the process's real memory use.
 //
-// Requests take what they hold from the account; caches, tables of the index and what the allocator
-// keeps between two uses are only seen from outside. Twice a second the account is told of them,
-// and when the process is idle or near its limit the allocator gives back what is free.
+// Requests reserve their memory in the account, but caches, index tables and the allocator's free
+// lists can only be measured. They are reported to the account twice a second, and when the process
+// is idle or near its limit the allocator gives back what is free.
 //
 // Thread rule: made and destroyed by one thread; it has a thread of its own.
 #pragma once

@@ -1,3 +1,4 @@
+// The table of replacements for MinIO's admin calls.
 #include "strata/serve/minio_admin.h"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// MinIO's admin API, which `mc admin` calls. It is not served: each call is told what replaces it.
+// Refuses calls of MinIO's admin API (`mc admin`). Each error names Strata's equivalent.
 #pragma once
 
 #include <string>

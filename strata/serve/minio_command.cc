@@ -1,3 +1,4 @@
+// Expands MinIO's {1...n} folder patterns, and maps its addresses and certificates.
 #include "strata/serve/minio_command.h"
 
 #include <fmt/format.h>
@@ -8,7 +9,7 @@
 namespace strata::roof {
 namespace {
 
-// Of each folder that is one drive among several; beside it there is room for what else is kept.
+// With several folders, each drive is this subfolder, so that other data can be kept beside it.
 constexpr std::string_view kDriveFolder = "drive";
 
 Error bad_folder(std::string_view pattern, std::string_view why) {

@@ -1,4 +1,4 @@
-// The command line of `minio server` in terms of this program's options.
+// Translates the command line of `minio server` into this program's options.
 #pragma once
 
 #include <string>

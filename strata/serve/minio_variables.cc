@@ -1,3 +1,4 @@
+// Reads MinIO's variables and environment file, and maps them to options.
 #include "strata/serve/minio_variables.h"
 
 #include <fmt/format.h>

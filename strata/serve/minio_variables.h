@@ -1,7 +1,8 @@
-// MinIO's environment variables: those that mean something here are used, the others are named, so
-// that nobody believes in what has no effect.
+// MinioVariables: applies the supported MINIO_* environment variables, and lists those without
+// effect.
 //
-// They count less than a STRATA_* variable, a key of the configuration file or an option.
+// They have lower precedence than a STRATA_* variable, a key of the configuration file or an
+// option.
 #pragma once
 
 #include <map>
@@ -25,7 +26,7 @@ class MinioVariables {
 
   // Null if it is not set, or empty.
   [[nodiscard]] const char* find(std::string_view name) const;
-  // What is an option here under another name.
+  // Sets the options that the variables correspond to.
   void read_into(OptionValues& values) const;
   // MINIO_PROMETHEUS_AUTH_TYPE=public.
   [[nodiscard]] bool public_metrics() const;

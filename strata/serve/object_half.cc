@@ -1,3 +1,4 @@
+// Opens the store and the layers above it, and creates the configured buckets.
 #include "strata/serve/object_half.h"
 
 #include <fmt/format.h>
@@ -52,8 +53,7 @@ async::Task<Status> ensure_buckets(object::ObjectStore& objects, const ServeOpti
   co_return Status();
 }
 
-// A drive that is not there keeps neither the server from starting nor the bucket hidden for long:
-// the next start hides it.
+// A missing drive does not fail the start: the next start hides the bucket.
 async::Task<Status> hide_snapshots(object::ObjectStore& objects, std::string region,
                                    std::string reader) {
   const Status kept = co_await keep_snapshot_bucket(objects, std::move(region), std::move(reader));
@@ -65,7 +65,7 @@ async::Task<Status> hide_snapshots(object::ObjectStore& objects, std::string reg
   co_return Status();
 }
 
-// They lie together, as one object does: with one copy of everything on one drive.
+// The accounts are stored together like one object, so with one replica they are on one drive.
 Error without_accounts(const Error& error) {
   if (error.reason == drive::kReasonIndexDamaged) {
     return error.with_context(

@@ -1,4 +1,4 @@
-// The object half, composed: drives, replica set, object store and S3.
+// ObjectServer: owns the drives or the Ceph store, the object store on top, and the S3 API.
 #pragma once
 
 #include <memory>
@@ -41,13 +41,13 @@ class S3Dialect;
 
 namespace strata::roof {
 
-// The store's note, and the file of the data folder, that House::check_testing_folder goes by.
+// The name of TestingMark's record in the store, and of its file in the data folder.
 inline constexpr const char* kTestingMark = "testing";
 
 // Thread rule: opened and destroyed by one thread while the loops run.
 class ObjectHalf {
  public:
-  // What both halves stand on; outlives this.
+  // The referenced services outlive this.
   struct Ground {
     io::FileSystem& files;
     const io::Clock& clock;
@@ -76,7 +76,7 @@ class ObjectHalf {
   [[nodiscard]] Status wipe(async::LoopThreads& loops, bool with_keys);
   [[nodiscard]] Status make_buckets(const ServeOptions& options, async::LoopThreads& loops);
 
-  // What every object API works with.
+  // The services that all object APIs use.
   [[nodiscard]] const wire::Service& service() const noexcept;
   [[nodiscard]] s3::S3Dialect& s3() noexcept;
   // Buckets as websites.
@@ -93,12 +93,12 @@ class ObjectHalf {
   [[nodiscard]] object::StoreKeys& store_keys() noexcept;
   [[nodiscard]] replica::StoreStatus status() const;
   [[nodiscard]] std::function<async::Task<Status>()> admission() const;  // a front::Admit
-  // What works in the background; lives as long as this.
+  // The background jobs; valid while this lives.
   [[nodiscard]] std::vector<worker::Job> workers();
-  // Dates objects and accounts; Ground's clock is the real one.
+  // The clock for objects and accounts; Deps::clock is the real one.
   [[nodiscard]] io::MovableClock& clock() noexcept;
   [[nodiscard]] const lifecycle::AdvanceGround& advance_ground() const noexcept;
-  // Whom the server knows.
+  // Accounts, users and their keys.
   [[nodiscard]] iam::Directory& directory() noexcept;
 
  private:

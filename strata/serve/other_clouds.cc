@@ -1,3 +1,4 @@
+// Creates the Cloud Storage, Azure Blob and Compute Engine protocols with their authenticators.
 #include "strata/serve/other_clouds.h"
 
 #include "common/io/text_file.h"

@@ -18,7 +18,7 @@ struct OtherClouds {
   std::unique_ptr<front::Dialect> azure;
   std::unique_ptr<front::Dialect> gce;
 
-  // What they stand on; outlives them.
+  // The referenced services outlive the APIs.
   struct Ground {
     const wire::Service& objects;
     CloudFront& disks;

@@ -1,3 +1,4 @@
+// Probes each configured address, and reports all conflicts together.
 #include "strata/serve/ports.h"
 
 #include <fmt/format.h>

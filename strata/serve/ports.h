@@ -1,4 +1,4 @@
-// Whether the ports that were asked for are free, found out before anything is opened.
+// Checks that the configured ports are free, before anything is opened.
 #pragma once
 
 #include "common/base/result.h"
@@ -6,8 +6,8 @@
 
 namespace strata::roof {
 
-// Names every address that cannot be listened on, each with its option. If all that are taken are
-// only other servers' defaults, those give them up.
+// Names every address that cannot be listened on, each with its option. If other servers hold all
+// the taken ports only by default, they yield them.
 [[nodiscard]] Status check_ports(const ServeOptions& options);
 
 }  // namespace strata::roof

@@ -1,3 +1,4 @@
+// Memory statistics, descriptor limits, the new-handler, and the shutdown watchdog.
 #include "strata/serve/process.h"
 
 #include <fmt/format.h>
@@ -152,7 +153,7 @@ void StopSignals::exit_hard_after(std::chrono::seconds bound) {
     const timespec wait{.tv_sec = bound.count(), .tv_nsec = 0};
     const int signal = sigtimedwait(&set, nullptr, &wait);
     if (drained_.load(std::memory_order_acquire)) return;
-    // Killing the process is always safe: the next start recovers whatever was under way.
+    // Killing the process is always safe: the next start recovers whatever was in flight.
     log::error("server.exit_hard",
                {{"why", signal < 0 ? "the drain took too long" : "second signal"}});
     _exit(1);

@@ -22,16 +22,15 @@ void note_program_start(const char* called_as) noexcept;
 // The same without files and memory that is shared with others.
 [[nodiscard]] uint64_t own_bytes();
 
-// Files and sockets are created for this user alone, a closed socket is an error and not a death,
-// as many descriptors as the hard limit allows. Returns that limit.
+// Makes new files and sockets private to this user, ignores SIGPIPE, and raises the descriptor
+// limit to the hard limit, which it returns.
 [[nodiscard]] Result<uint64_t> prepare_process();
 
 // Whether a server with so many event loops and drives can do with this limit of descriptors; the
 // error names one that is enough.
 [[nodiscard]] Status check_descriptors(uint64_t limit, uint32_t loops, size_t drives);
 
-// From now on who asks the allocator for memory that is not there waits for it, half a minute at
-// the most, while others end and give theirs back.
+// From now on a failed allocation waits up to half a minute for memory to be freed.
 void wait_for_memory_when_it_is_short() noexcept;
 
 // SIGTERM and SIGINT as something to wait for. Made before the first thread, so that every thread

@@ -19,7 +19,7 @@ namespace strata::roof {
 
 struct ServeArguments {
   std::string config;
-  std::array<std::vector<std::string>, kOptionCount> values;  // by place in the option table
+  std::array<std::vector<std::string>, kOptionCount> values;  // by index in the option table
   bool of_minio = false;                                      // `strata server`
   bool quiet = false;                                         // no start-up lines
   // Addresses that name no host, as in ":9000": every one of this machine where the credentials are

@@ -1,3 +1,4 @@
+// Parses a repository's location, and opens the local or remote bucket.
 #include "strata/serve/snapshot_places.h"
 
 #include <fmt/format.h>

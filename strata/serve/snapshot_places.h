@@ -1,4 +1,4 @@
-// Where snapshots may be kept: a bucket of the own object half, or of another S3 endpoint.
+// Creates the backends of snapshot repositories: a bucket of this server or of another S3 endpoint.
 #pragma once
 
 #include "blockdev/snapshot/service.h"
@@ -7,9 +7,8 @@
 
 namespace strata::roof {
 
-// "own", "s3://BUCKET[/PREFIX]": a bucket of the own object half; with "?endpoint=URL" one
-// elsewhere, with the keys that s3_place.h finds. kInvalidArgument for another name. All outlive
-// what it makes.
+// "own", "s3://BUCKET[/PREFIX]": a bucket of this server; with "?endpoint=URL" one elsewhere, with
+// the keys that s3_place.h finds. kInvalidArgument for another name. All outlive what it makes.
 [[nodiscard]] snapshot::SnapshotService::MakePlace snapshot_places(ObjectHalf& objects,
                                                                    async::LoopThreads& loops,
                                                                    const io::Clock& clock,

@@ -1,3 +1,4 @@
+// strata serve: resolves options and credentials, starts the server, and stops it on a signal.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <unistd.h>
@@ -34,9 +35,9 @@
 namespace strata::roof {
 namespace {
 
-// Requests under way when a stop is asked for get this long; then they are broken off.
+// Requests in flight when a stop is asked for get this long; then they are broken off.
 constexpr std::chrono::seconds kDrainTime{25};
-// And this is when the process ends whatever is still not done.
+// After this time the process exits, even with work unfinished.
 constexpr std::chrono::seconds kStopBound{30};
 
 constexpr const char* kServeFooter =
@@ -160,7 +161,7 @@ Result<Credentials> find_credentials(const ServeArguments& arguments, const Mini
     return found == of_aws.end() ? minio.find(name) : found->second.c_str();
   };
   Result<Credentials> found = choose_credentials(options, variable);
-  // Only MINIO_ROOT_USER in the environment takes the place of the AWS_* pair.
+  // Only MINIO_ROOT_USER in the environment replaces the AWS_* pair.
   if (found.ok() && found->source.starts_with("MINIO_") && options.like != Like::kMinio &&
       get_variable("MINIO_ROOT_USER") == nullptr) {
     const Result<Credentials> beside = choose_credentials(options, [&](const char* name) {
@@ -179,7 +180,7 @@ Result<Credentials> find_credentials(const ServeArguments& arguments, const Mini
   return choose_credentials(options, variable);
 }
 
-// What programs that start a server look for in its output before they use it.
+// Prints the ready line that launchers of such a server wait for.
 void tell_ready(Like like, const BannerFacts& facts) {
   if (like == Like::kLocalStack) print_note("Ready.");
   if (like == Like::kMinio && facts.s3) {

@@ -1,3 +1,4 @@
+// strata server: starts the server from MinIO's command line.
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

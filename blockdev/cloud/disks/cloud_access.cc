@@ -1,3 +1,4 @@
+// Builds ARNs, and supplies EC2's condition keys to the policy evaluator.
 #include "blockdev/cloud/disks/cloud_access.h"
 
 #include "blockdev/cloud/disks/cloud_errors.h"

@@ -1,5 +1,5 @@
-// Whether policies allow a call of the clouds' APIs: actions as "ec2:CreateVolume" and
-// "ebs:GetSnapshotBlock", on the ARNs that AWS gives volumes, snapshots and instances.
+// Authorizes calls of the disk APIs against IAM policies, with actions such as "ec2:CreateVolume"
+// and "ebs:GetSnapshotBlock" on the ARNs of volumes, snapshots and instances.
 //
 // Source: service authorization reference, "Amazon EC2" and "Amazon Elastic Block Store". Thread
 // rule: pure functions.
@@ -15,11 +15,11 @@
 
 namespace strata::cloud {
 
-// What conditions may ask about besides the keys of every service.
+// Values for policy conditions, besides the global condition keys.
 struct CloudFacts {
-  const CloudTags* tags = nullptr;      // of what is there; null: it is new, or has none
-  const CloudTags* new_tags = nullptr;  // that the call gives
-  // Of the service's own keys, in lower case: {"ec2:volumetype", "gp3"}.
+  const CloudTags* tags = nullptr;      // of the resource; null: it is new, or has none
+  const CloudTags* new_tags = nullptr;  // from the request
+  // Service-specific keys, in lower case: {"ec2:volumetype", "gp3"}.
   std::map<std::string, std::string, std::less<>> values;
 };
 

@@ -1,4 +1,4 @@
-// CloudVolumes: attaching and detaching, and notes.
+// CloudVolumes: attaching, detaching, and editing metadata.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,7 +14,7 @@ namespace {
 
 constexpr size_t kDeviceNameMax = 64;
 
-// As EC2 calls the device of the volume with this id.
+// EC2's name in /dev/disk/by-id for the volume with this id.
 std::string ec2_device_link(std::string id) {
   std::erase(id, '-');
   return "nvme-Amazon_Elastic_Block_Store_" + id;
@@ -27,7 +27,7 @@ Status forget_device(CloudNote& note) {
   return {};
 }
 
-// An attachment whose server was killed is remembered and does not work: attaching mends it.
+// An attachment whose server was killed is still recorded but broken; attaching again repairs it.
 bool works(const CloudVolume& volume) {
   if (!volume.attached) return false;
   const std::string token(volume::short_token(volume.attached->token));
@@ -35,10 +35,10 @@ bool works(const CloudVolume& volume) {
   return std::ranges::find(connected, token) != connected.end();
 }
 
-// A client that has left is known a moment longer.
+// The server notices a client's disconnect only after a moment.
 constexpr std::chrono::seconds kLeavingTime{1};
 constexpr std::chrono::seconds kLeavingClusterTime{3};
-// Requests under way of connections that are closed.
+// Time for the in-flight requests of closed connections.
 constexpr std::chrono::seconds kClosingTime{20};
 
 Error device_in_use(const std::string& device) {
@@ -131,7 +131,7 @@ Status CloudVolumes::attach_now(const std::string& account, const std::string& i
   if (found->creating && !wish.at_launch) {
     return cloud::error(cloud::kIncorrectState, found->id + " is not 'available'.");
   }
-  // One of this host that does not work is mended by attaching it again.
+  // A broken attachment to this host is repaired by attaching again.
   if (works(*found) ||
       (found->attachment && !(found->attached && wanted == ground_.host_instance()))) {
     return cloud::error(cloud::kVolumeInUse, found->id + " is already attached to an instance");
@@ -177,7 +177,7 @@ Status CloudVolumes::wait_for_clients(const CloudVolume& volume, bool closing) c
   std::string user;
   Status known;
   const auto nobody = [&] {
-    // Each time, for a client that had its lease and was still in its handshake.
+    // Repeated, because a client may have had its lease while still in the handshake.
     if (closing) ground_.disconnect(volume.info.name);
     if (shared) known = ground_.catalog.catch_up();
     const auto now = ground_.catalog.show(volume.info.name);
@@ -208,7 +208,7 @@ Status CloudVolumes::reserve(const CloudVolume& volume, const AttachWish& wish) 
       .read_only =
           wish.read_only && (wish.instance.empty() || wish.instance == ground_.host_instance()),
       .server = local ? ground_.host : ""};
-  // What is in the way and holds no more.
+  // Clear stale reservations that are in the way.
   const auto list = instances.now();
   for (const exports::Reservation& one : list->reservations) {
     bool holds = one.volume != wanted.volume || !instances.is_for_this_host(one);
@@ -232,7 +232,7 @@ Status CloudVolumes::reserve(const CloudVolume& volume, const AttachWish& wish) 
 
 Status CloudVolumes::keep_for(const CloudVolume& volume, const AttachWish& wish) {
   TRY(reserve(volume, wish));
-  // Asked after it is kept: whoever comes now is that machine, or let in for want of an address.
+  // Checked after reserving: a new client is that machine, or is admitted as it has no address.
   Status alone = wait_for_clients(volume);
   if (!alone.ok() && ground_.instances.handovers().was_forced(volume.info.id)) {
     // The machine that it was taken from has come back, and the new address will keep it out.
@@ -298,7 +298,7 @@ Result<CloudVolume> CloudVolumes::detach(const std::string& account, const std::
 Status CloudVolumes::detach_now(const CloudVolume& volume, bool force) {
   if (volume.attached) {
     const MutexLock one_at_a_time(attaching_);
-    // What this host has mounted is not taken from it, by force neither.
+    // A volume that this host has mounted is never detached, not even by force.
     const std::string& link = volume.note.link;
     TRY(ground_.help.detach(volume.info.name, link.empty() ? ec2_device_link(volume.id) : link));
     TRY(ground_.instances.release(volume.info.id, ground_.host_instance()));

@@ -1,4 +1,4 @@
-// CloudVolumes: making volumes, once for a token and once for a name.
+// CloudVolumes: volume creation, idempotent by client token and unique by name.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,9 +10,9 @@
 namespace strata::cloud {
 namespace {
 
-// A volume that is being made has a note first.
+// How long a record may exist without its volume: creation writes the record first.
 constexpr std::chrono::hours kNoteAloneMax{1};
-// A volume in a cluster gets up to so much of a snapshot's data before the call is answered.
+// On Ceph, up to this much snapshot data is copied before the call returns.
 constexpr uint64_t kFilledAtOnce = 64 * kMiB;
 
 }  // namespace
@@ -55,7 +55,7 @@ Result<CloudVolumes::Turn> CloudVolumes::take_turn(const std::string& account,
     }
     auto there = find(account, id);
     if (there.ok()) {
-      // Its maker may have died.
+      // The server that was creating it may have died.
       if (note->copy) errands_.add(id);
       turn.made = std::move(*there);
       break;
@@ -75,7 +75,7 @@ void CloudVolumes::forget_gone(const CloudNotes::All& notes) {
   }
   for (const volume::VolumeKey& one : ground_.catalog.keys()) gone.erase(one.id);
   if (gone.empty()) return;
-  // Any note may belong to a volume that cannot be read.
+  // Any metadata record may belong to a volume that cannot be read.
   const std::vector<volume::VolumeInfo> volumes = ground_.catalog.list();
   if (!std::ranges::all_of(volumes, &volume::Health::usable, &volume::VolumeInfo::health)) return;
   if (ground_.peers().shared()) {
@@ -163,14 +163,14 @@ Result<CloudSnapshot> CloudVolumes::find_source(const std::string& account, cons
                                   type.gib, from.id, gib_of(from.size_bytes)));
 }
 
-// The note is the plan, by which any server can make the volume if this one dies.
+// The metadata record is the plan, by which any server can make the volume if this one dies.
 Status CloudVolumes::create_in_pool(CloudNote note, const std::optional<CloudSnapshot>& from) {
   const bool large = from && from->data_bytes > kFilledAtOnce;
   if (from && !large) note.copy->snapshot = from->id;
   TRY_ASSIGN(const Lock work, ground_.peers().lock(work_lock(note.id)));
   TRY(notes_.put(note.id, note));
   if (large) {
-    // Of a copy, for the client may delete its snapshot as soon as it has the answer.
+    // Restore from a copy: the client may delete its snapshot as soon as it has the response.
     return hand_over(note,
                      snapshots_.copy(kCopyAccount, from->id, {.description = note.id, .tags = {}}));
   }

@@ -1,3 +1,4 @@
+// Stores each account's encryption defaults, and chooses data keys.
 #include "blockdev/cloud/disks/cloud_encryption.h"
 
 #include <fmt/format.h>
@@ -17,7 +18,7 @@ Result<EncryptionDefaults> parse_defaults(Bytes text) {
   const auto parsed = codec::parse_json(as_text(text), kDefaultsBytesMax);
   const auto encrypted = parsed.ok() ? codec::json_flag(*parsed, "encrypted") : parsed.error();
   const auto master = parsed.ok() ? codec::json_string(*parsed, "key") : parsed.error();
-  // Writing in the clear would break a promise.
+  // Damaged defaults are an error: falling back to plaintext would be unsafe.
   if (!encrypted.ok() || !master.ok()) {
     return Error(Code::kCorrupt, "what the account has set for encryption cannot be read");
   }
@@ -44,7 +45,7 @@ Result<CloudEncryption::DataKey> CloudEncryption::decide(const std::string& acco
     TRY_ASSIGN(master, ground_.help.master_key(wish.key));
   }
   if (!source.empty()) {
-    // What is encrypted stays so, with its own data key where no other master key is asked for.
+    // An encrypted source keeps its data key unless another master key is requested.
     if (master.empty() || master == source) return DataKey();
   } else {
     TRY_ASSIGN(const EncryptionDefaults set, defaults(account));

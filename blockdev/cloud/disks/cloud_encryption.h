@@ -1,5 +1,5 @@
-// CloudEncryption: which volumes and snapshots of the clouds' APIs are encrypted, and with which
-// key: what a call asks for, what it begins as, and what its account has set for all.
+// CloudEncryption: decides whether a new volume or snapshot is encrypted, and with which key, from
+// the request, the source and the account's defaults.
 //
 // Source: EBS user guide, "Amazon EBS encryption" and "Encryption outcomes". Thread rule: from any
 // thread that may block.
@@ -17,16 +17,16 @@ namespace strata::cloud {
 // The master key of volumes for which none is named.
 inline constexpr std::string_view kUsualMasterKey = "aws/ebs";
 
-// What a call asks for.
+// The encryption parameters of a request.
 struct EncryptionWish {
   std::optional<bool> encrypted = {};
   std::string key = {};  // a key's id, alias or ARN; empty: none is named
 };
 
-// What an account has set for its new volumes and copies.
+// An account's defaults for new volumes and copies.
 struct EncryptionDefaults {
   bool encrypted = false;
-  std::string master = {};  // the name of a master key; empty: the usual one
+  std::string master = {};  // the name of a master key; empty: kDefaultMasterKey
 };
 
 class CloudEncryption {
@@ -35,16 +35,15 @@ class CloudEncryption {
 
   explicit CloudEncryption(const CloudGround& ground) : ground_(ground) {}
 
-  // The new data key that a volume, copy or snapshot gets; nothing: it is as its source is, or in
-  // the clear. source: the master key of what it begins as; empty: that, or nothing, is in the
-  // clear.
+  // Returns a new data key for a volume, copy or snapshot, or nothing if it keeps its source's key
+  // or is unencrypted. source: the source's master key; empty if there is no encrypted source.
   [[nodiscard]] Result<DataKey> decide(const std::string& account, const EncryptionWish& wish,
                                        const std::string& source);
 
   [[nodiscard]] Result<EncryptionDefaults> defaults(const std::string& account);
   // Durable when it returns.
   [[nodiscard]] Status set_encrypted(const std::string& account, bool encrypted);
-  // key: empty for the usual one.
+  // key: empty for kDefaultMasterKey.
   [[nodiscard]] Status set_key(const std::string& account, const std::string& key);
 
   // "arn:aws:kms:REGION:ACCOUNT:key/NAME"

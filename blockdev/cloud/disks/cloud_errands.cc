@@ -1,7 +1,6 @@
-// CloudVolumes: what is finished later: volumes that wait for their data, and those that were
-// deleted while they were read.
+// CloudVolumes: deferred work, which fills new volumes and removes those deleted while being read.
 //
-// The note says what is left to do, so a restart or another server finds it again.
+// The metadata record says what is left to do, so a restart or another server finds it again.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -15,7 +14,7 @@
 namespace strata::cloud {
 namespace {
 
-// The errand that finds the others.
+// The retry queue's item that scans for other work.
 constexpr const char* kSurvey = "survey";
 constexpr std::chrono::seconds kSurveyEvery{10};  // for what other servers have left
 constexpr std::chrono::seconds kTurnWait{20};
@@ -28,7 +27,8 @@ bool is_being_made(const CloudNote& note) {
   return note.copy && note.copy->problem.empty();
 }
 
-// Of making a volume in a cluster: the next attempt may succeed, by this server or another.
+// Whether a failure to create a volume on Ceph is transient: this server or a peer may succeed
+// later.
 bool may_pass(const Error& error) {
   constexpr Code kPassing[] = {Code::kAlreadyExists, Code::kConflict, Code::kBusy, Code::kClosed,
                                Code::kTimeout};
@@ -74,7 +74,7 @@ Result<bool> CloudVolumes::attempt(const std::string& errand) {
   const bool deleted = !note->deleted_by.empty();
   const bool deleted_here = note->pool.empty() && note->deleted_by == ground_.host;
   if (!is_ours(*note) && !deleted_here && name_here(*note).empty()) return true;
-  // In a cluster also one that is deleted: only so does what a dead server made of it go.
+  // On Ceph this includes deleted volumes, to clean up a dead server's partial work.
   if (is_being_made(*note) && !(deleted && note->pool.empty())) {
     TRY_ASSIGN(const bool done, finish_copy(*note, *work));
     return done && !deleted;
@@ -113,7 +113,7 @@ Result<bool> CloudVolumes::finish_removal(const CloudNote& note) {
     const auto has_id = [&](const auto& one) { return one.metadata.id == note.whole_id; };
     if (std::ranges::any_of(shared, has_id)) return true;
   } else if (!note.copy && !ground_.catalog.unhealthy().empty()) {
-    // It may be one that cannot be read now, and must not come back without its note.
+    // It may be one that cannot be read now, and must not come back without its metadata record.
     return true;
   }
   TRY(notes_.remove(note.id));

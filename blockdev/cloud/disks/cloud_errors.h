@@ -28,7 +28,7 @@ inline constexpr std::string_view kNoRoom = "InsufficientVolumeCapacity";
 inline constexpr std::string_view kNoSnapshot = "InvalidSnapshot.NotFound";
 inline constexpr std::string_view kNoVolume = "InvalidVolume.NotFound";
 inline constexpr std::string_view kOtherParameters = "IdempotentParameterMismatch";
-// Of errors of encrypted volumes and snapshots, whose key is not there; not a code of EC2's.
+// The key of an encrypted volume or snapshot is unavailable. This is not an EC2 code.
 inline constexpr std::string_view kKeyAway = crypto::kVolumeKeyReason;
 inline constexpr std::string_view kMissing = "MissingParameter";
 inline constexpr std::string_view kCombination = "InvalidParameterCombination";
@@ -46,7 +46,7 @@ inline constexpr std::string_view kZoneMismatch = "InvalidVolume.ZoneMismatch";
 [[nodiscard]] inline Error error(std::string_view reason, std::string text) {
   return {Code::kInvalidArgument, reason, std::move(text)};
 }
-// What the catalogue says of a volume that it cannot make.
+// Maps the catalogue's error for a failed volume creation to an EC2 code.
 [[nodiscard]] inline Error create_error(const Error& error) {
   switch (error.code) {
     case Code::kNoSpace:

@@ -1,3 +1,4 @@
+// Random ids, progress of transitional states, and waking of workers.
 #include "blockdev/cloud/disks/cloud_ground.h"
 
 #include <array>
@@ -16,7 +17,7 @@ std::string CloudGround::random_id() const {
 unsigned CloudGround::percent_past(int64_t began_ms) const {
   constexpr unsigned kAll = 100;
   const int64_t past = now_ms() - began_ms;
-  // A clock that was set back makes no state last.
+  // A clock that was set back must not prolong a state.
   if (past < 0 || past >= state_delay.count()) return kAll;
   return static_cast<unsigned>(past * kAll / state_delay.count());
 }

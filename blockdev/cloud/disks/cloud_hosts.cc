@@ -1,3 +1,4 @@
+// Registers this host, removes dead peers' hosts, and sends and executes attach orders.
 #include "blockdev/cloud/disks/cloud_hosts.h"
 
 #include <sys/sysinfo.h>
@@ -16,7 +17,7 @@ using exports::Host;
 using exports::HostOrder;
 using exports::InstanceList;
 
-// The errand that never ends; the others are ids of orders.
+// The recurring item of the retry queue; all other items are ids of orders.
 constexpr const char* kLookAround = "hosts";
 constexpr size_t kHostThreads = 4;
 // Longer than a killed server seems alive, and less than the minute that clients wait.
@@ -81,7 +82,7 @@ std::string CloudHosts::server_of(const std::string& instance) const {
   return found == list->hosts.end() || found->server == ground_.host ? "" : found->server;
 }
 
-// After a crash the lock is still that of the process before, for half a minute.
+// After a crash the previous process still holds the lock for half a minute.
 Status CloudHosts::enter() {
   const auto list = ground_.instances.now();
   if (alive_ && alive_->held() &&
@@ -109,7 +110,7 @@ Status CloudHosts::look_around() {
       errands_.add(order.id);
     }
   }
-  // Each looks after the next one, so that the work does not grow with their number.
+  // Each server checks only the next one, so its work does not grow with their number.
   auto next = std::ranges::find(list->hosts, ground_.host, &Host::server);
   if (next != list->hosts.end()) ++next;
   if (next == list->hosts.end()) next = list->hosts.begin();

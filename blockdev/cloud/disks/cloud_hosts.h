@@ -1,10 +1,11 @@
-// CloudHosts: the machines of servers that share a store, each of which is an instance.
+// CloudHosts: lists the host of every server that shares a store as an instance, and forwards
+// attach and detach calls to it.
 //
-// A server's host is listed while the server holds a lock. Whoever finds that lock free takes the
-// host off the list, and its volumes are attached to it no longer. Only a host's own server can
+// A server's host is listed while the server holds a lock. A peer that finds that lock free takes
+// the host off the list, and its volumes are attached to it no longer. Only a host's own server can
 // attach to it, so the others leave it an order in the list (exports/instance_list.h) and wait.
 //
-// The reasons of errors are EC2's codes. Thread rule: from any thread that may block.
+// Error reasons are EC2's codes. Thread rule: from any thread that may block.
 #pragma once
 
 #include <functional>
@@ -21,22 +22,22 @@ namespace strata::cloud {
 
 class CloudHosts {
  public:
-  // What this server does for its own host.
+  // Actions of this server on its own host.
   struct Duties {
     std::function<Status(const exports::HostOrder& order)> carry_out;
     std::function<Status()> list_attachments;  // every second
   };
-  // The ground outlives this.
+  // `deps` outlives this.
   CloudHosts(const CloudGround& ground, Duties duties);
 
-  // Nothing for a server that is alone.
+  // Does nothing if the store is not shared.
   void start();
   void stop();
 
-  // The id of the other server whose host that instance is; empty: there is none.
+  // The id of the peer whose host is that instance; empty if there is none.
   [[nodiscard]] std::string server_of(const std::string& instance) const;
-  // Has `order.server` carry it out, and gives its outcome. IncorrectInstanceState if that server
-  // does not answer; a volume is detached from one that turns out to be gone.
+  // Has `order.server` execute the order, and returns the result. IncorrectInstanceState if that
+  // server does not respond. A detach succeeds if the server turns out to be gone.
   [[nodiscard]] Status send(exports::HostOrder order);
 
  private:
@@ -47,7 +48,7 @@ class CloudHosts {
 
   const CloudGround& ground_;
   const Duties duties_;
-  std::unique_ptr<worker::PeerLock> alive_;  // of whoever runs enter()
+  std::unique_ptr<worker::PeerLock> alive_;  // used only by the thread in register_host()
   Errands errands_;                          // last, for its threads use the others
 };
 

@@ -1,3 +1,4 @@
+// Registers, lists and removes machine images, and protects their snapshots from deletion.
 #include "blockdev/cloud/disks/cloud_images.h"
 
 #include <fmt/format.h>
@@ -58,7 +59,7 @@ CloudImage CloudImages::joined(const CloudNote& note,
   CloudImage out{.id = note.id, .note = note};
   for (const ImageDevice& device : note.image->devices) {
     const auto found = std::ranges::find(snapshots, device.snapshot, &CloudSnapshot::id);
-    // What is only shared is known to its owner; it was complete when the image was made.
+    // A snapshot that only the image's owner can see was complete when the image was made.
     if (found == snapshots.end() || found->state == SnapshotState::kCompleted) continue;
     if (out.state != SnapshotState::kFailed) out.state = found->state;
   }
@@ -92,7 +93,7 @@ Result<CloudImage> CloudImages::find_own(const std::string& account, const std::
 }
 
 Result<CloudImage> CloudImages::create(const std::string& account, CloudImageWish wish) {
-  // An API that has places for names has rules of its own for them.
+  // An API with name scopes validates names by its own rules.
   if (wish.place.empty()) TRY(check_image_name(wish.facts.name));
   if (wish.facts.devices.empty() || wish.facts.devices.size() > kImageDevicesMax) {
     return cloud::error(cloud::kValue,

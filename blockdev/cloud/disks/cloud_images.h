@@ -1,8 +1,8 @@
-// CloudImages: machine images as the clouds' APIs see them: a name for snapshots, and what a
-// machine would do with each. The data is the snapshots'.
+// CloudImages: machine images (AMIs). An image is a named set of snapshots with a block device
+// mapping. It holds no data of its own.
 //
-// An account sees its own and those that were shared with it. The reasons of errors are EC2's
-// codes. Thread rule: from any thread that may block.
+// An account sees its own and those that were shared with it. Error reasons are EC2's codes. Thread
+// rule: from any thread that may block.
 #pragma once
 
 #include <memory>
@@ -20,7 +20,7 @@ inline constexpr std::string_view kImagePrefix = "ami-";
 
 struct CloudImage {
   std::string id;  // "ami-..."
-  // As that of its snapshots together.
+  // The combined state of its snapshots.
   SnapshotState state = SnapshotState::kCompleted;
   CloudNote note;  // with `image`
 
@@ -32,8 +32,8 @@ struct CloudImageWish {
   std::string description;
   CloudTags tags;
   std::vector<std::string> shared_with = {};
-  std::string place = {};        // where its name counts, for an API that has such places
-  std::string source_name = {};  // how the client calls what it is made of
+  std::string place = {};        // in which its name is unique, for APIs that have scopes
+  std::string source_name = {};  // the client's name for its source
 };
 
 class CloudImages {
@@ -41,22 +41,21 @@ class CloudImages {
   // The snapshots outlive this.
   CloudImages(const CloudGround& ground, CloudSnapshots& snapshots);
 
-  // By id.
+  // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudImage>> list(const std::string& account);
   [[nodiscard]] Result<CloudImage> find(const std::string& account, const std::string& id);
   // The same, and kDenied for one that is only shared with the account.
   [[nodiscard]] Result<CloudImage> find_own(const std::string& account, const std::string& id);
 
-  // The name is one that the account has for no other image. Each device has a snapshot that the
-  // account sees.
+  // The name must be unique in the account, and each device's snapshot visible to the account.
   [[nodiscard]] Result<CloudImage> create(const std::string& account, CloudImageWish wish);
   // The snapshots stay.
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
                             const std::function<Status(CloudNote& note)>& change);
-  // kSnapshotInUse if an image needs the snapshot. No new one will while the lock is held.
+  // kSnapshotInUse if an image uses the snapshot. No new image can use it while the lock is held.
   [[nodiscard]] Result<std::unique_ptr<worker::PeerLock>> hold_unused(const std::string& snapshot);
-  // Of a snapshot that no image needs.
+  // Deletes a snapshot unless an image uses it.
   [[nodiscard]] Status remove_snapshot(const std::string& account, const std::string& snapshot);
 
  private:

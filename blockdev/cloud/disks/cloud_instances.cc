@@ -1,3 +1,4 @@
+// Lists, registers, tags and deregisters instances in the shared instance list.
 #include "blockdev/cloud/disks/cloud_instances.h"
 
 #include <algorithm>
@@ -9,7 +10,7 @@ namespace strata::cloud {
 namespace {
 
 constexpr size_t kIdShown = 64;
-// What machines call the disk that they start from.
+// Device names of a boot disk.
 constexpr std::string_view kRootDevices[] = {"/dev/sda1", "/dev/xvda", "/dev/sda", "/dev/vda",
                                              "/dev/nvme0n1"};
 

@@ -1,8 +1,8 @@
 // Instances as the clouds' APIs see them: the servers' hosts, machines that registered, and those
 // that were launched (cloud_launches.h).
 //
-// An account sees those that it registered; hosts belong to the account of the server's own
-// keys. The reasons of errors are EC2's codes. Thread rule: from any thread that may block.
+// An account sees those that it registered; hosts belong to the account of the server's own keys.
+// Error reasons are EC2's codes. Thread rule: from any thread that may block.
 #pragma once
 
 #include <optional>
@@ -22,7 +22,7 @@ struct CloudInstance {
   CloudTags tags = {};
   std::optional<exports::Launch> launch = {};
   std::string architecture = {};  // of a host
-  bool is_namesake = false;       // a host that came earlier has its name
+  bool is_namesake = false;       // an earlier host has the same name
 
   // Empty: it is in every region, and there in the first zone.
   [[nodiscard]] std::string zone() const { return launch ? launch->zone : std::string(); }
@@ -36,14 +36,14 @@ struct CloudInstance {
   }
 };
 
-// By id, with those that were terminated in the last hour.
+// Sorted by id, with those that were terminated in the last hour.
 [[nodiscard]] Result<std::vector<CloudInstance>> cloud_instances(const CloudGround& ground,
                                                                  const std::string& account);
 [[nodiscard]] Result<CloudInstance> find_instance(const CloudGround& ground,
                                                   const std::string& account,
                                                   const std::string& id);
 
-// The same name gives the same instance; an address replaces the one before.
+// Idempotent for a name. An address replaces the previous one.
 [[nodiscard]] Result<CloudInstance> register_instance(const CloudGround& ground,
                                                       const std::string& account,
                                                       const std::string& name,

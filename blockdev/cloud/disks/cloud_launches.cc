@@ -1,3 +1,4 @@
+// Launches instances with their volumes, changes their state, and cleans up abandoned launches.
 #include "blockdev/cloud/disks/cloud_launches.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// CloudLaunches: instances that clients launch, stop and terminate. Each is a place to attach
-// volumes and nothing else: no machine runs.
+// CloudLaunches: instances that clients launch, stop and terminate. Each is only a record that
+// volumes can be attached to: no machine runs.
 //
-// The reasons of errors are EC2's codes. Thread rule: from any thread that may block.
+// Error reasons are EC2's codes. Thread rule: from any thread that may block.
 #pragma once
 
 #include <string>
@@ -49,7 +49,7 @@ class CloudLaunches {
  private:
   [[nodiscard]] Result<std::vector<exports::Instance>> find_or_add(const std::string& account,
                                                                    const LaunchWish& wish);
-  // made: gets the ids of the volumes.
+  // made: receives the ids of the new volumes.
   [[nodiscard]] Status equip(const exports::Instance& instance, const LaunchWish& wish,
                              std::vector<std::string>& made);
   // Under the instance's lock.

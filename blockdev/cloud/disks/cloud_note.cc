@@ -1,3 +1,4 @@
+// The JSON encoding of CloudMetadata, resource ids, and the limits on tags.
 #include "blockdev/cloud/disks/cloud_note.h"
 
 #include <algorithm>

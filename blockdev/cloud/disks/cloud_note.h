@@ -1,4 +1,5 @@
-// CloudNote: what the API of a cloud was told of a volume or a snapshot, and what only it knows.
+// CloudMetadata: the attributes of a volume, snapshot or image that only the cloud APIs use, such
+// as owner, tags and client token.
 //
 // Thread rule: plain data.
 #pragma once
@@ -31,7 +32,7 @@ struct VolumeModification {
   int64_t when_ms = 0;
 };
 
-// Of a machine image: a disk that a machine made of it would have.
+// One entry of a machine image's block device mapping.
 struct ImageDevice {
   std::string device;    // "/dev/sda1"
   std::string snapshot;  // "snap-..."
@@ -41,13 +42,13 @@ struct ImageDevice {
 };
 struct ImageFacts {
   std::string name;
-  std::string family = {};        // images of which the newest is meant; Google has them
+  std::string family = {};        // Google's image family, which resolves to its newest image
   std::string architecture = {};  // "x86_64", "arm64"
   std::string root_device = {};   // one of the devices
   std::vector<ImageDevice> devices = {};
 };
 
-// An attachment that is over, while it is shown as ending.
+// A finished attachment, kept while it is reported as detaching.
 struct EndedAttachment {
   std::string instance;
   std::string device;
@@ -55,17 +56,17 @@ struct EndedAttachment {
   int64_t until_ms = 0;
 };
 
-// Of a volume that is to be a copy of another, or is being made in a cluster, until it is there.
+// The plan for a volume that is still being copied, or being created on Ceph.
 struct PendingCopy {
   std::string snapshot = {};  // of the source, made for this; empty: it has not begun
   std::string profile = {};
   uint64_t iops = 0;
   uint64_t bytes_per_second = 0;
-  bool new_key = false;      // the copy gets a data key of its own, under the note's `key`
+  bool new_key = false;      // the copy gets its own data key, under CloudMetadata::key
   std::string problem = {};  // why it failed; empty: it has not
 };
 
-// Of a snapshot: when it went to the archive and came back. 0: it has not.
+// When a snapshot was archived and restored; 0: never.
 struct SnapshotTiering {
   int64_t archived_ms = 0;
   int64_t restored_ms = 0;
@@ -77,20 +78,20 @@ struct SnapshotTiering {
 };
 
 struct CloudNote {
-  std::string id;        // "vol-...", "snap-..."; empty: there is no note
-  std::string whole_id;  // 32 hexadecimal digits, which `id` begins as
+  std::string id;        // "vol-...", "snap-..."; empty: there is no record
+  std::string whole_id;  // 32 hexadecimal digits; `id` has the first of them
   std::string host;      // the server that made it
   std::string owner;     // account; empty: that of the server's own keys
-  // Of an API whose clients choose names: the name, and where it counts ("projects/p/zones/z").
+  // For APIs with client-chosen names: the name, and its scope ("projects/p/zones/z").
   std::string name;
   std::string place;
   int64_t made_ms = 0;
   CloudTags tags;
   std::string token;    // ClientToken; empty: none
-  std::string request;  // digest of what was asked with it
+  std::string request;  // digest of the request parameters
   std::string description;
-  std::string source;       // of a volume its snapshot's id, of a snapshot its volume's
-  std::string source_name;  // what an API with names called it; empty: its id
+  std::string source;       // a volume's source snapshot, or a snapshot's source volume (id)
+  std::string source_name;  // the client's name for the source; empty: its id
   std::string kind;         // of a snapshot: the type that its client named; empty: none
   uint64_t size_bytes = 0;  // of a snapshot or copy that is not complete yet
   std::string key;          // the master key of such a one, if it is encrypted
@@ -100,23 +101,23 @@ struct CloudNote {
   int64_t attached_ms = 0;
   std::optional<VolumeModification> modification;
   std::optional<ImageFacts> image;  // of a machine image
-  // Fast restore: since when volumes of a snapshot are fetched whole before they are available. Of
-  // a volume: that it is one of those. 0: not.
+  // For a snapshot: when fast restore was enabled, so that its volumes are fetched whole before
+  // they are available. For a volume: non-zero if it was restored that way. 0: off.
   int64_t fast_ms = 0;
-  std::vector<std::string> fast_zones;  // where that holds; empty: everywhere
+  std::vector<std::string> fast_zones;  // where fast restore is enabled; empty: everywhere
   // Where EC2's API made it; empty: it is in every region, and there in the first zone.
   std::string region;
   std::string zone;
   std::string source_volume;  // of a volume that is a copy: "vol-..."
   std::optional<PendingCopy> copy;
   SnapshotTiering tiering;
-  // Of a snapshot that is not complete: how far its job is, and why it failed; empty: it has not.
+  // For an incomplete snapshot: its job's progress, and the reason if it failed.
   unsigned percent = 0;
   std::string problem;
-  // Of a volume that is gone for clients: the server that removes it once nothing reads it.
-  // Of such a snapshot: the server that was asked to delete it.
+  // Set when the resource is already deleted for clients. For a volume: the server that removes it
+  // once nothing reads it. For a snapshot: the server that got the request.
   std::string deleted_by;
-  // Of a volume that all servers of the store look after: where it is. Empty: `host` has it.
+  // The Ceph pool of a volume that all servers share. Empty: the volume is local to `host`.
   std::string pool;
   std::optional<EndedAttachment> ended;
 
@@ -126,17 +127,17 @@ struct CloudNote {
 };
 
 [[nodiscard]] std::string encode_note(const CloudNote& note);
-// kCorrupt for what is no note. What is missing is empty.
+// kCorrupt if the text is no metadata record. Missing members are left empty.
 [[nodiscard]] Result<CloudNote> decode_note(Bytes text);
 
 inline constexpr std::string_view kVolumePrefix = "vol-";
 inline constexpr std::string_view kSnapshotPrefix = "snap-";
 // The id of a volume or snapshot that has these 32 hexadecimal digits.
 [[nodiscard]] std::string cloud_id(std::string_view prefix, std::string_view whole_id);
-// Whether it could be one: the prefix and up to 32 hexadecimal digits.
+// Checks the syntax only: the prefix and up to 32 hexadecimal digits.
 [[nodiscard]] bool is_cloud_id(std::string_view prefix, std::string_view id) noexcept;
 
-// Adds tags to others; the reasons are EC2's.
+// Adds tags to a set. Errors have EC2's codes.
 [[nodiscard]] Status merge_tags(CloudTags& into, const CloudTags& added);
 
 }  // namespace strata::cloud

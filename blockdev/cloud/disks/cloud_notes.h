@@ -1,4 +1,4 @@
-// CloudNotes: the notes of all volumes, of all snapshots, or of all images.
+// CloudMetadataStore: the metadata records of all volumes, all snapshots or all images.
 //
 // Thread rule: from any thread that may block.
 #pragma once
@@ -14,8 +14,8 @@ class CloudNotes : public CloudRecords<CloudNote> {
   CloudNotes(FindRepository repository, std::string prefix)
       : CloudRecords(std::move(repository), std::move(prefix), {encode_note, decode_note}) {}
 
-  // As update(); a new one begins as `otherwise`, unless that was stored once: writing it again
-  // would undo a delete.
+  // Like update(). A missing record starts from `otherwise`, unless that was stored before: writing
+  // it again would undo a delete.
   [[nodiscard]] Status change(const std::string& name, const CloudNote& otherwise,
                               const Edit& edit) {
     return update(name, edit, otherwise.made_ms == 0 ? &otherwise : nullptr);

@@ -1,8 +1,9 @@
-// CloudSnapshots: those that are not complete, on whichever server they are being made.
+// CloudSnapshots: tracks, resumes and cancels pending snapshots, on any server of the store.
 //
-// A job holds the lock of its snapshot from before the note is written until the manifest or the
-// reason of its failure is there. So a note with neither, whose lock is free, is of a server
-// that has stopped or died. If the volume is in a cluster, whoever finds it goes on with it.
+// A job holds the lock of its snapshot from before the metadata record is written until the
+// manifest or the reason of its failure is there. So a metadata record with neither, whose lock is
+// free, belongs to a server that has stopped or died. If the volume is in a cluster, the server
+// that finds the record resumes the job.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
@@ -17,7 +18,7 @@ constexpr std::chrono::seconds kCancelWait{20};
 // For another server to notice that its snapshot was deleted; it may be dead.
 constexpr std::chrono::seconds kCancelElsewhereWait{5};
 constexpr std::chrono::seconds kSettleTime{2};
-// All is there only when the manifest is.
+// 100 percent is reported only once the manifest is stored.
 constexpr unsigned kPendingPercentMax = 99;
 constexpr const char* kServerStopped = "It was not complete when the server stopped.";
 
@@ -35,7 +36,7 @@ unsigned percent_done(const snapshot::JobStatus& job) {
 
 CloudSnapshots::~CloudSnapshots() {
   reports_.stop();
-  // Their last step is here.
+  // The jobs call back into this object when they end.
   UniqueLock lock(mutex_);
   for (const auto& [name, job] : jobs_) (void)ground_.snapshots.jobs().cancel(job);
   job_ended_.wait(lock, [this]() REQUIRES(mutex_) { return jobs_running_ == 0; });
@@ -179,7 +180,7 @@ Result<bool> CloudSnapshots::goes_on(CloudSnapshot& snapshot) {
     }
   }
   if (!snapshot.note.problem.empty()) return false;
-  // With other servers all show what the note says, so that progress never goes back.
+  // With peers, every server reports the stored progress, so that it never goes back.
   if (const auto job = job_of(snapshot.name); job && !ground_.peers().shared()) {
     snapshot.percent = percent_done(*job);
   }
@@ -189,7 +190,7 @@ Result<bool> CloudSnapshots::goes_on(CloudSnapshot& snapshot) {
 Result<std::optional<CloudSnapshot>> CloudSnapshots::unfinished(const std::string& name,
                                                                 const CloudNote& note) {
   using Found = std::optional<CloudSnapshot>;
-  // Only a snapshot that was complete gets its note later.
+  // Only a snapshot that was complete gets its metadata record later.
   if (note.made_ms == 0) return Found();
   CloudSnapshot out = pending(name, note);
   TRY_ASSIGN(const bool going, goes_on(out));
@@ -207,7 +208,7 @@ Result<std::optional<CloudSnapshot>> CloudSnapshots::unfinished(const std::strin
   TRY_ASSIGN(const auto now, notes_.find(name));
   if (now == nullptr || !now->deleted_by.empty()) return Found();
   if (now->problem.empty()) {
-    // What keeps it from being resumed now, such as another server that does so, will pass.
+    // An obstacle to resuming, such as a peer that is doing so, is temporary.
     const Result<bool> resumed = resume(name, *now);
     if (!resumed.ok() || *resumed) return Found(std::move(out));
   }
@@ -223,7 +224,7 @@ Result<std::optional<CloudSnapshot>> CloudSnapshots::unfinished(const std::strin
 
 void CloudSnapshots::bury(const std::string& name, const CloudNote& note,
                           const std::string& problem) {
-  // With the lock it is certain that a job that only stood still will store no manifest.
+  // The lock ensures that a job that had merely stalled cannot store a manifest.
   const auto alone = ground_.peers().lock(job_lock(name), {});
   if (!alone.ok()) return;
   (void)ground_.snapshots.drop_claim(note.host, note.whole_id);

@@ -1,5 +1,6 @@
-// CloudRecords: small records of one kind, as objects in the place where snapshots are kept: as
-// durable as those, and the same for all servers that share the place. Every call asks the place.
+// RecordStore: small records of one type, stored as objects on the snapshot repository's backend.
+// They are as durable as snapshots, and shared by all servers that use the backend. Every call goes
+// to the backend.
 //
 // Thread rule: from any thread that may block.
 #pragma once
@@ -31,7 +32,7 @@ class CloudRecords {
   CloudRecords(FindRepository repository, std::string prefix, Format format)
       : repository_(std::move(repository)), prefix_(std::move(prefix)), format_(format) {}
 
-  // What there is, without reading it; the keys are the names.
+  // Lists the records without reading them; the keys are their names.
   [[nodiscard]] Result<std::vector<chunks::PlacedObject>> listing() {
     TRY_ASSIGN(snapshot::Repository * repository, repository_());
     std::vector<chunks::PlacedObject> out;
@@ -49,7 +50,7 @@ class CloudRecords {
     }
   }
 
-  // By name.
+  // Sorted by name.
   [[nodiscard]] Result<All> all() {
     UniqueLock lock(mutex_);
     const std::shared_ptr<const Known> known = known_;
@@ -92,14 +93,14 @@ class CloudRecords {
     return One(std::make_shared<Record>(std::move(record)));
   }
 
-  // Whatever was there. Durable when it returns, as the following.
+  // Overwrites any existing record. Durable on return, as are update() and remove().
   [[nodiscard]] Status put(const std::string& name, const Record& record) {
     TRY_ASSIGN(snapshot::Repository * repository, repository_());
     return repository->store().place().put(prefix_ + name, as_bytes(format_.encode(record)), false);
   }
 
-  // Changes one by compare-and-swap: `edit` runs again if another server came between, and its
-  // error changes nothing. first: what it begins as if there is none; null: that is kNotFound.
+  // Updates a record by compare-and-swap: `edit` runs again after a peer's concurrent write, and
+  // nothing changes if it fails. first: the initial value of a missing record; null: kNotFound.
   using Edit = std::function<Status(Record& record)>;
   [[nodiscard]] Status update(const std::string& name, const Edit& edit,
                               const Record* first = nullptr) EXCLUDES(changing_) {
@@ -112,7 +113,7 @@ class CloudRecords {
       TRY(edit(record));
       return format_.encode(record);
     };
-    // Spares the threads of one server the retries.
+    // Avoids retries between the threads of one server.
     const MutexLock lock(changing_);
     return repository->store().place().update(prefix_ + name, kRecordBytesMax, edited);
   }
@@ -132,7 +133,7 @@ class CloudRecords {
   const Format format_;
   Mutex changing_;
   Mutex mutex_;
-  // Spares reading again what a listing shows unchanged.
+  // A cache: records that a listing shows unchanged are not read again.
   std::shared_ptr<const Known> known_ GUARDED_BY(mutex_) = std::make_shared<Known>();
 };
 

@@ -1,3 +1,4 @@
+// CloudSnapshots: listing, lookup, creation from volumes, and deletion.
 #include "blockdev/cloud/disks/cloud_snapshots.h"
 
 #include <algorithm>
@@ -66,7 +67,8 @@ bool CloudSnapshots::visible(const std::string& account, const CloudNote& note,
 
 Result<std::vector<CloudSnapshot>> CloudSnapshots::list(const std::string& account) {
   TRY_ASSIGN(const auto complete, ground_.snapshots.list(own_place_name()));
-  // In this order: a note is written before its manifest, so none is taken for another's.
+  // In this order: a metadata record is written before its manifest, so none is taken for
+  // another's.
   TRY_ASSIGN(CloudNotes::All notes, notes_.all());
   std::vector<CloudSnapshot> out;
   Sharings sharings;
@@ -80,7 +82,7 @@ Result<std::vector<CloudSnapshot>> CloudSnapshots::list(const std::string& accou
     const CloudNote* const note = entry ? entry.mapped().get() : nullptr;
     if (!visible(account, note != nullptr ? *note : none, &sharings)) continue;
     if (note == nullptr && info.name == cloud_id(kSnapshotPrefix, info.id)) {
-      // An API made it: it was deleted between the two listings, or has lost its note.
+      // An API made it: it was deleted between the two listings, or has lost its metadata record.
       TRY_ASSIGN(snapshot::Repository * own, ground_.snapshots.repository(own_place_name()));
       TRY_ASSIGN(const bool there, own->store().has_manifest(info.name));
       if (!there) continue;
@@ -179,7 +181,7 @@ Result<CloudSnapshot> CloudSnapshots::create(const std::string& account,
     return !begun.ok() && (begun.error().reason == cloud::kSnapshotRate ||
                            begun.error().reason == cloud::kSnapshotLimit);
   };
-  // Until the volume's other snapshot has ended; for room among all jobs, until the next attempt.
+  // Wait for the volume's other snapshot to end. At the job limit, pause and try again.
   const auto my_turn = [&] { return !ground_.snapshots.is_making(volume.id); };
   while (must_wait() && !end.passed(std::chrono::steady_clock::now()) &&
          wait_until(my_turn, wish.patience)) {

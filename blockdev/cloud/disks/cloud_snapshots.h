@@ -1,8 +1,8 @@
-// CloudSnapshots: snapshots as the clouds' APIs see them: of volumes, copied, and written by
-// clients.
+// CloudSnapshots: the cloud APIs' snapshots, whether taken of a volume, copied, or uploaded by
+// blocks.
 //
-// An account sees its own and those that were shared with it; snapshots without a note belong to
-// the account of the server's own keys. Thread rule: from any thread that may block.
+// An account sees its own and those that were shared with it; snapshots without a metadata record
+// belong to the account of the server's own keys. Thread rule: from any thread that may block.
 #pragma once
 
 #include <condition_variable>
@@ -25,11 +25,11 @@
 
 namespace strata::cloud {
 
-// Owns the snapshots that volumes are being made of, so that no client sees them, and may read all
-// others. Their description is the volume's id.
+// The internal account that owns the temporary snapshots behind volume copies, which hides them
+// from clients. It may read all snapshots. Their description is the volume's id.
 inline constexpr const char* kCopyAccount = "copies";
 
-// The volume of a snapshot that has none.
+// The volume id reported for a snapshot without a source volume.
 inline constexpr std::string_view kVolumeOfUploads = "vol-ffffffff";
 
 enum class SnapshotState : uint8_t { kPending, kCompleted, kFailed };
@@ -50,27 +50,26 @@ struct CloudSnapshot {
   CloudNote note;
 };
 
-// Asked under the lock under which new ones are made: whether there is room for one, such as for
-// its name.
+// Runs under the creation lock and may refuse the new resource, for example if its name is taken.
 using MayBeMade = std::function<Status()>;
 
-// What is asked of a new one.
+// The parameters of a new snapshot.
 struct SnapshotWish {
   std::string description;
   CloudTags tags;
   std::string token = {};    // the same token gives the same snapshot; empty: none
-  std::string request = {};  // digest of what was asked with it
-  // New, of one that is written by a client or is a copy; absent: as what it begins as.
+  std::string request = {};  // digest of the request parameters
+  // A new key for an upload or a copy; absent: encrypted like its source.
   CloudEncryption::DataKey data_key = {};
-  std::string name = {};  // of the note, with its place
+  std::string name = {};  // name and scope: as in CloudMetadata
   std::string place = {};
-  std::string source_name = {};  // how the client calls the volume
+  std::string source_name = {};  // the client's name for the volume
   std::string kind = {};         // the type of snapshot that it names
-  MayBeMade may_be_made = {};    // absent: yes
-  // How long it waits for its turn while another one of the volume is made.
+  MayBeMade may_be_made = {};    // optional
+  // How long to wait while another snapshot of the volume is being taken.
   std::chrono::seconds patience{0};
-  std::string region = {};  // as the note has it
-  // Of several made together: what each has besides `tags`, by the id of its volume.
+  std::string region = {};  // as in CloudMetadata
+  // For create_together(): additional tags of each snapshot, by volume id.
   std::map<std::string, CloudTags> tags_by_volume = {};
 };
 
@@ -88,25 +87,25 @@ class CloudSnapshots {
   CloudSnapshots(const CloudSnapshots&) = delete;
   CloudSnapshots& operator=(const CloudSnapshots&) = delete;
 
-  // By id.
+  // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudSnapshot>> list(const std::string& account);
   [[nodiscard]] Result<CloudSnapshot> find(const std::string& account, const std::string& id);
   // The same, and kDenied for one that is only shared with the account.
   [[nodiscard]] Result<CloudSnapshot> find_own(const std::string& account, const std::string& id);
 
-  // Waits a moment for those of them that are nearly complete: whoever is told "pending" asks again
-  // after 15 seconds.
+  // Waits briefly for nearly complete snapshots, because a client that sees "pending" polls again
+  // only after 15 seconds.
   void settle(const std::vector<std::string>& ids);
 
-  // Goes on with those that a server has left unfinished. Whether one of the volume ("vol-...";
-  // empty: of any) is pending then.
+  // Resumes snapshots that a server left unfinished. Returns whether a snapshot of the volume
+  // ("vol-..."; empty: any) is still pending.
   [[nodiscard]] Result<bool> resume_all(const std::string& volume = {});
 
-  // Of what the volume holds when this returns, or a little before; the copying goes on.
+  // Captures the volume as it is at or shortly before the return. Copying continues afterwards.
   [[nodiscard]] Result<CloudSnapshot> create(const std::string& account,
                                              const volume::VolumeInfo& volume,
                                              const SnapshotWish& wish);
-  // Of several volumes at one moment.
+  // Captures several volumes at the same point in time.
   [[nodiscard]] Result<std::vector<CloudSnapshot>> create_together(
       const std::string& account, const std::vector<volume::VolumeInfo>& volumes,
       const SnapshotWish& wish);
@@ -116,23 +115,23 @@ class CloudSnapshots {
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
                             const std::function<Status(CloudNote& note)>& change);
 
-  // IncorrectState for one in the archive, whose data nobody gets until it is restored.
+  // IncorrectState for an archived snapshot, whose data is unavailable until it is restored.
   [[nodiscard]] Status check_not_archived(const CloudSnapshot& snapshot) const;
 
-  // Who may share snapshots with everybody.
+  // The accounts' block-public-access settings.
   [[nodiscard]] PublicSharings& sharings() noexcept { return sharings_; }
 
-  // One that the client writes: see snapshot/uploads.h. parent: an id, or empty.
+  // Begins a snapshot that the client writes: see snapshot/uploads.h. parent: an id, or empty.
   [[nodiscard]] Result<CloudSnapshot> begin_upload(const std::string& account, uint64_t size_bytes,
                                                    const std::string& parent,
                                                    std::chrono::minutes patience,
                                                    const SnapshotWish& wish);
-  // A complete one, or one that is being written. Kept open: whoever asks for one block asks for
-  // others.
+  // Opens a complete snapshot or an upload. The result is cached, as more block requests will
+  // follow.
   [[nodiscard]] Result<std::shared_ptr<const OpenSnapshot>> open(const std::string& account,
                                                                  const std::string& id,
                                                                  bool to_write = false);
-  // The plain bytes of a block that the snapshot has, a chunk's, verified; and their SHA-256.
+  // Reads and verifies the plaintext of a block (one chunk) in the snapshot. Returns its SHA-256.
   [[nodiscard]] Result<chunks::ChunkId> read_block(const OpenSnapshot& snapshot, uint32_t index,
                                                    MutableBytes to);
   [[nodiscard]] Status complete_upload(const CloudSnapshot& snapshot,
@@ -141,7 +140,7 @@ class CloudSnapshots {
   [[nodiscard]] Result<bool> related(const chunks::Manifest& a, const chunks::Manifest& b);
   [[nodiscard]] const CloudGround& ground() const noexcept { return ground_; }
   [[nodiscard]] CloudEncryption& encryption() noexcept { return encryption_; }
-  // Somebody else has removed all snapshots: nothing of them stays in memory.
+  // Drops all cached state, after all snapshots were removed by other means.
   void forget_all();
 
  private:
@@ -155,12 +154,12 @@ class CloudSnapshots {
 
   void keep_open(const std::string& id, Opened opened);
   void close(const std::string& id);
-  // Whether what was opened before is still there, and who may see it now.
+  // Checks that a cached snapshot still exists, and returns its current owner and sharing.
   [[nodiscard]] Result<CloudNote> look_again(const OpenSnapshot& before);
-  // As it is shown.
+  // A complete snapshot as clients see it.
   [[nodiscard]] CloudSnapshot completed(const snapshot::SnapshotInfo& info,
                                         const CloudNote* note) const;
-  // Of a volume, up to where its moment is awaited.
+  // Begins a snapshot of a volume, without waiting for its point in time.
   [[nodiscard]] Result<CloudSnapshot> begin_named(const std::string& account,
                                                   const volume::VolumeInfo& volume,
                                                   const SnapshotWish& wish, bool& is_new);
@@ -169,7 +168,7 @@ class CloudSnapshots {
   [[nodiscard]] CloudNote new_note(const std::string& account, const SnapshotWish& wish) const;
   [[nodiscard]] Result<CloudSnapshot> begin_job(const volume::VolumeInfo& volume, CloudNote note,
                                                 std::shared_ptr<snapshot::CommonInstant> common);
-  // What was made with the wish's token before. `alone` is held until the new one has its note.
+  // The snapshot made earlier with the same token. `alone` is held until the new record is stored.
   [[nodiscard]] Result<std::optional<CloudSnapshot>> find_token(const std::string& account,
                                                                 const SnapshotWish& wish,
                                                                 Lock& alone);
@@ -177,32 +176,32 @@ class CloudSnapshots {
                                                      const CloudSnapshot& from,
                                                      const SnapshotWish& wish);
 
-  // Those without a manifest (cloud_pending.cc).
+  // Pending snapshots, which have no manifest yet (cloud_pending.cc).
   using BeginJob = std::function<Result<uint64_t>(const snapshot::JobTies& ties)>;
-  // Stores the note, and begins the job.
+  // Stores the metadata record, and begins the job.
   [[nodiscard]] Result<CloudSnapshot> run_job(const CloudNote& note, const BeginJob& begin);
   [[nodiscard]] Status begin_locked(const std::string& name, const SharedLock& alone,
                                     const BeginJob& begin);
   void end_job(const std::string& name, const Status& outcome, bool left);
   // False if it cannot be resumed, now or later.
   [[nodiscard]] Result<bool> resume(const std::string& name, const CloudNote& note);
-  // Of this server.
+  // Finds only this server's jobs.
   [[nodiscard]] std::optional<snapshot::JobStatus> job_of(const std::string& name) const;
-  // Tells the other servers how far a job is, and learns if one has deleted it. True at its end.
+  // Publishes a job's progress and checks whether a peer has deleted it. True once it has ended.
   [[nodiscard]] bool report(const std::string& name);
   [[nodiscard]] static CloudSnapshot pending(const std::string& name, const CloudNote& note);
-  // Fills in how far it is.
+  // Also fills in the snapshot's progress.
   [[nodiscard]] Result<bool> goes_on(CloudSnapshot& snapshot);
-  // Of one whose manifest the caller has not found. Nothing: it is gone.
+  // The state of a snapshot whose manifest was not found. Nothing: it is gone.
   [[nodiscard]] Result<std::optional<CloudSnapshot>> unfinished(const std::string& name,
                                                                 const CloudNote& note);
-  // Its moment is past.
+  // Returns once the snapshot's point in time is fixed.
   [[nodiscard]] Status wait_for_instant(const CloudSnapshot& made);
   [[nodiscard]] Status take_back(const CloudSnapshot& made);
-  // These two do what a dead server has left undone.
+  // These two clean up after a dead server.
   void bury(const std::string& name, const CloudNote& note, const std::string& problem);
   void finish_deleting(const std::string& name, const CloudNote& note);
-  // Removes all that there is of it; under the lock of its job.
+  // Removes every trace of the snapshot. The caller holds its job's lock.
   [[nodiscard]] Status purge(const std::string& name);
 
   const CloudGround ground_;

@@ -1,4 +1,4 @@
-// CloudSnapshots: those that clients write, copies, and reading by blocks.
+// CloudSnapshots: uploads by blocks, copies, and block reads.
 #include <algorithm>
 #include <set>
 
@@ -9,8 +9,7 @@
 namespace strata::cloud {
 namespace {
 
-// How old what is known of an open snapshot may be, where no other server can change it: whether it
-// is there, and who may see it.
+// How long an open snapshot's existence and permissions are cached, if no peer can change them.
 constexpr std::chrono::seconds kOpenFor{2};
 // A copy is an upload without blocks. If its server dies, it ends after this.
 constexpr std::chrono::minutes kCopyPatience{1};
@@ -62,7 +61,7 @@ Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, u
   CloudNote note = new_note(account, wish);
   note.size_bytes = size_bytes;
   note.key = wish.data_key ? wish.data_key->master : parent_key;
-  // First: a note without its upload is that of one that failed.
+  // The upload comes first: a record without its upload counts as failed.
   const Status begun = ground_.uploads.begin({.name = note.id,
                                               .id = note.whole_id,
                                               .size_bytes = size_bytes,
@@ -91,7 +90,7 @@ Result<CloudSnapshot> CloudSnapshots::copy(const std::string& account, const std
   return find(account, begun.id);
 }
 
-// Every block is read and stored again: it goes on when this returns.
+// Re-encrypts every block, in a job that continues after the return.
 Result<CloudSnapshot> CloudSnapshots::copy_encrypted(const std::string& account,
                                                      const CloudSnapshot& from,
                                                      const SnapshotWish& wish) {
@@ -118,7 +117,7 @@ Result<CloudNote> CloudSnapshots::look_again(const OpenSnapshot& before) {
     TRY_ASSIGN(snapshot::Repository * own, ground_.snapshots.repository(own_place_name()));
     TRY_ASSIGN(there, own->store().has_manifest(known.name));
   } else {
-    // What is known of manifests is kept: none is read for this.
+    // Manifest summaries are cached, so this reads none.
     TRY_ASSIGN(const auto all, ground_.snapshots.list(own_place_name()));
     there = std::ranges::any_of(all, [&](const snapshot::SnapshotInfo& one) {
       return one.name == known.name && one.id == known.note.whole_id;

@@ -1,3 +1,4 @@
+// CloudVolumes: listing, reported states, modification and deletion.
 #include "blockdev/cloud/disks/cloud_volumes.h"
 
 #include <fmt/format.h>
@@ -94,7 +95,7 @@ CloudVolume CloudVolumes::joined(volume::VolumeInfo info, const CloudNotes::All&
   return out;
 }
 
-// A fast restore is `creating` until all is fetched. Whoever waits for that learns of a failure.
+// A fast restore is `creating` until all data is fetched. A failed fetch is reported to the client.
 void CloudVolumes::add_hydration(CloudVolume& volume) const {
   const auto absent = ground_.snapshots.hydrating();
   const auto found = std::ranges::find(absent, volume.info.id, &snapshot::HydrationInfo::volume_id);
@@ -117,7 +118,7 @@ void CloudVolumes::add_states(CloudVolume& volume) const {
                          AttachmentState::kDetaching};
   }
   if (!volume.note.modification) return;
-  // Both states take as long as any.
+  // Each of the two states lasts for the state delay.
   const int64_t changed = volume.note.modification->when_ms;
   constexpr unsigned kHalf = 50;
   if (ground_.is_passing(changed)) {
@@ -232,7 +233,7 @@ Result<CloudVolume> CloudVolumes::modify(const std::string& account, const std::
   if (other_type) carry_speeds(before.info, wish);
   const bool other_speed = change.type || change.iops || change.throughput;
   volume::Provision wanted = given;
-  // One that another made may have limits that no type has; it grows all the same.
+  // A volume made outside this API may have limits that fit no type; it can still grow.
   if (other_speed || given.profile == old.type) {
     TRY_ASSIGN(wanted, provision_of(wish));
   }

@@ -1,12 +1,12 @@
-// CloudVolumes: volumes as the clouds' APIs see them.
+// CloudVolumes: creates, changes, attaches and deletes volumes for the cloud APIs.
 //
-// An account sees the volumes that it made; those without a note belong to the account of the
-// server's own keys. The reasons of errors are EC2's codes. Thread rule: from any thread that may
+// An account sees the volumes that it made; those without a metadata record belong to the account
+// of the server's own keys. Error reasons are EC2's codes. Thread rule: from any thread that may
 // block.
 //
-// Servers that share a store make their volumes in the cluster. They take turns by locks
-// (worker::Peers), in this order: a token, a name, a volume's use (attach, detach, delete), the
-// work on it (making it, removing it later). Work whose lock is free is any server's to finish.
+// Servers that share a store make their volumes in the cluster. They synchronize by locks
+// (worker::Peers), taken in this order: a token, a name, a volume's use (attach, detach, delete),
+// the work on it (making it, removing it later). Any server may finish work whose lock is free.
 #pragma once
 
 #include <optional>
@@ -27,7 +27,7 @@ namespace strata::cloud {
 enum class AttachmentState : uint8_t { kAttaching, kAttached, kDetaching };
 enum class ModificationState : uint8_t { kModifying, kOptimizing, kCompleted };
 
-// To whichever instance.
+// A volume's attachment to any instance.
 struct CloudAttachment {
   std::string instance;
   std::string device;  // the name that was asked for, else the device itself
@@ -44,14 +44,14 @@ struct CloudVolume {
   std::optional<host::Attachment> attached;  // to this host
   std::optional<CloudAttachment> attachment;
   bool creating = false;
-  // Of note.modification.
+  // The state of metadata.modification.
   ModificationState modification = ModificationState::kCompleted;
   unsigned modified_percent = 100;
 
   [[nodiscard]] bool in_use() const {
     return attachment || info.clients > 0 || !info.user_elsewhere.empty();
   }
-  // What its attachment is called.
+  // The device name of its attachment.
   [[nodiscard]] std::string device() const { return attachment ? attachment->device : ""; }
 };
 
@@ -62,31 +62,31 @@ struct CloudVolumeWish {
   EncryptionWish encryption = {};
   CloudTags tags;
   std::string token;    // the same token gives the same volume; empty: none
-  std::string request;  // digest of what was asked with it
+  std::string request;  // digest of the request parameters
   std::string description = {};
-  // Of the note, with its place; and of `strata volume`, if nobody has it there. Empty: the id.
+  // As in CloudMetadata; also the name in `strata volume`, if it is free there. Empty: the id.
   std::string name = {};
   std::string place = {};
-  std::string source_name = {};  // how the client calls what it begins as
-  MayBeMade may_be_made = {};    // absent: yes
-  std::string region = {};       // as the note has them
+  std::string source_name = {};  // the client's name for the source
+  MayBeMade may_be_made = {};    // optional
+  std::string region = {};       // as in CloudMetadata
   std::string zone = {};
 };
 
 // How a volume is attached.
 struct AttachWish {
-  std::string device;         // how the client calls it
+  std::string device;         // the client's name for the device
   std::string link;           // what it is called in /dev/disk/by-id; empty: as EC2 calls it
   std::string instance = {};  // empty: this host, which the others are about
   bool read_only = false;
   bool ends_with_instance = false;
-  bool at_launch = false;  // then also while it is shown as being created
+  bool at_launch = false;  // allows attaching while the state is "creating"
 };
 
-// As EC2 names devices: "/dev/sdf".
+// Accepts EC2's device names, such as "/dev/sdf".
 [[nodiscard]] Status check_device_name(const std::string& name);
 
-// What is absent stays as it is.
+// Absent members stay unchanged.
 struct VolumeChange {
   std::optional<std::string> type;
   std::optional<uint64_t> gib;
@@ -99,45 +99,45 @@ class CloudVolumes {
   // The snapshots outlive this.
   CloudVolumes(const CloudGround& ground, CloudSnapshots& snapshots);
 
-  // Takes up the deletions and copies that were under way when the server stopped. Does not wait.
+  // Resumes the deletions and copies that the last stop interrupted. Does not wait.
   void start();
-  // Before what the ground refers to stops.
+  // Call it before the services in CloudDeps stop.
   void stop();
   // Gives up those deletions and copies: all volumes are about to be removed.
   void end_errands() { errands_.clear(); }
 
-  // By id.
+  // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudVolume>> list(const std::string& account);
   [[nodiscard]] Result<CloudVolume> find(const std::string& account, const std::string& id);
 
-  // In a cluster, one of a large snapshot is `creating` until all its data is there.
+  // On Ceph, a volume from a large snapshot is `creating` until all its data is copied.
   [[nodiscard]] Result<CloudVolume> create(const std::string& account, const CloudVolumeWish& wish);
   // A new volume with what the source holds now. It is `creating` until the data is stored, for
   // which this waits up to `patience`. Without a size: the source's.
   [[nodiscard]] Result<CloudVolume> copy(const std::string& account, const std::string& source_id,
                                          const CloudVolumeWish& wish,
                                          std::chrono::seconds patience);
-  // One that a snapshot still reads is gone for clients at once, and removed afterwards.
+  // A volume that a snapshot still reads disappears for clients at once, and is removed later.
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);
-  // Takes it from the machine that it is kept for, and removes it when its last client has left.
+  // Releases the volume's reservation, and removes it when its last client has left.
   [[nodiscard]] Status discard(const std::string& account, const std::string& id);
   [[nodiscard]] Result<CloudVolume> modify(const std::string& account, const std::string& id,
                                            const VolumeChange& change);
-  // Only larger. And how fast it may be.
+  // grow() can only enlarge a volume; provide() sets its performance limits.
   [[nodiscard]] Result<CloudVolume> grow(const std::string& account, const std::string& id,
                                          uint64_t gib);
   [[nodiscard]] Result<CloudVolume> provide(const std::string& account, const std::string& id,
                                             const volume::Provision& wanted);
-  // To a server's host, by whatever means it has; or keeps it for another machine, which then
-  // connects by itself.
+  // Attaches the volume to a server's host by any available method, or reserves it for another
+  // machine, which then connects by itself.
   [[nodiscard]] Result<CloudVolume> attach(const std::string& account, const std::string& id,
                                            const AttachWish& wish);
   // device: as EC2 names them, "/dev/sdf".
   [[nodiscard]] Result<CloudVolume> attach(const std::string& account, const std::string& id,
                                            const std::string& device,
                                            const std::string& instance = {});
-  // What it was before. IncorrectState while it is used; `force` closes NBD connections of another
-  // machine.
+  // Returns the volume as it was before. IncorrectState while it is in use; `force` closes another
+  // machine's NBD connections.
   [[nodiscard]] Result<CloudVolume> detach(const std::string& account, const std::string& id,
                                            bool force = false);
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
@@ -147,7 +147,7 @@ class CloudVolumes {
 
  private:
   using Lock = std::unique_ptr<worker::PeerLock>;
-  // The right to make what a wish names, or the volume that was made for it.
+  // The locks on a request's token and name, or the volume that the request has already created.
   struct Turn {
     Lock token;
     Lock name;
@@ -159,27 +159,27 @@ class CloudVolumes {
   [[nodiscard]] static std::string work_lock(const std::string& id) { return "volume-work/" + id; }
   // Where new volumes are made; empty: in the data folder.
   [[nodiscard]] std::string pool() const;
-  // Whether this server can have the note's volume.
+  // Whether the volume is accessible to this server.
   [[nodiscard]] bool is_ours(const CloudNote& note) const;
-  // Learns what other servers have changed.
+  // Loads the peers' changes.
   [[nodiscard]] Status catch_up() const;
   [[nodiscard]] CloudVolume joined(volume::VolumeInfo info, const CloudNotes::All& notes,
                                    const std::vector<host::Attachment>& attachments) const;
   void add_attachment(CloudVolume& volume, const std::vector<host::Attachment>& attachments) const;
   void add_hydration(CloudVolume& volume) const;
-  // What passes by itself; see CloudGround::state_delay.
+  // Adds transitional states; see CloudDeps::state_delay.
   void add_states(CloudVolume& volume) const;
 
   // cloud_creation.cc
   [[nodiscard]] Result<Turn> take_turn(const std::string& account, const CloudVolumeWish& wish);
-  // An error if the volume lies in the data folder of another server, which lives.
+  // An error if the volume is in the data folder of a live peer.
   [[nodiscard]] Status check_not_elsewhere(const CloudNote& note) const;
   [[nodiscard]] CloudNote new_note(const std::string& account, const CloudVolumeWish& wish,
                                    const std::optional<CloudNote>& same) const;
-  // The snapshot that the wish names, if a volume can be made of it; and the size that follows.
+  // Finds a usable source snapshot, and derives the volume's size from it.
   [[nodiscard]] Result<CloudSnapshot> find_source(const std::string& account, const std::string& id,
                                                   VolumeTypeWish& type);
-  // Notes of volumes that `strata volume delete` has deleted.
+  // Removes the records of volumes that `strata volume delete` has deleted.
   void forget_gone(const CloudNotes::All& notes);
   [[nodiscard]] Result<volume::VolumeInfo> make(const CloudNote& note, uint64_t gib,
                                                 const volume::Provision& provision,
@@ -195,24 +195,24 @@ class CloudVolumes {
   [[nodiscard]] Status reserve(const CloudVolume& volume, const AttachWish& wish);
   [[nodiscard]] Status keep_for(const CloudVolume& volume, const AttachWish& wish);
   [[nodiscard]] Status release(const CloudVolume& volume, bool force);
-  // VolumeInUse if it still has some then, on whichever server. closing: it closes this server's.
+  // VolumeInUse if clients remain on any server. closing: close this server's connections.
   [[nodiscard]] Status wait_for_clients(const CloudVolume& volume, bool closing = false) const;
   // Closes the connections at all servers, and waits for them.
   [[nodiscard]] Status end_clients(const CloudVolume& volume) const;
   [[nodiscard]] Status carry_out(const exports::HostOrder& order);
-  // Makes the shared list say what is attached to this host, by whatever command.
+  // Publishes this host's attachments, however they were made, in the shared list.
   [[nodiscard]] Status list_attachments() EXCLUDES(attaching_);
 
-  // What is finished later, in cloud_errands.cc.
+  // Deferred work: cloud_errands.cc
   static void plan(CloudNote& note, uint64_t gib, const volume::Provision& provision,
                    const CloudEncryption::DataKey& new_key, const std::string& old_key);
   [[nodiscard]] static volume::VolumeInfo planned_volume(const CloudNote& note);
   [[nodiscard]] Result<CloudNote> plan_copy(const std::string& account, const CloudVolume& source,
                                             const CloudVolumeWish& wish);
-  // The planned volume is made of that snapshot, which is its own.
+  // Gives the planned volume its private source snapshot.
   [[nodiscard]] Status hand_over(const CloudNote& note, const Result<CloudSnapshot>& snapshot);
   [[nodiscard]] Status mark_deleted(const CloudVolume& volume);
-  // All five: whether it is done.
+  // These five return whether the work is done.
   [[nodiscard]] Result<bool> attempt(const std::string& errand);
   [[nodiscard]] Result<bool> survey();
   [[nodiscard]] Result<bool> finish_removal(const CloudNote& note);
@@ -220,14 +220,14 @@ class CloudVolumes {
   [[nodiscard]] Result<bool> make_planned(const CloudNote& note);
   [[nodiscard]] Status end_plan(const CloudNote& note, const Status& made);
   [[nodiscard]] Status drop_snapshot_for(const CloudNote& note);
-  // What `strata volume` calls the volume of the note; empty: there is none.
+  // The volume's name in `strata volume`; empty if it does not exist.
   [[nodiscard]] std::string name_here(const CloudNote& note) const;
 
   const CloudGround ground_;
   CloudSnapshots& snapshots_;
   CloudNotes notes_;
   Mutex attaching_;         // to this host; after the volume's use
-  SteadyTime next_survey_;  // of whoever runs survey()
+  SteadyTime next_survey_;  // used only by the thread in scan_for_work()
   CloudHosts hosts_;        // the last two, for their threads use the others
   Errands errands_;         // by volume id
 };

@@ -1,3 +1,4 @@
+// The retry queue's on-demand threads and backoff.
 #include "blockdev/cloud/disks/errands.h"
 
 #include <algorithm>
@@ -27,7 +28,7 @@ void Errands::add(const std::string& errand) {
   if (idle->thread.joinable()) idle->thread.join();
   auto started = start_thread("finishing changes to volumes", [this, idle] { run(*idle); });
   if (!started.ok()) {
-    // The next errand tries again, for all.
+    // The next add() tries again to start a thread.
     log::warning("disks.errands_wait", {{"error", started.error().message}});
     return;
   }

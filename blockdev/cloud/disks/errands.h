@@ -1,8 +1,8 @@
-// Errands: what a call leaves to be finished later, such as removing a volume once its snapshot is
-// complete. Each is tried again until it is done, on threads that exist only while there are any.
+// RetryQueue: runs deferred work, such as removing a volume once its snapshot is complete. Each
+// item is retried until it is done, on threads that exist only while there are items.
 //
-// Nothing here is durable: who has errands finds them again after a restart. Thread rule: from any
-// thread.
+// The queue is not durable: its owner must find the work again after a restart. Thread rule: from
+// any thread.
 #pragma once
 
 #include <chrono>
@@ -19,7 +19,7 @@ namespace strata::cloud {
 
 class Errands {
  public:
-  // Whether the errand is done. Called for an errand by one thread at a time; it may block.
+  // Returns whether the item is done. May block; never runs concurrently for one item.
   using Attempt = std::function<bool(const std::string& errand)>;
 
   explicit Errands(Attempt attempt, size_t threads_max = 1)
@@ -28,18 +28,18 @@ class Errands {
   Errands(const Errands&) = delete;
   Errands& operator=(const Errands&) = delete;
 
-  // It is attempted at least once after this call.
+  // The item is attempted at least once after this call.
   void add(const std::string& errand);
-  // Waits for the attempt under way; nothing is begun afterwards.
+  // Waits for running attempts; none begins afterwards.
   void stop();
-  // Waits for the attempt under way, and drops all errands. Not after stop().
+  // Waits for running attempts, and drops all items. Must not be called after stop().
   void clear();
 
  private:
   struct Waiting {
     std::chrono::steady_clock::time_point due;
     std::chrono::milliseconds pause{0};  // after the last attempt; 0: it was added since that began
-    bool attempted = false;              // now
+    bool attempted = false;              // an attempt is running
   };
   struct Runner {
     std::thread thread;

@@ -1,3 +1,4 @@
+// Reads and writes one block-public-access object per account.
 #include "blockdev/cloud/disks/public_sharing.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// PublicSharings: whether accounts may share their snapshots with everybody, as objects in the
-// place where snapshots are kept.
+// PublicSharingStore: each account's block-public-access setting for snapshots, stored on the
+// snapshot repository's backend.
 //
 // Thread rule: from any thread that may block.
 #pragma once
@@ -13,8 +13,8 @@ namespace strata::cloud {
 
 enum class PublicSharing : uint8_t {
   kAllowed,
-  kNoMore,   // what is shared with everybody stays so
-  kBlocked,  // nothing is
+  kNoMore,   // snapshots that are already public stay public
+  kBlocked,  // no snapshot is public
 };
 
 class PublicSharings {

@@ -1,3 +1,4 @@
+// The table of EBS volume types, and validation of requests against it.
 #include "blockdev/cloud/disks/volume_types.h"
 
 #include <fmt/format.h>
@@ -67,7 +68,7 @@ Status check_iops(const VolumeType& type, const VolumeTypeWish& wish) {
                         fmt::format("Volume iops of {} is not valid for {}: from {} to {}.",
                                     *wish.iops, wish.type, type.iops_min, type.iops_max));
   }
-  // What every volume of the type has is not a matter of its size.
+  // The type's baseline IOPS are allowed at any size.
   if (*wish.iops > type.iops_per_gib * wish.gib && *wish.iops != kGp3IopsUsual) {
     return cloud::error(cloud::kCombination,
                         fmt::format("Iops to volume size ratio of {} is too high; maximum is {}.",

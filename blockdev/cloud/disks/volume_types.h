@@ -1,4 +1,4 @@
-// The volume types of EBS: which sizes and speeds each may have, and what profile of our own it is.
+// EBS volume types: their limits on size, IOPS and throughput, and the matching volume profiles.
 //
 // Source: EBS user guide, "Amazon EBS volume types"; EC2 API reference, CreateVolume. Thread rule:
 // pure functions.
@@ -28,16 +28,16 @@ struct VolumeTypeWish {
 // Other clouds have other types.
 using TypeRules = Result<volume::Provision> (*)(const VolumeTypeWish& wish);
 
-// Fills in the speeds that a change to another type does not name. A gp2 keeps its own as a gp3, if
-// they are above that type's; otherwise types with provisioned IOPS get 3,000.
+// Fills in the IOPS and throughput that a change of type omits. A gp2 that becomes a gp3 keeps its
+// own if they exceed gp3's; otherwise types with provisioned IOPS get 3,000.
 void carry_speeds(const volume::VolumeInfo& before, VolumeTypeWish& wish);
 
-// A volume in whole GiB.
+// A size in GiB, rounded up.
 [[nodiscard]] constexpr uint64_t gib_of(uint64_t size_bytes) noexcept {
   return (size_bytes + kGiB - 1) / kGiB;
 }
 
-// What a volume is to a client of EC2. One whose profile is no type of EBS is a gp3.
+// A volume's type, size and performance as EC2 reports them. A non-EBS profile is reported as gp3.
 [[nodiscard]] VolumeModification::Values type_values(const volume::VolumeInfo& info);
 
 }  // namespace strata::cloud

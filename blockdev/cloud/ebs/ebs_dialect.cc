@@ -1,3 +1,4 @@
+// The EBS direct API's request handler: routing, body checks and error responses.
 #include "blockdev/cloud/ebs/ebs_dialect.h"
 
 #include <nlohmann/json.hpp>

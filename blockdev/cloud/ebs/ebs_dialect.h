@@ -1,6 +1,6 @@
 // EbsDialect: the EBS direct API, for clients that send all their calls to the S3 port.
 //
-// Paths and JSON; a block is the body of a request or an answer. Source: EBS direct APIs reference
+// Paths and JSON; a block is the body of a request or a response. Source: EBS direct APIs reference
 // (2019-11-02). Thread rule: as front::Dialect.
 #pragma once
 
@@ -14,7 +14,7 @@ class EbsDialect final : public front::Dialect {
  public:
   static constexpr std::string_view kService = "ebs";  // in the scope of signatures
 
-  // The snapshots outlive this. The wiring lets bodies pass that are not signed: blocks come so.
+  // The snapshots outlive this. The authenticator must accept unsigned bodies: blocks are sent so.
   EbsDialect(CloudSnapshots& snapshots, Wiring wiring)
       : snapshots_(snapshots), wiring_(std::move(wiring)) {}
 

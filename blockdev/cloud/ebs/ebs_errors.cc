@@ -1,3 +1,4 @@
+// The table from internal error reasons to EBS exceptions.
 #include "blockdev/cloud/ebs/ebs_errors.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Errors in the words of the EBS direct API: a type, a reason, an HTTP status.
+// Maps errors to the EBS direct API's exception type, reason and HTTP status.
 //
 // Source: EBS direct APIs reference, "Errors". Thread rule: pure functions.
 #pragma once
@@ -20,11 +20,11 @@ inline constexpr std::string_view kTag = "INVALID_TAG";
 inline constexpr std::string_view kUnrelated = "UNRELATED_SNAPSHOTS";
 inline constexpr std::string_view kValue = "INVALID_PARAMETER_VALUE";
 inline constexpr std::string_view kVolumeSize = "INVALID_VOLUME_SIZE";
-// The type of an error, for a path that means nothing.
+// The exception type for an unknown path.
 inline constexpr std::string_view kNoOperation = "UnknownOperationException";
 }  // namespace ebs
 
-// The code is the type, the detail the reason.
+// In the result, the code is the exception type and the detail is its reason.
 [[nodiscard]] front::WireError ebs_failure(const Error& error);
 
 [[nodiscard]] Error ebs_error(std::string_view reason, std::string text);

@@ -1,3 +1,4 @@
+// The EBS routing table, path matching, and EbsCall's parameters and authorization.
 #include "blockdev/cloud/ebs/ebs_operations.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// The operations of the EBS direct API, and the requests that mean them.
+// The operations of the EBS direct API, with their methods and paths.
 //
 // The table is the router. docs/reference/ec2.md is compared with it by a test. Source: EBS direct
 // APIs reference.
@@ -19,23 +19,23 @@
 
 namespace strata::cloud {
 
-// One request, understood, and what its operation works with.
+// A parsed request, and the services that its operation uses.
 struct EbsCall {
   const http::RequestHead& head;
   const std::string& body;
   const access::Caller& caller;
   const access::RequestFacts& connection;
   CloudSnapshots& snapshots;
-  BufferPool& blocks;      // for answers that are one
-  std::string snapshot{};  // what the path names; empty: nothing
+  BufferPool& blocks;      // buffers for responses that carry a block
+  std::string snapshot{};  // from the path; may be empty
   std::string block{};
   front::Parameters query{};
 
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
   [[nodiscard]] int64_t now_seconds() const { return snapshots.ground().now_ms() / 1000; }
-  // Of the query; INVALID_PARAMETER_VALUE for what is no number.
+  // A numeric query parameter; INVALID_PARAMETER_VALUE if it is malformed.
   [[nodiscard]] Result<std::optional<uint64_t>> number(std::string_view name) const;
-  // Of the path.
+  // The block index in the path.
   [[nodiscard]] Result<uint32_t> block_index() const;
   // Whether policies allow the operation on a snapshot; null: a new one.
   [[nodiscard]] Status allow(std::string_view action, const CloudSnapshot* snapshot,
@@ -50,7 +50,7 @@ struct EbsOperation {
 };
 
 [[nodiscard]] std::span<const EbsOperation> ebs_operations() noexcept;
-// The operation that the request means, with what its path names put into the call; null: none.
+// Routes the request and stores its path parameters in the call. Null if no operation matches.
 [[nodiscard]] const EbsOperation* find_ebs_operation(EbsCall& call);
 
 [[nodiscard]] inline front::Answer ebs_answer(int status, std::string json) {

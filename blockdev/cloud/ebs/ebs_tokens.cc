@@ -1,3 +1,4 @@
+// Encodes and validates block and page tokens.
 #include "blockdev/cloud/ebs/ebs_tokens.h"
 
 #include <array>

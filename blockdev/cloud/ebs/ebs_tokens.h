@@ -1,7 +1,7 @@
-// Tokens of the EBS direct API: what a listing gives, and later calls have to show.
+// Block and page tokens of the EBS direct API, which listings return and later calls present.
 //
-// They are no secrets and give no right: a block's token says which bytes are meant and until when,
-// a page's where a listing goes on. Thread rule: pure functions.
+// They are not secret and grant nothing: a block token names the content and an expiry, a page
+// token the position in a listing. Thread rule: pure functions.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ inline constexpr int64_t kTokenLifeSeconds = int64_t{7} * 24 * 3600;
 [[nodiscard]] Status check_block_token(std::string_view token, const chunks::ChunkId* chunk,
                                        int64_t now);
 
-// listing: what is listed; a page of one is not one of another.
+// listing: identifies the listing, so that the token is invalid for any other.
 [[nodiscard]] std::string page_token(std::string_view listing, uint32_t next_index);
 // INVALID_PAGE_TOKEN for another listing's.
 [[nodiscard]] Result<uint32_t> read_page_token(std::string_view token, std::string_view listing);

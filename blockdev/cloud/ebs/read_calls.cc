@@ -1,4 +1,4 @@
-// Reading snapshots by blocks: from their chunks, without restoring anything.
+// EBS calls that list and read blocks, directly from a snapshot's chunks.
 #include <fmt/format.h>
 
 #include <algorithm>

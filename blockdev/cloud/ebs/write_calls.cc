@@ -1,4 +1,4 @@
-// Writing snapshots by blocks.
+// EBS calls that write a snapshot: StartSnapshot, PutSnapshotBlock and CompleteSnapshot.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -74,7 +74,7 @@ Result<EncryptionWish> encryption_members(const json& object) {
   return out;
 }
 
-// A snapshot with a parent is as that; another one as asked, or as the account has set.
+// A snapshot inherits its parent's encryption; without one, the request or the account decides.
 Result<CloudEncryption::DataKey> new_data_key(const EbsCall& call, const StartWish& wish) {
   CloudEncryption& encryption = call.snapshots.encryption();
   const EncryptionWish& asked = wish.encryption;
@@ -102,7 +102,7 @@ Result<CloudEncryption::DataKey> new_data_key(const EbsCall& call, const StartWi
 }
 
 Result<StartWish> read_start(const std::string& body) {
-  // Its tree fits into the memory that is taken for a block.
+  // The parsed JSON must fit into the memory reserved for a block.
   constexpr codec::JsonLimits kLimits{.bytes_max = codec::kJsonRequestBytesMax,
                                       .depth_max = codec::kJsonDepthMax,
                                       .values_max = 2048};
@@ -210,7 +210,7 @@ Result<front::Answer> complete_snapshot(const EbsCall& call) {
       return ebs_error(ebs::kValue, "x-amz-Checksum-Aggregation-Method is LINEAR.");
     }
   }
-  // A client whose first answer was lost asks again.
+  // A client whose first response was lost asks again.
   TRY_ASSIGN(const CloudSnapshot found, call.snapshots.find_own(call.account(), call.snapshot));
   TRY(call.allow("ebs:CompleteSnapshot", &found));
   const bool uploaded = found.note.source.empty() && !found.note.request.empty();

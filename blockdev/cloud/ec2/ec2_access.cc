@@ -1,3 +1,4 @@
+// Collects the ARNs, tags and condition keys of an EC2 call's resources for the policy check.
 #include "blockdev/cloud/ec2/ec2_access.h"
 
 #include "blockdev/cloud/disks/cloud_access.h"
@@ -14,7 +15,7 @@ struct Ec2Resource {
   CloudTags tags = {};
   bool is_new = false;
   bool encrypted = false;
-  // Keys of conditions that are its own, in the place of the call's.
+  // Condition keys of this resource, which override the call's.
   decltype(CloudFacts::values) values = {};
   std::optional<CloudTags> new_tags = {};  // absent: all that the call gives
 };
@@ -57,7 +58,7 @@ Ec2Resource instance_resource(const Ec2Call& call, const std::string& id) {
   return out;
 }
 
-// As the call will make it: of something encrypted, by the account's setting, or as asked.
+// The resource as the call will create it: encrypted by its source, the account or the request.
 Ec2Resource planned_resource(const Ec2Call& call, std::string_view kind, bool asked,
                              const std::string& snapshot) {
   const auto set = call.snapshots.encryption().defaults(call.account());

@@ -1,4 +1,4 @@
-// Whether policies allow a call of EC2's, by what the table of operations says that it is done to.
+// Authorizes an EC2 call on the resources that the operation table names for it.
 #pragma once
 
 #include "blockdev/cloud/ec2/ec2_operations.h"

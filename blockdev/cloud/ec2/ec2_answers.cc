@@ -1,3 +1,4 @@
+// Writes volumes, attachments, snapshots and tags as EC2's XML.
 #include "blockdev/cloud/ec2/ec2_answers.h"
 
 #include "blockdev/cloud/ec2/ec2_places.h"
@@ -110,7 +111,7 @@ void write_snapshot(const Ec2Call& call, const CloudSnapshot& snapshot, std::str
     xml.element("restoreExpiryTime", ec2_time(snapshot.note.tiering.until_ms));
   }
   if (!snapshot.key.empty()) {
-    // Of who has it, whoever it is shared with.
+    // Always the owner's account, even for a caller that it is shared with.
     const std::string& owner = call.ground().owner_of(snapshot.note);
     xml.element("kmsKeyId", CloudEncryption::key_arn(owner, call.region(), snapshot.key));
   }

@@ -1,4 +1,4 @@
-// What the answers of several calls are made of.
+// XML writers and state names that several EC2 responses share.
 //
 // Source: EC2 API reference, the data types. Thread rule: pure functions.
 #pragma once
@@ -21,9 +21,9 @@ namespace strata::cloud {
 void write_tags(codec::XmlWriter& xml, const CloudTags& tags);
 // The name and the id. zone: as Ec2Call::zone_of takes it.
 void write_zone(const Ec2Call& call, const std::string& zone);
-// What is inside the answer of CreateVolume, and inside an item of DescribeVolumes.
+// The body of a CreateVolume response, or of an item of DescribeVolumes.
 void write_volume(const Ec2Call& call, const CloudVolume& volume);
-// As AttachVolume answers it. state: empty for what it is in.
+// In the form of AttachVolume's response. state: empty for the attachment's current state.
 void write_attachment(const Ec2Call& call, const CloudAttachment& attachment,
                       const std::string& volume, std::string_view state = {});
 // state: what the element is called; CreateSnapshots has its own name for it.

@@ -1,3 +1,4 @@
+// Parses EC2's query parameters: numbers, flags, numbered lists and tags.
 #include "blockdev/cloud/ec2/ec2_call.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Ec2Call: one call of EC2's API, understood, and what its operation works with.
+// Ec2Call: the parsed parameters of one EC2 call, and the services that its operation uses.
 //
 // Parameters are numbered lists: "VolumeId.1", "Filter.1.Value.2". Thread rule: used by one thread.
 #pragma once
@@ -24,9 +24,9 @@ inline constexpr size_t kEc2ListMax = 1000;
 // How long a call waits for its turn to make a snapshot; clients wait for a minute.
 inline constexpr std::chrono::seconds kEc2Patience{20};
 
-// words: with spaces between.
+// words: separated by spaces.
 [[nodiscard]] bool is_among(std::string_view words, std::string_view word) noexcept;
-// With the items of each list numbered from 1 without gaps, as EC2 reads any numbers.
+// Renumbers each list from 1 without gaps, since EC2 accepts any numbers.
 [[nodiscard]] front::Form renumbered(const front::Form& parameters);
 
 struct Ec2Call {
@@ -42,13 +42,13 @@ struct Ec2Call {
 
   [[nodiscard]] const CloudGround& ground() const noexcept { return snapshots.ground(); }
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
-  // The one that the call was signed for.
+  // The region that the call was signed for.
   [[nodiscard]] std::string region() const { return std::string(connection.region); }
-  // Of what was made in that zone; what was made in none is in the region's first.
+  // A resource without a zone is reported in the region's first zone.
   [[nodiscard]] std::string zone_of(const std::string& zone) const {
     return zone.empty() ? region() + "a" : zone;
   }
-  // What the account has in the region, by id.
+  // The account's resources in the region, sorted by id.
   [[nodiscard]] Result<std::vector<CloudVolume>> volumes_here() const;
   [[nodiscard]] Result<std::vector<CloudSnapshot>> snapshots_here() const;
   [[nodiscard]] Result<std::vector<CloudInstance>> instances_here() const;
@@ -62,7 +62,7 @@ struct Ec2Call {
   [[nodiscard]] Result<bool> flag(std::string_view name) const;
   // Encrypted and KmsKeyId, after the prefix.
   [[nodiscard]] Result<EncryptionWish> encryption_wish(const std::string& prefix = {}) const;
-  // As answers name a master key.
+  // A master key's ARN, for responses.
   [[nodiscard]] std::string key_arn(std::string_view master) const {
     return CloudEncryption::key_arn(account(), region(), master);
   }
@@ -70,13 +70,12 @@ struct Ec2Call {
   [[nodiscard]] std::vector<std::string> list(std::string_view name) const;
   // PREFIX.1.Key, PREFIX.1.Value ...
   [[nodiscard]] CloudTags tags(const std::string& prefix) const;
-  // Of the TagSpecification for resources of that type; a type that is not among `others`
-  // either is refused.
+  // The tags of the TagSpecification for that resource type. Any further type must be in `others`.
   [[nodiscard]] Result<CloudTags> new_tags(std::string_view resource_type,
                                            std::string_view others = {}) const;
   // UnknownParameter if an item of the list has a member that is not among `served`.
   [[nodiscard]] Status check_members(std::string_view list_name, std::string_view served) const;
-  // The same for the same request, whatever its token.
+  // A digest of the parameters without the client token, to recognize a repeated request.
   [[nodiscard]] std::string digest() const;
 };
 

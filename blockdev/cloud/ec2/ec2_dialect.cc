@@ -1,3 +1,4 @@
+// EC2's request handler: parses the form, runs the action, and maps errors to XML.
 #include "blockdev/cloud/ec2/ec2_dialect.h"
 
 #include <algorithm>
@@ -17,7 +18,7 @@ constexpr std::string_view kEc2Xml = "text/xml;charset=UTF-8";
 constexpr std::string_view kDryRun = "DryRunOperation";
 constexpr std::string_view kNoAction = "InvalidAction";
 
-// What the room of signatures says, as EC2 does.
+// Maps a signature verification error to EC2's error code.
 front::WireError signature_failure(const Error& error) {
   if (error.reason == "InvalidAccessKeyId" || error.reason == "InvalidToken") {
     return {401, "AuthFailure", "AWS was not able to validate the provided access credentials"};
@@ -83,7 +84,7 @@ Status check_parameters(const front::Form& parameters, const Ec2Operation& opera
   return {};
 }
 
-// What the URL says counts beside the body: a DryRun there must not get lost.
+// Merges the query with the body, so that a DryRun in the URL is not lost.
 Result<front::Form> read_form(std::string_view query, std::string_view body) {
   TRY_ASSIGN(front::Form form, front::parse_form(body, kEc2ParametersMax));
   TRY_ASSIGN(front::Form of_url, front::parse_form(query, kEc2ParametersMax));

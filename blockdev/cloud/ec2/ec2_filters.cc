@@ -1,3 +1,4 @@
+// Wildcard matching of EC2 filters, and page tokens.
 #include "blockdev/cloud/ec2/ec2_filters.h"
 
 #include <algorithm>

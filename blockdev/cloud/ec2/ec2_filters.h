@@ -1,7 +1,7 @@
-// Filters and pages of the calls that describe something.
+// Filtering and pagination for EC2's Describe calls.
 //
-// A filter holds if one of its values is one of the thing's, where * and ? stand for anything
-// unless a backslash is before them; all filters have to hold. Source: EC2 API reference, "Filter".
+// A filter matches if one of its values matches one of the resource's; * and ? are wildcards unless
+// escaped by a backslash. All filters must match. Source: EC2 API reference, "Filter".
 // Thread rule: plain data.
 #pragma once
 
@@ -15,7 +15,7 @@
 
 namespace strata::cloud {
 
-// What filters can ask about one thing.
+// The filterable attributes of one resource.
 struct Ec2Facts {
   std::vector<std::pair<std::string_view, std::string>> values;
   const CloudTags* tags = nullptr;
@@ -40,13 +40,13 @@ class Ec2Filters {
   std::vector<Filter> filters_;
 };
 
-// What the call's MaxResults and NextToken leave of a list.
+// The range of a list that MaxResults and NextToken select.
 struct Ec2Page {
   size_t begin = 0;
   size_t end = 0;
   std::string next;  // the next token; empty at the end
 };
-// ids: of all things, ascending.
+// ids: of all resources, ascending.
 [[nodiscard]] Result<Ec2Page> page_of_list(const Ec2Call& call,
                                            const std::vector<std::string>& ids);
 

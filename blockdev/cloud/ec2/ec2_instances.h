@@ -1,4 +1,4 @@
-// What the calls about instances share.
+// Request parsing and XML writers shared by EC2's instance calls.
 //
 // Thread rule: as the call.
 #pragma once
@@ -10,12 +10,12 @@
 
 namespace strata::cloud {
 
-// What RunInstances asks for: the image's disks, as the call's mappings change them.
+// Parses RunInstances: the image's disks, as the call's mappings change them.
 [[nodiscard]] Result<LaunchWish> launch_wish(const Ec2Call& call);
 
-// With what passes by itself; see CloudGround::state_delay.
+// Includes transitional states; see CloudDeps::state_delay.
 void write_instance_state(const Ec2Call& call, const char* element, const CloudInstance& instance);
-// What is inside the answer of RunInstances. ids: of instances that were launched together.
+// The body of a RunInstances response. ids: instances that were launched together.
 [[nodiscard]] Status write_launched(const Ec2Call& call, const std::vector<std::string>& ids);
 
 }  // namespace strata::cloud

@@ -1,3 +1,4 @@
+// The table of EC2 actions, with their accepted parameters and policy resources.
 #include "blockdev/cloud/ec2/ec2_operations.h"
 
 namespace strata::cloud {

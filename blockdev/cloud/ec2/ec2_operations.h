@@ -1,5 +1,4 @@
-// The calls of EC2's API that are about volumes and snapshots, and those that clients make around
-// them.
+// The supported EC2 operations: volumes, snapshots, and the related calls that clients need.
 //
 // The table is the router. docs/reference/ec2.md is compared with it by a test. Source: EC2 API
 // reference.
@@ -13,7 +12,7 @@
 
 namespace strata::cloud {
 
-// What a call is done to, for policies.
+// The resources that a call is authorized on.
 enum class Ec2Target : uint8_t {
   kNone,
   kEverything,  // "*"
@@ -31,8 +30,8 @@ enum class Ec2Target : uint8_t {
 struct Ec2Operation {
   std::string_view name;
   Status (*run)(Ec2Call& call) = nullptr;  // null: UnsupportedOperation
-  // The parameters that it understands, up to the first dot of their names, with spaces between. A
-  // call with another is refused: it would ask for something that is not done.
+  // The accepted parameters, up to the first dot of their names, separated by spaces. Any other is
+  // refused rather than silently ignored.
   std::string_view parameters = {};
   std::array<Ec2Target, 2> targets = {Ec2Target::kEverything, Ec2Target::kNone};
 };

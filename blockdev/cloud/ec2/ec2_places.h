@@ -1,4 +1,5 @@
-// Regions and zones. Every region that a signature may name exists, with six zones.
+// EC2 regions and availability zones. Every region that a signature may name exists, with six
+// zones.
 #pragma once
 
 #include <string>
@@ -12,8 +13,7 @@ namespace strata::cloud {
 // "use1-az2" of "us-east-1b": how AWS names a zone for all accounts alike.
 [[nodiscard]] std::string zone_id(std::string_view zone);
 [[nodiscard]] std::vector<std::string> zones_of(const Ec2Call& call);
-// The zone of the call's region with that name or id, or both; one is not empty. reason: of the
-// error if there is none.
+// Finds a zone of the call's region by name, id or both. reason: the error code if there is none.
 [[nodiscard]] Result<std::string> find_zone(const Ec2Call& call, const std::string& name,
                                             const std::string& id, std::string_view reason);
 

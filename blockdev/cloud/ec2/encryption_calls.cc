@@ -1,4 +1,4 @@
-// Encryption by default: whether an account's new volumes are encrypted, and with which key.
+// EC2 calls for an account's encryption by default and its default key.
 #include "blockdev/cloud/ec2/ec2_operations.h"
 
 namespace strata::cloud {

@@ -1,4 +1,4 @@
-// The filters of each call, besides those of tags, with spaces between.
+// The filter names of each EC2 Describe call, without tag filters, separated by spaces.
 //
 // Many ask for something that nothing has here, such as a network interface; they match nothing.
 // Source: EC2 API reference, the parameter Filter of each call.

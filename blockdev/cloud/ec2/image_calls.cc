@@ -1,4 +1,4 @@
-// Machine images: register, make of an instance's volumes, describe, deregister.
+// EC2 calls that register, create, describe and deregister machine images.
 #include <algorithm>
 #include <set>
 

@@ -1,4 +1,4 @@
-// Snapshots from images in buckets, and images to buckets.
+// EC2 calls that import snapshots from disk images in buckets, and export images to buckets.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"

@@ -1,4 +1,4 @@
-// Instances: the servers' hosts, machines that registered, and those that were launched.
+// EC2 calls that describe and register instances: hosts, registered machines and launched ones.
 #include <sys/sysinfo.h>
 
 #include <algorithm>
@@ -18,7 +18,7 @@ namespace strata::cloud {
 namespace {
 
 constexpr std::string_view kHostType = "strata.host";
-// One that registered: of its hardware nothing is known.
+// The type of a registered machine, whose hardware is unknown.
 constexpr std::string_view kMachineType = "strata.machine";
 constexpr uint64_t kAttachmentsMax = 128;
 
@@ -109,7 +109,7 @@ Result<std::vector<ShownInstance>> shown_instances(const Ec2Call& call,
   return out;
 }
 
-// Nobody watches machines that registered.
+// Registered machines are not monitored.
 std::string_view instance_health(const Ec2Call& call, const CloudInstance& instance) {
   const bool runs = shown_state(call, instance).code == kRunningState.code;
   return runs && (instance.is_host || instance.launch) ? "ok" : "not-applicable";

@@ -1,4 +1,4 @@
-// Instances that are a place to attach volumes: launch, stop, start, terminate, change.
+// EC2 calls that run, stop, start, terminate and modify instances, which are only records.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
@@ -10,7 +10,7 @@ namespace {
 
 constexpr size_t kInstanceTypeMax = 255;
 
-// None is changed if one of them may not be.
+// All instances are checked before any is changed.
 Status change_states(const Ec2Call& call, exports::InstanceState wanted) {
   const std::vector<std::string> ids = call.list("InstanceId");
   if (ids.empty()) return cloud::error(cloud::kCombination, "No instances specified");

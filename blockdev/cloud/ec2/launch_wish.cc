@@ -1,4 +1,4 @@
-// From the parameters of RunInstances to the instances and volumes that it is to make.
+// Parses the parameters of RunInstances into a LaunchSpec.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"

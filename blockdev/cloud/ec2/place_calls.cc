@@ -1,4 +1,4 @@
-// Regions, zones, and what an account is told of itself.
+// EC2 calls that describe regions, zones and account attributes.
 #include <algorithm>
 #include <set>
 
@@ -82,7 +82,7 @@ Status check_region(const Ec2Call& call) {
     if (call.find(item + ".DeviceName") == nullptr) break;
     ids.insert(call.text(item + ".Ebs.SnapshotId"));
   }
-  // Calls that describe look at the region's own only.
+  // Describe calls see only the region's resources anyway.
   if (call.text("Action").starts_with("Describe") && call.find("Attribute") == nullptr) return {};
   if (names_one_of(ids, kVolumePrefix)) {
     TRY_ASSIGN(const auto volumes, call.volumes.list(call.account()));

@@ -1,4 +1,4 @@
-// What accounts and snapshots have besides their data: sharing with everybody, and fast restore.
+// EC2 calls for snapshot block public access and fast snapshot restore.
 #include <algorithm>
 #include <set>
 
@@ -70,7 +70,7 @@ Result<CloudSnapshot> switch_fast(const Ec2Call& call, const std::string& id,
   return found;
 }
 
-// Of the snapshots that the call names: on or off, and the answer.
+// Turns fast restore on or off for the named snapshots, and writes the response.
 Status set_fast(Ec2Call& call, bool on) {
   TRY_ASSIGN(const std::set<std::string> zones, wanted_zones(call));
   const std::vector<std::string> ids = call.list("SourceSnapshotId");

@@ -1,4 +1,4 @@
-// Snapshots: create, copy, describe, delete, share.
+// EC2 calls that create, copy, describe, delete and share snapshots.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
@@ -46,13 +46,13 @@ Result<SnapshotWish> snapshot_wish(const Ec2Call& call) {
   return wish;
 }
 
-// Unlike those that describe, the calls that make a snapshot say that it has no tags.
+// Unlike Describe calls, the calls that create a snapshot write an empty tag set.
 void write_new_snapshot(const Ec2Call& call, const CloudSnapshot& made, std::string_view state) {
   write_snapshot(call, made, state);
   if (made.note.tags.empty()) call.xml.open("tagSet").close();
 }
 
-// Whether the snapshot is asked for by its owner, or by who may restore it.
+// Whether the snapshot matches the call's Owner and RestorableBy parameters.
 bool asked_for(const Ec2Call& call, const CloudSnapshot& snapshot) {
   const std::string& owner = call.ground().owner_of(snapshot.note);
   const std::vector<std::string> owners = call.list("Owner");
@@ -87,8 +87,8 @@ std::vector<std::string> named_accounts(const Ec2Call& call, const std::string& 
   return out;
 }
 
-// Who is to use it needs its key, too: nobody has all the world's, and the usual one is the
-// owner's.
+// Recipients need the key, so an encrypted snapshot cannot be public, or shared under the default
+// key.
 Status check_shareable(const CloudSnapshot& snapshot, const std::vector<std::string>& added) {
   if (snapshot.key.empty() || added.empty()) return {};
   if (std::ranges::find(added, "all") != added.end()) {

@@ -1,4 +1,4 @@
-// Tags of volumes, snapshots, images and instances.
+// EC2 calls for the tags of volumes, snapshots, images and instances.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
@@ -67,7 +67,7 @@ Status delete_tags(Ec2Call& call) {
       const std::string item = "Tag." + std::to_string(i);
       const std::string* const key = call.find(item + ".Key");
       if (key == nullptr) break;
-      // With a value only the tag that has it.
+      // If a value is given, the tag must have that value.
       const std::string* const value = call.find(item + ".Value");
       const auto found = tags.find(*key);
       if (found == tags.end() || (value != nullptr && *value != found->second)) continue;

@@ -1,5 +1,5 @@
-// The archive tier of snapshots. The data stays where it is, and nobody gets it until it is
-// restored.
+// EC2 calls for the snapshot archive tier. The data stays where it is, and nobody gets it until it
+// is restored.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"

@@ -1,4 +1,4 @@
-// Volumes: create, copy, describe, delete, attach, detach.
+// EC2 calls that create, copy, describe, delete, attach and detach volumes.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
@@ -11,7 +11,7 @@
 namespace strata::cloud {
 namespace {
 
-// Whoever is told "creating" asks again after 15 seconds.
+// Worth waiting for: a client that sees "creating" polls again only after 15 seconds.
 constexpr std::chrono::seconds kCopyWait{2};
 
 Ec2Facts volume_facts(const Ec2Call& call, const CloudVolume& volume) {

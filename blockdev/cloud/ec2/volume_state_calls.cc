@@ -1,4 +1,4 @@
-// Volumes: changes of type and size, status, attributes.
+// EC2 calls that modify volumes and describe their modifications, status and attributes.
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"

@@ -1,4 +1,4 @@
-// Disks: insert, get, list, delete.
+// Compute Engine calls that insert, get, list and delete disks.
 #include <algorithm>
 
 #include "blockdev/cloud/gce/disk_types.h"
@@ -31,7 +31,7 @@ Result<VolumeTypeWish> disk_wish(const GceCall& call) {
   return wish;
 }
 
-// The disk is at least as large as what it begins as.
+// The disk is at least as large as its source.
 Status add_image(const GceCall& call, const std::string& source, CloudVolumeWish& wish) {
   TRY_ASSIGN(const GoogleReference named, parse_reference("resource.sourceImage", source));
   const std::string& project = named.project.empty() ? call.project : named.project;
@@ -79,7 +79,7 @@ Result<CloudVolume> clone_disk(const GceCall& call, const std::string& source,
   return call.ground.volumes.copy(call.account(), from.volume.id, wish, std::chrono::seconds(0));
 }
 
-// What the disk begins as, and how large it then is.
+// Resolves the disk's source, and the size that follows from it.
 Status add_source(const GceCall& call, CloudVolumeWish& wish) {
   TRY_ASSIGN(const std::string source, call.text("sourceSnapshot"));
   TRY_ASSIGN(const std::string image, call.text("sourceImage"));

@@ -1,4 +1,4 @@
-// Disks: resize, labels, and the speeds that are provisioned.
+// Compute Engine calls that change a disk's size, labels and provisioned performance.
 #include "blockdev/cloud/gce/disk_types.h"
 #include "blockdev/cloud/gce/gce_errors.h"
 #include "blockdev/cloud/gce/gce_methods.h"

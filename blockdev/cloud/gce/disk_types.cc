@@ -1,3 +1,4 @@
+// The table of Google's disk types, and validation of requests against it.
 #include "blockdev/cloud/gce/disk_types.h"
 
 #include <fmt/format.h>
@@ -20,7 +21,7 @@ constexpr auto kDiskTypes = std::to_array<GoogleDiskType>({
     {.name = "pd-balanced", .description = "Balanced Persistent Disk", .gib_min = 10},
     {.name = "pd-ssd", .description = "SSD Persistent Disk", .gib_min = 10},
     {.name = kProvisionedType, .description = "Hyperdisk Balanced", .gib_min = 4},
-    // Those of `strata volume`; what they may have is checked where volumes are made.
+    // The profiles of `strata volume`; their limits are checked when the volume is created.
     {.name = volume::kLocalProfile, .description = "As fast as the server's disk"},
     {.name = "gp2", .description = "As Amazon EBS has it"},
     {.name = "gp3", .description = "As Amazon EBS has it"},

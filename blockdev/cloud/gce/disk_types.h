@@ -1,4 +1,4 @@
-// The disk types of Compute Engine: which sizes and speeds each may have.
+// Compute Engine disk types and their limits on size, IOPS and throughput.
 //
 // Besides Google's, every profile of `strata volume` is a type, too. Source: Compute Engine
 // documentation, "About Persistent Disk performance" and "About Hyperdisk Balanced". Thread rule:
@@ -29,7 +29,7 @@ inline constexpr std::string_view kUsualDiskType = "pd-standard";
 
 // The limits that a disk of that type gets.
 [[nodiscard]] Result<volume::Provision> google_provision(const VolumeTypeWish& wish);
-// What a disk is provisioned with; 0: its type has it by size.
+// A disk's provisioned performance; 0: its type derives it from the size.
 struct GoogleSpeeds {
   uint64_t iops = 0;
   uint64_t throughput = 0;  // MiB a second

@@ -1,3 +1,4 @@
+// GceCall: body members, resource links, authorization, and the operations of mutations.
 #include "blockdev/cloud/gce/gce_call.h"
 
 #include "blockdev/cloud/disks/cloud_access.h"

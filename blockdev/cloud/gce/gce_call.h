@@ -1,4 +1,4 @@
-// GceCall: one call of Compute Engine's API, understood, and what its method works with.
+// GceCall: one parsed Compute Engine request, and the services that its method uses.
 //
 // Thread rule: used by one thread.
 #pragma once
@@ -21,20 +21,19 @@ namespace strata::cloud {
 
 struct GceMethod;
 
-// How long a call waits for snapshots. Terraform asks for a snapshot and an image of one disk at
-// once, and takes it for a failure that one of them has to wait. Google's library for Python asks
-// Google itself how far an operation is that still runs, whatever address it was given: so most
-// have ended when they are answered.
+// How long a call waits for snapshots. Terraform requests a snapshot and an image of one disk at
+// once, and fails if one is told to wait. Google's Python library polls a running operation at
+// Google itself, whatever endpoint it was given, so most operations end before the response.
 inline constexpr std::chrono::seconds kSnapshotPatience{20};
 
-// What all calls stand on; outlives them.
+// The services that all calls use; they outlive the calls.
 struct GceGround {
   CloudVolumes& volumes;
   CloudSnapshots& snapshots;
   CloudImages& images;
   GceOperations& operations;
   std::string region;     // as policies name it
-  std::string home_zone;  // of volumes that no zone was said for
+  std::string home_zone;  // for volumes that have no zone
 };
 
 struct GceCall {
@@ -42,7 +41,7 @@ struct GceCall {
   const GceMethod& method;
   const std::string& address;      // "http://HOST:PORT", as the client reached this server
   std::string project;             // that the path names
-  std::vector<std::string> names;  // what the stars of the method's path stand for
+  std::vector<std::string> names;  // the values of the wildcards in the method's path
   const nlohmann::json& body;
   const front::Parameters& query;
   const access::Caller& caller;
@@ -57,7 +56,7 @@ struct GceCall {
   // Google has 64-bit numbers as text.
   [[nodiscard]] Result<std::optional<uint64_t>> number(const char* member) const;
   [[nodiscard]] Result<CloudTags> labels() const;
-  // The same for the same request, whatever its requestId.
+  // A digest of the request without its requestId, to recognize a repeated request.
   [[nodiscard]] std::string digest() const;
 
   // "projects/P/zones/Z/disks/D"; without a zone "projects/P/global/KIND/D".
@@ -66,14 +65,14 @@ struct GceCall {
   // The whole URL of what a path names.
   [[nodiscard]] std::string link(std::string_view path) const;
 
-  // Whether policies allow the method on this; kind and id as in ARNs, "*" for everything. tags: of
-  // what is there; new_tags: that it is to get.
+  // Authorizes the method on a resource. kind and id: as in ARNs, "*" for all. tags: its current
+  // tags. new_tags: those that the request sets.
   [[nodiscard]] Status may(std::string_view kind, std::string_view id,
                            const CloudTags* tags = nullptr,
                            const CloudTags* new_tags = nullptr) const;
 
-  // What a change answers. target: a path; snapshot: the id of the snapshot or clone
-  // whose completion ends the operation.
+  // The operation that a mutation returns. target: a path. snapshot: the id of the snapshot or
+  // clone whose completion ends the operation.
   [[nodiscard]] nlohmann::json changed(const std::string& target, uint64_t number,
                                        const std::string& snapshot = {}) const;
   // In a zone, or global without one.

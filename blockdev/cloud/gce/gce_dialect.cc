@@ -1,3 +1,4 @@
+// Compute Engine's request handler: routing, batches, requestId idempotency and error responses.
 #include "blockdev/cloud/gce/gce_dialect.h"
 
 #include <utility>
@@ -20,7 +21,7 @@ using nlohmann::json;
 constexpr size_t kGceBodyMax = 256 * kKiB;
 constexpr codec::JsonLimits kGceJsonLimits{
     .bytes_max = kGceBodyMax, .depth_max = codec::kJsonDepthMax, .values_max = 2048};
-// With its tree and its answer.
+// The memory of one call, including its parsed JSON and its response.
 constexpr uint64_t kGceCallBytes = kMiB + kGceJsonLimits.values_max * codec::kJsonValueBytes;
 constexpr size_t kGceBatchMax = 1000;  // as gcloud sends them
 constexpr std::string_view kGceBatchPath = "/batch/compute/v1";

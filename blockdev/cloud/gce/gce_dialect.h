@@ -12,7 +12,7 @@ namespace strata::cloud {
 
 class GceDialect final : public front::Dialect {
  public:
-  // All that is referred to outlives this. region: as S3 tells it.
+  // The referenced services outlive this. region: the server's S3 region.
   GceDialect(CloudVolumes& volumes, CloudSnapshots& snapshots, CloudImages& images,
              const std::string& region, Wiring wiring);
 

@@ -1,3 +1,4 @@
+// The table from error reasons to Google's, and the JSON error body.
 #include "blockdev/cloud/gce/gce_errors.h"
 
 #include <fmt/format.h>
@@ -13,7 +14,7 @@ namespace {
 constexpr size_t kShownMax = 200;  // of what a client sent
 
 struct GceReason {
-  std::string_view reason;  // of the rooms below, or this wire's own
+  std::string_view reason;  // from a lower layer, or this API's own
   int status;
   std::string_view google;
 };

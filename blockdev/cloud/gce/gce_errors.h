@@ -1,7 +1,7 @@
-// The one place where errors become Compute Engine's: status, reason and JSON.
+// Maps errors to Compute Engine's status, reason and JSON.
 //
-// The rooms below give EC2's codes as reasons; this wire's own errors carry Google's. Source:
-// Compute Engine API reference, "Troubleshooting API errors". Thread rule: pure functions.
+// Lower layers give EC2's codes as reasons; this API's own errors carry Google's. Source: Compute
+// Engine API reference, "Troubleshooting API errors". Thread rule: pure functions.
 #pragma once
 
 #include <string>
@@ -33,7 +33,7 @@ inline constexpr std::string_view kRequired = "required";
 [[nodiscard]] Error gce_not_found(std::string_view path);
 [[nodiscard]] Error gce_exists(std::string_view path);
 
-// Never tells of internals: what is wrong inside is for the log.
+// Hides the details of internal errors, which belong in the log.
 [[nodiscard]] front::WireError gce_failure(const Error& error);
 [[nodiscard]] std::string gce_error_json(const front::WireError& failure);
 

@@ -1,3 +1,4 @@
+// Parser and evaluator of Compute Engine's filter expressions.
 #include "blockdev/cloud/gce/gce_filter.h"
 
 #include <re2/re2.h>
@@ -28,7 +29,7 @@ Error bad_filter(std::string_view text) {
   return gce_invalid("filter", text, "Invalid list filter expression.");
 }
 
-// Expressions come from strangers: each gets little memory, and none gets into the log.
+// Patterns are untrusted: limit their memory, and keep them out of the log.
 RE2::Options pattern_options() {
   RE2::Options options;
   options.set_max_mem(kPatternMemoryMax);
@@ -79,7 +80,7 @@ class FilterParser {
     return parts.size() == 1 ? parts.front() : add({Join::kAny, 0, std::move(parts)});
   }
 
-  // Without a word between them, too.
+  // Terms joined by AND, which may be left out.
   Result<size_t> all_of(size_t depth) {
     std::vector<size_t> parts;
     do {
@@ -139,7 +140,7 @@ class FilterParser {
     return add({Join::kTerm, terms.size() - 1, {}});
   }
 
-  // A backslash of a pattern is the pattern's, but before a quotation mark.
+  // In a pattern a backslash is kept, unless it escapes a quotation mark.
   Result<std::string> value(bool of_pattern) {
     skip_space();
     if (!text_.starts_with('"')) {
@@ -183,7 +184,7 @@ std::optional<std::string> value_at(const json& resource, std::string_view field
   return at->is_string() ? at->get<std::string>() : codec::dump_json(*at);
 }
 
-// Numbers by their size, all else by its letters.
+// Compares numbers numerically, and everything else as text.
 int compare_values(const std::string& a, const std::string& b) {
   const auto first = parse_u64(a);
   const auto second = parse_u64(b);

@@ -1,4 +1,4 @@
-// The filters of Compute Engine's lists: an expression about the members of a resource.
+// GceFilter: the filter expressions of Compute Engine's list methods.
 //
 //   name = data          (sizeGb > 10) AND (labels.team = blue OR labels.team:*)
 //   name eq "da.*"       (name eq da.*) (zone ne .*-b)
@@ -23,7 +23,7 @@ namespace strata::cloud {
 
 class GceFilter {
  public:
-  // An empty text holds for everything. invalid for what is no expression.
+  // An empty text matches everything. A syntax error has the reason "invalid".
   [[nodiscard]] static Result<GceFilter> parse(std::string_view text);
   [[nodiscard]] bool holds(const nlohmann::json& resource) const;
 

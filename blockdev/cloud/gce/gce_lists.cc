@@ -1,3 +1,4 @@
+// Applies filter, orderBy and page tokens, and groups aggregated lists by zone.
 #include "blockdev/cloud/gce/gce_lists.h"
 
 #include <algorithm>

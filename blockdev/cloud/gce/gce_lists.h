@@ -1,4 +1,4 @@
-// Answers that list resources: filtered, in order, a page at a time.
+// Compute Engine's list responses: filtered, sorted and paginated.
 //
 // Thread rule: pure functions.
 #pragma once
@@ -21,7 +21,7 @@ inline constexpr std::string_view kAllParameters =
 [[nodiscard]] Result<nlohmann::json> gce_list(const GceCall& call, std::string_view kind,
                                               const std::string& path,
                                               std::vector<nlohmann::json> resources);
-// Of all places, each with its own list called `member`; a resource without a zone is global.
+// An aggregated list: each scope has a list called `member`. A resource without a zone is global.
 [[nodiscard]] Result<nlohmann::json> gce_list_of_all(const GceCall& call, std::string_view kind,
                                                      const std::string& member,
                                                      std::vector<nlohmann::json> resources);

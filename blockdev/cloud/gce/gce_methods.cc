@@ -1,3 +1,4 @@
+// The Compute Engine routing table, path matching, and the check for unsupported parameters.
 #include "blockdev/cloud/gce/gce_methods.h"
 
 #include <algorithm>
@@ -127,7 +128,7 @@ bool is_project(std::string_view text) {
   });
 }
 
-// Whether the path is the pattern's; then what its stars stand for.
+// Matches a path against a pattern, and returns the values of its wildcards.
 std::optional<std::vector<std::string>> names_in(std::string_view pattern,
                                                  std::span<const std::string> parts) {
   std::vector<std::string> names;
@@ -192,7 +193,7 @@ Result<GceRoute> find_gce_method(std::string_view verb, std::string_view raw_pat
   for (const GceMethod& one : kGceMethods) {
     if (one.verb != verb) continue;
     auto names = names_in(one.path, std::span(parts).subspan(2));
-    // A word counts before a star: a disk may be called like a method.
+    // A literal segment wins over a wildcard: a disk may have the name of a method.
     if (!names || (out.method != nullptr && names->size() >= out.names.size())) continue;
     out.method = &one;
     out.names = std::move(*names);

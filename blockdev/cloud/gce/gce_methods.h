@@ -1,5 +1,4 @@
-// The methods of Compute Engine's API that are about disks, snapshots and images, and those that
-// clients call around them.
+// The supported Compute Engine methods: disks, snapshots, images, and related calls.
 //
 // The table is the router. docs/reference/gce.md is compared with it by a test. Source: Compute
 // Engine API reference (v1).
@@ -19,14 +18,13 @@ inline constexpr std::string_view kGcePrefix = "/compute/v1/";
 
 struct GceMethod {
   std::string_view name;  // "disks.insert"
-  std::string_view verb;  // of HTTP
+  std::string_view verb;  // "GET", "POST" ...
   std::string_view path;  // below the project; * stands for any name
   Result<nlohmann::json> (*run)(const GceCall& call) = nullptr;  // null: refused
-  // What policies call it. Methods that only describe ask it of everything, the others of what they
-  // change.
+  // The policy action. Read-only methods are authorized on "*", others on the resource they change.
   std::string_view action = {};
-  // Members of the body, and parameters, that it understands, with spaces between. A call with
-  // another is refused: it would ask for something that is not done.
+  // The accepted body members and query parameters, separated by spaces. Any other is refused
+  // rather than silently ignored.
   std::string_view members = {};
   std::string_view parameters = {};
 };
@@ -42,7 +40,7 @@ struct GceRoute {
 // notFound if there is no such method.
 [[nodiscard]] Result<GceRoute> find_gce_method(std::string_view verb, std::string_view raw_path);
 
-// That the call asks for nothing that is not done.
+// Refuses parameters and body members that the method does not support.
 [[nodiscard]] Status check_gce_request(const GceMethod& method, const front::Parameters& query,
                                        const nlohmann::json& body);
 

@@ -1,3 +1,4 @@
+// Validates Google's names and labels, and parses resource references.
 #include "blockdev/cloud/gce/gce_names.h"
 
 #include <algorithm>

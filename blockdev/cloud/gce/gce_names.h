@@ -1,4 +1,4 @@
-// How Google names things: zones, numbers, labels, and links to resources.
+// Google's naming rules: resource names, zones, numeric ids, labels and resource links.
 //
 // A name is 1 to 63 lower-case letters, digits and hyphens, and begins with a letter. Thread rule:
 // pure functions.
@@ -22,18 +22,18 @@ namespace strata::cloud {
 // Google's form of a region's name: "us-east1" of "us-east-1".
 [[nodiscard]] std::string google_region(std::string_view region);
 
-// The number that Google would call a thing by, from the hexadecimal digits that its id has.
+// A resource's numeric id, derived from the hexadecimal digits of its EC2 id.
 [[nodiscard]] uint64_t google_number(std::string_view cloud_id) noexcept;
 
-// The same for what has a name only.
+// The same for a resource that has only a name.
 [[nodiscard]] uint64_t number_of_name(std::string_view name);
 
 // Changes with the labels.
 [[nodiscard]] std::string label_fingerprint(const CloudTags& labels);
-// That all have Google's form, but for those that are there already: another API has other rules.
+// Validates labels. Existing ones are exempt, since another API may have set them by other rules.
 [[nodiscard]] Status check_labels(const CloudTags& labels, const CloudTags& there);
 
-// What a request refers to: a whole URL, or a path from "projects/" on, or from what is below it.
+// A parsed reference: a full URL, a path from "projects/" on, or a path within the project.
 struct GoogleReference {
   std::string project;  // empty: not said
   std::string zone;     // empty: none

@@ -1,3 +1,4 @@
+// Encodes, stores, finds and trims operation records.
 #include "blockdev/cloud/gce/gce_operations.h"
 
 #include <fmt/format.h>
@@ -27,7 +28,7 @@ constexpr std::pair<const char*, std::string GceOperation::*> kOperationTexts[] 
     {"request", &GceOperation::request}, {"digest", &GceOperation::digest},
     {"problem", &GceOperation::problem}};
 
-// What it is kept under: the end of its name.
+// An operation's storage key: the end of its name.
 std::string operation_digits(const std::string& name) {
   return name.substr(name.size() - std::min(name.size(), kOperationDigits));
 }
@@ -143,7 +144,7 @@ GceOperation GceOperations::end(GceOperation operation) {
     operation = known;
     return Status();
   };
-  // If it fails, whoever looks next comes to the same end.
+  // If this fails, the next poll computes the same outcome.
   (void)stored_.update(operation_digits(operation.name), first_end_stays);
   const MutexLock lock(mutex_);
   const auto found = std::ranges::find(unstored_, operation.name, &GceOperation::name);

@@ -1,5 +1,5 @@
-// GceOperations: what Google calls operations: each change has one, by which clients ask how far it
-// is, and find the answer of a request that they send again.
+// GceOperations: stores Compute Engine's operation resources. Each mutation has one, which clients
+// poll for progress and get again when they repeat a request.
 //
 // The last ones are kept in the store, for all its servers. Thread rule: any thread that may block.
 #pragma once
@@ -41,7 +41,7 @@ struct GceOperation {
 
 class GceOperations {
  public:
-  // The ground outlives this.
+  // `deps` outlives this.
   explicit GceOperations(const CloudGround& ground);
 
   // Never fails, since its change has happened: one that cannot be stored, as on a full disk, is
@@ -55,10 +55,10 @@ class GceOperations {
   // The one that came with this requestId.
   [[nodiscard]] Result<std::optional<GceOperation>> find_request(const std::string& account,
                                                                  const std::string& request);
-  // It has ended so, unless another call has said otherwise first; how it has.
+  // Records the operation's outcome unless another call did so first. Returns the recorded outcome.
   [[nodiscard]] GceOperation end(GceOperation operation);
   [[nodiscard]] Status remove(const std::string& name);
-  // Somebody else has emptied the store.
+  // Drops the operations held in memory, after the store was emptied by other means.
   void clear() {
     const MutexLock lock(mutex_);
     unstored_.clear();

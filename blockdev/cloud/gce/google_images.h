@@ -1,4 +1,4 @@
-// Images by the names that Google's clients know them by.
+// Looks up images by their Compute Engine names.
 //
 // What this API made is in its project; what EC2's API made is in every project.
 #pragma once

@@ -1,3 +1,4 @@
+// Derives Google-style names for hosts, and finds instances by them.
 #include "blockdev/cloud/gce/google_instances.h"
 
 #include <algorithm>
@@ -9,7 +10,7 @@
 namespace strata::cloud {
 namespace {
 
-// With an instance's id behind them they are still a name.
+// Leaves space for an instance id within the limit on names.
 constexpr size_t kNamesakeLetters = 40;
 
 // The letters and digits of the host's name, up to its first dot.

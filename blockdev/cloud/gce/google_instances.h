@@ -1,5 +1,5 @@
-// Instances by the names that Google's clients know them by: the servers' hosts, and machines that
-// registered. Each is in every zone. Those of EC2's RunInstances are not Google's.
+// Looks up instances by their Compute Engine names: the servers' hosts, and registered machines.
+// Each is in every zone. Instances from EC2's RunInstances are not shown.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 namespace strata::cloud {
 
 [[nodiscard]] Result<std::vector<CloudInstance>> google_instances(const GceCall& call);
-// Of a host as Google could have given it; of others as they registered.
+// A host's name is adapted to Google's rules; other instances keep their registered name.
 [[nodiscard]] std::string google_instance_name(const CloudInstance& instance);
 // The name of the one with that id.
 [[nodiscard]] std::string instance_called(const GceCall& call, const std::string& id);

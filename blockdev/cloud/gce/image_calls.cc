@@ -1,4 +1,4 @@
-// Images: of disks and snapshots; get, list, delete, labels.
+// Compute Engine calls that insert, get, list, delete and label images.
 //
 // An image has a snapshot of its own, which goes with it: data is shared, not copied.
 #include <algorithm>
@@ -17,7 +17,7 @@ using nlohmann::json;
 
 constexpr std::string_view kFamily = "family/";
 
-// Of the snapshots that only images have.
+// The scope of the snapshots that belong to images.
 std::string image_place(const std::string& project) {
   return global_place(project) + "/images";
 }

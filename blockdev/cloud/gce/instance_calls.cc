@@ -1,4 +1,4 @@
-// Instances: the servers' hosts, and machines that registered, in every zone.
+// Compute Engine calls that get and list instances, and attach and detach disks.
 #include <algorithm>
 #include <set>
 

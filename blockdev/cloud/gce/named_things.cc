@@ -1,3 +1,4 @@
+// Maps volumes and snapshots to Google's names, projects and zones, and builds their JSON.
 #include "blockdev/cloud/gce/named_things.h"
 
 #include <algorithm>
@@ -22,7 +23,7 @@ const CloudNote& note_of(const GoogleSnapshot& snapshot) {
   return snapshot.snapshot.note;
 }
 
-// What others made does not hide behind a name that was given here: it is called by its id.
+// A resource from another API whose name collides with one given here is listed by its id.
 template <typename Named>
 void keep_names_apart(std::vector<Named>& all) {
   std::set<std::string, std::less<>> given;
@@ -198,7 +199,7 @@ json snapshot_json(const GceCall& call, const GoogleSnapshot& named) {
       break;
   }
   if (!snapshot.note.description.empty()) out["description"] = snapshot.note.description;
-  // Terraform takes one that it has not named for a difference.
+  // Terraform would report a type that it did not set as drift.
   if (!snapshot.note.kind.empty()) out["snapshotType"] = snapshot.note.kind;
   add_labels(out, snapshot.note.tags);
   const std::string& disk = snapshot.note.source_name;

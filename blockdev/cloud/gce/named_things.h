@@ -1,8 +1,9 @@
-// Disks and snapshots by the names that Google's clients know them by.
+// Looks up disks and snapshots by their Compute Engine names, and renders them as JSON.
 //
-// What this API made has the name it was given, in its project and zone. What EC2's API or the
-// command line made is in every project, in the server's own zone, under its name there. Thread
-// rule: as the call.
+// A resource created by this API has the name it was given, in its project and zone. One created by
+// EC2's API or the command line is in every project, in the server's own zone, under its name
+// there.
+// Thread rule: as the call.
 #pragma once
 
 #include <functional>
@@ -38,7 +39,7 @@ struct GoogleSnapshot {
 [[nodiscard]] Result<GoogleDisk> disk_to_change(const GceCall& call);
 [[nodiscard]] Result<GoogleSnapshot> snapshot_to_change(const GceCall& call);
 
-// The labels of the body in place of those that are there, if the client knows those.
+// Replaces a resource's labels with the body's, if the client's label fingerprint is current.
 using NoteChange = std::function<Status(CloudNote& note)>;
 [[nodiscard]] Result<NoteChange> label_change(const GceCall& call);
 
@@ -50,7 +51,7 @@ void add_labels(nlohmann::json& resource, const CloudTags& labels);
 [[nodiscard]] std::set<std::string> known_zones(const GceCall& call,
                                                 const std::vector<GoogleDisk>& disks);
 
-// Where the notes of new ones say that their names count.
+// The values of CloudMetadata::scope for new resources.
 [[nodiscard]] std::string disk_place(const std::string& project, const std::string& zone);
 [[nodiscard]] std::string global_place(const std::string& project);
 

@@ -1,4 +1,5 @@
-// Operations: how far a change is. Only snapshots and clones take longer than their call.
+// Compute Engine calls that get, list, wait for and delete operations. Only snapshots and clones
+// take longer than their call.
 #include <algorithm>
 
 #include "blockdev/cloud/gce/gce_errors.h"
@@ -20,13 +21,13 @@ std::string operation_zone(const GceCall& call) {
   return call.method.path.starts_with("zones/") ? call.names.front() : std::string();
 }
 
-// The store does not answer now: that says nothing of the operation.
+// The store is unavailable, which says nothing about the operation.
 bool is_transient(const Error& error) {
   return error.code == Code::kBusy || error.code == Code::kClosed || error.code == Code::kTimeout ||
          error.code == Code::kIo;
 }
 
-// Both: whether it has ended. They note in the operation how far it is, or why it failed.
+// These two return whether it has ended, and record its progress or failure in the operation.
 bool snapshot_ended(const GceCall& call, GceOperation& operation) {
   const auto snapshot = call.ground.snapshots.find(call.account(), operation.snapshot);
   if (!snapshot.ok()) {
@@ -55,7 +56,7 @@ bool clone_ended(const GceCall& call, GceOperation& operation) {
   return !clone->note.copy || !operation.problem.empty();
 }
 
-// How it stands now.
+// The operation with its current state.
 GceOperation looked_at(const GceCall& call, GceOperation operation) {
   if (operation.ended_ms != 0) return operation;
   const bool of_clone = operation.snapshot.starts_with(kVolumePrefix);

@@ -1,4 +1,4 @@
-// An operation as Google shows it.
+// Waits for a Compute Engine operation, and renders it as JSON.
 #pragma once
 
 #include <chrono>
@@ -8,7 +8,7 @@
 
 namespace strata::cloud {
 
-// As it is when it ends, or when the time is over.
+// Returns the operation when it ends, or when the time limit is reached.
 [[nodiscard]] GceOperation awaited(const GceCall& call, GceOperation operation,
                                    std::chrono::seconds limit);
 [[nodiscard]] nlohmann::json operation_json(const GceCall& call, const GceOperation& operation);

@@ -1,4 +1,4 @@
-// Projects, zones, regions and disk types.
+// Compute Engine calls for projects, zones, regions and disk types.
 #include <set>
 
 #include "blockdev/cloud/gce/disk_types.h"

@@ -1,4 +1,4 @@
-// Snapshots: of disks, get, list, delete, labels.
+// Compute Engine calls that create, get, list, delete and label snapshots.
 #include "blockdev/cloud/gce/gce_errors.h"
 #include "blockdev/cloud/gce/gce_lists.h"
 #include "blockdev/cloud/gce/gce_methods.h"

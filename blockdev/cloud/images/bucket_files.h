@@ -1,8 +1,8 @@
-// BucketFiles: objects in buckets as files that images are read from and written to. The server
-// brings the implementation.
+// BucketFiles: the interface for reading and writing disk images as objects in buckets. The server
+// provides the implementation.
 //
-// Whether the caller may is asked once, by the same rules as on the S3 port. Thread rule: from any
-// thread that may block and is none of the loops'.
+// Access is checked once, by the same rules as on the S3 port. Thread rule: from any thread that
+// may block and is not an event loop.
 #pragma once
 
 #include <atomic>
@@ -24,11 +24,11 @@ class BucketFiles {
  public:
   virtual ~BucketFiles() = default;
 
-  // action: "s3:GetObject" or "s3:PutObject". The reasons of errors are EC2's codes.
+  // action: "s3:GetObject" or "s3:PutObject". Error reasons are EC2's codes.
   [[nodiscard]] virtual Status check(const access::Caller& caller,
                                      const access::RequestFacts& connection,
                                      std::string_view action, const BucketFile& file) const = 0;
-  // Of the object as it is now: when it is replaced, reading fails.
+  // Opens the object's current content; reads fail once it is replaced.
   [[nodiscard]] virtual Result<std::unique_ptr<image::ImageFile>> open(
       const BucketFile& file) const = 0;
   // The whole image becomes the account's object; encrypted as the bucket says. Ends with kClosed

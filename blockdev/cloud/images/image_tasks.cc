@@ -1,3 +1,4 @@
+// ImageTasks: storing, starting, resuming and cancelling tasks.
 #include "blockdev/cloud/images/image_tasks.h"
 
 #include <algorithm>
@@ -17,7 +18,7 @@ constexpr size_t kTasksBytesMax = 4 * kMiB;
 constexpr unsigned kAll = 100;
 // For tasks whose server has died.
 constexpr std::chrono::seconds kTaskLookEvery{5};
-// The errand that is no task's.
+// The retry queue's item that scans for abandoned tasks.
 constexpr const char* kLookErrand = "look";
 
 Error unknown_task(const std::string& id) {
@@ -233,7 +234,7 @@ Result<std::vector<ImageTask>> ImageTasks::list(const std::string& account, bool
   std::vector<ImageTask> out;
   for (auto& [id, task] : tasks) {
     if (task.account != account || task.is_import() != import) continue;
-    // With other servers all show what is stored, so that progress never goes back.
+    // With peers, every server reports the stored progress, so that it never goes back.
     if (!snapshots_.ground().peers().shared()) task.percent = percent_here(id).value_or(0);
     out.push_back(std::move(task));
   }

@@ -1,8 +1,9 @@
-// ImageTasks: snapshots that are made of images in buckets, and images that are made of snapshots.
+// ImageTasks: background tasks that import disk images from buckets into snapshots, and export
+// snapshots as images.
 //
 // Tasks are records in the store; the last kEndedTasksKept that have ended stay. The server that
 // works on one holds its lock. One whose server has stopped or died begins again: on another server
-// of the store, or at the next start. The reasons of errors are EC2's codes.
+// of the store, or at the next start. Error reasons are EC2's codes.
 //
 // Thread rule: opened, started and stopped by one thread; then from any thread that may block.
 #pragma once
@@ -33,7 +34,7 @@ struct ImageTask {
   std::string description;
   CloudTags tags;
   std::string token;    // the same token gives the same task; empty: none
-  std::string request;  // digest of what was asked with it
+  std::string request;  // digest of the request parameters
   image::Format format = image::Format::kRaw;
   BucketFile file;
   std::string prefix = {};            // of an export: what the client asked the key to begin with
@@ -52,27 +53,27 @@ struct ImageTask {
 
 class ImageTasks {
  public:
-  // What is handed in outlives this. The list that older releases kept in the data folder is
-  // taken over, or set aside if it cannot be read.
+  // The arguments outlive this. The task list that older releases kept in the data folder is
+  // migrated, or quarantined if it cannot be read.
   [[nodiscard]] static Result<std::unique_ptr<ImageTasks>> open(CloudSnapshots& snapshots,
                                                                 const BucketFiles& files);
   ~ImageTasks() { stop(); }
   ImageTasks(const ImageTasks&) = delete;
   ImageTasks& operator=(const ImageTasks&) = delete;
 
-  // Goes on with what other servers, or the one before, have left.
+  // Resumes the tasks that peers or an earlier run left unfinished.
   void start();
-  // Ends what is under way; the next start() begins it again.
+  // Interrupts the running tasks; the next start() restarts them.
   void stop();
-  // Ends what is under way, before somebody else empties the store.
+  // Ends the running tasks, before a reset empties the store.
   [[nodiscard]] Status clear();
 
-  // The caller may read or write the file; what is missing of the task is filled in. kBusy when too
-  // many are under way.
+  // Starts a task and fills in its missing members. Access to the file must already be checked.
+  // kBusy when too many are running.
   [[nodiscard]] Result<ImageTask> begin(ImageTask wanted, bool import);
   // Newest last.
   [[nodiscard]] Result<std::vector<ImageTask>> list(const std::string& account, bool import);
-  // What it was before. kIncorrectState for one that has ended.
+  // Returns the task as it was before. kIncorrectState if it has ended.
   [[nodiscard]] Result<ImageTask> cancel(const std::string& account, const std::string& id);
 
   [[nodiscard]] const BucketFiles& files() const noexcept { return files_; }
@@ -83,12 +84,12 @@ class ImageTasks {
 
   [[nodiscard]] Status load();
   [[nodiscard]] Result<Tasks> all();
-  // Clients of this server see it so until it can be stored, as on a full disk.
+  // Holds the task in memory for this server's clients until it can be stored, as on a full disk.
   void keep(const ImageTask& task);
   [[nodiscard]] Status store_kept();
   void trim(const Tasks& tasks);
-  // The errands; whether they are done. The first finds tasks that nobody works on. The second
-  // tells the other servers how far one is, and learns if it was cancelled there.
+  // Work of the retry queue; true when done. The first finds abandoned tasks. The second publishes
+  // a task's progress, and checks whether a peer has cancelled it.
   [[nodiscard]] bool look();
   [[nodiscard]] bool report(const std::string& id);
   [[nodiscard]] Status resume();
@@ -112,9 +113,9 @@ class ImageTasks {
   mutable Mutex mutex_;
   Tasks unstored_ GUARDED_BY(mutex_);
   bool has_file_ GUARDED_BY(mutex_) = false;                 // of an older release
-  std::map<std::string, uint64_t> jobs_ GUARDED_BY(mutex_);  // of those under way, by task
+  std::map<std::string, uint64_t> jobs_ GUARDED_BY(mutex_);  // of those in flight, by task
   std::atomic<bool> stopping_{false};
-  SteadyTime next_look_{};  // of the errands' thread
+  SteadyTime next_look_{};  // used only by the retry queue's thread
   Errands errands_;
   snapshot::Jobs running_;  // last: its threads use all of the above
 };

@@ -1,3 +1,4 @@
+// Encodes and decodes image tasks as JSON.
 #include "blockdev/cloud/images/task_record.h"
 
 #include <fmt/format.h>

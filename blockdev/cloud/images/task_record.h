@@ -1,5 +1,5 @@
-// An image task as it is kept, {"id": "import-snap-0123...", "state": "active", ...}, and the list
-// of older releases: {"version": 1, "tasks": [...]}.
+// The stored format of an image task, {"id": "import-snap-0123...", "state": "active", ...}, and
+// the list of older releases: {"version": 1, "tasks": [...]}.
 //
 // Thread rule: pure functions.
 #pragma once

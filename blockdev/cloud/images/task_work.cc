@@ -1,4 +1,4 @@
-// ImageTasks: what a task does, on the thread of its job.
+// ImageTasks: copies the data of an import or export, on the job's thread.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -70,7 +70,7 @@ Result<std::string> ImageTasks::work(const std::string& id, const worker::PeerLo
 }
 
 Status ImageTasks::import_disk(ImageTask& task, snapshot::JobProgress& progress) {
-  // What a server before this one began.
+  // Left by an earlier attempt.
   if (!task.snapshot.empty()) {
     const auto before = snapshots_.find_own(task.account, task.snapshot);
     if (!before.ok() && before.error().code != Code::kNotFound) return before.error();

@@ -1,3 +1,4 @@
+// Authenticates a disk API request, reads its body, and runs it on the blocking pool.
 #include "blockdev/cloud/wire/cloud_steps.h"
 
 #include <utility>
@@ -7,8 +8,8 @@
 namespace strata::cloud {
 namespace {
 
-// Nothing here has an entity tag or a time that these could be compared with. A GET that would be
-// spared an answer may get one all the same.
+// These resources have no ETag or time to compare conditional headers with. If-None-Match on a GET
+// is harmless: it gets the full response.
 Status refuse_conditions(const http::RequestHead& head) {
   for (const std::string_view name : {"if-match", "if-none-match", "if-unmodified-since"}) {
     if (head.fields.get(name).empty() || (name == "if-none-match" && head.method == "GET"))
@@ -46,7 +47,7 @@ front::AnswerTask CloudSteps::run() {
   CO_TRY(refuse_conditions(request_.head));
   auto blocking = [this] { return work(); };
   Result<front::Answer> done = co_await wiring_.pool.run(std::move(blocking));
-  // Whatever the client is not told is for the log.
+  // Log the internal errors that the client is not shown.
   if (!done.ok() && word(done.error()).status == 500) {
     co_return Error(Code::kInternal, done.error().to_string());
   }

@@ -1,5 +1,5 @@
-// CloudSteps: what the steps of EC2, EBS and Compute Engine share. A body is read whole and then
-// verified; the call itself runs on a thread that may block.
+// CloudApiHandler: the base of the request handlers of EC2, EBS and Compute Engine. A body is read
+// whole and then verified; the call itself runs on a thread that may block.
 //
 // Thread rule: as front::Steps.
 #pragma once
@@ -12,7 +12,7 @@
 
 namespace strata::cloud {
 
-// What the server gives to each of these APIs. All that is referred to outlives the API.
+// The dependencies of each of these APIs. The referenced services outlive the API.
 struct Wiring {
   front::Authenticate authenticate;
   async::BlockingPool& pool;
@@ -23,8 +23,8 @@ struct Wiring {
 class CloudSteps : public front::Steps {
  public:
   [[nodiscard]] Status authenticate() override;
-  // Policies ask for the tags of volumes and snapshots, which take a thread that may block: so
-  // every call asks for its permission in `work`, before it does anything.
+  // Policies need resource tags, and reading those blocks. So each call authorizes itself in
+  // `work`, before it does anything.
   [[nodiscard]] async::Task<Status> authorize() final;
   [[nodiscard]] front::AnswerTask run() override;
   [[nodiscard]] std::string failure_event() const final;
@@ -33,7 +33,7 @@ class CloudSteps : public front::Steps {
   CloudSteps(front::Request& request, std::string_view api, const Wiring& wiring)
       : Steps(request, api), wiring_(wiring) {}
 
-  // Into body_. memory_bytes: what the call takes, with its answer; held until that is sent.
+  // Reads into body_. memory_bytes: reserved for the call and its response until that is sent.
   [[nodiscard]] async::Task<Status> read_body(size_t bytes_max, uint64_t memory_bytes);
   // On a thread that may block.
   [[nodiscard]] virtual Result<front::Answer> work() = 0;
@@ -48,15 +48,15 @@ class CloudSteps : public front::Steps {
   std::string region_;
 };
 
-// Of a service of AWS on the S3 port. A call is counted as "ServiceCall" until its signature holds,
-// and nothing else is said about it before.
+// The handler of an AWS service on the S3 port. Until its signature is verified, a call is counted
+// as "ServiceCall" and nothing else is reported about it.
 class AwsSteps : public CloudSteps {
  public:
   [[nodiscard]] Status authenticate() final;
   void stamp(http::Fields& fields) const final;
 
  protected:
-  // name: static; what a call is counted as that names no operation.
+  // name: a static string under which calls that name no operation are counted.
   AwsSteps(front::Request& request, std::string_view api, std::string_view name,
            const Wiring& wiring);
 
