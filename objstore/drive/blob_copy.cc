@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/base/buffer_pool.h"
-#include "objstore/drive/drive.h"
+#include "objstore/drive/drive_health.h"
 
 namespace strata::drive {
 
@@ -24,7 +24,9 @@ Bytes padded_copy(Bytes from, MutableBytes into) {
 }  // namespace
 
 BlobCopy::BlobCopy(BlobCopy&& other) noexcept
-    : drive_(std::exchange(other.drive_, nullptr)),
+    : files_(other.files_),
+      seed_(other.seed_),
+      health_(std::exchange(other.health_, nullptr)),
       blob_(other.blob_),
       target_(std::move(other.target_)),
       fresh_(std::move(other.fresh_)),
@@ -34,12 +36,12 @@ BlobCopy::BlobCopy(BlobCopy&& other) noexcept
 
 BlobCopy::~BlobCopy() {
   // One that cannot be removed is swept when the drive is next opened.
-  if (drive_ != nullptr && drive_->in_service()) (void)drive_->files().remove_file(fresh_);
+  if (health_ != nullptr && health_->in_service()) (void)files_.remove_file(fresh_);
 }
 
 Result<bool> BlobCopy::step(BlobFileReader& from, uint64_t bytes_max) {
-  CHECK(drive_ != nullptr, "a copy that is done takes no more steps");
-  TRY(drive_->health());
+  CHECK(health_ != nullptr, "a copy that is done takes no more steps");
+  TRY(health_->check());
   const BlobLayout layout{blob_.size_bytes};
   BufferPool pool(kRunBytesMax, 0);
   const BufferPool::Buffer buffer = pool.take();
@@ -48,9 +50,9 @@ Result<bool> BlobCopy::step(BlobFileReader& from, uint64_t bytes_max) {
     const uint64_t count = std::min(kRunBlocksMax, layout.blocks() - next_block_);
     TRY_ASSIGN(const ByteVector read, from.read_blocks(next_block_, count));
     const Bytes run = padded_copy(read, buffer.bytes());
-    const std::vector<uint64_t> sums = checksums_of(drive_->seed(), blob_.id, next_block_, run);
+    const std::vector<uint64_t> sums = checksums_of(seed_, blob_.id, next_block_, run);
     const Status written = writer_.write_blocks(next_block_, run);
-    if (!written.ok()) return drive_->write_failed(written.error());
+    if (!written.ok()) return health_->write_failed(written.error());
     checksums_.insert(checksums_.end(), sums.begin(), sums.end());
     next_block_ += count;
     moved += run.size();
@@ -61,16 +63,15 @@ Result<bool> BlobCopy::step(BlobFileReader& from, uint64_t bytes_max) {
 }
 
 Status BlobCopy::finish() {
-  io::FileSystem& files = drive_->files();
   Status done = writer_.finish(blob_.size_bytes, checksums_);
-  if (!done.ok()) return drive_->write_failed(done.error());
-  done = files.rename(fresh_, target_);
+  if (!done.ok()) return health_->write_failed(done.error());
+  done = files_.rename(fresh_, target_);
   if (!done.ok() && done.error().code == Code::kNotFound) {
     return Error(Code::kBusy, "what had been copied of a blob was removed; it begins again");
   }
-  if (done.ok()) done = files.sync_directory(io::parent_path(target_));
-  if (!done.ok()) return drive_->write_failed(done.error());
-  drive_ = nullptr;
+  if (done.ok()) done = files_.sync_directory(io::parent_path(target_));
+  if (!done.ok()) return health_->write_failed(done.error());
+  health_ = nullptr;
   return {};
 }
 

@@ -13,7 +13,7 @@
 
 namespace strata::drive {
 
-class Drive;
+class DriveHealth;
 
 class BlobCopy {
  public:
@@ -25,23 +25,27 @@ class BlobCopy {
 
   // Copies blocks, verified on the way, until about bytes_max have been moved: true when the blob
   // is there. Another reader of the same blob may supply the rest. An error of the drive itself
-  // takes it out of service (Drive::write_failed); any other is the reader's. kBusy: the partial
+  // takes it out of service (DriveHealth::write_failed); any other is the reader's. kBusy: the partial
   // copy was idle for so long that it was removed as garbage; begin again.
   [[nodiscard]] Result<bool> step(BlobFileReader& from, uint64_t bytes_max);
   [[nodiscard]] uint64_t blocks_copied() const noexcept { return next_block_; }
 
  private:
-  friend class Drive;  // begin_copy
-  BlobCopy(Drive& drive, const BlobName& blob, std::string target, std::string fresh,
-           BlobFileWriter writer)
-      : drive_(&drive),
+  friend class BlobDirectory;  // begin_copy
+  BlobCopy(io::FileSystem& files, RecordSeed seed, DriveHealth& health, const BlobName& blob,
+           std::string target, std::string fresh, BlobFileWriter writer)
+      : files_(files),
+        seed_(seed),
+        health_(&health),
         blob_(blob),
         target_(std::move(target)),
         fresh_(std::move(fresh)),
         writer_(std::move(writer)) {}
   [[nodiscard]] Status finish();
 
-  Drive* drive_;  // null when finished or moved from
+  io::FileSystem& files_;
+  RecordSeed seed_;
+  DriveHealth* health_;  // null when finished or moved from
   BlobName blob_;
   std::string target_;
   std::string fresh_;

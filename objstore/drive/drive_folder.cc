@@ -1,11 +1,14 @@
 // Locks and examines a drive's folder before it is opened, and repairs or discards its index.
+#include "objstore/drive/drive_folder.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "common/base/log.h"
-#include "objstore/drive/drive.h"
 #include "objstore/drive/flipped_bits.h"
+#include "objstore/drive/index.h"
+#include "objstore/drive/index_check.h"
 #include "objstore/drive/manifest_check.h"
 
 namespace strata::drive {
@@ -119,6 +122,24 @@ Status discard_index(io::FileSystem& files, const std::string& path) {
   IndexCache cache(kMiB);
   TRY(Index::open(files, index, cache, [](const Error&) {}));  // an empty one is not a missing one
   return remove_damage_mark(files, path);
+}
+
+bool OpenFolder::has_moved() const {
+  const auto there = unpinned_files().info(path());
+  if (!there.ok()) {
+    return there.error().code == Code::kNotFound || there.error().code == Code::kInvalidArgument;
+  }
+  // Some filesystems renumber a folder, so it is asked again. A dead disk cannot answer.
+  const auto now = files().info(path());
+  if (!now.ok() && now.error().code == Code::kNotFound) return true;
+  const io::FileInfo& own = now.ok() ? *now : lock_.when_locked;
+  return own.device != there->device || own.inode != there->inode;
+}
+
+bool OpenFolder::is_gone() const {
+  if (has_moved()) return true;
+  const auto identity = read_identity(files(), path());
+  return !identity.ok() && identity.error().code == Code::kNotFound;
 }
 
 }  // namespace strata::drive

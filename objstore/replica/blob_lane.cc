@@ -17,7 +17,7 @@ constexpr uint64_t kAheadBytesMax = 16 * kMiB;
 Task<Status> open_file(Core& core, size_t member, drive::Id128 id,
                        std::optional<drive::BlobFileWriter>& out) {
   auto open = [&core, &out, member, id]() -> Status {
-    TRY_ASSIGN(drive::BlobFileWriter writer, core.drive(member).create_blob(id));
+    TRY_ASSIGN(drive::BlobFileWriter writer, core.drive(member).blobs().create(id));
     out.emplace(std::move(writer));
     return {};
   };

@@ -35,8 +35,8 @@ class SmallSource final : public ByteSource {
     bool done = false;
     while (!drives.empty()) {
       const drive::Drive& drive = core_.drive(drives.front());
-      Result<bool> read = drive.read_small(*read_, drive::Tier::kMemory,
-                                           buffer_ ? buffer_.bytes() : MutableBytes());
+      Result<bool> read = drive.records().read_small(*read_, drive::Tier::kMemory,
+                                                     buffer_ ? buffer_.bytes() : MutableBytes());
       if (read.ok() && !*read) read = co_await read_on_ring(drives);
       done = read.ok() && *read;
       if (read.ok()) break;
@@ -97,7 +97,7 @@ class SmallSource final : public ByteSource {
     std::function<Result<Read>(size_t)> ask = [&core = core_, blob = blob_, at = position_,
                                                blocks](size_t member) -> Result<Read> {
       auto read = std::make_shared<drive::SmallRead>(blob, at, blocks);
-      TRY(core.drive(member).read_small(*read, drive::Tier::kDisk));
+      TRY(core.drive(member).records().read_small(*read, drive::Tier::kDisk));
       return read;
     };
     auto asked = co_await ask_in_turn<Read>(core_, std::move(drives), std::move(ask));

@@ -41,9 +41,9 @@ struct ReplicaBlobWriter::Files {
   void remove() {
     for (File& file : all) {
       file.writer.reset();
-      core.drive(file.member).remove_blob_file(id);
+      core.drive(file.member).blobs().remove(id);
     }
-    for (const size_t seat : copied_to) core.drive(seat).remove_blob_file(id);
+    for (const size_t seat : copied_to) core.drive(seat).blobs().remove(id);
   }
 };
 
@@ -95,8 +95,8 @@ struct ReplicaBlobWriter::Step {
       ended[lane] = true;
       --left;
       drive::Drive& drive = files.core.drive(files.all[lane].member);
-      drive.take_out(drive::unanswered(files.core.drive_answer_max));
-      results[lane] = drive.health();
+      drive.health().take_out(drive::unanswered(files.core.drive_answer_max));
+      results[lane] = drive.health().check();
     }
     // The observer does no disk I/O, so it will finish soon.
     if (left == 0) announce();

@@ -20,7 +20,7 @@ bool contains(const std::vector<size_t>& list, size_t number) {
 // Whether the drive is marked as holding misplaced rows. True if the mark cannot be read.
 bool may_have_strays(const Member& member) {
   if (!member.in_service()) return false;
-  const auto mark = member.drive->has_mark(drive::kStraysName);
+  const auto mark = member.drive->records().has_mark(drive::kStraysName);
   return !mark.ok() || *mark;
 }
 
@@ -109,12 +109,12 @@ void Core::free_dropped(std::vector<DroppedBlobs> free) {
 void Core::look_at_drives() {
   for (size_t i = 0; i < seats(); ++i) {
     if (!seat(i).drive || !drive(i).committer().stuck(drive_answer_max)) continue;
-    if (drive(i).waits_for_room()) {
+    if (drive(i).space().has_waiting_write()) {
       drive(i).committer().tell_overdue();  // it resumes when there is space
       continue;
     }
-    drive(i).take_out(drive::unanswered(drive_answer_max));
-    drive(i).committer().abandon(drive(i).health().error());
+    drive(i).health().take_out(drive::unanswered(drive_answer_max));
+    drive(i).committer().abandon(drive(i).health().check().error());
   }
   probe_suspects();
 }
@@ -141,7 +141,7 @@ void Core::probe(size_t seat) {
 Core::~Core() {
   watch_.reset();
   for (size_t i = 0; i < seats(); ++i) {
-    if (seat(i).drive) drive(i).stop_waiting_for_room();
+    if (seat(i).drive) drive(i).space().stop_waiting();
   }
   background.drain();
   for (size_t i = 0; i < seats(); ++i) {
@@ -168,7 +168,8 @@ void Core::set_view(std::unique_ptr<const View> view) {
 
 void Core::prefer_one_of_a_filesystem(std::vector<size_t>& seats) const {
   for (size_t i = 1; i < seats.size(); ++i) {
-    const bool beside = drive(seats[i]).share().same_filesystem(drive(seats.front()).share());
+    const bool beside =
+        drive(seats[i]).space().share().same_filesystem(drive(seats.front()).space().share());
     if (beside && seats[i] < seats.front()) std::swap(seats[i], seats.front());
   }
 }
@@ -237,10 +238,10 @@ drive::Id128 Core::new_blob_id() {
 Status Core::check_fits(const std::vector<size_t>& seats, uint64_t bytes) const {
   for (const size_t one : seats) {
     const auto shares = [&](size_t other) {
-      return drive(other).share().same_filesystem(drive(one).share());
+      return drive(other).space().share().same_filesystem(drive(one).space().share());
     };
     const auto copies = static_cast<uint64_t>(std::ranges::count_if(seats, shares));
-    TRY(drive(one).check_fits(copies * bytes));
+    TRY(drive(one).space().check_fits(copies * bytes));
   }
   return {};
 }
@@ -254,7 +255,7 @@ std::string Core::why_not(const Place& place) const {
   if (place.member.is_lost()) {
     return fmt::format("drive {0} is lost: `strata drive replace {0} PATH` or `drain {0}`", id);
   }
-  if (one.drive) return one.drive->health().error().message;
+  if (one.drive) return one.drive->health().check().error().message;
   return fmt::format("drive {}: {}", one.path.empty() ? id : one.path, one.state);
 }
 

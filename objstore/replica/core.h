@@ -48,7 +48,7 @@ struct Seat {
   [[nodiscard]] bool in_service() const noexcept { return drive && drive->in_service(); }
   // Whether the drive has not failed and rejoins automatically: its folder is or was missing, or it
   // had a transient error.
-  [[nodiscard]] bool waits() const noexcept { return drive ? drive->waits() : away_waits; }
+  [[nodiscard]] bool waits() const noexcept { return drive ? drive->health().waits() : away_waits; }
 };
 
 struct Core {

@@ -87,15 +87,16 @@ class DriveUnion {
   }
 
   Status read_removals(size_t member) {
-    const Status read = drive(member).read_log(0, [&](const drive::LogRecord& entry) -> Status {
-      if (entry.marker || !targets_.at(member).belongs(entry.placement)) return {};
-      const Removal removal{entry.sequence, member};
-      for (const std::string& key : entry.rows) TRY(note_removal(Table::kRows, key, removal));
-      for (const drive::BlobName& blob : entry.blobs) {
-        TRY(note_removal(Table::kBlobs, blob.id.key(), removal));
-      }
-      return {};
-    });
+    const Status read =
+        drive(member).records().read_log(0, [&](const drive::LogRecord& entry) -> Status {
+          if (entry.marker || !targets_.at(member).belongs(entry.placement)) return {};
+          const Removal removal{entry.sequence, member};
+          for (const std::string& key : entry.rows) TRY(note_removal(Table::kRows, key, removal));
+          for (const drive::BlobName& blob : entry.blobs) {
+            TRY(note_removal(Table::kBlobs, blob.id.key(), removal));
+          }
+          return {};
+        });
     return read.ok() || read.error().code == Code::kCorrupt ? Status() : read;
   }
 

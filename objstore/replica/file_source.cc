@@ -56,9 +56,9 @@ struct Lane {
   }
   // The same from the device. May block.
   Result<Bytes> read_now(const drive::BlobName& blob, uint64_t first, uint64_t count) {
-    TRY(core.drive(member).health());
+    TRY(core.drive(member).health().check());
     if (!reader) {
-      TRY_ASSIGN(drive::BlobFileReader opened, core.drive(member).open_blob(blob));
+      TRY_ASSIGN(drive::BlobFileReader opened, core.drive(member).blobs().open(blob));
       reader.emplace(std::move(opened));
     }
     TRY_ASSIGN(const std::optional<Bytes> data,

@@ -31,7 +31,7 @@ class Claim {
   // Takes disk space for a small blob, and memory for its bad and its good copy. False: it is
   // repaired when it is met again. One repair at a time goes on when memory is short.
   [[nodiscard]] bool take_room(size_t member, uint64_t bytes) {
-    Result<io::SpaceHold> room = core_.drive(member).hold_for_repair(bytes);
+    Result<io::SpaceHold> room = core_.drive(member).space().hold_for_repair(bytes);
     if (!room.ok()) return false;
     room_ = std::move(room).value();
     if (bytes < MemoryAccount::kCountedBytesMin) return true;
@@ -83,7 +83,7 @@ void replace_record(Core& core, size_t member, Table table, std::string key, std
     }
     const Status written = index.write(batch, true);
     if (!written.ok()) {
-      target.index_failed(written.error());
+      target.health().index_failed(written.error());
       return;
     }
     healed(core, member, kind, table == Table::kRows ? key : codec::to_hex(key));
@@ -105,7 +105,7 @@ void heal_row_now(Core& core, size_t member, uint64_t placement, const std::stri
   bool unknown = false;
   for (const size_t source : core.in_service(placement)) {
     if (source == member || good) continue;
-    auto found = core.drive(source).get_row(key, Tier::kDisk);
+    auto found = core.drive(source).records().get_row(key, Tier::kDisk);
     unknown = unknown || !found.ok();
     absent = absent || (found.ok() && !found->row);
     if (found.ok()) good = std::move(found->row);
@@ -128,7 +128,7 @@ void heal_small_now(Core& core, size_t member, uint64_t placement, const drive::
   std::string bad = raw_of(core.drive(member), Table::kData, blob.id.key());
   for (const size_t source : core.in_service(placement)) {
     if (source == member) continue;
-    auto record = core.drive(source).small_record(blob);
+    auto record = core.drive(source).records().small_record(blob);
     if (!record.ok()) continue;
     replace_record(core, member, Table::kData, std::string(blob.id.key()), std::move(bad),
                    std::move(record).value(), std::move(claim), "blob");
@@ -140,13 +140,13 @@ void heal_file_now(Core& core, size_t member, uint64_t placement, const drive::B
   const std::unique_ptr<ReadPin> pin = core.pins.pin();  // it must not be dropped meanwhile
   drive::Drive& target = core.drive(member);
   if (!target.in_service()) return;
-  const auto owned = target.blob_record(blob.id);
+  const auto owned = target.records().blob_record(blob.id);
   if (owned.ok() && !*owned) return;  // it has been dropped since
   for (const size_t source : core.in_service(placement)) {
     if (source == member) continue;
-    auto reader = core.drive(source).open_blob(blob);
+    auto reader = core.drive(source).blobs().open(blob);
     if (!reader.ok()) continue;
-    const Status rewritten = target.rewrite_blob(blob, *reader);
+    const Status rewritten = target.blobs().rewrite(blob, *reader);
     if (rewritten.ok()) {
       healed(core, member, "blob", blob.id.to_hex());
       return;

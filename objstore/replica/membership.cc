@@ -154,7 +154,7 @@ bool never_served(const Members& members) {
   if (members.layout != 1) return false;
   return std::ranges::all_of(members.all, [](const Member& member) {
     if (!member.drive) return member.path.empty();
-    const auto position = member.drive->position();
+    const auto position = member.drive->records().position();
     return position.ok() && position->sequence == 0;
   });
 }

@@ -133,7 +133,7 @@ class Scan {
                         std::optional<drive::RowRecord>& best) {
     for (const Place& place : view_.current.places) {
       if (place.role != Role::kServing || !core_.seat(place.seat).in_service()) continue;
-      auto found = core_.drive(place.seat).get_row(key, drive::Tier::kDisk);
+      auto found = core_.drive(place.seat).records().get_row(key, drive::Tier::kDisk);
       if (!found.ok() || !found->row || is_stray(place.seat, *found->row)) continue;
       if (!is_asked_for(*found->row)) return {};
       if (!best || found->row->sequence > best->sequence) best = std::move(found->row);

@@ -27,19 +27,19 @@ void PendingCommit::choose_targets(const View& view) {
 
 // It serves nothing yet, and the drives that do are on other disks.
 bool PendingCommit::can_do_without(size_t seat) const {
-  const io::SpaceShare& share = core_.drive(seat).share();
+  const io::SpaceShare& share = core_.drive(seat).space().share();
   return std::ranges::none_of(core_.serving(), [&](size_t other) {
-    return core_.drive(other).share().same_filesystem(share);
+    return core_.drive(other).space().share().same_filesystem(share);
   });
 }
 
 Result<bool> PendingCommit::hold_room() {
   for (Target& target : targets_) {
     drive::Drive& drive = core_.drive(target.seat);
-    Result<io::SpaceHold> room = drive.hold_for_change(change_);
+    Result<io::SpaceHold> room = drive.space().hold_for_change(change_);
     if (!room.ok()) {
       if (target.serving || !can_do_without(target.seat)) return std::move(room).error();
-      drive.let_wait("it could not take a change: " + room.error().message);
+      drive.health().let_wait("it could not take a change: " + room.error().message);
       return false;
     }
     target.room = std::move(room).value();

@@ -22,8 +22,8 @@ io::FileSystem* files_of(const ReplicaSetOptions& options, const Member& member)
 // Whether the drive's content is consistent and readable.
 bool is_good(const Member& member) {
   if (!member.in_service()) return false;
-  const auto filling = member.drive->filling();
-  return filling.ok() && !*filling && member.drive->position().ok();
+  const auto filling = member.drive->records().filling();
+  return filling.ok() && !*filling && member.drive->records().position().ok();
 }
 
 // Closes the drive, has `change` work on its folder, and opens it again.
@@ -52,9 +52,9 @@ Status reopen(const ReplicaSetOptions& options, Member& member, size_t tag,
 
 // Damage that shows in what recovery reads first.
 Status read_first_records(const drive::Drive& drive) {
-  TRY(drive.filling());
-  TRY(drive.has_mark(drive::kStraysName));
-  TRY(drive.position());
+  TRY(drive.records().filling());
+  TRY(drive.records().has_mark(drive::kStraysName));
+  TRY(drive.records().position());
   return {};
 }
 

@@ -42,7 +42,7 @@ Status Reconciler::row_from(const std::string& key, const std::vector<size_t>& s
   bool answered = false;
   std::optional<drive::RowRecord> truth;  // absent only if none of them has it
   for (size_t i = 0; i < sources.size() && !truth; ++i) {
-    auto found = drive(sources[i]).get_row(key, drive::Tier::kDisk);
+    auto found = drive(sources[i]).records().get_row(key, drive::Tier::kDisk);
     if (!found.ok()) {
       log::error("corrupt", {{"drive", members_.all[sources[i]].path},
                              {"row", key},
@@ -55,7 +55,7 @@ Status Reconciler::row_from(const std::string& key, const std::vector<size_t>& s
   }
   // After a failure that is no damage the target must not count as up to date.
   if (!answered) return unread.ok() ? damaged_row(key, sources.front()) : unread;
-  const auto here = drive(target_).get_row(key, drive::Tier::kDisk);
+  const auto here = drive(target_).records().get_row(key, drive::Tier::kDisk);
   const bool here_is_same = here.ok() && here->row.has_value() == truth.has_value() &&
                             (!truth || here->row->sequence == truth->sequence);
   if (here_is_same) return {};
@@ -75,8 +75,8 @@ Status Reconciler::row_from(const std::string& key, const std::vector<size_t>& s
 // gets the damage too: an error is right, its older version or its "absent" is not.
 Status Reconciler::damaged_row(const std::string& key, size_t source) {
   bool changed = false;
-  const Status read =
-      drive(source).read_log(standing_[target_].position, [&](const drive::LogRecord& entry) {
+  const Status read = drive(source).records().read_log(
+      standing_[target_].position, [&](const drive::LogRecord& entry) {
         changed = changed || std::ranges::find(entry.rows, key) != entry.rows.end();
         return Status();
       });
@@ -95,14 +95,14 @@ Status Reconciler::blob(const drive::Id128& id, uint64_t placement) {
 Status Reconciler::blob_from(const drive::Id128& id, const std::vector<size_t>& sources) {
   if (sources.empty()) return {};
   if (std::ranges::find(sources, target_) != sources.end()) return {};
-  auto truth = drive(sources.front()).blob_record(id);
+  auto truth = drive(sources.front()).records().blob_record(id);
   // It goes only if none of them has it.
   for (size_t i = 1; i < sources.size() && !(truth.ok() && *truth); ++i) {
-    auto found = drive(sources[i]).blob_record(id);
+    auto found = drive(sources[i]).records().blob_record(id);
     if (found.ok() || !truth.ok()) truth = std::move(found);
   }
   if (!truth.ok()) return truth.error().code == Code::kCorrupt ? Status() : truth.error();
-  const auto here = drive(target_).blob_record(id);
+  const auto here = drive(target_).records().blob_record(id);
   if (!*truth) {
     if (here.ok() && *here) forget_blob(id, **here);
     return {};
@@ -117,8 +117,8 @@ Status Reconciler::blob_from(const drive::Id128& id, const std::vector<size_t>& 
 }
 
 Status Reconciler::copy_small(const drive::BlobName& blob, size_t source) {
-  TRY_ASSIGN(io::SpaceHold room, drive(target_).hold_for_repair(blob.size_bytes));
-  TRY_ASSIGN(const std::string small, drive(source).small_record(blob));
+  TRY_ASSIGN(io::SpaceHold room, drive(target_).space().hold_for_repair(blob.size_bytes));
+  TRY_ASSIGN(const std::string small, drive(source).records().small_record(blob));
   batch_.put(Table::kData, blob.id.key(), small);
   room_.push_back(std::move(room));
   return {};
@@ -132,10 +132,10 @@ Status Reconciler::copy_blob(const drive::BlobName& blob, const drive::BlobRecor
     if (blob.in_index) {
       copied = copy_small(blob, source);
     } else {
-      auto reader = drive(source).open_blob(blob);
-      copied = reader.ok() ? target.rewrite_blob(blob, *reader) : Status(reader.error());
+      auto reader = drive(source).blobs().open(blob);
+      copied = reader.ok() ? target.blobs().rewrite(blob, *reader) : Status(reader.error());
     }
-    TRY(target.health());
+    TRY(target.health().check());
     if (copied.ok()) break;
     if (copied.error().code == Code::kNoSpace) {
       if (no_room_ == NoRoom::kEndsIt) return copied;
@@ -197,7 +197,7 @@ Status Reconciler::mark_filling() {
 }
 
 Status Reconciler::write_if_large() {
-  if (batch_.bytes() < drive(target_).scaled(kRecoveryBatchBytes)) return {};
+  if (batch_.bytes() < drive(target_).space().scaled(kRecoveryBatchBytes)) return {};
   TRY(mark_filling());
   return write();
 }
@@ -211,7 +211,7 @@ Status Reconciler::write() {
 Status Reconciler::finish() {
   batch_.remove(Table::kMeta, drive::kFillingName);
   TRY(drive(target_).write_now(batch_));
-  for (const drive::Id128& id : unowned_files_) drive(target_).remove_blob_file(id);
+  for (const drive::Id128& id : unowned_files_) drive(target_).blobs().remove(id);
   return {};
 }
 

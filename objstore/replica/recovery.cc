@@ -25,7 +25,7 @@ bool is_damaged_record(const Error& error) {
 
 // Nothing says that it failed, or is gone.
 bool only_waits(const Member& member) {
-  return member.drive ? member.drive->waits() : member.away == Away::kWaiting;
+  return member.drive ? member.drive->health().waits() : member.away == Away::kWaiting;
 }
 
 // The sequence of the last entry, by its key alone.
@@ -88,7 +88,7 @@ void Recovery::stand_aside(size_t number, const Error& error) {
     return;
   }
   member.drive->note_index_damage(error);
-  member.drive->take_out("its log cannot be read: " + error.to_string());
+  member.drive->health().take_out("its log cannot be read: " + error.to_string());
 }
 
 void Recovery::survey() {
@@ -96,9 +96,9 @@ void Recovery::survey() {
   for (size_t i = 0; i < members_.all.size(); ++i) {
     Member& member = members_.all[i];
     if (!member.in_service()) continue;
-    const auto position = member.drive->position();
-    const auto log_start = member.drive->stored_log_start();
-    const auto filling = member.drive->filling();
+    const auto position = member.drive->records().position();
+    const auto log_start = member.drive->records().stored_log_start();
+    const auto filling = member.drive->records().filling();
     if (!position.ok() || !log_start.ok() || !filling.ok()) {
       const Error& error = !position.ok()    ? position.error()
                            : !log_start.ok() ? log_start.error()
@@ -126,7 +126,7 @@ void Recovery::survey() {
 // may have what no other drive has, unless each holds everything and one of them stood further.
 bool Recovery::was_needed(size_t member) const {
   if (placement_.replicas() >= members_.all.size()) return false;
-  const auto by_start = members_.all[member].drive->is_filled_at_start();
+  const auto by_start = members_.all[member].drive->records().is_filled_at_start();
   return !by_start.ok() || *by_start;
 }
 
@@ -230,7 +230,7 @@ Status Recovery::check_quorum() const {
     if (!usable(i)) ++(only_waits(member) ? waiting : gone);
     std::string state = member.state;
     if (member.drive) {
-      const Status health = member.drive->health();
+      const Status health = member.drive->health().check();
       state = !health.ok()         ? health.error().message
               : damage_[i].empty() ? "was salvaged, or was being filled when strata stopped"
                                    : damage_[i];
@@ -279,17 +279,18 @@ Result<bool> Recovery::by_log(size_t target, NoRoom no_room) {
   };
   for (size_t source = 0; source < standing_.size(); ++source) {
     if (source == target || !usable(source) || standing_[source].filling) continue;
-    const Status read = drive(source).read_log(after, [&](const LogRecord& entry) -> Status {
-      if (too_many || (!entry.marker && !reconciler.belongs(entry.placement))) return {};
-      if (!entry.marker) {
-        const std::vector<size_t> speakers = reconciler.speakers(entry.placement);
-        if (std::ranges::find(speakers, source) != speakers.end()) {
-          if (true_entries.insert(entry.sequence).second) reconciler.put_log(entry);
-        }
-      }
-      remember(entry);
-      return {};
-    });
+    const Status read =
+        drive(source).records().read_log(after, [&](const LogRecord& entry) -> Status {
+          if (too_many || (!entry.marker && !reconciler.belongs(entry.placement))) return {};
+          if (!entry.marker) {
+            const std::vector<size_t> speakers = reconciler.speakers(entry.placement);
+            if (std::ranges::find(speakers, source) != speakers.end()) {
+              if (true_entries.insert(entry.sequence).second) reconciler.put_log(entry);
+            }
+          }
+          remember(entry);
+          return {};
+        });
     // The target is not to blame for the damage of another drive.
     if (!read.ok() && read.error().code == Code::kCorrupt) {
       drive(source).note_index_damage(read.error());
@@ -297,7 +298,7 @@ Result<bool> Recovery::by_log(size_t target, NoRoom no_room) {
     }
     TRY(read);
   }
-  const Status own = drive(target).read_log(after, [&](const LogRecord& entry) -> Status {
+  const Status own = drive(target).records().read_log(after, [&](const LogRecord& entry) -> Status {
     // What it holds beyond its own placements is the business of the move that put it there.
     if (too_many || entry.marker || !reconciler.belongs(entry.placement)) return {};
     const std::vector<size_t> speakers = reconciler.speakers(entry.placement);
@@ -368,9 +369,9 @@ void Recovery::bring_up_all(uint64_t furthest) {
     if (up.ok()) return;
     const std::string reason = "it could not be brought up to date: " + up.error().message;
     if (up.error().code == Code::kNoSpace) {
-      drive(target).let_wait(reason);
+      drive(target).health().let_wait(reason);
     } else {
-      drive(target).take_out(reason);
+      drive(target).health().take_out(reason);
     }
   };
   const auto lacks_room = [](const Result<bool>& done) {
@@ -430,7 +431,7 @@ Result<Recovered> Recovery::run() {
   }
   for (const Member& coming : members_.incoming) {
     if (!coming.in_service()) continue;
-    TRY_ASSIGN(const drive::Drive::Position position, coming.drive->position());
+    TRY_ASSIGN(const drive::DriveRecords::Position position, coming.drive->records().position());
     furthest = std::max(furthest, position.sequence);
   }
   const uint64_t start = epoch_start(epoch_of(furthest) + 1);

@@ -43,7 +43,7 @@ async::detail::Detached ReplicaBlobWriter::run_lane(std::shared_ptr<Files> files
   Core& core = files->core;
   File& file = files->all[lane];
   drive::Drive& drive = core.drive(file.member);
-  Status result = drive.health();
+  Status result = drive.health().check();
   if (result.ok() && !step->unneeded[lane]) {
     if (step->kind == StepKind::kOpen) {
       result = co_await open_file(core, file.member, files->id, file.writer);
@@ -66,7 +66,7 @@ async::detail::Detached ReplicaBlobWriter::run_lane(std::shared_ptr<Files> files
       };
       result = co_await core.pool.run(std::move(finish));
     }
-    if (!result.ok()) (void)drive.write_failed(result.error());
+    if (!result.ok()) (void)drive.health().write_failed(result.error());
   }
   if (step->kind == StepKind::kWrite) step->room[lane].release();
   step->lane_ended(lane, std::move(result));
@@ -220,7 +220,7 @@ void ReplicaBlobWriter::start_opening() {
   files_->expected_bytes = expected_bytes_;
   for (const size_t member : core_.writers(placement_)) {
     files_->all.push_back(File{.member = member, .writer = std::nullopt, .status = {}});
-    claims_.emplace_back(core_.drive(member).share());
+    claims_.emplace_back(core_.drive(member).space().share());
   }
   start_step(std::make_shared<Step>(StepKind::kOpen, files_->all.size()));
 }
@@ -246,7 +246,8 @@ Status ReplicaBlobWriter::claim_room(uint64_t bytes) {
     File& file = files_->all[lane];
     drive::Drive& drive = core_.drive(file.member);
     if (!file.status.ok() || !drive.in_service()) continue;
-    Result<io::SpaceHold> fits = drive.check_claim(claims_[lane], until - held_until_, later);
+    Result<io::SpaceHold> fits =
+        drive.space().check_claim(claims_[lane], until - held_until_, later);
     if (fits.ok()) {
       room[lane] = std::move(fits).value();
       continue;
@@ -353,8 +354,9 @@ Status ReplicaBlobWriter::copy_to(size_t seat) {
   Status copied = core_.too_few_drives(placement_);
   for (const File& file : files_->all) {
     if (!is_on(file.member)) continue;
-    auto reader = core_.drive(file.member).open_blob(name);
-    copied = reader.ok() ? core_.drive(seat).rewrite_blob(name, *reader) : Status(reader.error());
+    auto reader = core_.drive(file.member).blobs().open(name);
+    copied =
+        reader.ok() ? core_.drive(seat).blobs().rewrite(name, *reader) : Status(reader.error());
     if (copied.ok() || !core_.drive(seat).in_service()) break;
   }
   return copied;
@@ -374,9 +376,9 @@ Task<Status> ReplicaBlobWriter::reach(std::vector<size_t> seats) {
     if (std::ranges::find(serving, seat) != serving.end()) co_return copied;
     const std::string reason = "it could not take a new blob: " + copied.error().message;
     if (copied.error().code == Code::kNoSpace) {
-      core_.drive(seat).let_wait(reason);
+      core_.drive(seat).health().let_wait(reason);
     } else {
-      core_.drive(seat).take_out(reason);
+      core_.drive(seat).health().take_out(reason);
     }
   }
   co_return Status();

@@ -12,12 +12,13 @@ class Gathered {
  public:
   // False when it is too much, or the log is damaged.
   [[nodiscard]] Result<bool> read(drive::Drive& drive, uint64_t agreed) {
-    const Status read = drive.read_log(agreed, [this](const drive::LogRecord& entry) -> Status {
-      if (is_too_much()) return {};
-      for (const std::string& key : entry.rows) rows_.insert(key);
-      for (const drive::BlobName& blob : entry.blobs) blobs_.insert(std::string(blob.id.key()));
-      return {};
-    });
+    const Status read =
+        drive.records().read_log(agreed, [this](const drive::LogRecord& entry) -> Status {
+          if (is_too_much()) return {};
+          for (const std::string& key : entry.rows) rows_.insert(key);
+          for (const drive::BlobName& blob : entry.blobs) blobs_.insert(std::string(blob.id.key()));
+          return {};
+        });
     // Then all keys are compared.
     if (!read.ok() && read.error().code == Code::kCorrupt) {
       drive.note_index_damage(read.error());
@@ -25,7 +26,7 @@ class Gathered {
     }
     TRY(read);
     // What was trimmed before or while it was read is missing above; this is written with it.
-    TRY_ASSIGN(const uint64_t log_start, drive.stored_log_start());
+    TRY_ASSIGN(const uint64_t log_start, drive.records().stored_log_start());
     return !is_too_much() && log_start <= agreed;
   }
   [[nodiscard]] ChangedKeys keys() const {

@@ -112,7 +112,7 @@ Status Join::decide_blob(const Seen& seen, std::vector<Item>& items) {
     item.blob.in_index = truth->in_index;
     std::erase(holders, seat_);
     if (truth->in_index) {
-      TRY_ASSIGN(io::SpaceHold room, core_.drive(seat_).hold_space(truth->size_bytes));
+      TRY_ASSIGN(io::SpaceHold room, core_.drive(seat_).space().hold(truth->size_bytes));
       item.room = std::make_shared<io::SpaceHold>(std::move(room));
       TRY(copy_small(holders, item));
       items.push_back(std::move(item));
@@ -164,7 +164,7 @@ struct Join::Apply {
       TRY_ASSIGN(const bool settled, is_settled(index, item));
       if (settled) {
         if (item.has_file) {
-          TRY_ASSIGN(const auto owned, drive.blob_record(item.blob.id));
+          TRY_ASSIGN(const auto owned, drive.records().blob_record(item.blob.id));
           if (!owned) unowned.push_back(item.blob.id);
         }
         continue;
@@ -182,8 +182,8 @@ struct Join::Apply {
     }
     // Flushed with the next change, or when the join is completed.
     const Status written = index.write(batch, false);
-    if (!written.ok()) return drive.write_failed(written.error());
-    for (const drive::Id128& id : unowned) drive.remove_blob_file(id);
+    if (!written.ok()) return drive.health().write_failed(written.error());
+    for (const drive::Id128& id : unowned) drive.blobs().remove(id);
     return {};
   }
 };
@@ -200,7 +200,7 @@ Status Join::apply(std::vector<Item> items) {
 
 Result<Join::Stepped> Join::step() {
   bytes_ = 0;
-  TRY(core_.drive(seat_).health());
+  TRY(core_.drive(seat_).health().check());
   if (copying_) return step_of_copy();
   // Flushed too: what is copied here will not be looked at again, and must not outlive what it was
   // copied from.

@@ -28,7 +28,7 @@ void Join::report_bad_source(size_t source, const drive::BlobName& blob, const E
 Status Join::copy_small(const std::vector<size_t>& from, Item& item) {
   Status unread;
   for (const size_t source : from) {
-    auto small = core_.drive(source).small_record(item.blob);
+    auto small = core_.drive(source).records().small_record(item.blob);
     bytes_ += 2 * item.blob.size_bytes;
     if (small.ok()) {
       item.small = std::move(small).value();
@@ -45,7 +45,7 @@ Status Join::copy_small(const std::vector<size_t>& from, Item& item) {
 Status Join::begin_file(Item item, uint64_t number, const std::vector<size_t>& from) {
   auto copying = std::make_unique<Copying>();
   for (const size_t source : from) {
-    auto reader = core_.drive(source).open_blob(item.blob);
+    auto reader = core_.drive(source).blobs().open(item.blob);
     if (reader.ok()) {
       copying->sources.push_back({source, std::move(reader).value()});
     } else if (reader.error().code == Code::kBusy) {
@@ -66,15 +66,15 @@ Result<bool> Join::copy_on() {
   const drive::BlobName& blob = now.item.blob;
   drive::Drive& target = core_.drive(seat_);
   if (!now.copy && !now.sources.empty()) {
-    TRY(target.check_space(blob.size_bytes));
-    TRY_ASSIGN(drive::BlobCopy copy, target.begin_copy(blob));
+    TRY(target.space().take(blob.size_bytes));
+    TRY_ASSIGN(drive::BlobCopy copy, target.blobs().begin_copy(blob));
     now.copy.emplace(std::move(copy));
   }
   while (now.failures < now.sources.size()) {
     const uint64_t before = now.copy->blocks_copied();
     Result<bool> copied = now.copy->step(now.sources.front().reader, kJoinFileBytesMax);
     bytes_ += 2 * std::min<uint64_t>(blob.size_bytes, kJoinFileBytesMax);
-    TRY(target.health());
+    TRY(target.health().check());
     if (copied.ok() || now.copy->blocks_copied() > before) now.failures = 0;
     if (copied.ok()) {
       now.item.has_file = *copied;

@@ -81,12 +81,12 @@ Status pass_milestone(Core& core, std::unique_ptr<View> view) {
 
 Status run_on_drive(Core& core, size_t seat, std::function<Status(drive::Index&)> function) {
   drive::Drive& drive = core.drive(seat);
-  TRY(drive.health());
+  TRY(drive.health().check());
   const auto done = std::make_shared<std::promise<Status>>();
   std::future<Status> outcome = done->get_future();
   const bool queued =
       drive.committer().run([&drive, done, function = std::move(function)](drive::Index& index) {
-        Status status = drive.health();
+        Status status = drive.health().check();
         if (status.ok()) status = function(index);
         done->set_value(std::move(status));
       });

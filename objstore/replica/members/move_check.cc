@@ -270,11 +270,11 @@ Result<bool> MoveCheck::read_body(const Body& body, uint64_t& bytes) {
   const drive::Drive& drive = core_.drive(body.seat);
   if (body.blob.in_index) {
     bytes += body.blob.size_bytes;
-    TRY(drive.small_record(body.blob));
+    TRY(drive.records().small_record(body.blob));
     return true;
   }
   if (!file_) {
-    TRY_ASSIGN(drive::BlobFileCheck opened, drive.check_blob(body.blob));
+    TRY_ASSIGN(drive::BlobFileCheck opened, drive.blobs().check(body.blob));
     file_.emplace(std::move(opened));
   }
   const uint64_t before = file_->bytes_read();
@@ -290,9 +290,9 @@ Status MoveCheck::check_body(uint64_t& bytes) {
   file_.reset();
   if (!ended.ok()) {
     drive::Drive& drive = core_.drive(body.seat);
-    TRY(drive.health());
+    TRY(drive.health().check());
     if (ended.error().code == Code::kBusy) return ended.error();
-    TRY_ASSIGN(const auto owned, drive.blob_record(body.blob.id));
+    TRY_ASSIGN(const auto owned, drive.records().blob_record(body.blob.id));
     if (owned && std::exchange(body.copied_again, false)) {
       return ended.error().with_context("drive " + drive.path() +
                                         " does not keep what it is given");
@@ -301,7 +301,7 @@ Status MoveCheck::check_body(uint64_t& bytes) {
       Status copied = copy_data(core_, body.blob, body.placement, body.seat, 0);
       body.copied_again = copied.ok();
       if (copied.ok()) return {};
-      TRY(drive.health());
+      TRY(drive.health().check());
       const Code code = copied.error().code;
       if (code == Code::kNoSpace || code == Code::kBusy || code == Code::kTimeout) return copied;
       std::vector<size_t> holders = core_.in_service(body.placement);

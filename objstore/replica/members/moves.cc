@@ -208,11 +208,11 @@ Status Moves::check_room_without(const Place& leaving) const {
     if (place.seat == leaving.seat || !core_.seat(place.seat).in_service()) continue;
     drive::Drive& drive = core_.drive(place.seat);
     const auto shares = [&](const drive::Drive* other) {
-      return other->share().same_filesystem(drive.share());
+      return other->space().share().same_filesystem(drive.space().share());
     };
     if (std::ranges::any_of(counted, shares)) continue;
     counted.push_back(&drive);
-    const uint64_t available = drive.space().available_bytes;
+    const uint64_t available = drive.space().usage().available_bytes;
     free += available - std::min(available, io::kReserveBytes);
   }
   if (stored <= free - free / kSpareDivisor) return {};

@@ -127,7 +127,7 @@ Status Moves::bring_back(const DriveFolderOption& folder, OlderCopy older_copy) 
   const size_t number = core_.next_seat();
   const drive::Identity identity = *found.identity;
   TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
-  TRY_ASSIGN(const drive::Drive::Position position, opened->position());
+  TRY_ASSIGN(const drive::DriveRecords::Position position, opened->records().position());
   if (position.sequence > core_.order.last()) {
     return Error(Code::kConflict,
                  fmt::format("{} has changes that the others have not seen; restart strata, which "
@@ -138,10 +138,10 @@ Status Moves::bring_back(const DriveFolderOption& folder, OlderCopy older_copy) 
   if (only_copy && earlier && position.sequence < earlier->last_sequence()) {
     TRY(older_copy_found(folder.path, older_copy));
   }
-  TRY_ASSIGN(const bool was_filling, opened->filling());
+  TRY_ASSIGN(const bool was_filling, opened->records().filling());
   if (!only_copy) TRY(opened->set_mark(drive::kFillingName, true));
   if (identity.layout != now.layout) TRY(opened->set_mark(drive::kStraysName, true));
-  TRY_ASSIGN(const bool strays, opened->has_mark(drive::kStraysName));
+  TRY_ASSIGN(const bool strays, opened->records().has_mark(drive::kStraysName));
   TRY(opened->change_identity(identity_of(core_, now, identity.drive)));
   core_.add_seat({folder.path, {}, std::move(opened)});
   // Its content is consistent and matches the current members, so only later changes are compared.

@@ -90,7 +90,7 @@ using FoundRow = std::optional<drive::RowRecord>;
 Task<Asked<FoundRow>> row_anywhere(Core& core, std::vector<size_t> drives, std::string key) {
   Asked<FoundRow> asked;
   while (!drives.empty()) {
-    auto quick = core.drive(drives.front()).get_row(key, drive::Tier::kMemory);
+    auto quick = core.drive(drives.front()).records().get_row(key, drive::Tier::kMemory);
     if (quick.ok() && quick->would_block) break;
     if (quick.ok()) {
       asked.value.emplace(std::move(quick->row));
@@ -100,7 +100,7 @@ Task<Asked<FoundRow>> row_anywhere(Core& core, std::vector<size_t> drives, std::
     drives.erase(drives.begin());
   }
   std::function<Result<FoundRow>(size_t)> ask = [&core, key](size_t member) -> Result<FoundRow> {
-    TRY_ASSIGN(auto found, core.drive(member).get_row(key, drive::Tier::kDisk));
+    TRY_ASSIGN(auto found, core.drive(member).records().get_row(key, drive::Tier::kDisk));
     return std::move(found.row);
   };
   auto rest = co_await ask_in_turn<FoundRow>(core, std::move(drives), std::move(ask));

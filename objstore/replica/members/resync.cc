@@ -172,7 +172,7 @@ Status Resync::complete(size_t seat, bool was_filling) {
   };
   Status written = run_on_drive(core_, seat, work);
   if (!written.ok() && written.error().code != Code::kTimeout) {
-    return drive.write_failed(written.error());
+    return drive.health().write_failed(written.error());
   }
   return written;
 }
@@ -324,7 +324,7 @@ Result<worker::Step> Resync::sweep(bool& idle) {
   if (!sweep_) {
     for (const Place& place : core_.view().current.places) {
       if (!core_.seat(place.seat).in_service()) continue;
-      TRY_ASSIGN(const bool strays, core_.drive(place.seat).has_mark(drive::kStraysName));
+      TRY_ASSIGN(const bool strays, core_.drive(place.seat).records().has_mark(drive::kStraysName));
       if (!strays) continue;
       sweep_ = std::make_unique<StraySweep>(core_, place.seat);
       break;

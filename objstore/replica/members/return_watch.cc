@@ -41,12 +41,13 @@ ReturnWatch::Missing ReturnWatch::look_at_drives() const {
   std::vector<std::string> used;
   for (const Place& place : places) {
     const Seat& seat = core_.seat(place.seat);
-    if (seat.in_service()) seat.drive->look_for_folder();
+    if (seat.in_service()) seat.drive->health().look_for_folder();
     if (seat.in_service()) {
       used.push_back(seat.path);
     } else if (seat.waits() && !place.member.is_lost()) {
       missing.drives.push_back(place.member.drive);
-      if (seat.drive) missing.folders.push_back({&seat.drive->unpinned_files(), seat.path});
+      if (seat.drive)
+        missing.folders.push_back({&seat.drive->folder().unpinned_files(), seat.path});
     }
   }
   std::erase_if(missing.folders, [&](const DriveFolderOption& folder) {

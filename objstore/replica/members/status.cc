@@ -14,17 +14,17 @@ void describe_drive(const Seat& seat, DriveStatus& status) {
     status.state = seat.state;
     return;
   }
-  const Status health = seat.drive->health();
+  const Status health = seat.drive->health().check();
   status.state = health.ok() ? "in service" : health.error().message;
   status.in_service = health.ok();
-  const io::Space space = seat.drive->space();
+  const io::Space space = seat.drive->space().usage();
   status.capacity_bytes = space.capacity_bytes;
   status.available_bytes = space.available_bytes;
   status.filesystem = space.filesystem;
   if (!health.ok()) return;
-  status.full = seat.drive->is_full();
+  status.full = seat.drive->space().is_full();
   if (status.full) status.state += "; full: new data is refused, reads and deletes go on";
-  const auto position = seat.drive->position();
+  const auto position = seat.drive->records().position();
   if (position.ok()) status.position = position->sequence;
 }
 

@@ -53,15 +53,15 @@ Status StraySweep::remove(std::vector<Stray> strays) {
       if (stray.has_file && id) files.push_back(*id);
     }
     const Status written = index.write(batch, false);
-    if (!written.ok()) return drive.write_failed(written.error());
-    for (const drive::Id128& id : files) drive.remove_blob_file(id);
+    if (!written.ok()) return drive.health().write_failed(written.error());
+    for (const drive::Id128& id : files) drive.blobs().remove(id);
     return {};
   };
   return run_on_drive(core_, seat_, work);
 }
 
 Result<bool> StraySweep::step() {
-  TRY(core_.drive(seat_).health());
+  TRY(core_.drive(seat_).health().check());
   TRY_ASSIGN(std::vector<Stray> strays, gather());
   TRY(remove(std::move(strays)));
   if (!table_done_) return false;

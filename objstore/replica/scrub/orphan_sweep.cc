@@ -64,17 +64,17 @@ Result<worker::Step> OrphanSweep::step() {
       end_pass();
       return worker::Step{.bytes = 0, .more = false, .wait = kSweepPeriod};
     }
-    TRY_ASSIGN(entries_, core_.drive(member_).list_blobs(static_cast<uint8_t>(folder_)));
+    TRY_ASSIGN(entries_, core_.drive(member_).blobs().list(static_cast<uint8_t>(folder_)));
   }
   drive::Drive& drive = core_.drive(member_);
   uint64_t files = 0;
   uint64_t removed = 0;
   for (; !entries_.empty() && files < kStepFiles; ++files) {
-    const drive::Drive::BlobEntry entry = std::move(entries_.back());
+    const drive::BlobDirectory::Entry entry = std::move(entries_.back());
     entries_.pop_back();
     const Result<bool> orphan = is_orphan(drive, entry);
     if (!orphan.ok() || !*orphan) continue;  // it went meanwhile, or the drive did
-    const Status gone = drive.remove_blob_entry(static_cast<uint8_t>(folder_), entry.name);
+    const Status gone = drive.blobs().remove_entry(static_cast<uint8_t>(folder_), entry.name);
     if (!gone.ok()) continue;
     ++removed;
     log::info("orphan.removed", {{"drive", drive.path()}, {"file", entry.name}});
@@ -94,10 +94,10 @@ bool OrphanSweep::may_own(const drive::Drive& drive, const drive::Id128& id) con
 // A writer lives until the commit that owns its blob has ended: checking the writer first and the
 // record second cannot miss both.
 Result<bool> OrphanSweep::is_orphan(const drive::Drive& drive,
-                                    const drive::Drive::BlobEntry& entry) const {
+                                    const drive::BlobDirectory::Entry& entry) const {
   if (entry.id && may_own(drive, *entry.id)) return false;
   TRY_ASSIGN(const int64_t modified_ms,
-             drive.blob_modified_ms(static_cast<uint8_t>(folder_), entry.name));
+             drive.blobs().modified_ms(static_cast<uint8_t>(folder_), entry.name));
   const std::chrono::milliseconds age =
       clock_.wall_now().time_since_epoch() - std::chrono::milliseconds(modified_ms);
   if (age < age_) return false;

@@ -39,7 +39,7 @@ class OrphanSweep final : public worker::Worker {
   [[nodiscard]] std::vector<size_t> members() const;
   [[nodiscard]] bool next_folder(const std::vector<size_t>& members);
   [[nodiscard]] Result<bool> is_orphan(const drive::Drive& drive,
-                                       const drive::Drive::BlobEntry& entry) const;
+                                       const drive::BlobDirectory::Entry& entry) const;
   [[nodiscard]] bool may_own(const drive::Drive& drive, const drive::Id128& id) const;
   void begin_pass();
   void end_pass();
@@ -51,7 +51,7 @@ class OrphanSweep final : public worker::Worker {
   bool in_pass_ = false;
   size_t member_ = 0;
   int folder_ = -1;  // the one whose entries are looked at
-  std::vector<drive::Drive::BlobEntry> entries_;
+  std::vector<drive::BlobDirectory::Entry> entries_;
 
   mutable Mutex mutex_;
   worker::Progress shown_ GUARDED_BY(mutex_);

@@ -20,7 +20,7 @@ bool names(const drive::LogRecord& entry, Table table, std::string_view key) {
 
 // On the committer's thread.
 Result<Repaired> repair_now(drive::Drive& drive, drive::Index& index, const RecordRepair& repair) {
-  TRY(drive.health());
+  TRY(drive.health().check());
   if (raw_record(drive, repair.table, repair.key) != repair.judged) return Repaired::kCalledOff;
   if (repair.judged_at != 0) {
     if (drive.committer().log_start() > repair.judged_at) return Repaired::kCalledOff;
@@ -36,7 +36,7 @@ Result<Repaired> repair_now(drive::Drive& drive, drive::Index& index, const Reco
   }
   const Status written = index.write(batch, true);
   if (!written.ok()) {
-    drive.index_failed(written.error());
+    drive.health().index_failed(written.error());
     return written.error();
   }
   return Repaired::kDone;
@@ -62,7 +62,7 @@ bool is_owned_nowhere(const Core& core, size_t member, const std::string& key) {
   const std::optional<drive::Id128> id = drive::Id128::from_key(key);
   if (!id) return true;
   return std::ranges::none_of(core.serving(), [&](size_t other) {
-    const auto record = core.drive(other).blob_record(*id);
+    const auto record = core.drive(other).records().blob_record(*id);
     return !record.ok() || (*record && core.view().current.holds(member, (*record)->placement));
   });
 }
@@ -71,7 +71,7 @@ Result<uint64_t> last_mention(const drive::Drive& drive, Table table, std::strin
                               uint64_t after) {
   uint64_t last = 0;
   size_t entries = 0;
-  TRY(drive.read_log(after, [&](const drive::LogRecord& entry) -> Status {
+  TRY(drive.records().read_log(after, [&](const drive::LogRecord& entry) -> Status {
     if (++entries > kRepairLogEntriesMax) return Error(Code::kTooLarge, "the log is long");
     if (names(entry, table, key)) last = entry.sequence;
     return {};

@@ -60,7 +60,7 @@ std::vector<ReplicaInspector::Target> ReplicaInspector::targets(
     target.report.drive_id = place.member.drive.to_hex();
     if (!serves) {
       target.report.state = CopyReport::State::kUnavailable;
-      const Status health = one.drive ? one.drive->health() : Status();
+      const Status health = one.drive ? one.drive->health().check() : Status();
       target.report.error = !health.ok() ? health.error().message
                             : one.drive  ? "the drive is being filled"
                                          : one.state;
@@ -109,7 +109,7 @@ Status ReplicaInspector::look_at_blob(Target& target, const drive::BlobName& blo
                                       const std::function<bool(Bytes)>& data) const {
   const drive::Drive& drive = core_.drive(target.member);
   CopyReport& report = target.report;
-  const auto record = drive.blob_record(blob.id);
+  const auto record = drive.records().blob_record(blob.id);
   if (!record.ok()) {
     bad(report, record.error());
     return {};
@@ -117,7 +117,7 @@ Status ReplicaInspector::look_at_blob(Target& target, const drive::BlobName& blo
   if (!*record) return {};
   report.sequence = (*record)->sequence;
   if (blob.in_index) {
-    const auto small = drive.small_record(blob);
+    const auto small = drive.records().small_record(blob);
     if (!small.ok()) {
       bad(report, small.error());
       return {};
@@ -126,7 +126,7 @@ Status ReplicaInspector::look_at_blob(Target& target, const drive::BlobName& blo
   } else {
     bool go_on = true;
     const auto read_all = [&]() -> Status {
-      TRY_ASSIGN(drive::BlobFileCheck check, drive.check_blob(blob));
+      TRY_ASSIGN(drive::BlobFileCheck check, drive.blobs().check(blob));
       for (bool last = false; !last && go_on;) {
         TRY_ASSIGN(last, check.step([&](Bytes bytes) { go_on = data(bytes); }));
       }

@@ -187,7 +187,7 @@ uint64_t Scrub::expected_bytes() const {
   uint64_t expected = at_.finished_bytes;
   if (expected == 0) {
     for (const size_t member : members()) {
-      const io::Space space = core_.drive(member).space();
+      const io::Space space = core_.drive(member).space().usage();
       expected += space.capacity_bytes - std::min(space.capacity_bytes, space.available_bytes);
     }
   }
@@ -343,7 +343,7 @@ void Scrub::save(const std::vector<size_t>& drives, bool part_ends) {
       if (range) put_range(batch, drive, *range);
       batch.put(Table::kMeta, kScrubPositionName, encode_position(drive.seed(), position));
       const Status written = index.write(batch, false);
-      if (!written.ok()) drive.index_failed(written.error());
+      if (!written.ok()) drive.health().index_failed(written.error());
     });
   }
   bytes_unsaved_ = 0;

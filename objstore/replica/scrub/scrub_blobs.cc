@@ -27,7 +27,7 @@ void BlobVerifier::begin_run(const std::vector<size_t>& members, std::string_vie
 // A record that cannot be read is left to RecordVerifier.
 std::optional<drive::BlobRecord> BlobVerifier::owned(size_t member, const drive::Id128& id) const {
   if (!core_.drive(member).in_service()) return std::nullopt;
-  auto record = core_.drive(member).blob_record(id);
+  auto record = core_.drive(member).records().blob_record(id);
   return record.ok() ? *record : std::nullopt;
 }
 
@@ -75,7 +75,7 @@ void BlobVerifier::small(const drive::BlobName& blob, uint64_t placement,
       walk.cursor.next();
     } else {
       // Not there when the walk began, or the walk stopped at damage: asked for by name.
-      const auto found = core_.drive(walk.member).small_record(blob);
+      const auto found = core_.drive(walk.member).records().small_record(blob);
       if (!found.ok()) error = found.error();
       bytes_ += blob.size_bytes;
       if (!walk.cursor.valid() && !walk.cursor.status().ok()) {
@@ -122,7 +122,7 @@ void BlobVerifier::remove_orphan(size_t member, const std::string& key) {
     batch.remove(Table::kData, key);
     const Status written = index.write(batch, false);
     if (!written.ok()) {
-      drive.index_failed(written.error());
+      drive.health().index_failed(written.error());
       return;
     }
     ++counts->orphans;
@@ -136,7 +136,7 @@ void BlobVerifier::step_file() {
   drive::Drive& drive = core_.drive(member);
   const auto step = [&]() -> Result<bool> {
     if (!work.check) {
-      TRY_ASSIGN(drive::BlobFileCheck check, drive.check_blob(work.blob));
+      TRY_ASSIGN(drive::BlobFileCheck check, drive.blobs().check(work.blob));
       work.check.emplace(std::move(check));
     }
     return work.check->step({});

@@ -116,7 +116,7 @@ void IndexVerifier::check_replay(size_t member) {
 }
 
 bool IndexVerifier::is_damage(size_t member, const Error& error) const {
-  core_.drive(member).look_for_folder();
+  core_.drive(member).health().look_for_folder();
   return core_.drive(member).in_service() &&
          (error.code == Code::kCorrupt || error.code == Code::kIo);
 }

@@ -40,11 +40,11 @@ Error missing_error() {
 Status copy_data_from(Core& core, const drive::BlobName& name, size_t source, size_t target,
                       uint64_t judged_at) {
   if (!name.in_index) {
-    TRY_ASSIGN(drive::BlobFileReader reader, core.drive(source).open_blob(name));
-    return core.drive(target).rewrite_blob(name, reader);
+    TRY_ASSIGN(drive::BlobFileReader reader, core.drive(source).blobs().open(name));
+    return core.drive(target).blobs().rewrite(name, reader);
   }
-  TRY_ASSIGN(const io::SpaceHold room, core.drive(target).hold_for_repair(name.size_bytes));
-  TRY_ASSIGN(std::string small, core.drive(source).small_record(name));
+  TRY_ASSIGN(const io::SpaceHold room, core.drive(target).space().hold_for_repair(name.size_bytes));
+  TRY_ASSIGN(std::string small, core.drive(source).records().small_record(name));
   const std::string key(name.id.key());
   TRY(repair_record(core, RecordRepair{.member = target,
                                        .table = Table::kData,
@@ -280,7 +280,7 @@ void RecordJudge::copy_blob(const std::string& key, size_t target, const Judged&
                judged_at, raw = truth.raw.substr(1),
                pin = std::shared_ptr<ReadPin>(core_.pins.pin())] {
     // Only the record may be missing, and these bytes be the last good ones.
-    const bool has_data = name.in_index && core.drive(target).small_record(name).ok();
+    const bool has_data = name.in_index && core.drive(target).records().small_record(name).ok();
     const Status copied = has_data ? Status() : copy_data(core, name, placement, target, judged_at);
     if (copied.ok()) {
       repair_and_count(core, *counts,

@@ -145,7 +145,7 @@ TEST_F(MissingDrive, gets_no_identity_and_no_mark_in_its_empty_mount_point) {
     take_away(i);
     writes[i](*gone, identity);
     EXPECT_EQ(memory_[i].list(folder).value(), std::vector<std::string>());
-    EXPECT_TRUE(gone->waits());
+    EXPECT_TRUE(gone->health().waits());
   }
 }
 

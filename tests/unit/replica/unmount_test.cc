@@ -158,12 +158,12 @@ TEST_F(Unmount, of_a_disk_that_no_longer_answers_is_noticed) {
   dead->index().wait_for_merges();  // else one could meet the fault first
   const fault::FaultRule no_answer{.operation = fault::Operation::kInfo};
   ASSERT_TRUE(faulty_.set_plan({.rules = {no_answer}}).ok());
-  dead->look_for_folder();
+  dead->health().look_for_folder();
   EXPECT_TRUE(dead->in_service());
   ASSERT_TRUE(disk_.rename("/new", "/away").ok());
   ASSERT_TRUE(disk_.create_directory("/new").ok());
-  dead->look_for_folder();
-  EXPECT_TRUE(dead->waits());
+  dead->health().look_for_folder();
+  EXPECT_TRUE(dead->health().waits());
 }
 
 TEST_F(Unmount, while_the_returned_folder_is_tried_leaves_no_file) {
