@@ -31,7 +31,7 @@ Result<std::string> comparison_python() {
   std::istringstream folders(std::string("/usr/bin:") + (path == nullptr ? "" : path));
   for (std::string folder; std::getline(folders, folder, ':');) {
     std::string python = folder + "/python3";
-    if (!folder.empty() && access(python.c_str(), X_OK) == 0) return python;
+    if (!folder.empty() && ::access(python.c_str(), X_OK) == 0) return python;
   }
   return Error(Code::kNotFound, "the comparison needs Python: install the package python3");
 }

@@ -27,10 +27,10 @@
 #include "strata/options/typed_values.h"
 #include "strata/serve/allocator.h"
 #include "strata/serve/bucket_folders.h"
-#include "strata/serve/house.h"
 #include "strata/serve/minio_variables.h"
 #include "strata/serve/process.h"
 #include "strata/serve/serve.h"
+#include "strata/serve/server.h"
 
 namespace strata::roof {
 namespace {
@@ -240,20 +240,20 @@ ExitCode serve(const ServeArguments& arguments) {
     return fail(made.error(), ExitCode::kFailed);
   }
 
-  Result<std::unique_ptr<House>> house = House::start(*options, *credentials);
-  if (!house.ok()) {
-    const bool in_use = house.error().reason == kDataInUseReason;
-    return fail(house.error(), in_use ? ExitCode::kDataInUse : ExitCode::kFailed);
+  Result<std::unique_ptr<Server>> server = Server::start(*options, *credentials);
+  if (!server.ok()) {
+    const bool in_use = server.error().reason == kDataInUseReason;
+    return fail(server.error(), in_use ? ExitCode::kDataInUse : ExitCode::kFailed);
   }
   note_data_folder(options->data);
-  BannerFacts facts = (*house)->facts();
+  BannerFacts facts = (*server)->banner_info();
   facts.program = program_called_as();
   facts.can_compare = comparison_package().ok();
-  std::ranges::move((*house)->broken_attachments(), std::back_inserter(facts.warnings));
+  std::ranges::move((*server)->health().broken_attachments(), std::back_inserter(facts.warnings));
   if (!arguments.quiet) print(banner(facts));
   tell_ready(options->like, facts);
   log::info("server.ready", {{"data", options->data},
-                             {"ms", (*house)->status().ready_ms},
+                             {"ms", (*server)->status().ready_ms},
                              {"descriptors", *descriptors}});
   release_free_memory();
 
@@ -261,8 +261,8 @@ ExitCode serve(const ServeArguments& arguments) {
   log::info("server.stopping", {{"signal", signal == SIGTERM ? "SIGTERM" : "SIGINT"}});
   signals.exit_hard_after(kStopBound);
   warn_about_attached_volumes(*options);
-  (*house)->stop(Deadline::after(kDrainTime));
-  house->reset();
+  (*server)->stop(Deadline::after(kDrainTime));
+  server->reset();
   log::info("server.stopped");
   return ExitCode::kOk;
 }

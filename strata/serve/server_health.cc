@@ -1,13 +1,15 @@
-// House: whether the server is ready, and what its operator must be told.
+// Computes the server's readiness, and checks its folders at the start.
+#include "strata/serve/server_health.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "common/io/filesystem_traits.h"
 #include "common/io/set_aside.h"
 #include "objstore/cluster/status_words.h"
 #include "strata/attach/attach.h"
-#include "strata/serve/house.h"
 
 namespace strata::roof {
 namespace {
@@ -28,7 +30,7 @@ Readiness store_readiness(const replica::StoreStatus& store) {
   }
   const uint32_t in_service = store.drives_in_service();
   if (in_service < store.write_quorum) {
-    // What is on as many drives as may be missing is on one that is there.
+    // Reads go on while fewer drives are missing than an object has copies.
     return {false,
             std::to_string(in_service) + " drives in service, " +
                 std::to_string(store.write_quorum) + " needed to write",
@@ -41,25 +43,25 @@ Readiness store_readiness(const replica::StoreStatus& store) {
 
 }  // namespace
 
-Readiness House::readiness() const {
-  if (draining_.load(std::memory_order_acquire)) return {false, "shutting down"};
-  Readiness out = store_readiness(objects_->status());
-  const std::string moved = move_->notice();
+Readiness ServerHealth::readiness() const {
+  if (runtime_.draining.load(std::memory_order_acquire)) return {false, "shutting down"};
+  Readiness out = store_readiness(services_.objects->status());
+  const std::string moved = services_.move->notice();
   if (out.ready && !moved.empty()) out.why = "ready for reads only; " + moved;
   out.volumes_failed = failed_volumes();
   return out;
 }
 
-std::vector<std::string> House::warnings() const {
+std::vector<std::string> ServerHealth::warnings() const {
   std::vector<std::string> out = warnings_;
-  if (std::string moved = move_->notice(); !moved.empty()) out.push_back(std::move(moved));
+  if (std::string moved = services_.move->notice(); !moved.empty()) out.push_back(std::move(moved));
   return out;
 }
 
-std::vector<std::string> House::broken_attachments() const {
+std::vector<std::string> ServerHealth::broken_attachments() const {
   std::vector<std::string> out;
-  for (const volume::VolumeInfo& volume : blocks_->catalog().list()) {
-    const std::string problem = broken_attachment(*files_, options_.data, volume);
+  for (const volume::VolumeInfo& volume : services_.blocks->catalog().list()) {
+    const std::string problem = broken_attachment(runtime_.files, options_.data, volume);
     if (problem.empty()) continue;
     log::warning("volume.attachment_broken", {{"volume", volume.name}, {"problem", problem}});
     out.push_back(fmt::format("volume {}: {}", volume.name, problem));
@@ -67,8 +69,8 @@ std::vector<std::string> House::broken_attachments() const {
   return out;
 }
 
-std::vector<std::string> House::failed_volumes() const {
-  const std::vector<volume::VolumeHealth> volumes = blocks_->catalog().unhealthy();
+std::vector<std::string> ServerHealth::failed_volumes() const {
+  const std::vector<volume::VolumeHealth> volumes = services_.blocks->catalog().unhealthy();
   std::vector<std::string> out;
   out.reserve(volumes.size());
   for (const auto& [name, health] : volumes) {
@@ -78,11 +80,11 @@ std::vector<std::string> House::failed_volumes() const {
 }
 
 // A disk that is not mounted looks like a folder that was emptied on purpose.
-void House::warn_of_lost_folders() {
+void ServerHealth::check_for_lost_folders() {
   const auto has = [this](const std::string& folder, std::string_view name) {
-    return files_->info(io::join_path(folder, name)).ok();
+    return runtime_.files.info(io::join_path(folder, name)).ok();
   };
-  const std::vector<std::string> drives = drive_list_->paths();
+  const std::vector<std::string> drives = runtime_.drive_list->paths();
   if (has(options_.data, kServerIdFile)) {
     const auto has_index = [&](const std::string& drive) { return has(drive, "index"); };
     if (drives.empty() || std::ranges::any_of(drives, has_index)) return;
@@ -105,8 +107,22 @@ void House::warn_of_lost_folders() {
   log::warning("data.folder_new", {{"warning", warnings_.back()}});
 }
 
-void House::warn_of_lists_set_aside() {
-  const auto names = files_->list(options_.data);
+void ServerHealth::check_filesystems() {
+  std::vector<std::string> folders = {options_.data};
+  for (const std::string& drive : runtime_.drive_list->paths()) {
+    // Drives inside the data folder are mostly on its filesystem, and reported with it.
+    if (!drive.starts_with(options_.data)) folders.push_back(drive);
+  }
+  for (const std::string& folder : folders) {
+    for (std::string& missing : io::missing_promises(folder)) {
+      log::warning("folder.missing_promise", {{"folder", folder}, {"promise", missing}});
+      missing_promises_.push_back(std::move(missing));
+    }
+  }
+}
+
+void ServerHealth::check_for_quarantined_files() {
+  const auto names = runtime_.files.list(options_.data);
   if (!names.ok()) return;
   for (const std::string& name : *names) {
     if (!name.ends_with(io::kSetAsideEnding)) continue;

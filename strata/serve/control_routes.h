@@ -1,0 +1,15 @@
+// Mounts the control API's routes for volumes, drives, accounts, keys, buckets, faults and the
+// clock.
+#pragma once
+
+#include "strata/control/control_api.h"
+#include "strata/serve/services.h"
+#include "strata/serve/testing_mark.h"
+
+namespace strata::roof {
+
+// The first three arguments outlive the handler.
+void mount_control_routes(Runtime& runtime, Services& services, const TestingMark& testing,
+                          ControlHandler& control);
+
+}  // namespace strata::roof

@@ -1,0 +1,59 @@
+// Registers the event formats and targets of S3, MinIO, GCS and Azure, as the options ask.
+#include "strata/serve/event_setup.h"
+
+#include "objstore/azure/call/event_grid.h"
+#include "objstore/events/hub.h"
+#include "objstore/events/report.h"
+#include "objstore/gcs/pubsub.h"
+#include "objstore/hooks/outside_sqs.h"
+#include "objstore/hooks/payloads.h"
+#include "objstore/hooks/watch.h"
+#include "objstore/hooks/webhook_target.h"
+#include "objstore/iam/directory.h"
+#include "strata/places/s3_keys.h"
+
+namespace strata::roof {
+namespace {
+
+Status add_s3_targets(Runtime& runtime, Services& services, ControlHandler& control) {
+  events::Hub& hub = services.objects->events();
+  const auto canonical_id = [&directory =
+                                 services.objects->directory()](const std::string& account) {
+    return directory.canonical_id(account.empty() ? directory.owner_account() : account);
+  };
+  hooks::add_s3_formats(hub.formats,
+                        {runtime.options.any_region ? "" : runtime.options.region, canonical_id});
+  hub.targets.add("webhook", hooks::webhook_resolver(runtime.options.webhooks, hub.formats,
+                                                     runtime.http_client));
+  control.mount_waiting(hooks::kWatchesPath,
+                        hooks::watch_route(hub.feed, services.objects->objects()));
+  if (runtime.options.sqs_endpoint.empty()) return {};
+  const Result<sigv4::Keys> keys = find_s3_keys();
+  if (!keys.ok()) return keys.error().with_context("--sqs-endpoint");
+  hub.targets.add("sqs",
+                  hooks::outside_sqs_resolver({runtime.options.sqs_endpoint, *keys, runtime.clock,
+                                               hub.formats, runtime.http_client}));
+  return {};
+}
+
+}  // namespace
+
+Result<std::unique_ptr<events::Courier>> open_events(Runtime& runtime, Services& services,
+                                                     ControlHandler& control) {
+  events::Hub& hub = services.objects->events();
+  gcs::add_notifications(hub, runtime.http_client, runtime.options.pubsub_endpoint);
+  hub.formats.add(object::PayloadFormat::kAzure, azure::event_grid_payload);
+  TRY(add_s3_targets(runtime, services, control));  // last: it may replace the built-in queues
+  hub.outbox.set_limit(runtime.options.event_backlog);
+  events::GroupOf group_of;
+  if (replica::ReplicaSet* const drives = services.objects->drives()) {
+    group_of = std::bind_front(&replica::ReplicaSet::group_of, drives);
+  }
+  TRY_ASSIGN(auto dispatcher,
+             events::Courier::open(hub, std::move(group_of), &runtime.emulator.faults));
+  control.mount(events::kEventsPath, events::events_route(*dispatcher));
+  events::add_event_gauges(*dispatcher, runtime.registry);
+  return dispatcher;
+}
+
+}  // namespace strata::roof

@@ -1,0 +1,16 @@
+// Sets up the delivery of bucket events: their payload formats, targets and dispatcher.
+#pragma once
+
+#include "objstore/events/courier.h"
+#include "strata/control/control_api.h"
+#include "strata/serve/services.h"
+
+namespace strata::roof {
+
+// Call it after Services::open_queues, and before the APIs are opened. The dispatcher is not
+// started.
+[[nodiscard]] Result<std::unique_ptr<events::Courier>> open_events(Runtime& runtime,
+                                                                   Services& services,
+                                                                   ControlHandler& control);
+
+}  // namespace strata::roof

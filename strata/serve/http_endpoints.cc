@@ -1,0 +1,166 @@
+// Chooses the protocol, limits and TLS of each HTTP port, and binds it.
+#include "strata/serve/http_endpoints.h"
+
+#include <algorithm>
+
+#include "blockdev/exports/volume_file.h"
+#include "common/async/socket.h"
+#include "objstore/doors/control_doors.h"
+#include "objstore/s3/s3_dialect.h"
+#include "strata/base/version.h"
+#include "strata/control/administrators.h"
+
+namespace strata::roof {
+namespace {
+
+constexpr size_t kOperatorConnectionsMax = 256;
+// The memory of an idle connection, with its socket.
+constexpr uint64_t kConnectionBytes = 48 * kKiB;
+
+// Every setting that decides who may sign in as the owner.
+std::string owner_secrets(const Credentials& credentials, bool any_key) {
+  std::string all = (any_key ? "*" : "=") + credentials.user + '\0' + credentials.password;
+  for (const KeyPair& pair : credentials.others) all += '\0' + pair.user + '\0' + pair.password;
+  return all;
+}
+
+}  // namespace
+
+HttpEndpoints::HttpEndpoints(Runtime& runtime, Services& services, const ServerHealth& health,
+                             const TestingMark& testing, ControlHandler& control)
+    : runtime_(runtime),
+      options_(runtime.options),
+      services_(services),
+      testing_(testing),
+      control_(control),
+      admin_handler_(runtime.registry, [&health] { return health.readiness(); }) {}
+
+Status HttpEndpoints::bind_requested() {
+  if (!options_.tls_files.certificate.empty()) {
+    TRY_ASSIGN(certificate_, CertificateWatch::start(runtime_.files, options_.tls_files,
+                                                     {"http/1.1", "http/1.0"}));
+  }
+  aws_port_ = std::make_unique<AwsPort>(services_.objects->s3(), *services_.disk_apis,
+                                        *services_.queues, admin_handler_,
+                                        services_.objects->objects(), options_.public_metrics);
+  TRY_ASSIGN(other_clouds_, OtherClouds::open(options_, runtime_.credentials,
+                                              {services_.objects->service(), *services_.disk_apis,
+                                               runtime_.files, runtime_.random}));
+  add_test_api();
+  web_ = std::make_unique<Listeners>(options_, *runtime_.loops, runtime_.registry);
+  TRY(open_apis(false));
+  if (options_.admin) TRY(open_admin(services_.access_deps()));
+  TRY_ASSIGN(async::Listener control,
+             async::Listener::unix_socket(control_socket_path(options_.data), 0600));
+  http::ServerLimits control_limits;
+  control_limits.connections_max = kOperatorConnectionsMax;
+  control_server_ = std::make_unique<front::WebServer>(
+      "control", *runtime_.loops, std::move(control), control_, runtime_.registry, control_limits);
+  return {};
+}
+
+void HttpEndpoints::start() {
+  web_->start();
+  control_server_->start();
+}
+
+void HttpEndpoints::stop_admin(Deadline deadline) {
+  if (comparison_) comparison_->end();
+  if (images_) images_->stop();
+  control_server_->stop(deadline);
+  web_->stop_admin(deadline);
+}
+
+std::string HttpEndpoints::s3_url() const {
+  std::string url = options_.public_url("s3");
+  const std::optional<HostPort> bound = web_->address("s3");
+  if (!url.empty() || !bound) return url;
+  return (certificate_ ? "https://" : "http://") + bound->to_string();
+}
+
+void HttpEndpoints::add_test_api() {
+  const doors::Config config{
+      .testing = options_.testing,
+      .local = {.anywhere = options_.weak_credentials_anywhere, .domains = options_.domains},
+      .authenticate = services_.objects->s3().authenticate_for("s3", false),
+      .owner = services_.objects->directory().owner_account(),
+      .call = std::bind_front(&ControlHandler::call, &control_)};
+  s3_ = std::make_unique<doors::ControlDoors>(doors::Port::kS3, *aws_port_, config);
+  if (!other_clouds_.gcs) return;
+  gcs_ = std::make_unique<doors::ControlDoors>(doors::Port::kGcs, *other_clouds_.gcs, config);
+}
+
+// Idle connections must not take the memory that requests need.
+http::ServerLimits HttpEndpoints::web_limits() noexcept {
+  http::ServerLimits limits;
+  limits.memory = &runtime_.memory;
+  limits.connections_max =
+      std::min<size_t>(limits.connections_max, options_.memory_bytes / kConnectionBytes);
+  return limits;
+}
+
+Status HttpEndpoints::open_apis(bool by_default) {
+  const front::WebServer::More plain{.journal = &services_.journal, .rules = &runtime_.emulator};
+  const front::WebServer::More secure{.tls = certificate_ ? &certificate_->current() : nullptr,
+                                      .journal = &services_.journal,
+                                      .rules = &runtime_.emulator};
+  const http::ServerLimits limits = web_limits();
+  const OtherClouds& others = other_clouds_;
+  const Listeners::Row rows[] = {
+      {"s3", options_.s3, s3_.get(), false, limits, secure},
+      {"website", options_.website, &services_.objects->website(), false, limits, plain},
+      {"gcs", options_.gcs, gcs_.get(), !options_.gcs_given, limits, secure},
+      {"gcs_plain", options_.gcs_plain, gcs_.get(), false, limits, plain},
+      {"azure", options_.azure, others.azure.get(), !options_.azure_given, limits, secure},
+      {"gce", options_.gce, others.gce.get(), !options_.gce_given, limits, secure},
+  };
+  for (Listeners::Row row : rows) {
+    if (testing_.is_set()) row.more.gate = &runtime_.barrier;
+    row.more.admit = services_.objects->admission();
+    if (row.by_default == by_default) TRY(web_->open(std::move(row)));
+  }
+  return {};
+}
+
+Status HttpEndpoints::open_admin(const AccessGround& access) {
+  Listeners::Row row{"admin", options_.admin, &admin_handler_, false, web_limits()};
+  if (options_.console != ConsoleUse::kOff) {
+    ConsoleFacts facts;
+    facts.version = kVersion;
+    facts.region = options_.region;
+    facts.s3 = web_->address("s3");
+    facts.s3_public_url = options_.public_url("s3");
+    facts.s3_tls = facts.tls = certificate_ != nullptr;
+    facts.insecure = options_.console == ConsoleUse::kInsecure;
+    // If unknown keys count as the owner's, they may administer too.
+    const bool any_key = any_key_is_owner(options_, runtime_.credentials);
+    auto administers = [this, access, any_key](const std::string& key, const auto& head) {
+      const bool for_owner = any_key && access.directory.find(key) == nullptr;
+      return may_administer(access, for_owner ? runtime_.credentials.user : key, head);
+    };
+    comparison_ = std::make_unique<Comparison>(runtime_.files, runtime_.clock,
+                                               io::join_path(options_.data, "compare"));
+    images_ = std::make_unique<ImageJobs>(runtime_.files, options_.data);
+    console_ = std::make_unique<ConsoleHandler>(
+        ConsoleGround{admin_handler_, services_.objects->s3(), control_, services_.journal,
+                      runtime_.clock, runtime_.random, *runtime_.pool, *comparison_, *images_,
+                      runtime_.files, options_.data, std::move(administers),
+                      [this](const std::string& volume) {
+                        return exports::open_volume_file(services_.blocks->catalog(), volume);
+                      },
+                      *runtime_.loops,
+                      sessions::board_for(services_.objects->store(), runtime_.clock),
+                      owner_secrets(runtime_.credentials, any_key)},
+        std::move(facts));
+    row.dialect = console_.get();
+    row.more.admit = services_.objects->admission();
+    if (certificate_) row.more.tls = &certificate_->current();
+  }
+  // Health and metrics are served without TLS too.
+  row.more.clear_too = true;
+  // Operators need few connections, and must get in while the other ports are at their limit.
+  row.limits.connections_max = kOperatorConnectionsMax;
+  return web_->open(std::move(row));
+}
+
+}  // namespace strata::roof

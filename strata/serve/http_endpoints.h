@@ -1,0 +1,70 @@
+// HttpEndpoints: the server's HTTP ports and control socket, with the protocol that serves each.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "common/front/web_server.h"
+#include "strata/console/console_handler.h"
+#include "strata/control/admin_handler.h"
+#include "strata/control/control_api.h"
+#include "strata/serve/aws_port.h"
+#include "strata/serve/certificate_watch.h"
+#include "strata/serve/listeners.h"
+#include "strata/serve/other_clouds.h"
+#include "strata/serve/server_health.h"
+#include "strata/serve/services.h"
+#include "strata/serve/testing_mark.h"
+
+namespace strata::roof {
+
+// Thread rule: bound, started and stopped by one thread; the const methods from any in between.
+class HttpEndpoints {
+ public:
+  // All outlive this.
+  HttpEndpoints(Runtime& runtime, Services& services, const ServerHealth& health,
+                const TestingMark& testing, ControlHandler& control);
+
+  // Binds the ports that the options ask for, and the control socket. Clients wait until start().
+  [[nodiscard]] Status bind_requested();
+  // Binds the ports that are on by default, where they are free. Call it after all other ports of
+  // the server are bound, so that it takes none of them.
+  [[nodiscard]] Status bind_defaults() { return open_apis(true); }
+  void start();
+  void stop_apis(Deadline deadline) { web_->stop_apis(deadline); }
+  // Ends the console's jobs, the control socket and the admin port.
+  void stop_admin(Deadline deadline);
+
+  [[nodiscard]] const Listeners& listeners() const noexcept { return *web_; }
+  [[nodiscard]] bool has_console() const noexcept { return console_ != nullptr; }
+  [[nodiscard]] bool has_tls() const noexcept { return certificate_ != nullptr; }
+  // The public URL of the S3 port, or else its bound address; empty if it has neither.
+  [[nodiscard]] std::string s3_url() const;
+
+ private:
+  void add_test_api();
+  [[nodiscard]] Status open_apis(bool by_default);
+  // Health and metrics, and the console unless it is switched off.
+  [[nodiscard]] Status open_admin(const AccessGround& access);
+  [[nodiscard]] http::ServerLimits web_limits() noexcept;
+
+  Runtime& runtime_;
+  const ServeOptions& options_;
+  Services& services_;
+  const TestingMark& testing_;
+  ControlHandler& control_;
+  // Destroyed in reverse.
+  AdminHandler admin_handler_;
+  std::unique_ptr<AwsPort> aws_port_;
+  OtherClouds other_clouds_;
+  std::unique_ptr<front::Dialect> s3_;   // aws_port_ with the test API in front
+  std::unique_ptr<front::Dialect> gcs_;  // the same for GCS; null: it has no port
+  std::unique_ptr<Comparison> comparison_;
+  std::unique_ptr<ImageJobs> images_;
+  std::unique_ptr<ConsoleHandler> console_;        // null: switched off
+  std::unique_ptr<CertificateWatch> certificate_;  // null: no TLS
+  std::unique_ptr<Listeners> web_;
+  std::unique_ptr<front::WebServer> control_server_;
+};
+
+}  // namespace strata::roof

@@ -1,0 +1,52 @@
+// The callbacks by which a move stops changes to objects, keys and volumes, and hands them over.
+#include "strata/serve/move_setup.h"
+
+#include "strata/move/move_route.h"
+
+namespace strata::roof {
+
+Status open_move(Runtime& runtime, Services& services, ControlHandler& control) {
+  volume::Catalog& catalog = services.blocks->catalog();
+  exports::Instances& instances = services.blocks->instances();
+  const MoveGround ground{runtime.options,
+                          services.objects->store(),
+                          services.objects->store_keys(),
+                          catalog,
+                          *runtime.loops,
+                          *runtime.store_pool,
+                          runtime.files,
+                          runtime.clock,
+                          runtime.random,
+                          runtime.memory};
+  services.move = std::make_unique<transfer::MoveWorker>(transfer::MoveWorker::Ground{
+      .store = ground.store,
+      .loops = *runtime.loops,
+      .pool = *runtime.store_pool,
+      .clock = runtime.clock,
+      .commits_under_way = [&services] { return services.objects->commits_under_way(); },
+      .open = std::bind_front(open_move_target, ground),
+      .reopen = std::bind_front(reopen_move_target, ground),
+      .check_can_move =
+          [&runtime, &catalog](const std::string& to) {
+            return transfer::check_volumes_can_move(catalog, volumes_staying(to, runtime.options));
+          },
+      .refuse_changes =
+          [ground, &instances](bool refuse) {
+            ground.catalog.refuse_changes(refuse);
+            ground.keys.refuse_changes(refuse);
+            instances.refuse_changes(refuse);
+          },
+      .settle = [&catalog](Deadline end) { return transfer::settle_volumes(catalog, end); },
+      .clean_up = [&catalog] { return catalog.end_move(); },
+      .pack =
+          [&instances] {
+            instances.refuse_changes(true);
+            return instances.copy_to_store();
+          },
+      .unpack = [&instances] { instances.refuse_changes(false); }});
+  services.scheduler->add(*services.move, 0);
+  control.mount(kMovePath, move_route(*services.move, ground, *services.scheduler));
+  return services.move->open();
+}
+
+}  // namespace strata::roof

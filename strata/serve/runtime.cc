@@ -1,0 +1,71 @@
+// The first steps of a server's start: profiles, the data folder, the memory limit and threads.
+#include "strata/serve/runtime.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "common/base/descriptors.h"
+#include "common/base/thread.h"
+#include "common/codec/json.h"
+#include "common/front/journal.h"
+#include "common/io/text_file.h"
+#include "strata/base/git_ignore.h"
+#include "strata/serve/api_names.h"
+#include "strata/serve/ports.h"
+#include "strata/serve/process.h"
+
+namespace strata::roof {
+namespace {
+
+// Threads for code that blocks: drives wait for flushes, so more of them than cores.
+constexpr size_t kPoolThreads = 16;
+// The memory of an idle server, and that of the indexes' write buffers under load.
+constexpr uint64_t kProgramBytes = 48 * kMiB + front::Journal::kMemoryBytes;
+constexpr uint64_t kIndexWritesLikely = 64 * kMiB;
+
+}  // namespace
+
+Runtime::Runtime(ServeOptions given_options, Credentials given_credentials)
+    : options(std::move(given_options)),
+      credentials(std::move(given_credentials)),
+      memory(options.memory_bytes),
+      emulator(api_names(), options.testing) {}
+
+Status Runtime::choose_profiles() {
+  Result<std::string> own = std::string();
+  if (!options.profile_file.empty()) {
+    own = io::read_text_file(files, options.profile_file, codec::kJsonRequestBytesMax);
+  }
+  if (!own.ok()) return Error(Code::kInvalidArgument, "--profile-file: " + own.error().message);
+  return emulator.choose_profiles(options.object_profiles, *own);
+}
+
+Status Runtime::open_data_folder() {
+  TRY_ASSIGN(data_folder, DataFolder::open(files, options.data, getpid()));
+  TRY(check_ports(options));
+  const bool has_drives = options.store_pool.empty();
+  const std::vector<std::string> drives = has_drives ? options.drives : std::vector<std::string>();
+  const bool by_default = has_drives && !options.drives_given;
+  TRY_ASSIGN(drive_list, DriveList::open(files, options.data, drives, by_default));
+  std::vector<std::string> named = drive_list->paths();
+  named.push_back(options.kms_key_file);
+  keep_out_of_git(files, options.data, named);
+  return check_descriptors(descriptors_max(), options.threads, drive_list->paths().size());
+}
+
+Status Runtime::start_threads() {
+  TRY_ASSIGN(std::thread trial, start_thread("the server", [] {}));
+  trial.join();
+  const uint64_t writes = options.index_write_bytes * options.drives.size();
+  memory_monitor = std::make_unique<MemoryWatch>(
+      memory, kProgramBytes + options.index_cache_bytes + std::min(writes, kIndexWritesLikely));
+  store_pool = std::make_unique<async::BlockingPool>("pool", kPoolThreads);
+  TRY_ASSIGN(trial, start_thread("the server", [] {}));
+  trial.join();
+  pool = std::make_unique<async::BlockingPool>("calls", kPoolThreads);
+  TRY_ASSIGN(loops, async::LoopThreads::start(options.threads));
+  return {};
+}
+
+}  // namespace strata::roof

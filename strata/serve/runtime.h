@@ -1,0 +1,58 @@
+// Runtime: the resources that all parts of a server share: options, data folder, memory and
+// threads.
+#pragma once
+
+#include <atomic>
+#include <memory>
+
+#include "common/async/blocking_pool.h"
+#include "common/async/loop_threads.h"
+#include "common/base/memory_account.h"
+#include "common/base/random.h"
+#include "common/emulation/emulator.h"
+#include "common/front/gate.h"
+#include "common/io/clock.h"
+#include "common/io/posix_file_system.h"
+#include "common/metrics/metrics.h"
+#include "common/post/poster.h"
+#include "strata/base/data_folder.h"
+#include "strata/base/drive_list.h"
+#include "strata/options/credentials.h"
+#include "strata/options/options.h"
+#include "strata/serve/memory_watch.h"
+
+namespace strata::roof {
+
+// Thread rule: one thread calls the three steps, in this order. Then any thread may use the
+// members.
+struct Runtime {
+  Runtime(ServeOptions given_options, Credentials given_credentials);
+
+  [[nodiscard]] Status choose_profiles();
+  // Locks the data folder, and checks that ports and descriptors are available. kConflict with the
+  // reason kDataInUseReason if another server has the folder.
+  [[nodiscard]] Status open_data_folder();
+  [[nodiscard]] Status start_threads();
+
+  // Destroyed in reverse, so the data folder stays locked until the threads have ended.
+  const ServeOptions options;
+  const Credentials credentials;
+  io::PosixFileSystem files;
+  io::SystemClock clock;
+  SystemRandom random;
+  metrics::Registry registry;
+  MemoryAccount memory;
+  emulation::Emulator emulator;
+  std::unique_ptr<MemoryWatch> memory_monitor;
+  std::unique_ptr<DataFolder> data_folder;
+  std::unique_ptr<DriveList> drive_list;
+  front::Gate barrier;                // holds the clouds' requests back during a reset
+  std::atomic<bool> draining{false};  // the server is stopping
+  // Calls on `pool` wait for the store. With one pool they could take every thread that it needs.
+  std::unique_ptr<async::BlockingPool> store_pool;
+  std::unique_ptr<async::BlockingPool> pool;
+  std::unique_ptr<async::LoopThreads> loops;
+  post::Poster http_client;
+};
+
+}  // namespace strata::roof

@@ -1,0 +1,91 @@
+// The steps of a reset, in their order. Each service erases its own data.
+#include "strata/serve/server_reset.h"
+
+#include <nlohmann/json.hpp>
+
+#include "common/base/log.h"
+#include "common/codec/json.h"
+#include "objstore/iam/directory.h"
+#include "objstore/s3/s3_dialect.h"
+#include "strata/base/control_paths.h"
+#include "strata/init/init_run.h"
+
+namespace strata::roof {
+namespace {
+
+// In the data folder from the first change of a reset to its last: a start finishes that reset.
+constexpr std::string_view kResetBegunFile = "reset.begun";
+
+}  // namespace
+
+void ServerReset::mount(ControlHandler& control) {
+  control.mount(kResetPath, [this](const auto& method, const auto& path, const auto&) {
+    if (path != kResetPath) return control_error(Error(Code::kNotFound, "there is no " + path));
+    if (method != "POST") return control_error(Error(Code::kUnsupported, "a reset is a POST"));
+    const Status done = reset();
+    return done.ok() ? ControlAnswer{200, codec::dump_json({{"status", "OK"}})}
+                     : control_error(done.error());
+  });
+}
+
+Status ServerReset::reset() {
+  TRY(testing_.check());
+  if (std::string moved = services_.move->notice(); !moved.empty())
+    return Error(Code::kConflict, moved);
+  const MutexLock one_at_a_time(resetting_);
+  if (runtime_.draining.load(std::memory_order_acquire))
+    return Error(Code::kClosed, "the server stops");
+  // First, since it alone may refuse: what this host has in use is not taken from it.
+  TRY(services_.disk_apis->detach_from_host());
+  runtime_.emulator.reset();  // first, so that stalled requests end
+  TRY(runtime_.barrier.close());
+  const Status done = wipe_and_set_up();
+  runtime_.barrier.open();
+  if (!done.ok()) return done.error().with_context("the reset is not complete; ask for it again");
+  log::info("reset.done");
+  return {};
+}
+
+Status ServerReset::wipe_and_set_up() {
+  const std::string begun = io::join_path(options_.data, kResetBegunFile);
+  TRY(runtime_.files.open(begun, {.write = true, .create = true}));
+  TRY(runtime_.files.sync_directory(options_.data));
+  TRY(services_.disk_apis->end_tasks());
+  TRY(services_.blocks->wipe());
+  TRY(services_.objects->wipe(*runtime_.loops, !options_.kms_key_file_given));
+  dispatcher_.forget();
+  TRY(runtime_.loops->run(services_.queues->wipe()));
+  // The control socket is not held back: a command may have restored a snapshot meanwhile.
+  TRY(services_.blocks->wipe());
+  services_.disk_apis->forget();
+  TRY(services_.scheduler->use_defaults());
+
+  // NO DATA IS LEFT, AND NO REQUEST RUNS. Here fault rules, journal and cost are cleared, and the
+  // clock goes back to the real time, before anything new gets a date.
+  TRY(services_.objects->clock().start_over());
+  services_.journal.clear();
+  services_.meter.mark();
+
+  TRY(services_.objects->make_buckets(options_, *runtime_.loops));
+  TRY(services_.blocks->make_volumes(options_));
+  TRY(apply_init_file(true));
+  TRY(runtime_.files.remove_file(begun));
+  return runtime_.files.sync_directory(options_.data);
+}
+
+Status ServerReset::set_up() {
+  const std::string begun = io::join_path(options_.data, kResetBegunFile);
+  return testing_.is_set() && runtime_.files.info(begun).ok() ? wipe_and_set_up()
+                                                              : apply_init_file(false);
+}
+
+Status ServerReset::apply_init_file(bool again) {
+  if (options_.init.empty()) return {};
+  const AccessGround access = services_.access_deps();
+  return run_init(options_.init,
+                  {runtime_.files, access, services_.blocks->catalog(), services_.objects->s3(),
+                   services_.objects->events(), *services_.queues, runtime_.credentials,
+                   options_.region, options_.data, again});
+}
+
+}  // namespace strata::roof
