@@ -11,7 +11,22 @@ namespace strata::queues {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Subscriber, arn, protocol, endpoint, owner, address, token,
                                    pending, authenticated, attributes)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Resource, arn, mailbox, attributes, tags, subscribers)
+
+inline void to_json(nlohmann::json& out, const Resource& resource) {
+  out["arn"] = resource.arn;
+  out["mailbox"] = resource.mailbox;
+  out["attributes"] = resource.attributes;
+  out["tags"] = resource.tags;
+  out["subscribers"] = resource.subscribers;
+}
+
+inline void from_json(const nlohmann::json& in, Resource& resource) {
+  in.at("arn").get_to(resource.arn);
+  in.at("mailbox").get_to(resource.mailbox);
+  in.at("attributes").get_to(resource.attributes);
+  in.at("tags").get_to(resource.tags);
+  in.at("subscribers").get_to(resource.subscribers);
+}
 
 namespace {
 
