@@ -7,25 +7,25 @@
 #include <sstream>
 
 #include "strata/base/command_tree.h"
+#include "strata/base/commands.h"
 #include "strata/base/terminal.h"
-#include "strata/base/verbs.h"
 #include "strata/base/version.h"
-#include "strata/serve/emulator_commands.h"
+#include "strata/serve/emulator_arguments.h"
 
 namespace strata::roof {
 namespace {
 
 // The order in which --help shows them.
-constexpr auto kVerbs = std::to_array<AddVerb>({
-    add_serve_verb,      add_server_verb,  add_status_verb,         add_health_verb,
-    add_bucket_verb,     add_volume_verb,  add_snapshot_verb,       add_drive_verb,
-    add_key_verb,        add_worker_verb,  add_scrub_verb,          add_verify_verb,
-    add_account_verb,    add_user_verb,    add_explain_access_verb, add_compare_verb,
-    add_crash_test_verb, add_inspect_verb, add_durability_verb,     add_completion_verb,
-    add_manual_verb,     add_move_verb,    add_instance_verb,       add_azurite_verb,
-    add_fake_gcs_verb,   add_trace_verb,   add_cost_verb,           add_reset_verb,
-    add_clock_verb,      add_fault_verb,   add_profile_verb,        add_watch_verb,
-    add_events_verb,     add_version_verb,
+constexpr auto kCommands = std::to_array<AddCommand>({
+    add_serve_command,      add_server_command,  add_status_command,         add_health_command,
+    add_bucket_command,     add_volume_command,  add_snapshot_command,       add_drive_command,
+    add_key_command,        add_worker_command,  add_scrub_command,          add_verify_command,
+    add_account_command,    add_user_command,    add_explain_access_command, add_compare_command,
+    add_crash_test_command, add_inspect_command, add_durability_command,     add_completion_command,
+    add_manual_command,     add_move_command,    add_instance_command,       add_azurite_command,
+    add_fake_gcs_command,   add_trace_command,   add_cost_command,           add_reset_command,
+    add_clock_command,      add_fault_command,   add_profile_command,        add_watch_command,
+    add_events_command,     add_version_command,
 });
 
 constexpr const char* kFooter =
@@ -58,13 +58,13 @@ void rewrite_other_programs(std::vector<std::string>& arguments) {
 }  // namespace
 
 ExitCode run_command_line(std::vector<std::string> arguments) {
-  VerbAction chosen;
+  CommandAction chosen;
   CLI::App program("An S3-compatible object server and a block-volume server in one program.",
                    "strata");
   program.set_version_flag("--version", std::string("strata ") + std::string(kVersion));
   program.require_subcommand(1);
   program.footer(kFooter);
-  for (const AddVerb add : kVerbs) add(program, chosen);
+  for (const AddCommand add : kCommands) add(program, chosen);
   program.add_subcommand("help", "Show the options of a command: strata help COMMAND");
   rewrite_other_programs(arguments);
   if (arguments.empty()) {
@@ -87,7 +87,7 @@ ExitCode run_command_line(std::vector<std::string> arguments) {
     (void)program.exit(request);
     return ExitCode::kOk;
   } catch (const CLI::ParseError& error) {
-    const std::optional<std::string> advice = advise_on_verb(describe(program), words);
+    const std::optional<std::string> advice = suggest_correction(describe(program), words);
     print_error(advice.value_or(error.what()));
     print_note("Try: strata --help");
     return ExitCode::kUsage;

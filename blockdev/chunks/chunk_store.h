@@ -14,9 +14,9 @@
 #include <string>
 #include <vector>
 
+#include "blockdev/chunks/backend.h"
 #include "blockdev/chunks/chunk.h"
 #include "blockdev/chunks/manifest.h"
-#include "blockdev/chunks/object_place.h"
 #include "common/base/mutex.h"
 
 namespace strata::chunks {
@@ -27,7 +27,7 @@ inline constexpr std::string_view kClaimsPrefix = "claims/";
 // "damaged/HASH": an empty object that says that a read found this chunk damaged.
 inline constexpr std::string_view kDamagedPrefix = "damaged/";
 // "notes/NAME": a metadata record that other libraries keep about a snapshot. Removed with it.
-inline constexpr std::string_view kNotesPrefix = "notes/";
+inline constexpr std::string_view kMetadataRecordsPrefix = "notes/";
 inline constexpr size_t kSnapshotsMax = 100'000;
 
 // A manifest's entry in a listing.
@@ -40,7 +40,7 @@ struct StoredManifest {
 
 class ChunkStore {
  public:
-  explicit ChunkStore(std::unique_ptr<ObjectPlace> place) : place_(std::move(place)) {}
+  explicit ChunkStore(std::unique_ptr<RepositoryBackend> backend) : backend_(std::move(backend)) {}
 
   // Stores the chunk unless the backend returns these very bytes for it: true if it was stored.
   // bytes: kChunkBytes, of that id.
@@ -73,16 +73,16 @@ class ChunkStore {
   [[nodiscard]] Result<std::vector<StoredManifest>> list_manifests();
   // Snapshot names known independently of the current listing: those that this store has written,
   // read or listed, and those with a metadata record. Some may be deleted.
-  [[nodiscard]] Result<std::set<std::string>> names_heard_of();
+  [[nodiscard]] Result<std::set<std::string>> known_names();
 
-  [[nodiscard]] ObjectPlace& place() noexcept { return *place_; }
+  [[nodiscard]] RepositoryBackend& backend() noexcept { return *backend_; }
 
  private:
   [[nodiscard]] Status read_chunk(const ChunkId& id, MutableBytes into);
-  void note_damage(const ChunkId& id);
+  void record_damage(const ChunkId& id);
   void remember(const std::string& name, bool exists);
 
-  const std::unique_ptr<ObjectPlace> place_;
+  const std::unique_ptr<RepositoryBackend> backend_;
   Mutex mutex_;
   std::set<ChunkId> damaged_ GUARDED_BY(mutex_);    // even if the record could not be written
   std::set<std::string> names_ GUARDED_BY(mutex_);  // of manifests, kSnapshotsMax at most

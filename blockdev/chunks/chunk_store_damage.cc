@@ -16,35 +16,36 @@ std::string damage_key(const ChunkId& id) {
 // Looks up ascending keys in the listing of the chunks, and skips the pages between them.
 class ChunkFinder {
  public:
-  explicit ChunkFinder(ObjectPlace& place) : place_(place) {}
+  explicit ChunkFinder(RepositoryBackend& backend) : backend_(backend) {}
 
   // Null if there is no such object. Valid until the next call.
-  [[nodiscard]] Result<const PlacedObject*> find(const std::string& key) {
+  [[nodiscard]] Result<const BackendObject*> find(const std::string& key) {
     while (!ended_ && (page_.empty() || page_.back().key < key)) {
       std::string after = key.substr(0, key.size() - 1);
       if (!page_.empty()) after = std::max(after, page_.back().key);
-      TRY_ASSIGN(page_, place_.list(std::string(kChunksPrefix), after));
+      TRY_ASSIGN(page_, backend_.list(std::string(kChunksPrefix), after));
       ended_ = page_.empty();
     }
-    const auto found = std::ranges::lower_bound(page_, key, {}, &PlacedObject::key);
+    const auto found = std::ranges::lower_bound(page_, key, {}, &BackendObject::key);
     return found != page_.end() && found->key == key ? &*found : nullptr;
   }
 
  private:
-  ObjectPlace& place_;
-  std::vector<PlacedObject> page_;
+  RepositoryBackend& backend_;
+  std::vector<BackendObject> page_;
   bool ended_ = false;
 };
 
 }  // namespace
 
-void ChunkStore::note_damage(const ChunkId& id) {
+void ChunkStore::record_damage(const ChunkId& id) {
   {
     const MutexLock lock(mutex_);
     damaged_.insert(id);
   }
-  const Status noted = place_->put(damage_key(id), {}, false);
-  if (!noted.ok()) log::warning("snapshot.damage_not_noted", {{"error", noted.error().message}});
+  const Status recorded = backend_->put(damage_key(id), {}, false);
+  if (!recorded.ok())
+    log::warning("snapshot.damage_not_noted", {{"error", recorded.error().message}});
 }
 
 void ChunkStore::forget_damage(const ChunkId& id) {
@@ -53,23 +54,23 @@ void ChunkStore::forget_damage(const ChunkId& id) {
     if (damaged_.erase(id) == 0) return;
   }
   // A leftover record only costs the next snapshot one comparison.
-  (void)place_->remove(damage_key(id));
+  (void)backend_->remove(damage_key(id));
 }
 
 Result<std::set<ChunkId>> ChunkStore::damaged_chunks() {
   std::string after;
   for (;;) {
-    TRY_ASSIGN(const auto page, place_->list(std::string(kDamagedPrefix), after));
+    TRY_ASSIGN(const auto page, backend_->list(std::string(kDamagedPrefix), after));
     const MutexLock lock(mutex_);
     if (page.empty()) return damaged_;
-    for (const PlacedObject& note : page) {
-      const auto id = parse_chunk_id(std::string_view(note.key).substr(kDamagedPrefix.size()));
+    for (const BackendObject& record : page) {
+      const auto id = parse_chunk_id(std::string_view(record.key).substr(kDamagedPrefix.size()));
       if (id) damaged_.insert(*id);
     }
     if (damaged_.size() > kManifestChunksMax) {
       return Error(Code::kTooLarge,
                    fmt::format("{} holds more than {} damaged chunks; use another place",
-                               place_->name(), kManifestChunksMax));
+                               backend_->name(), kManifestChunksMax));
     }
     after = page.back().key;
   }
@@ -79,16 +80,16 @@ Result<std::vector<uint32_t>> ChunkStore::suspect_chunks(const Manifest& manifes
                                                          const std::function<bool()>& give_up) {
   TRY_ASSIGN(const std::set<ChunkId> damaged, damaged_chunks());
   const std::string key = std::string(kManifestsPrefix) + manifest.name;
-  TRY_ASSIGN(const auto stored, place_->list(key, ""));
-  const bool trusted = place_->damage_seen_ms() <= manifest.created_ms && !stored.empty() &&
+  TRY_ASSIGN(const auto stored, backend_->list(key, ""));
+  const bool trusted = backend_->damage_seen_ms() <= manifest.created_ms && !stored.empty() &&
                        stored.front().key == key;
   std::vector<ManifestEntry> entries = manifest.chunks;
   std::ranges::sort(entries, {}, &ManifestEntry::id);
-  ChunkFinder finder(*place_);
+  ChunkFinder finder(*backend_);
   std::vector<uint32_t> out;
   for (const ManifestEntry& entry : entries) {
     if (give_up && give_up()) return Error(Code::kConflict, "it was cancelled");
-    const PlacedObject* chunk = nullptr;
+    const BackendObject* chunk = nullptr;
     if (trusted && !damaged.contains(entry.id)) {
       TRY_ASSIGN(chunk, finder.find(chunk_key(entry.id)));
     }

@@ -49,22 +49,22 @@ std::string Claims::volume_key(const std::string& volume_id) const {
   return fmt::format("{}{}-{}", kVolumes, server_id_, volume_id);
 }
 
-Result<std::vector<PlacedObject>> Claims::list() {
-  std::vector<PlacedObject> out;
+Result<std::vector<BackendObject>> Claims::list() {
+  std::vector<BackendObject> out;
   std::string after;
   for (;;) {
-    TRY_ASSIGN(auto page, place_.list(std::string(kClaimsPrefix), after));
+    TRY_ASSIGN(auto page, backend_.list(std::string(kClaimsPrefix), after));
     if (page.empty()) return out;
     after = page.back().key;
     if (out.size() + page.size() > kClaimsMax) {
       return Error(Code::kTooLarge,
-                   fmt::format("{} holds more than {} claims", place_.name(), kClaimsMax));
+                   fmt::format("{} holds more than {} claims", backend_.name(), kClaimsMax));
     }
     out.insert(out.end(), page.begin(), page.end());
   }
 }
 
-bool Claims::stale(const PlacedObject& claim) const {
+bool Claims::stale(const BackendObject& claim) const {
   if (claim.key.starts_with(kUploadClaims)) return false;
   const int64_t now = clock_.wall_now().time_since_epoch().count();
   const std::chrono::milliseconds limit =
@@ -76,21 +76,21 @@ bool Claims::remove_if_dead(const std::string& key) {
   if (peers_ == nullptr || !key.ends_with(kLockedSuffix)) return false;
   const Result<bool> alive = peers_->is_locked(key);
   if (!alive.ok() || *alive) return false;
-  (void)place_.remove(key);
+  (void)backend_.remove(key);
   return true;
 }
 
 Result<Claims::Activity> Claims::activity(const std::string& own) {
   TRY_ASSIGN(const auto claims, list());
-  if (!own.empty() && std::ranges::find(claims, own, &PlacedObject::key) == claims.end()) {
+  if (!own.empty() && std::ranges::find(claims, own, &BackendObject::key) == claims.end()) {
     return Error(Code::kIo, fmt::format("{} does not list {}, which was just written: its listings "
                                         "are incomplete",
-                                        place_.name(), own));
+                                        backend_.name(), own));
   }
   const std::set<std::string> held = held_->keys();
   const std::set<std::string> leftovers = leftovers_.keys();
   Activity out;
-  for (const PlacedObject& claim : claims) {
+  for (const BackendObject& claim : claims) {
     if (claim.key == own || leftovers.contains(claim.key)) continue;
     if (claim.key.starts_with(kCreateClaims)) {
       if (held.contains(claim.key) || !stale(claim)) out.creates = true;
@@ -128,7 +128,7 @@ Status Claims::enter(const std::string& key, Bytes content, Deadline deadline, D
       if (!busy.ok()) return busy.error();
       return Error(Code::kTimeout,
                    fmt::format("the garbage collection of {} did not end in time; try again later",
-                               place_.name()));
+                               backend_.name()));
     }
     std::this_thread::sleep_for(pause);
   }
@@ -137,14 +137,14 @@ Status Claims::enter(const std::string& key, Bytes content, Deadline deadline, D
 Status Claims::renew(const std::string& key, Bytes content) {
   if (!key.starts_with(kUploadClaims)) held_->insert(key);
   leftovers_.erase(key);
-  TRY(place_.put(key, content, false));
+  TRY(backend_.put(key, content, false));
   reached_.store(true);
   return {};
 }
 
 Status Claims::leave(const std::string& key) {
   held_->erase(key);
-  Status removed = place_.remove(key);
+  Status removed = backend_.remove(key);
   if (removed.ok()) {
     leftovers_.erase(key);
   } else {
@@ -185,7 +185,7 @@ Result<CollectClaim> Claims::enter_collect() {
   return claim;
 }
 
-Status Claims::still_collecting_now_and_then(CollectClaim& claim) {
+Status Claims::still_collecting_if_due(CollectClaim& claim) {
   TRY(worker::check_held(claim.lock.get()));
   if (clock_.steady_now() - claim.renewed < kNowAndThen) return {};
   return still_collecting(claim);
@@ -193,8 +193,8 @@ Status Claims::still_collecting_now_and_then(CollectClaim& claim) {
 
 Status Claims::still_collecting(CollectClaim& claim) {
   const SteadyTime now = clock_.steady_now();
-  TRY(place_.put(claim.key, {}, false));
-  TRY(place_.put(std::string(kCollectClaims), {}, false));
+  TRY(backend_.put(claim.key, {}, false));
+  TRY(backend_.put(std::string(kCollectClaims), {}, false));
   TRY_ASSIGN(const Activity others, activity(claim.key));
   if (others.creates) return creates_first();
   // A snapshot that treated the claim as stale may have completed since the mark phase.
@@ -207,7 +207,7 @@ Status Claims::still_collecting(CollectClaim& claim) {
 }
 
 Status Claims::leave_collect(const CollectClaim& claim) {
-  Status common = place_.remove(std::string(kCollectClaims));
+  Status common = backend_.remove(std::string(kCollectClaims));
   TRY(leave(claim.key));
   return common;
 }
@@ -215,7 +215,7 @@ Status Claims::leave_collect(const CollectClaim& claim) {
 Result<std::vector<std::string>> Claims::volumes() {
   TRY_ASSIGN(const auto claims, list());
   std::vector<std::string> out;
-  for (const PlacedObject& claim : claims) {
+  for (const BackendObject& claim : claims) {
     if (claim.key.starts_with(kVolumes)) out.push_back(claim.key);
   }
   return out;
@@ -227,20 +227,20 @@ Status Claims::clean(const IsNeeded& is_needed) {
   const std::string volumes = volume_key("");
   TRY_ASSIGN(const auto claims, list());
   const std::set<std::string> held = held_->keys();
-  for (const PlacedObject& claim : claims) {
+  for (const BackendObject& claim : claims) {
     if (held.contains(claim.key)) continue;
     bool mine = claim.key.starts_with(creates) || claim.key.starts_with(collects);
     if (claim.key.starts_with(volumes)) {
       const std::string id = claim.key.substr(volumes.size());
       const bool restoring = std::ranges::any_of(
-          claims, [&](const PlacedObject& one) { return one.key.starts_with(creates + id); });
+          claims, [&](const BackendObject& one) { return one.key.starts_with(creates + id); });
       mine = !is_needed(id, restoring);
     }
     if (claim.key == kCollectClaims) {
-      const auto owner = place_.get(claim.key, 4 * kKiB);
+      const auto owner = backend_.get(claim.key, 4 * kKiB);
       mine = owner.ok() && as_text(*owner) == server_id_;
     }
-    if (mine) TRY(place_.remove(claim.key));
+    if (mine) TRY(backend_.remove(claim.key));
   }
   return {};
 }

@@ -26,7 +26,7 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/chunks/object_place.h"
+#include "blockdev/chunks/backend.h"
 #include "common/base/deadline.h"
 #include "common/base/mutex.h"
 #include "common/io/clock.h"
@@ -71,9 +71,12 @@ class Claims {
   // server_id: hexadecimal digits, the same at every start of the server. held: the claims that
   // this process holds; one set for all its backends, since two URLs may name the same bucket.
   // Backend and clock outlive this.
-  Claims(ObjectPlace& place, std::string server_id, const io::Clock& clock,
+  Claims(RepositoryBackend& backend, std::string server_id, const io::Clock& clock,
          std::shared_ptr<ClaimSet> held = std::make_shared<ClaimSet>())
-      : place_(place), server_id_(std::move(server_id)), clock_(clock), held_(std::move(held)) {}
+      : backend_(backend),
+        server_id_(std::move(server_id)),
+        clock_(clock),
+        held_(std::move(held)) {}
 
   // Call first, and only if no server outside `peers` uses the backend. `peers` outlives this.
   void share_with(worker::Peers& peers) noexcept { peers_ = &peers; }
@@ -103,7 +106,7 @@ class Claims {
   // treated the claim as stale.
   [[nodiscard]] Status still_collecting(CollectClaim& claim);
   // The same, but skipped if the last check was recent. Call before every removal.
-  [[nodiscard]] Status still_collecting_now_and_then(CollectClaim& claim);
+  [[nodiscard]] Status still_collecting_if_due(CollectClaim& claim);
   [[nodiscard]] Status leave_collect(const CollectClaim& claim);
 
   // The keys of the claims of volumes, of every server.
@@ -119,8 +122,8 @@ class Claims {
     bool creates = false;
     bool collects = false;
   };
-  [[nodiscard]] Result<std::vector<PlacedObject>> list();
-  [[nodiscard]] bool stale(const PlacedObject& claim) const;
+  [[nodiscard]] Result<std::vector<BackendObject>> list();
+  [[nodiscard]] bool stale(const BackendObject& claim) const;
   // Removes the claim of a collector that has lost its lock. Whether it was one.
   [[nodiscard]] bool remove_if_dead(const std::string& key);
   // The activity of other claim holders not known to be dead. own: the caller's claim, or empty.
@@ -130,7 +133,7 @@ class Claims {
   // The first write of a claim.
   [[nodiscard]] Status take(const std::string& key, Bytes content);
 
-  ObjectPlace& place_;
+  RepositoryBackend& backend_;
   const std::string server_id_;
   const io::Clock& clock_;
   const std::shared_ptr<ClaimSet> held_;

@@ -74,13 +74,13 @@ Status Collector::list_unmarked() {
 Status Collector::mark_next() {
   const std::string key = std::move(to_mark_.back());
   to_mark_.pop_back();
-  const auto bytes = store_.place().get(key, kManifestBytesMax);
+  const auto bytes = store_.backend().get(key, kManifestBytesMax);
   if (!bytes.ok()) {
     if (bytes.error().code != Code::kNotFound) return bytes.error().with_context(key);
     // It was deleted meanwhile, unless the next listing has it again.
     if (vanished_.insert(key).second) return {};
     return Error(Code::kIo, fmt::format("{} lists {} but does not return it; nothing was removed",
-                                        store_.place().name(), key));
+                                        store_.backend().name(), key));
   }
   const auto manifest = decode_manifest(*bytes);
   if (!manifest.ok()) {
@@ -103,7 +103,7 @@ Status Collector::mark_next() {
 
 // Every listing may omit the same manifests, so known names are looked up directly.
 Status Collector::begin_look_ups() {
-  TRY_ASSIGN(unlisted_, store_.names_heard_of());
+  TRY_ASSIGN(unlisted_, store_.known_names());
   std::erase_if(unlisted_, [this](const std::string& name) {
     return read_.contains(std::string(kManifestsPrefix) + name);
   });
@@ -118,7 +118,7 @@ Status Collector::look_up_next() {
     return Error(Code::kIo,
                  fmt::format("{} has the snapshot '{}' but does not list it: its listings "
                              "are incomplete; nothing was removed",
-                             store_.place().name(), name));
+                             store_.backend().name(), name));
   }
   if (unlisted_.empty()) phase_ = Phase::kSweep;
   return {};
@@ -142,7 +142,7 @@ Result<bool> Collector::sweep_page() {
       ++totals_.kept;
       continue;
     }
-    TRY(claims_.still_collecting_now_and_then(claim_));
+    TRY(claims_.still_collecting_if_due(claim_));
     TRY(store_.remove_chunk(id));
     ++totals_.removed;
   }

@@ -51,11 +51,11 @@ CipherQueue::CipherQueue(CipherDevice& device, ring::Ring& ring,
 CipherQueue::~CipherQueue() {
   CHECK(parked_ == 0 && !wakeup_armed_ && first_waiting_ == nullptr,
         "a block queue was destroyed before its requests completed");
-  if (lane_.signal.valid()) device_.guard_.remove(lane_);
+  if (guard_state_.signal.valid()) device_.guard_.remove(guard_state_);
 }
 
 Status CipherQueue::start() {
-  return device_.guard_.add(lane_);
+  return device_.guard_.add(guard_state_);
 }
 
 void CipherQueue::submit(IoRequest& request) noexcept {
@@ -73,7 +73,7 @@ void CipherQueue::submit(IoRequest& request) noexcept {
   }
   request.state.first = round_down(request.offset, kSectorBytes);
   request.state.last = round_up(end, kSectorBytes);
-  if (device_.guard_.enter(lane_, request, !whole_sectors(request.offset, end))) {
+  if (device_.guard_.enter(guard_state_, request, !whole_sectors(request.offset, end))) {
     return advance(request, false);
   }
   ++parked_;
@@ -83,11 +83,11 @@ void CipherQueue::submit(IoRequest& request) noexcept {
 void CipherQueue::arm_wakeup() noexcept {
   if (wakeup_armed_) return;
   wakeup_armed_ = true;
-  ring_.poll(wakeup_, lane_.signal.get(), POLLIN);
+  ring_.poll(wakeup_, guard_state_.signal.get(), POLLIN);
 }
 
 void CipherQueue::run_granted() noexcept {
-  IoRequest* request = device_.guard_.take_granted(lane_);
+  IoRequest* request = device_.guard_.take_granted(guard_state_);
   while (request != nullptr) {
     IoRequest* const following = std::exchange(request->state.next_queued, nullptr);
     --parked_;
@@ -252,7 +252,7 @@ void CipherQueue::end_piece(Piece& piece, int32_t error) noexcept {
 
 void CipherQueue::release(IoRequest& request) noexcept {
   if (--request.state.piece != 0) return;
-  if (changes(request)) device_.guard_.leave(lane_, request);
+  if (changes(request)) device_.guard_.leave(guard_state_, request);
   request.complete(request, request.state.error);
 }
 

@@ -69,7 +69,7 @@ class CipherQueue final : public device::BlockQueue {
   ring::Ring& ring_;
   const std::unique_ptr<device::BlockQueue> stored_;
   SectorCipher cipher_;
-  device::RangeGuard::Lane lane_;
+  device::RangeGuard::QueueState guard_state_;
   AlignedMemory memory_;  // of all pieces
   std::array<Piece, kPieces> pieces_;
   Piece* free_ = nullptr;

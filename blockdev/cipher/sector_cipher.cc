@@ -76,7 +76,7 @@ void SectorCipher::decrypt_unit(uint64_t unit, MutableBytes bytes) noexcept {
   }
 }
 
-void recode(uint64_t offset, MutableBytes bytes, SectorCipher* from, SectorCipher* to) noexcept {
+void reencrypt(uint64_t offset, MutableBytes bytes, SectorCipher* from, SectorCipher* to) noexcept {
   CHECK((offset | bytes.size()) % kUnitBytes == 0);
   for (uint64_t at = 0; at < bytes.size(); at += kUnitBytes) {
     const MutableBytes unit = bytes.subspan(at, kUnitBytes);

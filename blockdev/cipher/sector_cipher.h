@@ -43,6 +43,6 @@ class SectorCipher {
 
 // Re-encrypts bytes in place from one key to another; a null cipher means plaintext. Takes whole
 // units from `offset` on (CHECK); all-zero units stay zero.
-void recode(uint64_t offset, MutableBytes bytes, SectorCipher* from, SectorCipher* to) noexcept;
+void reencrypt(uint64_t offset, MutableBytes bytes, SectorCipher* from, SectorCipher* to) noexcept;
 
 }  // namespace strata::cipher

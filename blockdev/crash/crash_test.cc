@@ -65,7 +65,7 @@ class CrashTest {
     TRY_ASSIGN(recording_, Recording::open(report_.recording));
     output_.note(fmt::format("The recording has {} ({}).", describe_workload(recording_),
                              format_size(recording_.bytes)));
-    mounts_ = recording_.volume.has_filesystem() && why_no_mounts().empty();
+    mounts_ = recording_.volume.has_filesystem() && why_cannot_mount().empty();
     if (lacks_mount()) note_nbd_only();
     if (settings_.state) return check_one(*settings_.state);
     TRY(check_without_cut());
@@ -98,12 +98,12 @@ class CrashTest {
     return Error(Code::kInvalidArgument,
                  fmt::format("the checker does not use the disk at $CRASH_NBD, and no filesystem "
                              "is mounted at $CRASH_DIR, because {}",
-                             why_no_mounts()));
+                             why_cannot_mount()));
   }
 
   void note_nbd_only() const {
     output_.note(fmt::format("No filesystem is mounted, because {}: the disk is at $CRASH_NBD.",
-                             why_no_mounts()));
+                             why_cannot_mount()));
   }
 
   void show_progress() {
@@ -128,7 +128,7 @@ class CrashTest {
   }
 
   static Status run_to_success(std::string_view role, const UserCommand& command) {
-    TRY_ASSIGN(const CommandEnd end, run_user_command(command));
+    TRY_ASSIGN(const CommandResult end, run_user_command(command));
     if (end.failure.empty()) return {};
     return Error(Code::kIo, fmt::format("the {} {}\n{}", role, end.failure, indented(end.output)));
   }
@@ -210,7 +210,7 @@ class CrashTest {
     if (std::ranges::none_of(recording_.workload, &Entry::changes_disk)) {
       std::string message = "the workload wrote nothing to the disk";
       if (!mounts_) message += "; it is at $CRASH_NBD, and $CRASH_DIR is not on it";
-      if (!why_no_mounts().empty()) message += " (" + why_no_mounts() + ")";
+      if (!why_cannot_mount().empty()) message += " (" + why_cannot_mount() + ")";
       return Error(Code::kInvalidArgument, message);
     }
     TRY_ASSIGN(const auto failed, check(without_cut()));
@@ -270,7 +270,7 @@ class CrashTest {
     TRY(write_marks(crashed.marks));
     UserCommand checker = user_command(arguments_.check, disk);
     checker.environment.push_back("CRASH_LAST_MARK=" + failed.last_mark.value_or(""));
-    TRY_ASSIGN(CommandEnd end, run_user_command(checker));
+    TRY_ASSIGN(CommandResult end, run_user_command(checker));
     checker_used_disk_ = checker_used_disk_ || served.was_used();
     if (end.failure.empty()) return std::optional<FailedState>();
     failed.what = "the checker " + end.failure;
@@ -321,7 +321,7 @@ class CrashTest {
 }  // namespace
 
 int run_crash_test(const CrashArguments& arguments, const CrashOutput& output) {
-  const Result<CrashSettings> settings = parse_settings(arguments, why_no_mounts());
+  const Result<CrashSettings> settings = parse_settings(arguments, why_cannot_mount());
   if (!settings.ok()) {
     output.error(settings.error().message);
     return 2;

@@ -72,7 +72,7 @@ void end_descendants() {
   }
 }
 
-// Returns the failure as CommandEnd has it.
+// Returns the failure as CommandResult has it.
 Result<std::string> await_command(pid_t shell, const UserCommand& command) {
   const Deadline deadline = Deadline::after(command.timeout);
   while (!deadline.passed(std::chrono::steady_clock::now())) {
@@ -139,7 +139,7 @@ Status check_interrupt() {
   return {};
 }
 
-Result<CommandEnd> run_user_command(const UserCommand& command) {
+Result<CommandResult> run_user_command(const UserCommand& command) {
   std::vector<std::string> words = {"env"};
   words.insert(words.end(), command.environment.begin(), command.environment.end());
   words.insert(words.end(), {"/bin/sh", "-c", command.text});
@@ -150,7 +150,7 @@ Result<CommandEnd> run_user_command(const UserCommand& command) {
   TRY(failure);
   // A command that fails because its disk did is not to blame.
   TRY(command.watch());
-  return CommandEnd{.failure = *failure, .output = tail_of_output(command.output_file)};
+  return CommandResult{.failure = *failure, .output = tail_of_output(command.output_file)};
 }
 
 }  // namespace strata::crash

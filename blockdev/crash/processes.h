@@ -29,12 +29,12 @@ struct UserCommand {
   int wake = -1;
 };
 
-struct CommandEnd {
+struct CommandResult {
   std::string failure;  // "exited with status 1"; empty: it succeeded
   std::string output;   // the last lines
 };
 
 // In the worker only. When the command has ended, every process that it has left is killed.
-[[nodiscard]] Result<CommandEnd> run_user_command(const UserCommand& command);
+[[nodiscard]] Result<CommandResult> run_user_command(const UserCommand& command);
 
 }  // namespace strata::crash

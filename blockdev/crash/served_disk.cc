@@ -126,7 +126,7 @@ std::string WorkFolder::nbd_uri() const {
   return uri;
 }
 
-std::string why_no_mounts() {
+std::string why_cannot_mount() {
   if (geteuid() != 0) return "mounting needs root";
   for (const char* const node : {"/dev/fuse", "/dev/loop-control"}) {
     if (::access(node, R_OK | W_OK) != 0) return fmt::format("mounting needs {}", node);

@@ -43,7 +43,7 @@ struct WorkFolder {
 };
 
 // Why this process cannot mount a disk; empty if it can.
-[[nodiscard]] std::string why_no_mounts();
+[[nodiscard]] std::string why_cannot_mount();
 
 class ServedDisk final : public device::ExportTable {
  public:

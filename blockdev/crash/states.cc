@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "common/base/chance.h"
+#include "common/base/fault_sampling.h"
 #include "common/base/parse.h"
 
 namespace strata::crash {

@@ -79,7 +79,7 @@ struct RequestOperation : ring::Operation {
 struct DeviceState {
   RequestOperation operation;
   void* queue = nullptr;
-  void* lane = nullptr;
+  void* context = nullptr;
   IoRequest* next = nullptr;  // in the guard's list of held or waiting ranges
   IoRequest* previous = nullptr;
   IoRequest* next_queued = nullptr;  // in a list of the queue's
@@ -140,7 +140,7 @@ class BlockQueue {
   // Exempts this queue's waiting and future requests from rate limits and delays, because its
   // client is disconnecting. Requests may complete inside the call. Must not be called from a
   // completion.
-  virtual void hurry() noexcept {}
+  virtual void stop_throttling() noexcept {}
 };
 
 class BlockDevice {

@@ -20,9 +20,9 @@ namespace {
 constexpr uint32_t kExtentsPerQuestion = 32;
 
 // Collects extents, merging adjacent ones of the same kind.
-class Found {
+class ExtentList {
  public:
-  explicit Found(IoRequest& request) noexcept : request_(request) { request.extent_count = 0; }
+  explicit ExtentList(IoRequest& request) noexcept : request_(request) { request.extent_count = 0; }
   // False if the list is full and the extent was not added.
   [[nodiscard]] bool add(uint64_t length, bool hole, bool zero) noexcept {
     if (length == 0) return true;
@@ -44,7 +44,7 @@ class Found {
 };
 
 // [at, end) reads as zeroes: holes, and blocks that are allocated and were never written.
-bool add_zeroes(int fd, uint64_t at, uint64_t end, Found& found) noexcept {
+bool add_zeroes(int fd, uint64_t at, uint64_t end, ExtentList& found) noexcept {
   alignas(fiemap)
       std::array<std::byte, sizeof(fiemap) + kExtentsPerQuestion * sizeof(fiemap_extent)>
           memory;
@@ -71,7 +71,7 @@ bool add_zeroes(int fd, uint64_t at, uint64_t end, Found& found) noexcept {
 }  // namespace
 
 int32_t ExtentScanner::scan(int fd, IoRequest& request) noexcept {
-  Found found(request);
+  ExtentList found(request);
   uint64_t at = request.offset;
   const uint64_t end = request.offset + request.length;
   while (at < end) {
@@ -104,7 +104,7 @@ ExtentScanner::~ExtentScanner() {
   thread_.join();
 }
 
-void ExtentScanner::ask(IoRequest& request) noexcept {
+void ExtentScanner::submit(IoRequest& request) noexcept {
   {
     const MutexLock lock(mutex_);
     if (!thread_.joinable()) {
@@ -120,7 +120,7 @@ void ExtentScanner::ask(IoRequest& request) noexcept {
     }
   }
   request.state.error = scan(fd_, request);
-  answer_(request);
+  on_done_(request);
 }
 
 void ExtentScanner::run() noexcept {
@@ -133,7 +133,7 @@ void ExtentScanner::run() noexcept {
       request = std::exchange(first_, std::exchange(first_->state.next_queued, nullptr));
     }
     request->state.error = scan(fd_, *request);
-    answer_(*request);
+    on_done_(*request);
   }
 }
 

@@ -19,16 +19,16 @@ namespace strata::device {
 class ExtentScanner {
  public:
   // Called on the scanner's thread, or inside submit(), with the extents and state.error set.
-  using Answer = void (*)(IoRequest& request) noexcept;
+  using Callback = void (*)(IoRequest& request) noexcept;
 
-  ExtentScanner(int fd, Answer answer) noexcept : fd_(fd), answer_(answer) {}
+  ExtentScanner(int fd, Callback on_done) noexcept : fd_(fd), on_done_(on_done) {}
   // All requests must have completed.
   ~ExtentScanner();
   ExtentScanner(const ExtentScanner&) = delete;
   ExtentScanner& operator=(const ExtentScanner&) = delete;
 
   // Requests are served in order. The first call starts the thread; if that fails, it scans inline.
-  void ask(IoRequest& request) noexcept;
+  void submit(IoRequest& request) noexcept;
 
   // 0 or -errno. Fills request.extents and extent_count. May block.
   [[nodiscard]] static int32_t scan(int fd, IoRequest& request) noexcept;
@@ -37,7 +37,7 @@ class ExtentScanner {
   void run() noexcept;
 
   const int fd_;
-  const Answer answer_;
+  const Callback on_done_;
   Mutex mutex_;
   std::condition_variable changed_;
   IoRequest* first_ GUARDED_BY(mutex_) = nullptr;  // by state.next_queued

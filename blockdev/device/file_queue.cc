@@ -48,7 +48,7 @@ uint64_t end_of(const IoRequest& request) noexcept {
 }
 
 // The request's current position in its registered buffer.
-ring::BufferPlace place_in(const IoRequest& request) noexcept {
+ring::RegisteredAddress buffer_position(const IoRequest& request) noexcept {
   return {request.registered.index, request.registered.start + request.state.progress};
 }
 
@@ -66,19 +66,19 @@ FileQueue::FileQueue(FileDevice& device, ring::Ring& ring)
     queue.wakeup_armed_ = false;
     queue.run_granted();
     queue.take_returned();
-    if (queue.parked_ > 0 || queue.away_ > 0) queue.arm_wakeup();
+    if (queue.parked_ > 0 || queue.offloaded_ > 0) queue.arm_wakeup();
   };
 }
 
 FileQueue::~FileQueue() {
-  CHECK(parked_ == 0 && away_ == 0 && !wakeup_armed_,
+  CHECK(parked_ == 0 && offloaded_ == 0 && !wakeup_armed_,
         "a block queue was destroyed before its requests completed");
-  if (lane_.signal.valid()) device_.guard_.remove(lane_);
+  if (guard_state_.signal.valid()) device_.guard_.remove(guard_state_);
   if (registered_) ring_.unregister_file(fd_);
 }
 
 Status FileQueue::start() {
-  TRY(device_.guard_.add(lane_));
+  TRY(device_.guard_.add(guard_state_));
   // Only an optimization: it saves a descriptor lookup per request.
   registered_ = ring_.register_file(fd_).ok();
   return {};
@@ -95,9 +95,9 @@ void FileQueue::submit(IoRequest& request) noexcept {
   request.length = length_of(request);
   if (request.registered.exists() && !takes_registered(request)) return finish(request, -EINVAL);
   if (request.op == Op::kBlockStatus) {
-    ++away_;
+    ++offloaded_;
     arm_wakeup();
-    return device_.scanner_.ask(request);
+    return device_.scanner_.submit(request);
   }
   if ((request.op == Op::kFlush || writes(request)) &&
       device_.failed_.load(std::memory_order_relaxed)) {
@@ -108,11 +108,12 @@ void FileQueue::submit(IoRequest& request) noexcept {
     if (is_fast_zero(request) && !zeroes_fast(request)) {
       return finish(request, -EOPNOTSUPP);
     }
-    if (!has_room_for(request)) return finish(request, -ENOSPC);
+    if (!has_space_for(request)) return finish(request, -ENOSPC);
     request.state.write_out_zeroes = !limits_.can_deallocate;
     request.state.first = round_down(request.offset, limits_.block);
     request.state.last = round_up(end_of(request), limits_.block);
-    if (limits_.block > 1 && !device_.guard_.enter(lane_, request, !covers_blocks(request))) {
+    if (limits_.block > 1 &&
+        !device_.guard_.enter(guard_state_, request, !covers_blocks(request))) {
       ++parked_;
       return arm_wakeup();
     }
@@ -120,7 +121,7 @@ void FileQueue::submit(IoRequest& request) noexcept {
   next_step(request);
 }
 
-bool FileQueue::has_room_for(const IoRequest& request) const noexcept {
+bool FileQueue::has_space_for(const IoRequest& request) const noexcept {
   if (device_.space_ == nullptr || device_.space_->may_grow()) return true;
   const bool punches =
       request.op == Op::kTrim || (request.op == Op::kWriteZeroes && request.may_punch);
@@ -176,7 +177,7 @@ void FileQueue::next_step(IoRequest& request) noexcept {
   }
   // Deallocation has no FUA of its own, nor have the writes of some filesystems.
   if (writes(request) && write_flags(request) == 0) {
-    device_.syncs_.note_change();
+    device_.syncs_.mark_dirty();
     if (request.fua) return join_sync(request);
   }
   finish(request, 0);
@@ -189,7 +190,7 @@ void FileQueue::step_read(IoRequest& request) noexcept {
     state.step = kDirect;
     state.piece = request.length - state.progress;
     if (request.registered.exists()) {
-      return ring_.read_registered(state.operation, fd_, place_in(request), state.piece, at);
+      return ring_.read_registered(state.operation, fd_, buffer_position(request), state.piece, at);
     }
     return ring_.read(state.operation, fd_, request.buffer.subspan(state.progress), at);
   }
@@ -203,7 +204,7 @@ void FileQueue::step_write(IoRequest& request) noexcept {
     state.step = kDirect;
     state.piece = request.length - state.progress;
     if (request.registered.exists()) {
-      return ring_.write_registered(state.operation, fd_, place_in(request), state.piece, at,
+      return ring_.write_registered(state.operation, fd_, buffer_position(request), state.piece, at,
                                     write_flags(request));
     }
     if (limits_.block == 1) return write_cached(request, at);
@@ -401,10 +402,10 @@ void FileQueue::moved(IoRequest& request, uint64_t bytes) noexcept {
 void FileQueue::finish(IoRequest& request, int32_t error) noexcept {
   if (error != 0) {
     request.error_offset = request.offset + request.state.progress;
-    if (writes(request)) device_.syncs_.note_change();  // part of it may have been done
+    if (writes(request)) device_.syncs_.mark_dirty();  // part of it may have been done
   }
   if (request.state.bounce != nullptr) release_bounce(request);
-  if (request.state.guard != 0) device_.guard_.leave(lane_, request);
+  if (request.state.guard != 0) device_.guard_.leave(guard_state_, request);
   request.complete(request, error);
 }
 
@@ -445,11 +446,11 @@ void FileQueue::release_bounce(IoRequest& request) noexcept {
 void FileQueue::arm_wakeup() noexcept {
   if (wakeup_armed_) return;
   wakeup_armed_ = true;
-  ring_.poll(wakeup_, lane_.signal.get(), POLLIN);
+  ring_.poll(wakeup_, guard_state_.signal.get(), POLLIN);
 }
 
 void FileQueue::run_granted() noexcept {
-  IoRequest* request = device_.guard_.take_granted(lane_);
+  IoRequest* request = device_.guard_.take_granted(guard_state_);
   while (request != nullptr) {
     IoRequest* const following = std::exchange(request->state.next_queued, nullptr);
     --parked_;
@@ -463,11 +464,11 @@ void FileQueue::hand_back(IoRequest& request) noexcept {
   // Signalled under the mutex: after it the queue may be gone.
   const MutexLock lock(queue.returned_mutex_);
   request.state.next_queued = std::exchange(queue.returned_, &request);
-  RangeGuard::signal(queue.lane_);
+  RangeGuard::signal(queue.guard_state_);
 }
 
 void FileQueue::take_returned() noexcept {
-  if (away_ == 0) return;
+  if (offloaded_ == 0) return;
   IoRequest* request = nullptr;
   {
     const MutexLock lock(returned_mutex_);
@@ -475,7 +476,7 @@ void FileQueue::take_returned() noexcept {
   }
   while (request != nullptr) {
     IoRequest* const following = std::exchange(request->state.next_queued, nullptr);
-    --away_;
+    --offloaded_;
     if (request->op == Op::kBlockStatus) {
       finish(*request, request->state.error);
     } else {

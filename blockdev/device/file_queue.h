@@ -59,7 +59,7 @@ class FileQueue final : public BlockQueue {
   [[nodiscard]] bool covers_blocks(const IoRequest& request) const noexcept;
   [[nodiscard]] bool zeroes_fast(const IoRequest& request) const noexcept;
   [[nodiscard]] int write_flags(const IoRequest& request) const noexcept;
-  [[nodiscard]] bool has_room_for(const IoRequest& request) const noexcept;
+  [[nodiscard]] bool has_space_for(const IoRequest& request) const noexcept;
   [[nodiscard]] bool want_bounce(IoRequest& request) noexcept;
   void next_step(IoRequest& request) noexcept;
   void step_read(IoRequest& request) noexcept;
@@ -93,9 +93,9 @@ class FileQueue final : public BlockQueue {
   const FileDevice::Limits limits_;
   const int fd_;
   bool registered_ = false;
-  RangeGuard::Lane lane_;
-  uint32_t parked_ = 0;  // requests that wait for their range
-  uint32_t away_ = 0;    // requests at the scanner, or leaders that wait for a sync
+  RangeGuard::QueueState guard_state_;
+  uint32_t parked_ = 0;     // requests that wait for their range
+  uint32_t offloaded_ = 0;  // requests at the scanner, or leaders that wait for a sync
   Mutex returned_mutex_;
   IoRequest* returned_ GUARDED_BY(returned_mutex_) = nullptr;  // by state.next_queued
   bool wakeup_armed_ = false;

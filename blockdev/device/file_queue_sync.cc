@@ -12,7 +12,7 @@ namespace strata::device {
 
 void FileQueue::join_sync(IoRequest& request) noexcept {
   // Others need not wait for a sync to get its range or its buffer.
-  device_.guard_.leave(lane_, request);
+  device_.guard_.leave(guard_state_, request);
   if (request.state.bounce != nullptr) release_bounce(request);
   switch (device_.syncs_.join(request, ring_)) {
     case SharedSyncs::Role::kCovered:
@@ -20,7 +20,7 @@ void FileQueue::join_sync(IoRequest& request) noexcept {
     case SharedSyncs::Role::kRunner:
       return start_sync(request);
     case SharedSyncs::Role::kLeader:
-      ++away_;
+      ++offloaded_;
       return arm_wakeup();
     case SharedSyncs::Role::kFollower:
       return;

@@ -38,31 +38,31 @@ void RequestList::remove(IoRequest& request) noexcept {
   state.previous = nullptr;
 }
 
-Status RangeGuard::add(Lane& lane) {
-  lane.signal = UniqueFd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  if (!lane.signal.valid()) return errno_error(errno, "eventfd for a block queue");
+Status RangeGuard::add(QueueState& queue) {
+  queue.signal = UniqueFd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  if (!queue.signal.valid()) return errno_error(errno, "eventfd for a block queue");
   const MutexLock lock(mutex_);
-  lanes_.push_back(&lane);
+  queues_.push_back(&queue);
   return {};
 }
 
-void RangeGuard::remove(Lane& lane) noexcept {
+void RangeGuard::remove(QueueState& queue) noexcept {
   const MutexLock lock(mutex_);
-  CHECK(lane.fast.load() == 0 && lane.granted == nullptr,
+  CHECK(queue.fast.load() == 0 && queue.granted == nullptr,
         "a block queue was destroyed before its requests completed");
-  std::erase(lanes_, &lane);
+  std::erase(queues_, &queue);
 }
 
-bool RangeGuard::enter(Lane& lane, IoRequest& request, bool exclusive) noexcept {
-  request.state.lane = &lane;
+bool RangeGuard::enter(QueueState& queue, IoRequest& request, bool exclusive) noexcept {
+  request.state.context = &queue;
   request.state.exclusive = exclusive;
   if (!exclusive) {
-    lane.fast.fetch_add(1, std::memory_order_seq_cst);
+    queue.fast.fetch_add(1, std::memory_order_seq_cst);
     if (exclusive_.load(std::memory_order_seq_cst) == 0) {
       request.state.guard = kFast;
       return true;
     }
-    lane.fast.fetch_sub(1, std::memory_order_seq_cst);
+    queue.fast.fetch_sub(1, std::memory_order_seq_cst);
   }
   const MutexLock lock(mutex_);
   const bool entered = enter_table(request, exclusive);
@@ -82,10 +82,10 @@ bool RangeGuard::enter_table(IoRequest& request, bool exclusive) noexcept {
   return free;
 }
 
-void RangeGuard::leave(Lane& lane, IoRequest& request) noexcept {
+void RangeGuard::leave(QueueState& queue, IoRequest& request) noexcept {
   const uint8_t guard = std::exchange(request.state.guard, kOutside);
   if (guard == kFast) {
-    lane.fast.fetch_sub(1, std::memory_order_seq_cst);
+    queue.fast.fetch_sub(1, std::memory_order_seq_cst);
     if (exclusive_.load(std::memory_order_seq_cst) == 0) return;
     const MutexLock lock(mutex_);
     grant_waiting();
@@ -97,24 +97,24 @@ void RangeGuard::leave(Lane& lane, IoRequest& request) noexcept {
   }
 }
 
-void RangeGuard::signal(Lane& lane) noexcept {
+void RangeGuard::signal(QueueState& queue) noexcept {
   const uint64_t one = 1;
   // The counter stays far below its maximum: the owner reads it back to zero.
-  (void)!::write(lane.signal.get(), &one, sizeof one);
+  (void)!::write(queue.signal.get(), &one, sizeof one);
 }
 
-IoRequest* RangeGuard::take_granted(Lane& lane) noexcept {
+IoRequest* RangeGuard::take_granted(QueueState& queue) noexcept {
   uint64_t count = 0;
   // Nothing to read means a signal for requests that were taken before: fine.
-  (void)!::read(lane.signal.get(), &count, sizeof count);
+  (void)!::read(queue.signal.get(), &count, sizeof count);
   const MutexLock lock(mutex_);
-  return std::exchange(lane.granted, nullptr);
+  return std::exchange(queue.granted, nullptr);
 }
 
 bool RangeGuard::may_hold(const IoRequest& request) const noexcept {
   if (request.state.exclusive) {
-    for (const Lane* lane : lanes_) {
-      if (lane->fast.load(std::memory_order_seq_cst) != 0) return false;
+    for (const QueueState* queue : queues_) {
+      if (queue->fast.load(std::memory_order_seq_cst) != 0) return false;
     }
   }
   for (IoRequest* other = held_.front(); other != nullptr; other = other->state.next) {
@@ -135,9 +135,9 @@ void RangeGuard::grant_waiting() noexcept {
     if (free) {
       waiting_.remove(*candidate);
       held_.push_back(*candidate);
-      Lane& lane = *static_cast<Lane*>(candidate->state.lane);
-      candidate->state.next_queued = std::exchange(lane.granted, candidate);
-      signal(lane);
+      QueueState& queue = *static_cast<QueueState*>(candidate->state.context);
+      candidate->state.next_queued = std::exchange(queue.granted, candidate);
+      signal(queue);
     }
     candidate = following;
   }

@@ -44,24 +44,24 @@ class RequestList {
 class RangeGuard {
  public:
   // One queue's side of the guard.
-  struct alignas(64) Lane {
+  struct alignas(64) QueueState {
     std::atomic<uint32_t> fast{0};
     UniqueFd signal;               // readable when `granted` may hold requests
     IoRequest* granted = nullptr;  // by state.next_queued; under the guard's mutex
   };
 
-  [[nodiscard]] Status add(Lane& lane);
-  void remove(Lane& lane) noexcept;
+  [[nodiscard]] Status add(QueueState& queue);
+  void remove(QueueState& queue) noexcept;
 
   // True: the request now holds its range [state.first, state.last). False: it waits, and
   // take_granted() for its queue returns it later.
-  [[nodiscard]] bool enter(Lane& lane, IoRequest& request, bool exclusive) noexcept;
+  [[nodiscard]] bool enter(QueueState& queue, IoRequest& request, bool exclusive) noexcept;
   // Gives the range back. A request that never entered is ignored.
-  void leave(Lane& lane, IoRequest& request) noexcept;
+  void leave(QueueState& queue, IoRequest& request) noexcept;
   // Makes the queue's signal readable, to wake its thread for other reasons too.
-  static void signal(Lane& lane) noexcept;
+  static void signal(QueueState& queue) noexcept;
   // Clears the queue's signal and returns its granted requests, linked by next_queued.
-  [[nodiscard]] IoRequest* take_granted(Lane& lane) noexcept;
+  [[nodiscard]] IoRequest* take_granted(QueueState& queue) noexcept;
 
  private:
   [[nodiscard]] bool enter_table(IoRequest& request, bool exclusive) noexcept REQUIRES(mutex_);
@@ -70,7 +70,7 @@ class RangeGuard {
 
   std::atomic<uint32_t> exclusive_{0};  // exclusive writers that hold or wait
   Mutex mutex_;
-  std::vector<Lane*> lanes_ GUARDED_BY(mutex_);
+  std::vector<QueueState*> queues_ GUARDED_BY(mutex_);
   RequestList held_ GUARDED_BY(mutex_);
   RequestList waiting_ GUARDED_BY(mutex_);
 };

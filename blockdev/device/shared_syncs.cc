@@ -6,14 +6,14 @@
 namespace strata::device {
 
 IoRequest* SharedSyncs::Group::leader_on(const ring::Ring& ring) const noexcept {
-  if (runner->state.lane == &ring) return runner;
+  if (runner->state.context == &ring) return runner;
   IoRequest* leader = others;
-  while (leader != nullptr && leader->state.lane != &ring) leader = leader->state.next_queued;
+  while (leader != nullptr && leader->state.context != &ring) leader = leader->state.next_queued;
   return leader;
 }
 
 SharedSyncs::Role SharedSyncs::join(IoRequest& request, ring::Ring& ring) noexcept {
-  request.state.lane = &ring;
+  request.state.context = &ring;
   request.state.next = nullptr;
   request.state.previous = &request;  // of a leader: its last follower
   const MutexLock lock(mutex_);

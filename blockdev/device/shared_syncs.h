@@ -39,7 +39,7 @@ class SharedSyncs {
     kFollower,  // completes with its leader: they are linked by state.next
   };
 
-  void note_change() noexcept {
+  void mark_dirty() noexcept {
     if (!changed_.load()) changed_.store(true);
   }
   // The request is in no other list.

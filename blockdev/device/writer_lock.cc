@@ -35,7 +35,7 @@ Status take_writer_lock(int fd, const std::string& name, Deadline deadline) {
     struct flock lock = byte_lock(F_WRLCK, kWriterByte);
     if (fcntl(fd, F_OFD_SETLK, &lock) == 0) return {};
     if ((errno != EAGAIN && errno != EACCES) || is_under_other_lock(fd)) return {};
-    if (deadline.passed(std::chrono::steady_clock::now())) return still_written(name);
+    if (deadline.passed(std::chrono::steady_clock::now())) return writer_busy_error(name);
     std::this_thread::sleep_for(kWriterLockPause);
   }
 }
@@ -46,7 +46,7 @@ bool has_writer_lock(const std::string& path) {
   return file.valid() && fcntl(file.get(), F_OFD_GETLK, &found) == 0 && is_writer_lock(found);
 }
 
-Error still_written(const std::string& name) {
+Error writer_busy_error(const std::string& name) {
   return Error(Code::kBusy,
                fmt::format("{} is still being written by another server, or by one that was "
                            "killed while its disk did not answer; try again later",

@@ -27,7 +27,7 @@ inline constexpr std::chrono::milliseconds kWriterLockPause{2};
 // cannot be found out.
 [[nodiscard]] bool has_writer_lock(const std::string& path);
 // The kBusy error for a wait for the lock that timed out.
-[[nodiscard]] Error still_written(const std::string& name);
+[[nodiscard]] Error writer_busy_error(const std::string& name);
 
 // Call only with no write in flight. Closing the descriptor is not enough: a ring may release a
 // registered file later.

@@ -40,7 +40,7 @@ void Handovers::serve(volume::Catalog& volumes,
   disconnect_ = std::move(disconnect);
 }
 
-void Handovers::note_forced(const std::string& volume, std::string client) {
+void Handovers::record_forced_detach(const std::string& volume, std::string client) {
   const MutexLock lock(mutex_);
   forced_[volume] = std::move(client);
 }

@@ -40,7 +40,7 @@ class Handovers {
   // A forced detach has closed connections. client: the address of the instance; empty: it had
   // none. That address is refused from now on, unless it is this machine's, which all local
   // programs share.
-  void note_forced(const std::string& volume, std::string client);
+  void record_forced_detach(const std::string& volume, std::string client);
   [[nodiscard]] bool was_forced(std::string_view volume) const;
   // The volume was attached again, or deleted.
   void forget(const std::string& volume);

@@ -16,8 +16,8 @@ constexpr size_t kVolumeIdDigits = 17;
 
 }  // namespace
 
-InstanceExports::Asked InstanceExports::understood(std::string_view name) const {
-  Asked out{std::string(name), ""};
+InstanceExports::Resolved InstanceExports::resolve(std::string_view name) const {
+  Resolved out{std::string(name), ""};
   const auto parsed = volume::parse_export_name(name);
   if (!parsed) return out;
   const std::vector<volume::VolumeKey> all = volumes_.keys();
@@ -39,7 +39,7 @@ InstanceExports::Asked InstanceExports::understood(std::string_view name) const 
   return out;
 }
 
-bool InstanceExports::may_be_stale(const Asked& asked) const {
+bool InstanceExports::may_be_stale(const Resolved& asked) const {
   return instances_.is_shared() && !asked.is_local;
 }
 
@@ -47,10 +47,10 @@ Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease(std::string_
   return lease_for(name, device::kThisMachine);
 }
 
-Status InstanceExports::check_let_in(const Asked& asked, std::string_view client) {
+Status InstanceExports::check_admitted(const Resolved& asked, std::string_view client) {
   if (asked.volume_id.empty()) return {};
   if (may_be_stale(asked)) TRY(instances_.refresh());
-  if (instances_.lets_in(asked.volume_id, client)) return {};
+  if (instances_.admits(asked.volume_id, client)) return {};
   const bool reserved = instances_.reservation(asked.volume_id).has_value();
   if (instances_.handovers().refuses(asked.volume_id, client, reserved)) {
     return Error(Code::kConflict, volume::kInUseReason,
@@ -63,20 +63,20 @@ Status InstanceExports::check_let_in(const Asked& asked, std::string_view client
 
 Result<std::unique_ptr<device::ExportLease>> InstanceExports::lease_for(std::string_view name,
                                                                         std::string_view client) {
-  Asked asked = understood(name);
+  Resolved asked = resolve(name);
   if (may_be_stale(asked)) {
     TRY(volumes_.catch_up());
-    asked = understood(name);
+    asked = resolve(name);
   }
-  TRY(check_let_in(asked, client));
+  TRY(check_admitted(asked, client));
   TRY_ASSIGN(auto lease, others_.lease_for(asked.name, client));
   // Check again: a concurrent attach may have looked for clients before this lease existed.
-  TRY(check_let_in(asked, client));
+  TRY(check_admitted(asked, client));
   return lease;
 }
 
 bool InstanceExports::may_wait(std::string_view name) const {
-  const Asked asked = understood(name);
+  const Resolved asked = resolve(name);
   return may_be_stale(asked) || others_.may_wait(asked.name);
 }
 

@@ -26,15 +26,15 @@ class InstanceExports final : public device::ExportTable {
   [[nodiscard]] bool may_wait(std::string_view name) const override;
 
  private:
-  struct Asked {
+  struct Resolved {
     std::string name;       // of the export
     std::string volume_id;  // empty: it is no volume
     bool is_local = false;  // only this server has it
   };
-  [[nodiscard]] Asked understood(std::string_view name) const;
+  [[nodiscard]] Resolved resolve(std::string_view name) const;
   // Whether another server may just have made or attached it.
-  [[nodiscard]] bool may_be_stale(const Asked& asked) const;
-  [[nodiscard]] Status check_let_in(const Asked& asked, std::string_view client);
+  [[nodiscard]] bool may_be_stale(const Resolved& asked) const;
+  [[nodiscard]] Status check_admitted(const Resolved& asked, std::string_view client);
 
   device::ExportTable& others_;
   const volume::Catalog& volumes_;

@@ -57,7 +57,7 @@ bool Instances::is_forgotten(const Instance& one) const {
   return one.is_terminated() && now_ms - one.launch->changed_ms > kTerminatedShown.count();
 }
 
-Status Instances::make_room(InstanceList& list, size_t more) const {
+Status Instances::ensure_capacity(InstanceList& list, size_t more) const {
   const auto fits = [&] { return list.instances.size() + more <= kInstancesMax; };
   std::erase_if(list.instances, [&](const Instance& one) { return is_forgotten(one); });
   if (!fits()) std::erase_if(list.instances, std::mem_fn(&Instance::is_terminated));
@@ -83,7 +83,7 @@ Result<Instance> Instances::add(const std::string& account, const std::string& n
       out = *there;
       return {};
     }
-    TRY(make_room(list, 1));
+    TRY(ensure_capacity(list, 1));
     std::array<std::byte, kIdDigits / 2 + 1> raw{};
     random_.fill(raw);
     out = {.id = std::string(kInstancePrefix) + codec::to_hex(Bytes(raw)).substr(0, kIdDigits),
@@ -153,7 +153,7 @@ Result<std::vector<Instance>> Instances::add_launched(const std::vector<Instance
       return !launched.empty() && has_same_token(one, launched.front()) && !is_forgotten(one);
     });
     if (!out.empty()) return {};
-    TRY(make_room(list, launched.size()));
+    TRY(ensure_capacity(list, launched.size()));
     out = launched;
     list.instances.insert(list.instances.end(), launched.begin(), launched.end());
     std::ranges::sort(list.instances, {}, &Instance::id);
@@ -235,7 +235,7 @@ bool Instances::is_for_this_host(const Reservation& one) const {
   return one.instance == Host{store_.server, "", ""}.instance();
 }
 
-bool Instances::lets_in(std::string_view volume, std::string_view client) const {
+bool Instances::admits(std::string_view volume, std::string_view client) const {
   const auto list = now();
   const auto found = std::ranges::find(list->reservations, volume, &Reservation::volume);
   const bool reserved = found != list->reservations.end();

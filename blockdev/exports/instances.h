@@ -19,7 +19,7 @@
 #include <string_view>
 #include <vector>
 
-#include "blockdev/chunks/object_place.h"
+#include "blockdev/chunks/backend.h"
 #include "blockdev/exports/handovers.h"
 #include "blockdev/exports/instance_list.h"
 #include "blockdev/volume/catalog.h"
@@ -33,9 +33,9 @@ namespace strata::exports {
 
 // The server's object store.
 struct InstanceStore {
-  chunks::ObjectPlace* place = nullptr;  // null: none
-  bool shared = false;                   // with other servers
-  std::string server = {};               // this one's id
+  chunks::RepositoryBackend* backend = nullptr;  // null: none
+  bool shared = false;                           // with other servers
+  std::string server = {};                       // this one's id
 };
 
 class Instances {
@@ -89,7 +89,7 @@ class Instances {
                                         const volume::Catalog& volumes) const;
   // Whether a client, as device::ExportTable::lease_for() takes it, may use the volume: not if it
   // is reserved for an instance with another address, or handovers() refuses it.
-  [[nodiscard]] bool lets_in(std::string_view volume, std::string_view client) const;
+  [[nodiscard]] bool admits(std::string_view volume, std::string_view client) const;
   // The client name for the instance's address; empty if it has no address or does not exist.
   [[nodiscard]] std::string client_of(std::string_view instance) const;
   [[nodiscard]] Handovers& handovers() noexcept { return handovers_; }
@@ -109,7 +109,7 @@ class Instances {
         store_(std::move(store)) {}
   [[nodiscard]] bool is_forgotten(const Instance& one) const;
   // kTooLarge if the list cannot have so many more.
-  [[nodiscard]] Status make_room(InstanceList& list, size_t more) const;
+  [[nodiscard]] Status ensure_capacity(InstanceList& list, size_t more) const;
 
   // instances_storage.cc
   [[nodiscard]] Status load();

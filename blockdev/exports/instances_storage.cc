@@ -54,7 +54,7 @@ Status Instances::load() {
   const auto bytes = io::read_file(files_, path_, kInstanceListBytesMax);
   if (!bytes.ok()) {
     if (bytes.error().code != Code::kNotFound) return bytes.error();
-    if (!is_shared() && store_.place != nullptr) take_from_store();
+    if (!is_shared() && store_.backend != nullptr) take_from_store();
     return {};
   }
   TRY_ASSIGN(InstanceList list, decode_instance_list(*bytes));
@@ -66,7 +66,7 @@ Status Instances::load() {
 
 // The drives may have been filled from a cluster. Volumes are served without them.
 void Instances::take_from_store() {
-  const auto bytes = store_.place->get(kInstancesName, kInstanceListBytesMax);
+  const auto bytes = store_.backend->get(kInstancesName, kInstanceListBytesMax);
   if (!bytes.ok() && bytes.error().code == Code::kNotFound) return;
   const Result<InstanceList> stored = bytes.ok() ? decode_instance_list(*bytes) : bytes.error();
   const auto take = [&](InstanceList& list) {
@@ -79,17 +79,17 @@ void Instances::take_from_store() {
     return Status();
   };
   Status taken = stored.ok() ? update(take) : Status(stored.error());
-  if (taken.ok()) taken = store_.place->remove(kInstancesName);
+  if (taken.ok()) taken = store_.backend->remove(kInstancesName);
   if (!taken.ok()) log::info("instances.not_taken", {{"error", taken.error().to_string()}});
 }
 
 Status Instances::copy_to_store() {
-  if (is_shared() || store_.place == nullptr) return {};
+  if (is_shared() || store_.backend == nullptr) return {};
   const MutexLock no_change(changing_);
   const auto list = now();
-  if (list->instances.empty()) return store_.place->remove(kInstancesName);
+  if (list->instances.empty()) return store_.backend->remove(kInstancesName);
   TRY_ASSIGN(const std::string text, encode_instance_list(*list));
-  return store_.place->put(kInstancesName, as_bytes(text), false);
+  return store_.backend->put(kInstancesName, as_bytes(text), false);
 }
 
 std::shared_ptr<const InstanceList> Instances::now() const {
@@ -107,7 +107,7 @@ Result<InstanceList> Instances::shared_list(const ByteVector* stored) const {
   Result<InstanceList> list = stored == nullptr ? InstanceList() : decode_instance_list(*stored);
   if (!list.ok()) {
     return Error(Code::kCorrupt,
-                 fmt::format("the list of instances {}/{}: {}", store_.place->name(),
+                 fmt::format("the list of instances {}/{}: {}", store_.backend->name(),
                              kInstancesName, list.error().message));
   }
   const MutexLock lock(mutex_);
@@ -122,7 +122,7 @@ Result<InstanceList> Instances::shared_list(const ByteVector* stored) const {
 Status Instances::refresh() {
   if (!is_shared()) return {};
   const auto known = now();
-  const auto bytes = store_.place->get(kInstancesName, kInstanceListBytesMax);
+  const auto bytes = store_.backend->get(kInstancesName, kInstanceListBytesMax);
   if (!bytes.ok() && bytes.error().code != Code::kNotFound) return bytes.error();
   TRY_ASSIGN(InstanceList list, shared_list(bytes.ok() ? &*bytes : nullptr));
   if (list.revision >= known->revision) {
@@ -164,7 +164,7 @@ Status Instances::update_shared(const Edit& edit) {
     ++next.revision;
     return encode_instance_list(next);
   };
-  const Status stored = store_.place->update(kInstancesName, kInstanceListBytesMax, edited);
+  const Status stored = store_.backend->update(kInstancesName, kInstanceListBytesMax, edited);
   if (!stored.ok() && stored.error().reason != kNothingNew) return stored.error();
   remember(std::move(next));
   retire_file();

@@ -26,22 +26,22 @@ struct Lease final : device::ExportLease {
 }  // namespace
 
 Result<std::unique_ptr<MemoryExports>> MemoryExports::create(
-    device::ExportTable& others, const std::vector<MemoryVolume>& wishes) {
+    device::ExportTable& others, const std::vector<MemoryVolume>& specs) {
   std::unique_ptr<MemoryExports> self(new MemoryExports(others));
   const std::vector<device::ExportInfo> taken = others.exports();
-  for (const MemoryVolume& wish : wishes) {
-    TRY(volume::check_volume_name(wish.name));
-    TRY(volume::check_volume_size(wish.size_bytes));
+  for (const MemoryVolume& spec : specs) {
+    TRY(volume::check_volume_name(spec.name));
+    TRY(volume::check_volume_size(spec.size_bytes));
     const bool is_taken =
-        self->devices_.contains(wish.name) ||
+        self->devices_.contains(spec.name) ||
         std::any_of(taken.begin(), taken.end(),
-                    [&](const device::ExportInfo& one) { return one.name == wish.name; });
+                    [&](const device::ExportInfo& one) { return one.name == spec.name; });
     if (is_taken) {
       return Error(Code::kAlreadyExists,
-                   fmt::format("--memory-volumes: a volume '{}' is there already", wish.name));
+                   fmt::format("--memory-volumes: a volume '{}' is there already", spec.name));
     }
-    TRY_ASSIGN(auto made, device::MemoryDevice::create(wish.size_bytes));
-    self->devices_.emplace(wish.name, std::move(made));
+    TRY_ASSIGN(auto made, device::MemoryDevice::create(spec.size_bytes));
+    self->devices_.emplace(spec.name, std::move(made));
   }
   return self;
 }

@@ -23,7 +23,7 @@ class MemoryExports final : public device::ExportTable {
   // `others` outlives this; what it has comes first. kInvalidArgument for a name or size that no
   // volume can have, kAlreadyExists for a name that is taken, kNoSpace if there is no such memory.
   [[nodiscard]] static Result<std::unique_ptr<MemoryExports>> create(
-      device::ExportTable& others, const std::vector<MemoryVolume>& wishes);
+      device::ExportTable& others, const std::vector<MemoryVolume>& specs);
 
   [[nodiscard]] std::vector<device::ExportInfo> exports() const override;
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(std::string_view name) override;

@@ -16,7 +16,7 @@ namespace {
 constexpr auto kCutStates = std::to_array<std::string_view>({"armed", "done", "cancelled"});
 constexpr size_t kLossesPrinted = 10;
 
-Status take_other_volumes(const nlohmann::json& names, CutWish& out) {
+Status take_other_volumes(const nlohmann::json& names, CutRequest& out) {
   if (!names.is_array() || names.size() >= volume::kVolumesMax) {
     return Error(Code::kInvalidArgument, "the member 'with' must be a list of volumes");
   }
@@ -27,7 +27,7 @@ Status take_other_volumes(const nlohmann::json& names, CutWish& out) {
   return {};
 }
 
-Status take_cut_member(const nlohmann::json& request, const std::string& member, CutWish& out) {
+Status take_cut_member(const nlohmann::json& request, const std::string& member, CutRequest& out) {
   if (member == "with") return take_other_volumes(request[member], out);
   if (member == "keep") {
     TRY_ASSIGN(const std::string keep, codec::json_string(request, "keep"));
@@ -50,11 +50,11 @@ Status take_cut_member(const nlohmann::json& request, const std::string& member,
   return {};
 }
 
-Result<CutWish> cut_wish(const std::string& volume, const std::string& body) {
+Result<CutRequest> parse_cut_request(const std::string& volume, const std::string& body) {
   TRY_ASSIGN(const nlohmann::json request,
              codec::parse_json(body.empty() ? "{}" : body, codec::kJsonRequestBytesMax));
   if (!request.is_object()) return Error(Code::kInvalidArgument, "the request must be an object");
-  CutWish out{.volumes = {volume}, .rule = {.seed = SystemRandom().below(1'000'000'000)}};
+  CutRequest out{.volumes = {volume}, .rule = {.seed = SystemRandom().below(1'000'000'000)}};
   for (const auto& member : request.items()) TRY(take_cut_member(request, member.key(), out));
   return out;
 }
@@ -85,15 +85,15 @@ nlohmann::json volume_cut_json(const VolumeCut& cut) {
 
 nlohmann::json cut_json(const CutRecord& cut) {
   nlohmann::json out = {{"state", kCutStates.at(static_cast<size_t>(cut.state))},
-                        {"keep", layers::keep_name(cut.wish.rule.keep)},
-                        {"seed", cut.wish.rule.seed},
-                        {"sector_bytes", cut.wish.rule.sector_bytes},
+                        {"keep", layers::keep_name(cut.request.rule.keep)},
+                        {"seed", cut.request.rule.seed},
+                        {"sector_bytes", cut.request.rule.sector_bytes},
                         {"volumes", nlohmann::json::array()}};
-  if (cut.wish.trigger.at_write != 0) out["at_write"] = cut.wish.trigger.at_write;
-  if (cut.wish.trigger.at_flush != 0) out["at_flush"] = cut.wish.trigger.at_flush;
+  if (cut.request.trigger.at_write != 0) out["at_write"] = cut.request.trigger.at_write;
+  if (cut.request.trigger.at_flush != 0) out["at_flush"] = cut.request.trigger.at_flush;
   for (const VolumeCut& one : cut.volumes) out["volumes"].push_back(volume_cut_json(one));
   if (cut.state == CutRecord::State::kDone) return out;
-  for (const std::string& name : cut.wish.volumes) out["volumes"].push_back({{"name", name}});
+  for (const std::string& name : cut.request.volumes) out["volumes"].push_back({{"name", name}});
   return out;
 }
 
@@ -136,11 +136,11 @@ std::string losses_text(const nlohmann::json& volume) {
 
 }  // namespace
 
-Result<nlohmann::json> answer_power_cut(PowerCuts& cuts, const std::string& method,
+Result<nlohmann::json> handle_power_cut(PowerCuts& cuts, const std::string& method,
                                         const std::string& volume, const std::string& body) {
   if (method == "POST") {
-    TRY_ASSIGN(const CutWish wish, cut_wish(volume, body));
-    TRY_ASSIGN(const CutRecord cut, cuts.cut(wish));
+    TRY_ASSIGN(const CutRequest request, parse_cut_request(volume, body));
+    TRY_ASSIGN(const CutRecord cut, cuts.cut(request));
     return cut_json(cut);
   }
   if (method == "DELETE") {

@@ -13,7 +13,7 @@ class PowerCuts;
 
 // /v1/volumes/NAME/power-cut. POST cuts or arms, DELETE cancels, GET only reads; each returns the
 // volume's latest cut.
-[[nodiscard]] Result<nlohmann::json> answer_power_cut(PowerCuts& cuts, const std::string& method,
+[[nodiscard]] Result<nlohmann::json> handle_power_cut(PowerCuts& cuts, const std::string& method,
                                                       const std::string& volume,
                                                       const std::string& body);
 

@@ -23,7 +23,7 @@ constexpr std::chrono::seconds kHangUpTime{2};
 
 // One cut and the thread that waits for its switch.
 struct PowerCuts::Cut {
-  explicit Cut(const CutWish& wish) : record{.wish = wish} {}
+  explicit Cut(const CutRequest& request) : record{.request = request} {}
   Cut(const Cut&) = delete;
   Cut& operator=(const Cut&) = delete;
   ~Cut() { end(); }
@@ -39,8 +39,8 @@ struct PowerCuts::Cut {
   }
 
   std::shared_ptr<layers::PowerSwitch> power;
-  std::vector<volume::PowerHold> holds;  // the thread's
-  std::vector<VolumeCut> volumes;        // the thread's
+  std::vector<volume::PowerCutLease> holds;  // the thread's
+  std::vector<VolumeCut> volumes;            // the thread's
   mutable Mutex mutex;
   CutRecord record GUARDED_BY(mutex);
   Mutex joining;
@@ -48,15 +48,15 @@ struct PowerCuts::Cut {
 };
 
 // The switch counts nothing before every cache is armed, so a failure here can still cancel it.
-Status PowerCuts::arm(Cut& cut, const CutWish& wish) const {
-  for (const std::string& name : wish.volumes) {
-    TRY_ASSIGN(volume::PowerHold hold, ground_.catalog.hold_for_cut(name));
+Status PowerCuts::arm(Cut& cut, const CutRequest& request) const {
+  for (const std::string& name : request.volumes) {
+    TRY_ASSIGN(volume::PowerCutLease hold, deps_.catalog.hold_for_power_cut(name));
     cut.holds.push_back(std::move(hold));
   }
-  cut.power = std::make_shared<layers::PowerSwitch>([this, &cut, names = wish.volumes] {
+  cut.power = std::make_shared<layers::PowerSwitch>([this, &cut, names = request.volumes] {
     for (const std::string& name : names) {
-      cut.volumes.push_back({.name = name, .attachments = ground_.catalog.attachments(name)});
-      ground_.disconnect(name);
+      cut.volumes.push_back({.name = name, .attachments = deps_.catalog.attachments(name)});
+      deps_.disconnect(name);
     }
   });
   for (size_t i = 0; i < cut.holds.size(); ++i) {
@@ -64,19 +64,19 @@ Status PowerCuts::arm(Cut& cut, const CutWish& wish) const {
     return Error(Code::kConflict,
                  fmt::format("a power cut of the volume '{0}' is armed or under way; cancel it "
                              "with: strata volume power-cut {0} --cancel",
-                             wish.volumes[i]));
+                             request.volumes[i]));
   }
   const MutexLock lock(cut.joining);
-  TRY_ASSIGN(cut.thread, start_thread("a power cut", [this, &cut] { carry_out(cut); }));
+  TRY_ASSIGN(cut.thread, start_thread("a power cut", [this, &cut] { execute(cut); }));
   return {};
 }
 
-void PowerCuts::carry_out(Cut& cut) const {
+void PowerCuts::execute(Cut& cut) const {
   const bool tripped = cut.power->wait() == layers::PowerSwitch::State::kTripped;
-  layers::SurvivalRule rule = cut.read().wish.rule;
+  layers::SurvivalRule rule = cut.read().request.rule;
   for (size_t i = 0; i < cut.volumes.size(); ++i, ++rule.seed) {
     VolumeCut& one = cut.volumes[i];
-    const volume::PowerHold& hold = cut.holds[i];
+    const volume::PowerCutLease& hold = cut.holds[i];
     auto report = hold.cache->cut(rule, hold.lease->device(), Deadline::after(kSettleTime));
     if (report.ok()) {
       one.report = std::move(report).value();
@@ -89,8 +89,8 @@ void PowerCuts::carry_out(Cut& cut) const {
       one.problem = report.error().message;
       log::error("volume.power_cut_failed", {{"volume", one.name}, {"error", one.problem}});
     }
-    if (!one.attachments.empty()) ground_.cut_off_host(one);
-    if (ground_.has_lasting_client(one.name)) continue;
+    if (!one.attachments.empty()) deps_.cut_off_host(one);
+    if (deps_.has_lasting_client(one.name)) continue;
     (void)wait_until([&] { return hold.cache->dead_queues() == 0; }, kHangUpTime);
   }
   cut.holds.clear();
@@ -99,24 +99,24 @@ void PowerCuts::carry_out(Cut& cut) const {
   cut.record.state = tripped ? CutRecord::State::kDone : CutRecord::State::kCancelled;
 }
 
-Result<CutRecord> PowerCuts::cut(const CutWish& wish) {
-  const std::set<std::string> names(wish.volumes.begin(), wish.volumes.end());
-  if (names.empty() || names.size() != wish.volumes.size()) {
+Result<CutRecord> PowerCuts::cut(const CutRequest& request) {
+  const std::set<std::string> names(request.volumes.begin(), request.volumes.end());
+  if (names.empty() || names.size() != request.volumes.size()) {
     return Error(Code::kInvalidArgument, "name each volume of a power cut once");
   }
-  const auto cut = std::make_shared<Cut>(wish);
-  TRY(arm(*cut, wish));
+  const auto cut = std::make_shared<Cut>(request);
+  TRY(arm(*cut, request));
   std::map<std::string, std::shared_ptr<Cut>> next;  // also forgets deleted volumes
   {
     const MutexLock lock(mutex_);
-    for (const volume::VolumeKey& key : ground_.catalog.keys()) {
+    for (const volume::VolumeKey& key : deps_.catalog.keys()) {
       if (names.contains(key.name)) next.emplace(key.id, cut);
       if (latest_.contains(key.id)) next.emplace(key.id, latest_.at(key.id));
     }
     latest_.swap(next);
   }
-  if (wish.trigger.at_write != 0 || wish.trigger.at_flush != 0) {
-    cut->power->start_counting(wish.trigger);
+  if (request.trigger.at_write != 0 || request.trigger.at_flush != 0) {
+    cut->power->start_counting(request.trigger);
   } else {
     cut->power->trip();
     cut->end();
@@ -125,7 +125,7 @@ Result<CutRecord> PowerCuts::cut(const CutWish& wish) {
 }
 
 Result<std::shared_ptr<PowerCuts::Cut>> PowerCuts::find(const std::string& volume) const {
-  const std::vector<volume::VolumeKey> all = ground_.catalog.keys();
+  const std::vector<volume::VolumeKey> all = deps_.catalog.keys();
   const auto key = std::ranges::find(all, volume, &volume::VolumeKey::name);
   if (key == all.end())
     return Error(Code::kNotFound, fmt::format("there is no volume '{}'", volume));

@@ -15,7 +15,7 @@
 
 namespace strata::exports {
 
-struct CutWish {
+struct CutRequest {
   std::vector<std::string> volumes = {};
   layers::SurvivalRule rule = {};   // the n-th volume has the seed plus n
   layers::CutTrigger trigger = {};  // none: now
@@ -31,13 +31,13 @@ struct VolumeCut {
 struct CutRecord {
   enum class State : uint8_t { kArmed, kDone, kCancelled };
   State state = State::kArmed;  // armed: also while the cut is in progress
-  CutWish wish = {};
+  CutRequest request = {};
   std::vector<VolumeCut> volumes = {};  // when it is done
 };
 
 class PowerCuts {
  public:
-  struct Ground {
+  struct Deps {
     volume::Catalog& catalog;  // outlives this
     // Closes the volume's NBD connections. Any thread; does not block.
     std::function<void(const std::string& volume)> disconnect;
@@ -46,14 +46,14 @@ class PowerCuts {
     // Stops this host from serving the volume out of its page cache.
     std::function<void(const VolumeCut& cut)> cut_off_host;
   };
-  explicit PowerCuts(Ground ground) : ground_(std::move(ground)) {}
+  explicit PowerCuts(Deps deps) : deps_(std::move(deps)) {}
   ~PowerCuts() { cancel_all(); }
   PowerCuts(const PowerCuts&) = delete;
   PowerCuts& operator=(const PowerCuts&) = delete;
 
   // Returns when the cut is done, or with a trigger when it is armed. After an error no volume has
   // lost its power. kConflict if a cut of one of them is armed.
-  [[nodiscard]] Result<CutRecord> cut(const CutWish& wish);
+  [[nodiscard]] Result<CutRecord> cut(const CutRequest& request);
   // The volume's latest cut; kNotFound if it has had none.
   [[nodiscard]] Result<CutRecord> latest(const std::string& volume) const;
   // Cancels the volume's armed cut, for all volumes of it. One that is in progress is waited for.
@@ -63,10 +63,10 @@ class PowerCuts {
  private:
   struct Cut;
   [[nodiscard]] Result<std::shared_ptr<Cut>> find(const std::string& volume) const;
-  [[nodiscard]] Status arm(Cut& cut, const CutWish& wish) const;
-  void carry_out(Cut& cut) const;
+  [[nodiscard]] Status arm(Cut& cut, const CutRequest& request) const;
+  void execute(Cut& cut) const;
 
-  const Ground ground_;
+  const Deps deps_;
   mutable Mutex mutex_;
   std::map<std::string, std::shared_ptr<Cut>> latest_ GUARDED_BY(mutex_);  // by the volume's id
 };

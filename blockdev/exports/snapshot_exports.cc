@@ -13,7 +13,7 @@ namespace strata::exports {
 
 std::vector<device::ExportInfo> SnapshotExports::exports() const {
   std::vector<device::ExportInfo> out = volumes_.exports();
-  const auto snapshots = snapshots_.list(std::string(snapshot::kOwnPlace));
+  const auto snapshots = snapshots_.list(std::string(snapshot::kOwnLocation));
   if (!snapshots.ok()) {
     log::warning("snapshot.list_failed", {{"error", snapshots.error().message}});
     return out;
@@ -46,7 +46,7 @@ bool SnapshotExports::is_volume(std::string_view name) const {
   if (!parsed) return false;
   // A snapshot may be called "exclusive".
   if (device::split_exclusive(name).plain.size() + 1 == kSnapshotExport.size()) {
-    const auto snapshots = snapshots_.list(std::string(snapshot::kOwnPlace));
+    const auto snapshots = snapshots_.list(std::string(snapshot::kOwnLocation));
     const std::string_view called = name.substr(kSnapshotExport.size());
     if (snapshots.ok() &&
         std::ranges::count(*snapshots, called, &snapshot::SnapshotInfo::name) > 0) {

@@ -16,7 +16,7 @@ namespace {
 
 constexpr uint32_t kQueuesByItself = 4;
 // For all devices together: the end of the last server is noticed within milliseconds.
-constexpr std::chrono::seconds kTakeUpTime{15};
+constexpr std::chrono::seconds kRecoveryTime{15};
 
 uint16_t queues_for(uint32_t wanted) {
   if (wanted != 0) return static_cast<uint16_t>(std::min<uint32_t>(wanted, UINT16_MAX));
@@ -26,19 +26,18 @@ uint16_t queues_for(uint32_t wanted) {
 
 }  // namespace
 
-UblkDevices::UblkDevices(const Ground& ground, const std::string& data)
-    : ground_(ground), path_(ublk_list_path(data)), instruments_(ground.registry) {
-  ground_.registry.gauge("strata_ublk_devices", "Volumes that are ublk devices.", {}, [this] {
+UblkDevices::UblkDevices(const Deps& deps, const std::string& data)
+    : deps_(deps), path_(ublk_list_path(data)), instruments_(deps.registry) {
+  deps_.registry.gauge("strata_ublk_devices", "Volumes that are ublk devices.", {}, [this] {
     return static_cast<double>(count_.load(std::memory_order_relaxed));
   });
 }
 
 UblkDevices::~UblkDevices() = default;
 
-Result<std::unique_ptr<UblkDevices>> UblkDevices::open(const Ground& ground,
-                                                       const std::string& data) {
-  std::unique_ptr<UblkDevices> self(new UblkDevices(ground, data));
-  TRY_ASSIGN(std::vector<UblkRecord> records, recover_ublk_list(ground.files, self->path_));
+Result<std::unique_ptr<UblkDevices>> UblkDevices::open(const Deps& deps, const std::string& data) {
+  std::unique_ptr<UblkDevices> self(new UblkDevices(deps, data));
+  TRY_ASSIGN(std::vector<UblkRecord> records, recover_ublk_list(deps.files, self->path_));
   const MutexLock lock(self->mutex_);
   for (UblkRecord& record : records) {
     self->entries_.push_back(std::make_unique<Entry>());
@@ -53,7 +52,7 @@ Status UblkDevices::save() {
   std::vector<UblkRecord> records;
   records.reserve(entries_.size());
   for (const auto& entry : entries_) records.push_back(entry->record);
-  const Status saved = save_ublk_list(ground_.files, path_, records);
+  const Status saved = save_ublk_list(deps_.files, path_, records);
   return saved.ok() ? saved : saved.error().with_context("the list of ublk devices");
 }
 
@@ -64,7 +63,7 @@ void UblkDevices::save_or_log() {
 
 Status UblkDevices::ensure_driver() {
   if (driver_ != nullptr) return {};
-  TRY_ASSIGN(driver_, ground_.open_driver());
+  TRY_ASSIGN(driver_, deps_.open_driver());
   return {};
 }
 
@@ -75,10 +74,10 @@ Result<std::unique_ptr<device::ExportLease>> UblkDevices::lease(const UblkRecord
   } else if (record.read_only) {
     name += ":ro";
   }
-  return ground_.exports.lease_for(name, device::kThisMachine);
+  return deps_.exports.lease_for(name, device::kThisMachine);
 }
 
-Result<bool> UblkDevices::take_up(Entry& entry, Deadline deadline) {
+Result<bool> UblkDevices::recover(Entry& entry, Deadline deadline) {
   TRY(ensure_driver());
   const UblkRecord& record = entry.record;
   TRY_ASSIGN(const bool there, ublk::Device::exists(*driver_, record.number, record.identity));
@@ -95,11 +94,11 @@ Result<bool> UblkDevices::take_up(Entry& entry, Deadline deadline) {
 
 void UblkDevices::start() {
   const MutexLock lock(mutex_);
-  const Deadline deadline = Deadline::after(kTakeUpTime);
+  const Deadline deadline = Deadline::after(kRecoveryTime);
   const auto is_gone = [&](const std::unique_ptr<Entry>& entry) REQUIRES(mutex_) {
     const std::string& volume = entry->record.volume;
     const std::string path = ublk::block_path(entry->record.number);
-    const Result<bool> taken = take_up(*entry, deadline);
+    const Result<bool> taken = recover(*entry, deadline);
     if (!taken.ok()) {
       entry->problem = taken.error().message;
       log::error("ublk.not_taken_up",
@@ -146,7 +145,7 @@ UblkStatus UblkDevices::status_of(const Entry& entry) {
   return out;
 }
 
-Result<UblkStatus> UblkDevices::add(const UblkWish& wanted) {
+Result<UblkStatus> UblkDevices::add(const UblkSpec& wanted) {
   TRY(volume::check_volume_name(wanted.volume));
   const MutexLock lock(mutex_);
   if (stopped_) return Error(Code::kClosed, "the server is stopping");
@@ -165,7 +164,7 @@ Result<UblkStatus> UblkDevices::add(const UblkWish& wanted) {
   entry->record.token = wanted.token;
   entry->record.read_only = wanted.read_only;
   while (entry->record.identity == 0) {
-    ground_.random.fill(std::as_writable_bytes(std::span(&entry->record.identity, 1)));
+    deps_.random.fill(std::as_writable_bytes(std::span(&entry->record.identity, 1)));
   }
   Entry& made = *entry;
   entries_.push_back(std::move(entry));
@@ -176,7 +175,7 @@ Result<UblkStatus> UblkDevices::add(const UblkWish& wanted) {
   return done.error();
 }
 
-Status UblkDevices::make(Entry& entry, const UblkWish& wanted) {
+Status UblkDevices::make(Entry& entry, const UblkSpec& wanted) {
   TRY_ASSIGN(auto held, lease(entry.record));
   ublk::DeviceOptions options;
   options.queues = queues_for(wanted.queues);

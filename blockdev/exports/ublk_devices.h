@@ -20,7 +20,7 @@
 
 namespace strata::exports {
 
-struct UblkWish {
+struct UblkSpec {
   std::string volume = {};
   std::string token = {};  // of its attachment; empty: none
   bool read_only = false;
@@ -40,15 +40,15 @@ struct UblkStatus {
 class UblkDevices {
  public:
   // The dependencies must outlive this.
-  struct Ground {
+  struct Deps {
     io::FileSystem& files;
     device::ExportTable& exports;
     metrics::Registry& registry;
     RandomSource& random;
     std::function<Result<std::unique_ptr<ublk::Driver>>()> open_driver = ublk::open_kernel_driver;
   };
-  // Reads the list. One that is damaged is quarantined (common/io/set_aside.h).
-  [[nodiscard]] static Result<std::unique_ptr<UblkDevices>> open(const Ground& ground,
+  // Reads the list. One that is damaged is quarantined (common/io/quarantine.h).
+  [[nodiscard]] static Result<std::unique_ptr<UblkDevices>> open(const Deps& deps,
                                                                  const std::string& data);
   ~UblkDevices();
   UblkDevices(const UblkDevices&) = delete;
@@ -62,7 +62,7 @@ class UblkDevices {
   void stop();
 
   // kConflict if the volume is a device already.
-  [[nodiscard]] Result<UblkStatus> add(const UblkWish& wanted);
+  [[nodiscard]] Result<UblkStatus> add(const UblkSpec& wanted);
   // Removes the volume's device; kNotFound if there is none. Without `force`, kConflict while it is
   // in use. A device that is not being served is always removed, and its waiting requests fail.
   [[nodiscard]] Status remove(const std::string& volume, bool force);
@@ -78,17 +78,17 @@ class UblkDevices {
     std::unique_ptr<ublk::Device> device;
     std::string problem = {};
   };
-  UblkDevices(const Ground& ground, const std::string& data);
+  UblkDevices(const Deps& deps, const std::string& data);
   [[nodiscard]] Status save() REQUIRES(mutex_);
   void save_or_log() REQUIRES(mutex_);
   [[nodiscard]] Status ensure_driver() REQUIRES(mutex_);
   // False: the device is gone.
-  [[nodiscard]] Result<bool> take_up(Entry& entry, Deadline deadline) REQUIRES(mutex_);
-  [[nodiscard]] Status make(Entry& entry, const UblkWish& wanted) REQUIRES(mutex_);
+  [[nodiscard]] Result<bool> recover(Entry& entry, Deadline deadline) REQUIRES(mutex_);
+  [[nodiscard]] Status make(Entry& entry, const UblkSpec& wanted) REQUIRES(mutex_);
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(const UblkRecord& record) const;
   [[nodiscard]] static UblkStatus status_of(const Entry& entry);
 
-  const Ground ground_;
+  const Deps deps_;
   const std::string path_;
   ublk::Instruments instruments_;
   mutable Mutex mutex_;

@@ -8,7 +8,7 @@
 #include "blockdev/volume/catalog.h"
 #include "common/base/bytes.h"
 #include "common/codec/json.h"
-#include "common/io/set_aside.h"
+#include "common/io/quarantine.h"
 
 namespace strata::exports {
 namespace {
@@ -90,7 +90,7 @@ Result<std::vector<UblkRecord>> load_ublk_list(io::FileSystem& files, const std:
 Result<std::vector<UblkRecord>> recover_ublk_list(io::FileSystem& files, const std::string& path) {
   std::vector<UblkRecord> records;
   if (const Status read = read_list(files, path, records); !read.ok()) {
-    TRY(io::set_aside(files, path, read.error()));
+    TRY(io::quarantine(files, path, read.error()));
     if (!records.empty()) TRY(save_ublk_list(files, path, records));
   }
   return records;

@@ -33,7 +33,7 @@ struct UblkRecord {
                                                              const std::string& path);
 [[nodiscard]] Status save_ublk_list(io::FileSystem& files, const std::string& path,
                                     const std::vector<UblkRecord>& records);
-// For the server's start: a list that cannot be loaded is quarantined (common/io/set_aside.h) and
+// For the server's start: a list that cannot be loaded is quarantined (common/io/quarantine.h) and
 // replaced by those of its records that can be read.
 [[nodiscard]] Result<std::vector<UblkRecord>> recover_ublk_list(io::FileSystem& files,
                                                                 const std::string& path);

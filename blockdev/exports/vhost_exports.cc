@@ -13,7 +13,7 @@
 #include "common/base/log.h"
 #include "common/codec/json.h"
 #include "common/codec/text.h"
-#include "common/io/set_aside.h"
+#include "common/io/quarantine.h"
 
 namespace strata::exports {
 namespace {
@@ -61,12 +61,12 @@ Status check(const VhostExport& wanted) {
 
 }  // namespace
 
-Result<std::unique_ptr<VhostExports>> VhostExports::open(const Ground& ground,
+Result<std::unique_ptr<VhostExports>> VhostExports::open(const Deps& deps,
                                                          const std::string& data) {
-  std::unique_ptr<VhostExports> self(new VhostExports(ground, io::join_path(data, kExportsFile)));
+  std::unique_ptr<VhostExports> self(new VhostExports(deps, io::join_path(data, kExportsFile)));
   const MutexLock lock(self->mutex_);
   if (const Status loaded = self->load(); !loaded.ok()) {
-    TRY(io::set_aside(ground.files, self->path_, loaded.error()));
+    TRY(io::quarantine(deps.files, self->path_, loaded.error()));
     if (!self->entries_.empty()) TRY(self->save());
   }
   return self;
@@ -75,7 +75,7 @@ Result<std::unique_ptr<VhostExports>> VhostExports::open(const Ground& ground,
 VhostExports::~VhostExports() = default;
 
 Status VhostExports::load() {
-  const Result<ByteVector> bytes = io::read_file(ground_.files, path_, kExportListBytesMax);
+  const Result<ByteVector> bytes = io::read_file(deps_.files, path_, kExportListBytesMax);
   if (!bytes.ok()) {
     if (bytes.error().code == Code::kNotFound) return {};
     return bytes.error();
@@ -107,21 +107,21 @@ Status VhostExports::save() const {
   nlohmann::json list = {{"version", kExportListVersion}, {"exports", nlohmann::json::array()}};
   for (const Entry& entry : entries_) list["exports"].push_back(to_json(entry.settings));
   const std::string text = codec::dump_json(list, 2) + "\n";
-  return io::write_file_atomic(ground_.files, path_, as_bytes(text));
+  return io::write_file_atomic(deps_.files, path_, as_bytes(text));
 }
 
 Status VhostExports::serve(Entry& entry) const {
   const VhostExport& wanted = entry.settings;
-  TRY_ASSIGN(const volume::VolumeInfo info, ground_.catalog.show(wanted.volume));
+  TRY_ASSIGN(const volume::VolumeInfo info, deps_.catalog.show(wanted.volume));
   TRY_ASSIGN(async::Listener listener, async::Listener::unix_socket(wanted.socket, kSocketMode));
   vhost_user::ServerOptions options;
   options.export_name = volume::attachment_export(wanted.volume, wanted.token, wanted.read_only);
   options.label = wanted.volume;
   options.serial = info.id;
   options.queues = wanted.queues;
-  options.memory = ground_.memory;
-  TRY_ASSIGN(entry.server, vhost_user::Server::start(listener.take(), ground_.exports,
-                                                     ground_.registry, std::move(options)));
+  options.memory = deps_.memory;
+  TRY_ASSIGN(entry.server, vhost_user::Server::start(listener.take(), deps_.exports, deps_.registry,
+                                                     std::move(options)));
   return {};
 }
 
@@ -175,7 +175,7 @@ Result<VhostExport> VhostExports::add(VhostExport wanted) {
     return Error(Code::kTooLarge, fmt::format("at most {} vhost-user exports", kVhostExportsMax));
   }
   std::array<std::byte, volume::kTokenBytes / 2> raw;
-  ground_.random.fill(raw);
+  deps_.random.fill(raw);
   wanted.token = codec::to_hex(Bytes(raw));
   Entry entry{std::move(wanted), nullptr};
   TRY(serve(entry));

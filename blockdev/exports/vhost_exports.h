@@ -41,7 +41,7 @@ struct VhostExport {
 class VhostExports {
  public:
   // The dependencies must outlive this.
-  struct Ground {
+  struct Deps {
     io::FileSystem& files;
     volume::Catalog& catalog;
     device::ExportTable& exports;
@@ -49,8 +49,8 @@ class VhostExports {
     RandomSource& random;
     MemoryAccount* memory = nullptr;  // or null
   };
-  // Reads the list. One that is damaged is quarantined (common/io/set_aside.h).
-  [[nodiscard]] static Result<std::unique_ptr<VhostExports>> open(const Ground& ground,
+  // Reads the list. One that is damaged is quarantined (common/io/quarantine.h).
+  [[nodiscard]] static Result<std::unique_ptr<VhostExports>> open(const Deps& deps,
                                                                   const std::string& data);
   ~VhostExports();
   VhostExports(const VhostExports&) = delete;
@@ -76,12 +76,12 @@ class VhostExports {
     VhostExport settings;
     std::unique_ptr<vhost_user::Server> server;
   };
-  VhostExports(const Ground& ground, std::string path) : ground_(ground), path_(std::move(path)) {}
+  VhostExports(const Deps& deps, std::string path) : deps_(deps), path_(std::move(path)) {}
   [[nodiscard]] Status load() REQUIRES(mutex_);
   [[nodiscard]] Status save() const REQUIRES(mutex_);
   [[nodiscard]] Status serve(Entry& entry) const REQUIRES(mutex_);
 
-  const Ground ground_;
+  const Deps deps_;
   const std::string path_;
   mutable Mutex mutex_;
   std::vector<Entry> entries_ GUARDED_BY(mutex_);

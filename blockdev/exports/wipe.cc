@@ -14,30 +14,30 @@ Status unless_gone(Status status) {
 }
 
 // kConflict while somebody is still there.
-Status try_wipe(const WipeGround& ground) {
-  for (const UblkStatus& one : ground.devices.list()) {
-    TRY(unless_gone(ground.devices.remove(one.record.volume, true)));
+Status try_wipe(const WipeDeps& deps) {
+  for (const UblkStatus& one : deps.devices.list()) {
+    TRY(unless_gone(deps.devices.remove(one.record.volume, true)));
   }
-  for (const VhostExport& one : ground.machines.list()) {
-    TRY(unless_gone(ground.machines.remove(one.volume, one.socket, true)));
+  for (const VhostExport& one : deps.machines.list()) {
+    TRY(unless_gone(deps.machines.remove(one.volume, one.socket, true)));
   }
-  ground.disconnect_all();
-  ground.snapshots.jobs().clear();
-  for (const volume::VolumeKey& one : ground.catalog.keys()) {
-    TRY(unless_gone(ground.catalog.remove(one.name)));
+  deps.disconnect_all();
+  deps.snapshots.jobs().clear();
+  for (const volume::VolumeKey& one : deps.catalog.keys()) {
+    TRY(unless_gone(deps.catalog.remove(one.name)));
   }
-  TRY(ground.in_memory.zero());
-  return ground.snapshots.forget_own();
+  TRY(deps.in_memory.zero());
+  return deps.snapshots.forget_own();
 }
 
 }  // namespace
 
-Status wipe_volumes(const WipeGround& ground) {
-  TRY(ground.uploads.abandon_all());
-  TRY(ground.instances.clear());
+Status wipe_volumes(const WipeDeps& deps) {
+  TRY(deps.uploads.abandon_all());
+  TRY(deps.instances.clear());
   Status wiped;
   const auto settled = [&] {
-    wiped = try_wipe(ground);
+    wiped = try_wipe(deps);
     return wiped.ok() || wiped.error().code != Code::kConflict;
   };
   (void)wait_until(settled, kWipeLeavingTime);  // `wiped` says who stayed

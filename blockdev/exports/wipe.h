@@ -15,7 +15,7 @@
 
 namespace strata::exports {
 
-struct WipeGround {
+struct WipeDeps {
   volume::Catalog& catalog;
   snapshot::SnapshotService& snapshots;
   snapshot::SnapshotUploads& uploads;
@@ -27,6 +27,6 @@ struct WipeGround {
 };
 
 // The snapshots themselves are objects: the caller removes them afterwards.
-[[nodiscard]] Status wipe_volumes(const WipeGround& ground);
+[[nodiscard]] Status wipe_volumes(const WipeDeps& deps);
 
 }  // namespace strata::exports

@@ -78,14 +78,14 @@ std::optional<int> ChildProgram::status() {
   return runs() ? std::nullopt : status_;
 }
 
-void ChildProgram::ask_to_end() {
+void ChildProgram::request_stop() {
   if (runs()) kill(pid_, SIGTERM);
 }
 
 void ChildProgram::end(std::chrono::milliseconds patience) {
   const pid_t session = pid_;
   if (!runs()) return;
-  ask_to_end();
+  request_stop();
   const Deadline deadline = Deadline::after(patience);
   while (runs() && !deadline.passed(std::chrono::steady_clock::now())) poll(nullptr, 0, kLookMs);
   // Those that it leaves behind, too.

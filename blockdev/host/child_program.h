@@ -43,7 +43,7 @@ class ChildProgram {
   // as the progress of a copy.
   [[nodiscard]] uint64_t bytes_written() const;
   // Asks it to end, and returns at once.
-  void ask_to_end();
+  void request_stop();
   // The same, and waits; kills it and all that it has started if that takes longer than `patience`.
   void end(std::chrono::milliseconds patience = std::chrono::seconds(10));
 

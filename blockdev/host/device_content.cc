@@ -23,17 +23,17 @@ namespace {
 
 // The mount options that a filesystem needs if its UUID is already mounted, and if its journal
 // cannot be replayed because the device is read-only.
-struct MountHabits {
+struct MountQuirks {
   std::string_view type;
   std::string_view twin;
   std::string_view no_replay;
 };
-constexpr std::array kMountHabits = {
-    MountHabits{"ext3", "", "noload"}, MountHabits{"ext4", "", "noload"},
-    MountHabits{"xfs", "nouuid", "norecovery"}, MountHabits{"btrfs", "", "rescue=nologreplay"}};
+constexpr std::array kMountQuirks = {
+    MountQuirks{"ext3", "", "noload"}, MountQuirks{"ext4", "", "noload"},
+    MountQuirks{"xfs", "nouuid", "norecovery"}, MountQuirks{"btrfs", "", "rescue=nologreplay"}};
 
-MountHabits habits_of(std::string_view type) {
-  for (const MountHabits& one : kMountHabits) {
+MountQuirks quirks_of(std::string_view type) {
+  for (const MountQuirks& one : kMountQuirks) {
     if (one.type == type) return one;
   }
   return {};
@@ -158,19 +158,19 @@ void find_partitions(const std::string& device) {
 Result<std::string> mount_device(const std::string& device, const std::string& folder,
                                  bool read_only) {
   TRY_ASSIGN(const Filesystem found, only_filesystem(device));
-  const MountHabits habits = habits_of(found.type);
+  const MountQuirks quirks = quirks_of(found.type);
   const std::string_view mode = read_only ? "ro" : "";
-  const auto mounted = try_mount(found.device, folder, {mode, habits.twin});
+  const auto mounted = try_mount(found.device, folder, {mode, quirks.twin});
   if (mounted.ok()) return std::string();
-  if (!read_only || habits.no_replay.empty()) return mounted.error();
-  if (!try_mount(found.device, folder, {mode, habits.twin, habits.no_replay}).ok()) {
+  if (!read_only || quirks.no_replay.empty()) return mounted.error();
+  if (!try_mount(found.device, folder, {mode, quirks.twin, quirks.no_replay}).ok()) {
     return mounted.error();
   }
   return fmt::format(
       "mounted with {}: what only the filesystem's journal holds is not seen; attached for "
       "writing, "
       "it would be",
-      habits.no_replay);
+      quirks.no_replay);
 }
 
 }  // namespace strata::host

@@ -70,12 +70,12 @@ class FuseFile {
     disk_.shut_down();
     const MutexLock lock(mutex_);
     ended_ = true;
-    for (const auto& [unique, request] : under_way_) answer(unique, EIO);
-    under_way_.clear();
+    for (const auto& [unique, request] : in_flight_) send_reply(unique, EIO);
+    in_flight_.clear();
   }
 
  private:
-  void answer(uint64_t unique, int error, Bytes body = {}) const {
+  void send_reply(uint64_t unique, int error, Bytes body = {}) const {
     fuse_out_header head{.len = static_cast<uint32_t>(sizeof(fuse_out_header) + body.size()),
                          .error = -error,
                          .unique = unique};
@@ -89,41 +89,41 @@ class FuseFile {
   void take(const fuse_in_header& head, Bytes body) {
     switch (head.opcode) {
       case FUSE_INIT:
-        return answer_init(head.unique, message_in<fuse_init_in>(body));
+        return reply_to_init(head.unique, message_in<fuse_init_in>(body));
       case FUSE_GETATTR:
-        return answer_attributes(head.unique);
+        return reply_with_attributes(head.unique);
       case FUSE_STATFS: {
         fuse_statfs_out out{};
         out.st.bsize = out.st.frsize = kFusePageBytes;  // a loop device discards in these
-        return answer(head.unique, 0, bytes_of_message(out));
+        return send_reply(head.unique, 0, bytes_of_message(out));
       }
       case FUSE_OPEN: {
         fuse_open_out out{};
         out.open_flags = FOPEN_DIRECT_IO;
-        return answer(head.unique, 0, bytes_of_message(out));
+        return send_reply(head.unique, 0, bytes_of_message(out));
       }
       case FUSE_READ:
       case FUSE_WRITE:
         return transfer(head, body);
       case FUSE_FSYNC:
-        if (disk_.has(nbd::kReadOnly)) return answer(head.unique, 0);
+        if (disk_.has(nbd::kReadOnly)) return send_reply(head.unique, 0);
         return pass_on(nbd::Command::kFlush, {.cookie = head.unique});
       case FUSE_FALLOCATE:
         return deallocate(head.unique, message_in<fuse_fallocate_in>(body));
       case FUSE_FLUSH:  // of close(2)
       case FUSE_RELEASE:
       case FUSE_DESTROY:
-        return answer(head.unique, 0);
+        return send_reply(head.unique, 0);
       case FUSE_FORGET:
       case FUSE_BATCH_FORGET:
       case FUSE_INTERRUPT:
         return;  // these get no reply
       default:
-        return answer(head.unique, ENOSYS);
+        return send_reply(head.unique, ENOSYS);
     }
   }
 
-  void answer_init(uint64_t unique, const fuse_init_in& offer) const {
+  void reply_to_init(uint64_t unique, const fuse_init_in& offer) const {
     fuse_init_out out{};
     out.major = FUSE_KERNEL_VERSION;
     out.minor = std::min(offer.minor, kFuseMinorVersion);
@@ -131,10 +131,10 @@ class FuseFile {
     out.max_background = out.congestion_threshold = kUnderWayMax;
     out.max_write = kTransferBytesMax;
     out.max_pages = kTransferBytesMax / kFusePageBytes;
-    answer(unique, 0, bytes_of_message(out));
+    send_reply(unique, 0, bytes_of_message(out));
   }
 
-  void answer_attributes(uint64_t unique) const {
+  void reply_with_attributes(uint64_t unique) const {
     fuse_attr_out out{};
     out.attr_valid = UINT32_MAX;
     out.attr.ino = FUSE_ROOT_ID;
@@ -143,7 +143,7 @@ class FuseFile {
     out.attr.mode = S_IFREG | 0600;
     out.attr.nlink = 1;
     out.attr.blksize = kFusePageBytes;
-    answer(unique, 0, bytes_of_message(out));
+    send_reply(unique, 0, bytes_of_message(out));
   }
 
   void transfer(const fuse_in_header& head, Bytes body) {
@@ -154,9 +154,10 @@ class FuseFile {
                                      .offset = wanted.offset,
                                      .length = std::min<uint64_t>(wanted.size, left)};
     if (head.opcode == FUSE_READ) {
-      return request.length == 0 ? answer(head.unique, 0) : pass_on(nbd::Command::kRead, request);
+      return request.length == 0 ? send_reply(head.unique, 0)
+                                 : pass_on(nbd::Command::kRead, request);
     }
-    if (request.length == 0) return answer(head.unique, ENOSPC);
+    if (request.length == 0) return send_reply(head.unique, ENOSPC);
     pass_on(nbd::Command::kWrite, request, body.subspan(sizeof(fuse_write_in), request.length));
   }
 
@@ -166,7 +167,7 @@ class FuseFile {
     const bool can =
         punches ? disk_.has(nbd::kSendTrim)
                 : (wanted.mode & FALLOC_FL_ZERO_RANGE) != 0 && disk_.has(nbd::kSendWriteZeroes);
-    if (!can || wanted.length > UINT32_MAX) return answer(unique, EOPNOTSUPP);
+    if (!can || wanted.length > UINT32_MAX) return send_reply(unique, EOPNOTSUPP);
     pass_on(punches ? nbd::Command::kTrim : nbd::Command::kWriteZeroes,
             {.flags = punches ? uint16_t{0} : nbd::kFlagNoHole,
              .cookie = unique,
@@ -178,8 +179,8 @@ class FuseFile {
     request.command = static_cast<uint16_t>(command);
     {
       const MutexLock lock(mutex_);
-      if (ended_) return answer(request.cookie, EIO);
-      under_way_.emplace(request.cookie, request);
+      if (ended_) return send_reply(request.cookie, EIO);
+      in_flight_.emplace(request.cookie, request);
     }
     // The other thread then fails all that is in progress.
     if (!disk_.send(request, payload).ok()) disk_.shut_down();
@@ -187,7 +188,7 @@ class FuseFile {
 
   std::optional<nbd::RequestHeader> take_under_way(uint64_t cookie) {
     const MutexLock lock(mutex_);
-    auto found = under_way_.extract(cookie);
+    auto found = in_flight_.extract(cookie);
     return found ? std::optional(found.mapped()) : std::nullopt;
   }
 
@@ -197,17 +198,17 @@ class FuseFile {
     if (!request) return false;
     const auto command = static_cast<nbd::Command>(request->command);
     if (reply->error != 0) {
-      answer(request->cookie, reply->error == nbd::kErrorNoSpace ? ENOSPC : EIO);
+      send_reply(request->cookie, reply->error == nbd::kErrorNoSpace ? ENOSPC : EIO);
     } else if (command == nbd::Command::kRead) {
       const MutableBytes data = buffer.first(request->length);
       const bool whole = disk_.receive(data).ok();
-      answer(request->cookie, whole ? 0 : EIO, whole ? Bytes(data) : Bytes());
+      send_reply(request->cookie, whole ? 0 : EIO, whole ? Bytes(data) : Bytes());
       return whole;
     } else if (command == nbd::Command::kWrite) {
       const fuse_write_out out{.size = static_cast<uint32_t>(request->length), .padding = 0};
-      answer(request->cookie, 0, bytes_of_message(out));
+      send_reply(request->cookie, 0, bytes_of_message(out));
     } else {
-      answer(request->cookie, 0);
+      send_reply(request->cookie, 0);
     }
     return true;
   }
@@ -216,7 +217,7 @@ class FuseFile {
   const UniqueFd fuse_;
   Mutex mutex_;
   // By FUSE's number of the request.
-  std::unordered_map<uint64_t, nbd::RequestHeader> under_way_ GUARDED_BY(mutex_);
+  std::unordered_map<uint64_t, nbd::RequestHeader> in_flight_ GUARDED_BY(mutex_);
   bool ended_ GUARDED_BY(mutex_) = false;
 };
 

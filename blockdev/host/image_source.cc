@@ -129,7 +129,7 @@ Status check_raw_image(const std::string& path) {
   std::string what;
   if (const Packing* const packing = packing_of(as_text(head), path, false)) {
     what = fmt::format("is packed by {}", packing->name);
-  } else if (as_text(head).starts_with(image::kQcow2Mark)) {
+  } else if (as_text(head).starts_with(image::kQcow2Magic)) {
     what = "is a qcow2 image";
   } else {
     const Result<image::Format> format = image::detect_format(*file, path);
@@ -203,9 +203,9 @@ Status ImageSource::examine(const std::string& format) {
   TRY_ASSIGN(file_, LocalImage::open(path_));
   std::optional<image::Format> known = image::format_of(format);
   if (format == "auto") {
-    ByteVector mark(std::min<uint64_t>(image::kQcow2Mark.size(), file_->size_bytes()));
+    ByteVector mark(std::min<uint64_t>(image::kQcow2Magic.size(), file_->size_bytes()));
     TRY(file_->read(0, mark));
-    if (as_text(mark) == image::kQcow2Mark) return ask_qemu("qcow2");
+    if (as_text(mark) == image::kQcow2Magic) return ask_qemu("qcow2");
     TRY_ASSIGN(known, image::detect_format(*file_, name_));
   }
   if (!known || *known == image::Format::kRaw) return ask_qemu(format);
@@ -219,24 +219,24 @@ Status ImageSource::ask_qemu(const std::string& format) {
   if (format != "auto") command.insert(command.end(), {"-f", format});
   command.push_back(path_);
   TRY_ASSIGN(const std::string text, run_or_fail(command));
-  TRY_ASSIGN(const nlohmann::json facts, codec::parse_json(text, codec::kJsonBytesMax));
-  TRY_ASSIGN(format_, codec::json_string(facts, "format"));
-  TRY_ASSIGN(disk_bytes_, codec::json_u64(facts, "virtual-size"));
+  TRY_ASSIGN(const nlohmann::json info, codec::parse_json(text, codec::kJsonBytesMax));
+  TRY_ASSIGN(format_, codec::json_string(info, "format"));
+  TRY_ASSIGN(disk_bytes_, codec::json_u64(info, "virtual-size"));
   if (format_ != "raw" && format_ != "qcow2") {
     return Error(Code::kUnsupported,
                  fmt::format("it is a {} image; convert it to raw or qcow2 first", format_));
   }
   // An image that names other files could read any file of the server's user.
-  if (facts.contains("backing-filename") || text.find("\"data-file\"") != std::string::npos) {
+  if (info.contains("backing-filename") || text.find("\"data-file\"") != std::string::npos) {
     return Error(Code::kUnsupported,
                  fmt::format("it needs another file (its backing or data file); flatten it first: "
                              "qemu-img convert -O qcow2 {} flat.qcow2",
                              source_));
   }
   if (format_ == "raw") return {};
-  TRY(image::check_qcow2_whole(*file_));
+  TRY(image::check_qcow2_complete(*file_));
   // With lazy reference counts, a crash leaves them out of date and the data sound.
-  TRY_ASSIGN(const bool dirty, codec::json_flag(facts, "dirty-flag"));
+  TRY_ASSIGN(const bool dirty, codec::json_flag(info, "dirty-flag"));
   return dirty ? Status() : check_refcounts(path_);
 }
 

@@ -23,10 +23,10 @@ constexpr std::array kEndingSignals = {SIGINT, SIGTERM, SIGHUP};
 
 // Files to remove on a terminating signal; empty slots are free. Modified only while those signals
 // are blocked.
-std::array<std::array<char, PATH_MAX>, 4> doomed_files;
+std::array<std::array<char, PATH_MAX>, 4> cleanup_paths;
 
 void remove_and_end(int signal_number) {
-  for (const auto& path : doomed_files) {
+  for (const auto& path : cleanup_paths) {
     if (path[0] != '\0') unlink(path.data());
   }
   signal(signal_number, SIG_DFL);
@@ -34,16 +34,16 @@ void remove_and_end(int signal_number) {
 }
 
 // Puts `path` into the first slot that holds `now`.
-void change_doomed(const std::string& now, const std::string& path) {
+void replace_cleanup_path(const std::string& now, const std::string& path) {
   sigset_t ending;
   sigset_t before;
   sigemptyset(&ending);
   for (const int one : kEndingSignals) sigaddset(&ending, one);
   sigprocmask(SIG_BLOCK, &ending, &before);
-  for (auto& place : doomed_files) {
-    if (now != place.data() || path.size() >= place.size()) continue;
-    path.copy(place.data(), path.size());
-    place.at(path.size()) = '\0';
+  for (auto& slot : cleanup_paths) {
+    if (now != slot.data() || path.size() >= slot.size()) continue;
+    path.copy(slot.data(), path.size());
+    slot.at(path.size()) = '\0';
     break;
   }
   for (const int one : kEndingSignals) signal(one, remove_and_end);
@@ -61,7 +61,7 @@ UnnamedFile::UnnamedFile(UnnamedFile&& other) noexcept
 UnnamedFile::~UnnamedFile() {
   if (temporary_.empty()) return;
   unlink(temporary_.c_str());
-  change_doomed(temporary_, "");
+  replace_cleanup_path(temporary_, "");
 }
 
 Result<UnnamedFile> UnnamedFile::create(const std::string& folder, const std::string& otherwise,
@@ -78,11 +78,11 @@ Result<UnnamedFile> UnnamedFile::create(const std::string& folder, const std::st
 Result<UnnamedFile> UnnamedFile::of_name(const std::string& folder, const std::string& otherwise,
                                          mode_t mode) {
   std::string path = io::join_path(folder, otherwise);
-  change_doomed("", path);
+  replace_cleanup_path("", path);
   UniqueFd fd(open(path.c_str(), O_CREAT | O_TRUNC | O_RDWR | O_CLOEXEC, mode));
   if (fd.valid()) return UnnamedFile(std::move(fd), std::move(path));
   const int failed = errno;
-  change_doomed(path, "");
+  replace_cleanup_path(path, "");
   return errno_error(failed, "making " + path);
 }
 
@@ -116,7 +116,7 @@ Status UnnamedFile::give_name(const std::string& path) {
       renamed = rename(temporary_.c_str(), path.c_str());  // the filesystem knows no such flag
     }
     if (renamed != 0) return errno_error(errno, "making " + path);
-    change_doomed(std::exchange(temporary_, {}), "");
+    replace_cleanup_path(std::exchange(temporary_, {}), "");
   }
   io::PosixFileSystem files;
   return files.sync_directory(io::parent_path(path));

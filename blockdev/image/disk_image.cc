@@ -17,20 +17,20 @@ namespace strata::image {
 namespace {
 
 // Signatures of formats that would otherwise be mistaken for raw disks.
-struct ForeignMark {
+struct ForeignMagic {
   std::string_view name;
   size_t offset = 0;
   std::string_view mark;
 };
-constexpr std::array kForeignMarks = {ForeignMark{"qcow2", 0, kQcow2Mark},
-                                      ForeignMark{"VHDX", 0, "vhdxfile"},
-                                      ForeignMark{"VDI", 64, "\x7f\x10\xda\xbe"},
-                                      ForeignMark{"gzip", 0, "\x1f\x8b\x08"},
-                                      ForeignMark{"xz", 0, "\xfd\x37zXZ"},
-                                      ForeignMark{"zstd", 0, "\x28\xb5\x2f\xfd"},
-                                      ForeignMark{"bzip2", 0, "BZh"},
-                                      ForeignMark{"zip", 0, "PK\x03\x04"},
-                                      ForeignMark{"tar", 257, "ustar"}};
+constexpr std::array kForeignMarks = {ForeignMagic{"qcow2", 0, kQcow2Magic},
+                                      ForeignMagic{"VHDX", 0, "vhdxfile"},
+                                      ForeignMagic{"VDI", 64, "\x7f\x10\xda\xbe"},
+                                      ForeignMagic{"gzip", 0, "\x1f\x8b\x08"},
+                                      ForeignMagic{"xz", 0, "\xfd\x37zXZ"},
+                                      ForeignMagic{"zstd", 0, "\x28\xb5\x2f\xfd"},
+                                      ForeignMagic{"bzip2", 0, "BZh"},
+                                      ForeignMagic{"zip", 0, "PK\x03\x04"},
+                                      ForeignMagic{"tar", 257, "ustar"}};
 
 class RawImage final : public DiskImage {
  public:
@@ -104,13 +104,13 @@ Result<Format> detect_format(ImageFile& file, std::string_view name) {
   TRY(file.read(0, first));
   TRY(file.read(file.size_bytes() - last.size(), last));
   const std::string_view head = as_text(first);
-  if (head.starts_with("KDMV") || head.starts_with(vmdk::kDescriptorMark)) return Format::kVmdk;
+  if (head.starts_with("KDMV") || head.starts_with(vmdk::kDescriptorMagic)) return Format::kVmdk;
   if (head.starts_with(vhd::kFooterCookie) ||
       as_text(last).find(vhd::kFooterCookie) ==
           round_up(file.size_bytes(), kSectorBytes) - file.size_bytes()) {
     return Format::kVhd;  // the last sector begins as a footer, whole or cut
   }
-  for (const ForeignMark& one : kForeignMarks) {
+  for (const ForeignMagic& one : kForeignMarks) {
     if (head.size() < one.offset || !head.substr(one.offset).starts_with(one.mark)) continue;
     return Error(Code::kUnsupported,
                  fmt::format("it is a {} file; unpack it or convert it to raw first", one.name));

@@ -8,9 +8,9 @@
 
 namespace strata::image {
 
-inline constexpr std::string_view kQcow2Mark = "QFI\xfb";
+inline constexpr std::string_view kQcow2Magic = "QFI\xfb";
 
 // kCorrupt unless every table and cluster of the disk lies within the file.
-[[nodiscard]] Status check_qcow2_whole(ImageFile& file);
+[[nodiscard]] Status check_qcow2_complete(ImageFile& file);
 
 }  // namespace strata::image

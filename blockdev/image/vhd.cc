@@ -31,7 +31,7 @@ std::optional<Footer> footer_of(Bytes bytes) {
       load_big<uint32_t>(&bytes[kFooterSumAt]) != checksum(bytes, kFooterSumAt)) {
     return std::nullopt;
   }
-  return Footer{load_big<uint64_t>(&bytes[kSizeAt]), load_big<uint64_t>(&bytes[kHeaderPlaceAt]),
+  return Footer{load_big<uint64_t>(&bytes[kSizeAt]), load_big<uint64_t>(&bytes[kHeaderOffsetAt]),
                 load_big<uint32_t>(&bytes[kTypeAt])};
 }
 
@@ -71,16 +71,16 @@ class DynamicVhd final : public DiskImage {
  private:
   // Sectors that the block's bitmap does not name were never written.
   [[nodiscard]] Status read_block(uint32_t sector, uint64_t inside, MutableBytes to) {
-    const uint64_t place = sector * kSectorBytes;
-    if (place + bitmap_.size() + inside + to.size() > file_.size_bytes()) {
+    const uint64_t file_offset = sector * kSectorBytes;
+    if (file_offset + bitmap_.size() + inside + to.size() > file_.size_bytes()) {
       return bad_vhd("a block lies behind its end");
     }
     if (known_bitmap_ != sector) {
       known_bitmap_ = kNoBlock;
-      TRY(file_.read(place, bitmap_));
+      TRY(file_.read(file_offset, bitmap_));
       known_bitmap_ = sector;
     }
-    TRY(file_.read(place + bitmap_.size() + inside, to));
+    TRY(file_.read(file_offset + bitmap_.size() + inside, to));
     for (size_t at = 0; at < to.size(); at += kSectorBytes) {
       const size_t bit = (inside + at) / kSectorBytes;
       if ((std::to_integer<uint32_t>(bitmap_[bit / 8]) >> (7 - bit % 8) & 1) != 0) continue;
@@ -109,7 +109,7 @@ Result<std::unique_ptr<DiskImage>> open_dynamic(ImageFile& file, const Footer& f
       load_big<uint32_t>(&header[kHeaderSumAt]) != checksum(header, kHeaderSumAt)) {
     return bad_vhd("the checksum of its header is wrong");
   }
-  const auto table_at = load_big<uint64_t>(&header[kTablePlaceAt]);
+  const auto table_at = load_big<uint64_t>(&header[kTableOffsetAt]);
   const uint64_t block_bytes = load_big<uint32_t>(&header[kBlockSizeAt]);
   const bool power = block_bytes != 0 && (block_bytes & (block_bytes - 1)) == 0;
   if (!power || block_bytes < kSectorBytes || block_bytes > kBlockBytesMax) {

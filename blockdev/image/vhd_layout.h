@@ -19,7 +19,7 @@ inline constexpr size_t kFooterBytes = 512;
 // In the footer.
 inline constexpr size_t kFeaturesAt = 8;
 inline constexpr size_t kVersionAt = 12;
-inline constexpr size_t kHeaderPlaceAt = 16;
+inline constexpr size_t kHeaderOffsetAt = 16;
 inline constexpr size_t kTimeAt = 24;
 inline constexpr size_t kCreatorAt = 28;
 inline constexpr size_t kFirstSizeAt = 40;
@@ -32,7 +32,7 @@ inline constexpr size_t kIdBytes = 16;
 
 inline constexpr size_t kHeaderBytes = 1024;
 // In the dynamic header.
-inline constexpr size_t kTablePlaceAt = 16;
+inline constexpr size_t kTableOffsetAt = 16;
 inline constexpr size_t kHeaderVersionAt = 24;
 inline constexpr size_t kEntriesAt = 28;
 inline constexpr size_t kBlockSizeAt = 32;

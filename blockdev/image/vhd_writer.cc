@@ -26,7 +26,7 @@ ByteVector make_footer(uint64_t disk_bytes, RandomSource& random) {
   put(vhd::kCreatorAt, "strt");
   store_big<uint32_t>(&out[vhd::kFeaturesAt], kReserved);
   store_big<uint32_t>(&out[vhd::kVersionAt], vhd::kVersion);
-  store_big<uint64_t>(&out[vhd::kHeaderPlaceAt], vhd::kFooterBytes);
+  store_big<uint64_t>(&out[vhd::kHeaderOffsetAt], vhd::kFooterBytes);
   store_big<uint64_t>(&out[vhd::kFirstSizeAt], disk_bytes);
   store_big<uint64_t>(&out[vhd::kSizeAt], disk_bytes);
   store_big<uint32_t>(&out[vhd::kGeometryAt], kLargestGeometry);
@@ -40,7 +40,7 @@ ByteVector make_header(uint64_t blocks) {
   ByteVector out(vhd::kHeaderBytes);
   std::ranges::copy(as_bytes(vhd::kHeaderCookie), out.begin());
   store_big<uint64_t>(&out[vhd::kHeaderCookie.size()], vhd::kNowhere);
-  store_big<uint64_t>(&out[vhd::kTablePlaceAt], vhd::kFooterBytes + vhd::kHeaderBytes);
+  store_big<uint64_t>(&out[vhd::kTableOffsetAt], vhd::kFooterBytes + vhd::kHeaderBytes);
   store_big<uint32_t>(&out[vhd::kHeaderVersionAt], vhd::kVersion);
   store_big<uint32_t>(&out[vhd::kEntriesAt], static_cast<uint32_t>(blocks));
   store_big<uint32_t>(&out[vhd::kBlockSizeAt], kBlockBytes);
@@ -61,14 +61,14 @@ class VhdWriter final : public ImageWriter {
     head_.insert(head_.end(), header.begin(), header.end());
     const size_t table_at = head_.size();
     head_.resize(table_at + round_up(blocks_ * sizeof(uint32_t), kSectorBytes), std::byte{0xff});
-    uint64_t place = head_.size();
+    uint64_t file_offset = head_.size();
     for (uint64_t i = 0; i < blocks_; ++i) {
       if (!is_used(i)) continue;
       store_big<uint32_t>(&head_[table_at + i * sizeof(uint32_t)],
-                          static_cast<uint32_t>(place / kSectorBytes));
-      place += block_.size();
+                          static_cast<uint32_t>(file_offset / kSectorBytes));
+      file_offset += block_.size();
     }
-    file_bytes_ = place + vhd::kFooterBytes;
+    file_bytes_ = file_offset + vhd::kFooterBytes;
   }
   [[nodiscard]] std::optional<uint64_t> size_bytes() const override { return file_bytes_; }
   [[nodiscard]] Result<Bytes> next() override {

@@ -43,10 +43,10 @@ Result<Header> header_of(Bytes bytes) {
   const auto flags = load_little<uint32_t>(&bytes[vmdk::kFlagsAt]);
   Header out{load_little<uint64_t>(&bytes[vmdk::kCapacityAt]),
              load_little<uint64_t>(&bytes[vmdk::kGrainAt]),
-             load_little<uint64_t>(&bytes[vmdk::kDescriptorPlaceAt]),
+             load_little<uint64_t>(&bytes[vmdk::kDescriptorOffsetAt]),
              load_little<uint64_t>(&bytes[vmdk::kDescriptorLengthAt]),
-             load_little<uint64_t>(&bytes[vmdk::kDirectoryPlaceAt]),
-             (flags & vmdk::kFlagPacked) != 0};
+             load_little<uint64_t>(&bytes[vmdk::kDirectoryOffsetAt]),
+             (flags & vmdk::kFlagCompressed) != 0};
   if (load_little<uint32_t>(&bytes[vmdk::kTableEntriesAt]) != vmdk::kTableEntries ||
       out.grain_sectors == 0 || out.grain_sectors > kGrainSectorsMax ||
       (out.grain_sectors & (out.grain_sectors - 1)) != 0) {
@@ -55,7 +55,7 @@ Result<Header> header_of(Bytes bytes) {
   if (out.sectors == 0 || out.sectors > kDiskBytesMax / kSectorBytes) {
     return bad_vmdk(fmt::format("a disk of {} sectors", out.sectors));
   }
-  if (out.packed && load_little<uint16_t>(&bytes[vmdk::kPackingAt]) != vmdk::kDeflate) {
+  if (out.packed && load_little<uint16_t>(&bytes[vmdk::kCompressionAt]) != vmdk::kDeflate) {
     return Error(Code::kUnsupported, "the VMDK is packed in a way that is not known");
   }
   return out;
@@ -94,7 +94,7 @@ class SparseVmdk final : public DiskImage {
   [[nodiscard]] Result<bool> read(uint64_t offset, MutableBytes to) override {
     return read_sparse(offset, to, grain_bytes_,
                        [this](uint64_t grain, uint64_t inside, MutableBytes part) -> Result<bool> {
-                         TRY_ASSIGN(const uint32_t sector, place_of(grain));
+                         TRY_ASSIGN(const uint32_t sector, grain_sector(grain));
                          if (sector == kNoGrain || sector == kZeroGrain) return false;
                          TRY(read_grain(sector, inside, part));
                          return true;
@@ -102,7 +102,7 @@ class SparseVmdk final : public DiskImage {
   }
 
  private:
-  [[nodiscard]] Result<uint32_t> place_of(uint64_t grain) {
+  [[nodiscard]] Result<uint32_t> grain_sector(uint64_t grain) {
     const uint32_t table = directory_[grain / vmdk::kTableEntries];
     if (table == 0) return kNoGrain;
     if (known_table_ != table) {
@@ -113,34 +113,34 @@ class SparseVmdk final : public DiskImage {
     return load_little<uint32_t>(&table_[grain % vmdk::kTableEntries * sizeof(uint32_t)]);
   }
   [[nodiscard]] Status read_grain(uint32_t sector, uint64_t inside, MutableBytes to) {
-    const uint64_t place = sector * kSectorBytes;
-    if (!header_.packed) return read_at(place + inside, to);
+    const uint64_t file_offset = sector * kSectorBytes;
+    if (!header_.packed) return read_at(file_offset + inside, to);
     if (known_grain_ != sector) {
       known_grain_ = 0;
-      TRY(unpack(place));
+      TRY(unpack(file_offset));
       known_grain_ = sector;
     }
     std::ranges::copy(Bytes(grain_).subspan(inside, to.size()), to.begin());
     return {};
   }
-  [[nodiscard]] Status unpack(uint64_t place) {
+  [[nodiscard]] Status unpack(uint64_t file_offset) {
     ByteVector packed(vmdk::kGrainMarkerBytes);
-    TRY(read_at(place, packed));
+    TRY(read_at(file_offset, packed));
     const size_t length = load_little<uint32_t>(&packed[sizeof(uint64_t)]);
     // Incompressible data grows slightly.
     if (length == 0 || length > 2 * grain_bytes_) return bad_vmdk("a grain has no good length");
     packed.resize(length);
-    TRY(read_at(place + vmdk::kGrainMarkerBytes, packed));
+    TRY(read_at(file_offset + vmdk::kGrainMarkerBytes, packed));
     const auto got = codec::inflate_zlib(packed, grain_);
     if (!got.ok()) return bad_vmdk("a grain cannot be unpacked");
     std::ranges::fill(MutableBytes(grain_).subspan(*got), std::byte{0});
     return {};
   }
-  [[nodiscard]] Status read_at(uint64_t place, MutableBytes to) {
-    if (place > file_.size_bytes() || to.size() > file_.size_bytes() - place) {
+  [[nodiscard]] Status read_at(uint64_t file_offset, MutableBytes to) {
+    if (file_offset > file_.size_bytes() || to.size() > file_.size_bytes() - file_offset) {
       return bad_vmdk("something lies behind its end");
     }
-    return file_.read(place, to);
+    return file_.read(file_offset, to);
   }
 
   ImageFile& file_;
@@ -159,7 +159,7 @@ Result<std::unique_ptr<DiskImage>> open_vmdk(ImageFile& file) {
   const uint64_t end = file.size_bytes();
   ByteVector bytes(std::min<uint64_t>(vmdk::kHeaderBytes, end));
   TRY(file.read(0, bytes));
-  if (as_text(bytes).starts_with(vmdk::kDescriptorMark)) return needs_other_files();
+  if (as_text(bytes).starts_with(vmdk::kDescriptorMagic)) return needs_other_files();
   if (end < 2 * vmdk::kHeaderBytes) return bad_vmdk("it is too short");
   TRY_ASSIGN(Header header, header_of(bytes));
   TRY(check_descriptor(file, header));

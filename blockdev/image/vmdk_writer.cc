@@ -27,16 +27,16 @@ ByteVector make_vmdk_header(uint64_t sectors, uint64_t directory_at) {
   store_little<uint32_t>(out.data(), vmdk::kMagic);
   store_little<uint32_t>(&out[vmdk::kVersionAt], kVersion);
   store_little<uint32_t>(&out[vmdk::kFlagsAt],
-                         vmdk::kFlagLineEnds | vmdk::kFlagPacked | vmdk::kFlagMarkers);
+                         vmdk::kFlagLineEnds | vmdk::kFlagCompressed | vmdk::kFlagMarkers);
   store_little<uint64_t>(&out[vmdk::kCapacityAt], sectors);
   store_little<uint64_t>(&out[vmdk::kGrainAt], kGrainSectors);
-  store_little<uint64_t>(&out[vmdk::kDescriptorPlaceAt], 1);
+  store_little<uint64_t>(&out[vmdk::kDescriptorOffsetAt], 1);
   store_little<uint64_t>(&out[vmdk::kDescriptorLengthAt], kDescriptorSectors);
   store_little<uint32_t>(&out[vmdk::kTableEntriesAt], vmdk::kTableEntries);
-  store_little<uint64_t>(&out[vmdk::kDirectoryPlaceAt], directory_at);
+  store_little<uint64_t>(&out[vmdk::kDirectoryOffsetAt], directory_at);
   store_little<uint64_t>(&out[vmdk::kOverheadAt], kFirstGrainAt);
   std::ranges::copy(as_bytes("\n \r\n"), out.begin() + vmdk::kLineEndsAt);
-  store_little<uint16_t>(&out[vmdk::kPackingAt], vmdk::kDeflate);
+  store_little<uint16_t>(&out[vmdk::kCompressionAt], vmdk::kDeflate);
   return out;
 }
 
@@ -75,7 +75,7 @@ class VmdkWriter final : public ImageWriter {
       add_end();
       stage_ = Stage::kOver;
     }
-    place_ += out_.size();
+    file_offset_ += out_.size();
     return Bytes(out_);
   }
 
@@ -141,7 +141,7 @@ class VmdkWriter final : public ImageWriter {
   }
   // Where what is added next begins.
   [[nodiscard]] uint32_t sector() const {
-    return static_cast<uint32_t>((place_ + out_.size()) / kSectorBytes);
+    return static_cast<uint32_t>((file_offset_ + out_.size()) / kSectorBytes);
   }
 
   DiskContent& disk_;
@@ -153,8 +153,8 @@ class VmdkWriter final : public ImageWriter {
   bool table_used_ = false;
   std::vector<uint32_t> directory_;
   ByteVector out_;
-  uint64_t place_ = 0;  // bytes returned so far
-  uint64_t next_ = 0;   // piece
+  uint64_t file_offset_ = 0;  // bytes returned so far
+  uint64_t next_ = 0;         // piece
 };
 
 }  // namespace

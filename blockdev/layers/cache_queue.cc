@@ -9,7 +9,7 @@
 
 namespace strata::layers {
 CacheQueue::CacheQueue(device::BlockQueue& next, ring::Ring& ring, VolatileCache& cache,
-                       Timekeeper& time)
+                       TimeSource& time)
     : next_(next),
       cache_(cache),
       time_(time),
@@ -36,12 +36,12 @@ void CacheQueue::submit(device::IoRequest& request) noexcept {
 
 void CacheQueue::attempt(Job& job) noexcept {
   switch (cache_.begin(job.ticket)) {
-    case VolatileCache::Turn::kDead:
-      return answer(job, -EIO);
-    case VolatileCache::Turn::kWait:
-      if (waiting_.empty()) alarm_->set(time_.now() + kLookAgain);
+    case VolatileCache::Admission::kDead:
+      return complete_original(job, -EIO);
+    case VolatileCache::Admission::kWait:
+      if (waiting_.empty()) alarm_->set(time_.now() + kPollInterval);
       return waiting_.push_back(&job);
-    case VolatileCache::Turn::kGo:
+    case VolatileCache::Admission::kGo:
       const CachedWrite& write = job.ticket.write;
       return changes(write.op) && !write.range.durable ? read_before(job) : forward(job);
   }
@@ -89,10 +89,10 @@ void CacheQueue::finish(Job& job, int32_t error) noexcept {
   job.original->extent_count = job.extent_count;
   job.original->error_offset = job.error_offset;
   attempt_waiting();
-  answer(job, alive ? error : -EIO);
+  complete_original(job, alive ? error : -EIO);
 }
 
-void CacheQueue::answer(Job& job, int32_t error) noexcept {
+void CacheQueue::complete_original(Job& job, int32_t error) noexcept {
   device::IoRequest& original = *job.original;
   std::unique_ptr<Job>(&job).reset();
   original.complete(original, error);

@@ -7,7 +7,7 @@
 #include <memory>
 #include <vector>
 
-#include "blockdev/layers/timekeeper.h"
+#include "blockdev/layers/time_source.h"
 #include "blockdev/layers/volatile_cache.h"
 
 namespace strata::layers {
@@ -15,7 +15,7 @@ namespace strata::layers {
 class CacheQueue final : public device::BlockQueue {
  public:
   // All outlive the queue.
-  CacheQueue(device::BlockQueue& next, ring::Ring& ring, VolatileCache& cache, Timekeeper& time);
+  CacheQueue(device::BlockQueue& next, ring::Ring& ring, VolatileCache& cache, TimeSource& time);
   ~CacheQueue() override;
   CacheQueue(const CacheQueue&) = delete;
   CacheQueue& operator=(const CacheQueue&) = delete;
@@ -25,7 +25,7 @@ class CacheQueue final : public device::BlockQueue {
 
  private:
   // How often a request that is blocked by another thread's request retries.
-  static constexpr Duration kLookAgain = std::chrono::microseconds(250);
+  static constexpr Duration kPollInterval = std::chrono::microseconds(250);
 
   // The disk request issued for a client's request. Owns itself until it completes.
   struct Job : device::IoRequest {
@@ -39,11 +39,11 @@ class CacheQueue final : public device::BlockQueue {
   void read_before(Job& job) noexcept;
   void forward(Job& job) noexcept;
   void finish(Job& job, int32_t error) noexcept;
-  static void answer(Job& job, int32_t error) noexcept;
+  static void complete_original(Job& job, int32_t error) noexcept;
 
   device::BlockQueue& next_;
   VolatileCache& cache_;
-  Timekeeper& time_;
+  TimeSource& time_;
   const uint64_t epoch_;
   std::vector<Job*> waiting_;
   bool attempting_ = false;

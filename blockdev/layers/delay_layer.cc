@@ -10,15 +10,15 @@ namespace {
 
 class DelayQueue final : public LayerQueue {
  public:
-  DelayQueue(device::BlockQueue& next, ring::Ring& ring, const Latency& latency, Timekeeper& time,
-             uint64_t seed, SpikeChoice* choice)
+  DelayQueue(device::BlockQueue& next, ring::Ring& ring, const Latency& latency, TimeSource& time,
+             uint64_t seed, SpikeSelector* choice)
       : LayerQueue(next),
         latency_(latency),
         time_(time),
         sampler_(seed),
         choice_(choice),
         alarm_(time.make_alarm(
-            ring, [](void* self) noexcept { static_cast<DelayQueue*>(self)->answer_due(); },
+            ring, [](void* self) noexcept { static_cast<DelayQueue*>(self)->complete_due(); },
             this)) {}
 
   void submit(device::IoRequest& request) noexcept override {
@@ -33,12 +33,13 @@ class DelayQueue final : public LayerQueue {
 
   void retire() noexcept override {
     retired_ = true;
-    answer_due();
+    complete_due();
   }
 
  private:
   void completed(Shadow& shadow, int32_t error) noexcept override {
-    if (retired_ || !latency_.active() || shadow.time <= time_.now()) return answer(shadow, error);
+    if (retired_ || !latency_.active() || shadow.time <= time_.now())
+      return complete_original(shadow, error);
     shadow.error = error;
     insert(shadow);
     if (first_ == &shadow) set_alarm();
@@ -46,36 +47,36 @@ class DelayQueue final : public LayerQueue {
 
   // The wait is capped, so that held requests complete soon after the latency is switched off.
   void set_alarm() noexcept {
-    alarm_->set(std::min(first_->time, time_.now() + DelayLayer::kLookAgain));
+    alarm_->set(std::min(first_->time, time_.now() + DelayLayer::kPollInterval));
   }
 
   // Sorted by due time. Requests mostly finish in that order, and the list is bounded by the
   // protocol server's queue depth.
   void insert(Shadow& shadow) noexcept {
-    Shadow** place = &first_;
-    if (last_ != nullptr && first_ != nullptr && last_->time <= shadow.time) place = &last_->next;
-    while (*place != nullptr && (*place)->time <= shadow.time) place = &(*place)->next;
-    shadow.next = *place;
-    *place = &shadow;
+    Shadow** link = &first_;
+    if (last_ != nullptr && first_ != nullptr && last_->time <= shadow.time) link = &last_->next;
+    while (*link != nullptr && (*link)->time <= shadow.time) link = &(*link)->next;
+    shadow.next = *link;
+    *link = &shadow;
     if (shadow.next == nullptr) last_ = &shadow;
   }
 
-  void answer_due() noexcept {
+  void complete_due() noexcept {
     const Busy busy(*this);
     const bool all = retired_ || !latency_.active();
     while (first_ != nullptr && (all || first_->time <= time_.now())) {
       Shadow& due = *first_;
       first_ = std::exchange(due.next, nullptr);
       if (first_ == nullptr) last_ = nullptr;
-      answer(due, due.error);
+      complete_original(due, due.error);
     }
     if (first_ != nullptr) set_alarm();
   }
 
   const Latency& latency_;
-  Timekeeper& time_;
+  TimeSource& time_;
   LatencySampler sampler_;
-  SpikeChoice* const choice_;
+  SpikeSelector* const choice_;
   Shadow* first_ = nullptr;
   Shadow* last_ = nullptr;
   bool retired_ = false;

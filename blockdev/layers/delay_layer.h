@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-#include "blockdev/layers/aim.h"
+#include "blockdev/layers/fault_target.h"
 #include "blockdev/layers/latency.h"
 
 namespace strata::layers {
@@ -23,38 +23,38 @@ struct SpikeSettings {
 };
 
 // Selects the requests that get a latency spike. Thread rule: any thread.
-class SpikeChoice {
+class SpikeSelector {
  public:
-  SpikeChoice(const SpikeSettings& settings, const Timekeeper& time, SteadyTime since) noexcept
+  SpikeSelector(const SpikeSettings& settings, const TimeSource& time, SteadyTime since) noexcept
       : on_(settings.on),
         schedule_(settings.window, time, since),
-        dice_({.per_million = settings.per_million, .seed = settings.seed}) {}
+        trigger_({.per_million = settings.per_million, .seed = settings.seed}) {}
   [[nodiscard]] bool hits(device::Op op) {
-    return is_target(on_, op) && schedule_.is_open() && dice_.roll().has_value();
+    return is_target(on_, op) && schedule_.is_open() && trigger_.roll().has_value();
   }
 
  private:
   const FaultTarget on_;
-  const Schedule schedule_;
-  Dice dice_;
+  const TimedWindow schedule_;
+  FaultTrigger trigger_;
 };
 
 class DelayLayer final : public Layer {
  public:
   // latency and time outlive the layer. The n-th queue's random numbers follow from the seed.
-  DelayLayer(const Latency& latency, Timekeeper& time, uint64_t seed,
-             std::unique_ptr<SpikeChoice> choice = nullptr) noexcept
+  DelayLayer(const Latency& latency, TimeSource& time, uint64_t seed,
+             std::unique_ptr<SpikeSelector> choice = nullptr) noexcept
       : latency_(latency), time_(time), seed_(seed), choice_(std::move(choice)) {}
   [[nodiscard]] std::unique_ptr<LayerQueue> open(device::BlockQueue& next,
                                                  ring::Ring& ring) override;
   // Switching the latency off is seen by waiting requests within this time.
-  static constexpr Duration kLookAgain = std::chrono::milliseconds(50);
+  static constexpr Duration kPollInterval = std::chrono::milliseconds(50);
 
  private:
   const Latency& latency_;
-  Timekeeper& time_;
+  TimeSource& time_;
   const uint64_t seed_;
-  const std::unique_ptr<SpikeChoice> choice_;  // null: every request
+  const std::unique_ptr<SpikeSelector> choice_;  // null: every request
   std::atomic<uint64_t> queues_{0};
 };
 

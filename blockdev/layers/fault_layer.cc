@@ -70,9 +70,9 @@ class FaultQueue final : public LayerQueue {
     pass(*torn);
   }
   void completed(Shadow& shadow, int32_t error) noexcept override {
-    if (!flips()) return answer(shadow, -EIO);
+    if (!flips()) return complete_original(shadow, -EIO);
     if (error == 0) shadow.buffer[shadow.number / 8] ^= std::byte{1} << (shadow.number % 8);
-    answer(shadow, error);
+    complete_original(shadow, error);
   }
 
   FaultLayer& layer_;
@@ -82,7 +82,7 @@ std::optional<uint64_t> FaultLayer::decide(const IoRequest& request) noexcept {
   if (!is_target(settings_.on, request.op) || !schedule_.is_open()) return std::nullopt;
   const bool in_range =
       request.offset < settings_.to && request.offset + length_of(request) > settings_.from;
-  return request.op == Op::kFlush || in_range ? dice_.roll() : std::nullopt;
+  return request.op == Op::kFlush || in_range ? trigger_.roll() : std::nullopt;
 }
 
 device::Capabilities FaultLayer::over(device::Capabilities next) const noexcept {

@@ -12,8 +12,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "blockdev/layers/aim.h"
-#include "common/base/chance.h"
+#include "blockdev/layers/fault_target.h"
+#include "common/base/fault_sampling.h"
 
 namespace strata::layers {
 
@@ -34,15 +34,15 @@ struct FaultSettings {
 
 class FaultLayer final : public Layer {
  public:
-  FaultLayer(const FaultSettings& settings, const Timekeeper& time, SteadyTime since) noexcept
+  FaultLayer(const FaultSettings& settings, const TimeSource& time, SteadyTime since) noexcept
       : settings_(settings),
         schedule_(settings.window, time, since),
-        dice_({settings.per_million, settings.seed, settings.after, settings.times}) {}
+        trigger_({settings.per_million, settings.seed, settings.after, settings.times}) {}
   [[nodiscard]] std::unique_ptr<LayerQueue> open(device::BlockQueue& next,
                                                  ring::Ring& ring) override;
   [[nodiscard]] device::Capabilities over(device::Capabilities next) const noexcept override;
   // Requests that were hit.
-  [[nodiscard]] uint64_t hits() const noexcept { return dice_.hits(); }
+  [[nodiscard]] uint64_t hits() const noexcept { return trigger_.hits(); }
 
  private:
   friend class FaultQueue;
@@ -50,8 +50,8 @@ class FaultLayer final : public Layer {
   [[nodiscard]] std::optional<uint64_t> decide(const device::IoRequest& request) noexcept;
 
   const FaultSettings settings_;
-  const Schedule schedule_;
-  Dice dice_;
+  const TimedWindow schedule_;
+  FaultTrigger trigger_;
 };
 
 }  // namespace strata::layers

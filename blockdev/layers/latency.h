@@ -6,7 +6,7 @@
 #include <atomic>
 #include <cstdint>
 
-#include "common/base/chance.h"
+#include "common/base/fault_sampling.h"
 
 namespace strata::layers {
 

@@ -15,13 +15,13 @@ LayerQueue::~LayerQueue() {
   CHECK(idle(), "a layer was taken away under its requests");
 }
 
-void LayerQueue::Waiting::push(Shadow& shadow) noexcept {
+void LayerQueue::WaitQueue::push(Shadow& shadow) noexcept {
   shadow.next = nullptr;
   (first_ == nullptr ? first_ : last_->next) = &shadow;
   last_ = &shadow;
 }
 
-LayerQueue::Shadow* LayerQueue::Waiting::pop() noexcept {
+LayerQueue::Shadow* LayerQueue::WaitQueue::pop() noexcept {
   Shadow* const front = first_;
   if (front != nullptr) first_ = std::exchange(front->next, nullptr);
   return front;
@@ -55,7 +55,7 @@ LayerQueue::Shadow* LayerQueue::shadow(IoRequest& original) noexcept {
   return &taken;
 }
 
-void LayerQueue::answer(Shadow& shadow, int32_t error) noexcept {
+void LayerQueue::complete_original(Shadow& shadow, int32_t error) noexcept {
   IoRequest& original = *shadow.original;
   // Copies back all that the device has filled in, keeping the caller's callback, buffer and
   // length.

@@ -41,7 +41,7 @@ class LayerQueue : public device::BlockQueue {
     uint64_t number = 0;     // the layer's
   };
   // A FIFO queue of shadows.
-  class Waiting {
+  class WaitQueue {
    public:
     void push(Shadow& shadow) noexcept;
     Shadow* pop() noexcept;
@@ -69,8 +69,10 @@ class LayerQueue : public device::BlockQueue {
   void pass(Shadow& shadow) noexcept { next_.submit(shadow); }
   // Completes the original with the shadow's result, and frees the shadow. Must be the caller's
   // last use of the queue, unless it holds a Busy.
-  void answer(Shadow& shadow, int32_t error) noexcept;
-  virtual void completed(Shadow& shadow, int32_t error) noexcept { answer(shadow, error); }
+  void complete_original(Shadow& shadow, int32_t error) noexcept;
+  virtual void completed(Shadow& shadow, int32_t error) noexcept {
+    complete_original(shadow, error);
+  }
 
   device::BlockQueue& next_;
 

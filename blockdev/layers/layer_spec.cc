@@ -283,7 +283,7 @@ std::string window_text(const Window& window) {
 }
 
 std::string odds_text(uint32_t per_million, uint64_t seed) {
-  const Odds usual;
+  const FaultOdds usual;
   std::string out;
   if (per_million != usual.per_million) out += fmt::format(",probability=0.{:06}", per_million);
   if (seed != usual.seed) out += fmt::format(",seed={}", seed);
@@ -382,7 +382,7 @@ std::string format_layer(const LayerSpec& spec) {
   return std::visit(Writer{}, spec);
 }
 
-bool is_classic(const LayerSpec& spec) {
+bool fits_format_v7(const LayerSpec& spec) {
   if (const auto* fault = std::get_if<FaultSettings>(&spec)) {
     return fault->effect != FaultEffect::kFlip && fault->window == Window{};
   }

@@ -44,7 +44,7 @@ using LayerSpec = std::variant<MeterSpec, ReadOnlySpec, RateSettings, LatencySet
 [[nodiscard]] std::string format_layer(const LayerSpec& spec);
 
 // Whether a program that reads volumes up to format version 7 knows the layer with its options.
-[[nodiscard]] bool is_classic(const LayerSpec& spec);
+[[nodiscard]] bool fits_format_v7(const LayerSpec& spec);
 // The size of the layer `volatile-cache`; 0: there is none.
 [[nodiscard]] uint64_t cache_bytes(const std::vector<LayerSpec>& layers);
 

@@ -16,7 +16,7 @@ namespace strata::layers {
 
 class LayerChain {
  public:
-  LayerChain(const std::vector<LayerSpec>& specs, Timekeeper& time, metrics::Registry* registry,
+  LayerChain(const std::vector<LayerSpec>& specs, TimeSource& time, metrics::Registry* registry,
              const std::string& volume, uint64_t seed, SteadyTime since)
       : specs_(specs), since_(since), time_(time), seed_(seed) {
     const bool metered = std::any_of(specs.begin(), specs.end(), [](const LayerSpec& spec) {
@@ -74,14 +74,14 @@ class LayerChain {
     rates_.back()->set(settings, time_.now());
     layers_.push_back(std::make_unique<ThrottleLayer>(*rates_.back(), time_));
   }
-  void add(const LatencySettings& settings, std::unique_ptr<SpikeChoice> choice = nullptr) {
+  void add(const LatencySettings& settings, std::unique_ptr<SpikeSelector> choice = nullptr) {
     latencies_.push_back(std::make_unique<Latency>());
     latencies_.back()->set(settings);
     layers_.push_back(std::make_unique<DelayLayer>(*latencies_.back(), time_,
                                                    seed_ + layers_.size() + 1, std::move(choice)));
   }
   void add(const SpikeSettings& settings) {
-    add(settings.latency, std::make_unique<SpikeChoice>(settings, time_, since_));
+    add(settings.latency, std::make_unique<SpikeSelector>(settings, time_, since_));
   }
   void add(const PauseSettings& settings) {
     auto layer = std::make_unique<PauseLayer>(settings, time_, since_);
@@ -97,7 +97,7 @@ class LayerChain {
 
   const std::vector<LayerSpec> specs_;
   const SteadyTime since_;
-  Timekeeper& time_;
+  TimeSource& time_;
   std::unique_ptr<Meter> meter_;  // null without a layer `meter`
   const uint64_t seed_;
   std::vector<std::unique_ptr<RateLimit>> rates_;
@@ -130,15 +130,15 @@ class StackQueue final : public device::BlockQueue {
 
   void submit(device::IoRequest& request) noexcept override {
     if (cache_.dead()) {
-      if (!hurried_) hurry();
+      if (!unthrottled_) stop_throttling();
       return request.complete(request, -EIO);
     }
     if (generation_ != stack_.generation_.load(std::memory_order_acquire)) change();
     top_->submit(request);
   }
 
-  void hurry() noexcept override {
-    hurried_ = true;
+  void stop_throttling() noexcept override {
+    unthrottled_ = true;
     delay_->retire();
     throttle_->retire();
     for (const auto& queue : now_.queues) queue->retire();
@@ -171,7 +171,7 @@ class StackQueue final : public device::BlockQueue {
   void change() noexcept {
     Layers old = std::exchange(now_, Layers{});
     enter_generation();
-    if (hurried_) hurry();
+    if (unthrottled_) stop_throttling();
     // Requests that are let go enter the layers below them, which are still there.
     for (auto queue = old.queues.rbegin(); queue != old.queues.rend(); ++queue) (*queue)->retire();
     retired_.push_back(std::move(old));
@@ -193,10 +193,10 @@ class StackQueue final : public device::BlockQueue {
   std::vector<Layers> retired_;
   device::BlockQueue* top_ = nullptr;
   uint64_t generation_ = 0;
-  bool hurried_ = false;
+  bool unthrottled_ = false;
 };
 
-LayerStack::LayerStack(device::BlockDevice& next, Timekeeper& time, metrics::Registry* registry,
+LayerStack::LayerStack(device::BlockDevice& next, TimeSource& time, metrics::Registry* registry,
                        std::string volume, uint64_t seed, std::shared_ptr<VolatileCache> cache)
     : next_(next),
       time_(time),

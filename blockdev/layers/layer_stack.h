@@ -33,7 +33,7 @@ class LayerStack final : public device::BlockDevice {
  public:
   // next, time and registry (if any) outlive the stack. `volume` names it in the metrics; the seed
   // decides the delays. A cache that is handed in keeps its writes when the stack goes.
-  LayerStack(device::BlockDevice& next, Timekeeper& time, metrics::Registry* registry,
+  LayerStack(device::BlockDevice& next, TimeSource& time, metrics::Registry* registry,
              std::string volume, uint64_t seed,
              std::shared_ptr<VolatileCache> cache = std::make_shared<VolatileCache>());
   ~LayerStack() override;
@@ -63,7 +63,7 @@ class LayerStack final : public device::BlockDevice {
   [[nodiscard]] std::shared_ptr<LayerChain> chain() const;
 
   device::BlockDevice& next_;
-  Timekeeper& time_;
+  TimeSource& time_;
   RateLimit rate_;
   Latency latency_;
   metrics::Registry* const registry_;

@@ -39,7 +39,7 @@ uint64_t quantile_us(const metrics::LatencyHistogram::Snapshot& seen, double sha
 
 class MeterQueue final : public LayerQueue {
  public:
-  MeterQueue(device::BlockQueue& next, Meter& meter, Timekeeper& time) noexcept
+  MeterQueue(device::BlockQueue& next, Meter& meter, TimeSource& time) noexcept
       : LayerQueue(next), meter_(meter), time_(time) {}
 
   void submit(IoRequest& request) noexcept override {
@@ -52,11 +52,11 @@ class MeterQueue final : public LayerQueue {
  private:
   void completed(Shadow& shadow, int32_t error) noexcept override {
     meter_.record(*shadow.original, error, time_.now() - shadow.time);
-    answer(shadow, error);
+    complete_original(shadow, error);
   }
 
   Meter& meter_;
-  Timekeeper& time_;
+  TimeSource& time_;
 };
 
 }  // namespace
@@ -65,7 +65,7 @@ Meter::Meter(metrics::Registry* registry, const std::string& volume) {
   if (registry == nullptr) return;
   for (size_t i = 0; i < kKinds; ++i) {
     const metrics::Labels labels = {{"volume", volume}, {"op", kKindNames.at(i)}};
-    OfKind& kind = kinds_.at(i);
+    PerKind& kind = kinds_.at(i);
     kind.requests = &registry->counter("strata_volume_requests_total",
                                        "Requests to a volume that has a meter.", labels);
     kind.errors = &registry->counter("strata_volume_errors_total",
@@ -78,7 +78,7 @@ Meter::Meter(metrics::Registry* registry, const std::string& volume) {
 }
 
 void Meter::record(const IoRequest& request, int32_t error, Duration latency) noexcept {
-  OfKind& kind = kinds_.at(kind_of(request.op));
+  PerKind& kind = kinds_.at(kind_of(request.op));
   kind.requests->add();
   if (error != 0) {
     kind.errors->add();
@@ -89,7 +89,7 @@ void Meter::record(const IoRequest& request, int32_t error, Duration latency) no
 }
 
 Meter::Snapshot Meter::snapshot(size_t kind) const noexcept {
-  const OfKind& of = kinds_.at(kind);
+  const PerKind& of = kinds_.at(kind);
   const auto seen = of.seconds->snapshot();
   Snapshot out{
       .requests = of.requests->value(), .errors = of.errors->value(), .bytes = of.bytes->value()};

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "blockdev/layers/layer.h"
-#include "blockdev/layers/timekeeper.h"
+#include "blockdev/layers/time_source.h"
 #include "common/metrics/metrics.h"
 
 namespace strata::layers {
@@ -36,7 +36,7 @@ class Meter {
   [[nodiscard]] Snapshot snapshot(size_t kind) const noexcept;
 
  private:
-  struct OfKind {
+  struct PerKind {
     metrics::Counter own_requests, own_errors, own_bytes;
     metrics::LatencyHistogram own_seconds;
     metrics::Counter* requests = &own_requests;
@@ -44,19 +44,19 @@ class Meter {
     metrics::Counter* bytes = &own_bytes;
     metrics::LatencyHistogram* seconds = &own_seconds;
   };
-  std::array<OfKind, kKinds> kinds_;
+  std::array<PerKind, kKinds> kinds_;
 };
 
 class MeterLayer final : public Layer {
  public:
   // meter and time outlive the layer.
-  MeterLayer(Meter& meter, Timekeeper& time) noexcept : meter_(meter), time_(time) {}
+  MeterLayer(Meter& meter, TimeSource& time) noexcept : meter_(meter), time_(time) {}
   [[nodiscard]] std::unique_ptr<LayerQueue> open(device::BlockQueue& next,
                                                  ring::Ring& ring) override;
 
  private:
   Meter& meter_;
-  Timekeeper& time_;
+  TimeSource& time_;
 };
 
 }  // namespace strata::layers

@@ -29,7 +29,7 @@ class PauseQueue final : public LayerQueue {
 
  private:
   [[nodiscard]] bool paused() const { return !retired_ && layer_.holds(); }
-  void look_again() { alarm_->set(layer_.time_.now() + PauseLayer::kLookAgain); }
+  void look_again() { alarm_->set(layer_.time_.now() + PauseLayer::kPollInterval); }
 
   void resume() noexcept {
     const Busy busy(*this);
@@ -41,7 +41,7 @@ class PauseQueue final : public LayerQueue {
   }
 
   const PauseLayer& layer_;
-  Waiting waiting_;
+  WaitQueue waiting_;
   bool retired_ = false;
   std::unique_ptr<Alarm> alarm_;
 };

@@ -4,7 +4,7 @@
 
 #include <atomic>
 
-#include "blockdev/layers/aim.h"
+#include "blockdev/layers/fault_target.h"
 
 namespace strata::layers {
 
@@ -17,9 +17,9 @@ struct PauseSettings {
 class PauseLayer final : public Layer {
  public:
   // The end of a pause is seen by waiting requests within this time.
-  static constexpr Duration kLookAgain = std::chrono::milliseconds(5);
+  static constexpr Duration kPollInterval = std::chrono::milliseconds(5);
 
-  PauseLayer(const PauseSettings& settings, Timekeeper& time, SteadyTime since) noexcept
+  PauseLayer(const PauseSettings& settings, TimeSource& time, SteadyTime since) noexcept
       : on_(settings.on), schedule_(settings.window, time, since), time_(time) {}
   [[nodiscard]] std::unique_ptr<LayerQueue> open(device::BlockQueue& next,
                                                  ring::Ring& ring) override;
@@ -31,8 +31,8 @@ class PauseLayer final : public Layer {
   [[nodiscard]] bool holds() const { return !released_ && schedule_.is_open(); }
 
   const FaultTarget on_;
-  const Schedule schedule_;
-  Timekeeper& time_;
+  const TimedWindow schedule_;
+  TimeSource& time_;
   std::atomic<bool> released_{false};
 };
 

@@ -47,7 +47,7 @@ class PowerSwitch {
   // Until it is cancelled, or tripped and on_trip has returned.
   [[nodiscard]] State wait() {
     UniqueLock lock(mutex_);
-    news_.wait(lock, [this]() REQUIRES(mutex_) { return settled_; });
+    settled_changed_.wait(lock, [this]() REQUIRES(mutex_) { return settled_; });
     return state_;
   }
 
@@ -58,7 +58,7 @@ class PowerSwitch {
     if (to == State::kTripped && on_trip_) on_trip_();
     const MutexLock lock(mutex_);
     settled_ = true;
-    news_.notify_all();
+    settled_changed_.notify_all();
   }
 
   CutTrigger trigger_;
@@ -68,7 +68,7 @@ class PowerSwitch {
   std::atomic<uint64_t> writes_{0};
   std::atomic<uint64_t> flushes_{0};
   Mutex mutex_;
-  std::condition_variable news_;
+  std::condition_variable settled_changed_;
   bool settled_ GUARDED_BY(mutex_) = false;
 };
 

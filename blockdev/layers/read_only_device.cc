@@ -9,7 +9,7 @@ class ViewQueue final : public device::BlockQueue {
   ViewQueue(std::unique_ptr<device::BlockQueue> next, ReadOnlyLayer& layer, ring::Ring& ring)
       : next_(std::move(next)), layer_(layer.open(*next_, ring)) {}
   void submit(device::IoRequest& request) noexcept override { layer_->submit(request); }
-  void hurry() noexcept override { next_->hurry(); }
+  void stop_throttling() noexcept override { next_->stop_throttling(); }
 
  private:
   std::unique_ptr<device::BlockQueue> next_;

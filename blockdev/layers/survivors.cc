@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <array>
 
-#include "common/base/chance.h"
+#include "common/base/fault_sampling.h"
 
 namespace strata::layers {
 namespace {

@@ -9,7 +9,7 @@ namespace {
 
 class ThrottleQueue final : public LayerQueue {
  public:
-  ThrottleQueue(device::BlockQueue& next, ring::Ring& ring, RateLimit& limit, Timekeeper& time)
+  ThrottleQueue(device::BlockQueue& next, ring::Ring& ring, RateLimit& limit, TimeSource& time)
       : LayerQueue(next),
         limit_(limit),
         time_(time),
@@ -46,7 +46,7 @@ class ThrottleQueue final : public LayerQueue {
           at = again;
           if (again <= now) continue;
           due_ = again;
-          alarm_->set(std::min(again, now + ThrottleLayer::kLookAgain));
+          alarm_->set(std::min(again, now + ThrottleLayer::kPollInterval));
           break;
         }
       }
@@ -70,11 +70,11 @@ class ThrottleQueue final : public LayerQueue {
   }
 
   RateLimit& limit_;
-  Timekeeper& time_;
+  TimeSource& time_;
   SteadyTime due_ = SteadyTime::max();  // when the first that waits may go
   Duration late_{0};                    // still to be made up for, until:
   SteadyTime make_up_until_ = SteadyTime::min();
-  Waiting waiting_;
+  WaitQueue waiting_;
   bool letting_through_ = false;
   bool retired_ = false;
   std::unique_ptr<Alarm> alarm_;

@@ -4,18 +4,18 @@
 
 #include "blockdev/layers/layer.h"
 #include "blockdev/layers/rate_limit.h"
-#include "blockdev/layers/timekeeper.h"
+#include "blockdev/layers/time_source.h"
 
 namespace strata::layers {
 
 class ThrottleLayer final : public Layer {
  public:
   // limit and time outlive the layer.
-  ThrottleLayer(RateLimit& limit, Timekeeper& time) noexcept : limit_(limit), time_(time) {}
+  ThrottleLayer(RateLimit& limit, TimeSource& time) noexcept : limit_(limit), time_(time) {}
   [[nodiscard]] std::unique_ptr<LayerQueue> open(device::BlockQueue& next,
                                                  ring::Ring& ring) override;
   // A change of the limit is seen by waiting requests within this time.
-  static constexpr Duration kLookAgain = std::chrono::milliseconds(50);
+  static constexpr Duration kPollInterval = std::chrono::milliseconds(50);
   // After a late wake-up, the queue makes up for at most this much lost time, within the same
   // period. This is in addition to the 15 ms that a bucket absorbs.
   static constexpr Duration kLateMax = std::chrono::milliseconds(100);
@@ -24,7 +24,7 @@ class ThrottleLayer final : public Layer {
 
  private:
   RateLimit& limit_;
-  Timekeeper& time_;
+  TimeSource& time_;
 };
 
 }  // namespace strata::layers

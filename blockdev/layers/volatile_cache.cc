@@ -12,7 +12,7 @@ namespace {
 constexpr uint64_t kCachePageBytes = 4096;
 
 // A durable write takes a page too, which bounds the length of the list.
-uint64_t room_for(const UnflushedWrite& range) noexcept {
+uint64_t footprint(const UnflushedWrite& range) noexcept {
   return range.durable ? kCachePageBytes : round_up(range.length, kCachePageBytes);
 }
 
@@ -30,7 +30,7 @@ void VolatileCache::resize(uint64_t bytes) {
   if (off_) return;
   involved_ = bytes != 0;
   if (bytes == 0) forget();
-  make_room(0);
+  evict_for(0);
 }
 
 void VolatileCache::write_back() {
@@ -65,7 +65,7 @@ Result<CutReport> VolatileCache::cut(const SurvivalRule& rule, device::BlockDevi
   Result<CutReport> report =
       Error(Code::kTimeout, "the disk does not finish its writes, so none was taken back");
   if (quiet_.wait_until(lock, deadline.when(),
-                        [this]() REQUIRES(mutex_) { return under_way_ == 0; })) {
+                        [this]() REQUIRES(mutex_) { return in_flight_ == 0; })) {
     const std::deque<CachedWrite> writes = std::exchange(writes_, {});
     const uint64_t written_back = written_back_;
     first_number_ += writes.size();
@@ -109,7 +109,7 @@ void VolatileCache::watch_power() {
   dead_queues_ += std::exchange(queues_, 0);
 }
 
-VolatileCache::Turn VolatileCache::begin(Ticket& ticket) {
+VolatileCache::Admission VolatileCache::begin(Ticket& ticket) {
   const MutexLock lock(mutex_);
   const device::Op op = ticket.write.op;
   watch_power();
@@ -118,33 +118,33 @@ VolatileCache::Turn VolatileCache::begin(Ticket& ticket) {
     watch_power();
   }
   if (is_dead(ticket.epoch)) {
-    if (ticket.in_line) line_.erase(ticket.place);
-    return Turn::kDead;
+    if (ticket.is_pending) pending_.erase(ticket.position);
+    return Admission::kDead;
   }
-  if (off_) return Turn::kWait;
-  ticket.secures = first_number_ + writes_.size();
-  return changes(op) ? begin_write(ticket) : Turn::kGo;
+  if (off_) return Admission::kWait;
+  ticket.flushes_before = first_number_ + writes_.size();
+  return changes(op) ? begin_write(ticket) : Admission::kGo;
 }
 
-VolatileCache::Turn VolatileCache::begin_write(Ticket& ticket) {
+VolatileCache::Admission VolatileCache::begin_write(Ticket& ticket) {
   UnflushedWrite& range = ticket.write.range;
-  if (!ticket.in_line) {
-    ticket.in_line = true;
-    ticket.place = line_.insert(line_.end(), &ticket);
-    range.durable = room_for(range) > std::min(capacity_, kWriteBytesMax);
-    ticket.room = room_for(range);
+  if (!ticket.is_pending) {
+    ticket.is_pending = true;
+    ticket.position = pending_.insert(pending_.end(), &ticket);
+    range.durable = footprint(range) > std::min(capacity_, kWriteBytesMax);
+    ticket.reserved_bytes = footprint(range);
   }
-  uint64_t wanted = ticket.room;
-  for (auto earlier = line_.begin(); earlier != ticket.place; ++earlier) {
-    wanted += (*earlier)->room;
-    if (wanted > capacity_ || overlap((*earlier)->write.range, range)) return Turn::kWait;
+  uint64_t wanted = ticket.reserved_bytes;
+  for (auto earlier = pending_.begin(); earlier != ticket.position; ++earlier) {
+    wanted += (*earlier)->reserved_bytes;
+    if (wanted > capacity_ || overlap((*earlier)->write.range, range)) return Admission::kWait;
   }
-  make_room(ticket.room);
-  if (!range.durable) range.durable = !ticket.write.memory.grow_to(memory_, ticket.room);
-  reserved_ += ticket.room;
-  ticket.era = era_;
-  ++under_way_;
-  return Turn::kGo;
+  evict_for(ticket.reserved_bytes);
+  if (!range.durable) range.durable = !ticket.write.memory.grow_to(memory_, ticket.reserved_bytes);
+  reserved_ += ticket.reserved_bytes;
+  ticket.generation = generation_;
+  ++in_flight_;
+  return Admission::kGo;
 }
 
 bool VolatileCache::end(Ticket& ticket, Outcome outcome) {
@@ -156,7 +156,7 @@ bool VolatileCache::end(Ticket& ticket, Outcome outcome) {
   if (!alive && outcome == Outcome::kDone) outcome = Outcome::kFailed;
   if (changes(op)) end_write(ticket, outcome);
   if (op == device::Op::kFlush && outcome == Outcome::kDone) {
-    while (first_number_ < ticket.secures) pop_oldest();
+    while (first_number_ < ticket.flushes_before) pop_oldest();
     written_back_ = 0;
   }
   return alive;
@@ -164,10 +164,10 @@ bool VolatileCache::end(Ticket& ticket, Outcome outcome) {
 
 // A write that failed may have reached the disk in part, so it is remembered like any other.
 void VolatileCache::end_write(Ticket& ticket, Outcome outcome) {
-  line_.erase(ticket.place);
-  reserved_ -= ticket.room;
-  if (--under_way_ == 0 && off_) quiet_.notify_all();
-  if (outcome == Outcome::kRefused || ticket.era != era_ || capacity_ == 0) return;
+  pending_.erase(ticket.position);
+  reserved_ -= ticket.reserved_bytes;
+  if (--in_flight_ == 0 && off_) quiet_.notify_all();
+  if (outcome == Outcome::kRefused || ticket.generation != generation_ || capacity_ == 0) return;
   CachedWrite& write = ticket.write;
   if (ticket.fua && outcome == Outcome::kDone) {
     write.range.durable = true;
@@ -178,11 +178,11 @@ void VolatileCache::end_write(Ticket& ticket, Outcome outcome) {
   if (write.before == nullptr) write.memory.shrink_to(0);
   // A durable write is remembered only to keep older ones off its range.
   if (write.range.durable && writes_.empty()) return;
-  used_ += room_for(write.range);
+  used_ += footprint(write.range);
   writes_.push_back(std::move(write));
 }
 
-void VolatileCache::make_room(uint64_t bytes) {
+void VolatileCache::evict_for(uint64_t bytes) {
   while (!writes_.empty() && used_ + reserved_ + bytes > capacity_) {
     if (!writes_.front().range.durable) ++written_back_;
     pop_oldest();
@@ -190,7 +190,7 @@ void VolatileCache::make_room(uint64_t bytes) {
 }
 
 void VolatileCache::pop_oldest() {
-  used_ -= room_for(writes_.front().range);
+  used_ -= footprint(writes_.front().range);
   writes_.pop_front();
   ++first_number_;
 }
@@ -198,7 +198,7 @@ void VolatileCache::pop_oldest() {
 void VolatileCache::forget() {
   while (!writes_.empty()) pop_oldest();
   written_back_ = 0;
-  ++era_;
+  ++generation_;
 }
 
 }  // namespace strata::layers

@@ -68,13 +68,13 @@ class VolatileCache {
     uint64_t epoch = 0;  // of its queue
     CachedWrite write = {};
     bool fua = false;
-    bool in_line = false;
-    std::list<Ticket*>::iterator place = {};
-    uint64_t era = 0;
-    uint64_t room = 0;     // reserved for it
-    uint64_t secures = 0;  // a flush: the writes before this number
+    bool is_pending = false;
+    std::list<Ticket*>::iterator position = {};
+    uint64_t generation = 0;
+    uint64_t reserved_bytes = 0;  // reserved for it
+    uint64_t flushes_before = 0;  // a flush: the writes before this number
   };
-  enum class Turn : uint8_t { kGo, kWait, kDead };
+  enum class Admission : uint8_t { kGo, kWait, kDead };
   enum class Outcome : uint8_t { kDone, kFailed, kRefused };  // refused: nothing was changed
 
   // Gives the queue's epoch.
@@ -83,14 +83,14 @@ class VolatileCache {
   [[nodiscard]] bool involved() const noexcept { return involved_; }
   [[nodiscard]] bool is_dead(uint64_t epoch) const noexcept { return epoch != epoch_; }
   // Call again after kWait. After kGo, the caller reads the old bytes of a non-durable write.
-  [[nodiscard]] Turn begin(Ticket& ticket);
+  [[nodiscard]] Admission begin(Ticket& ticket);
   // After kGo. False: the power has failed, and so does the request.
   [[nodiscard]] bool end(Ticket& ticket, Outcome outcome);
 
   void watch_power() REQUIRES(mutex_);
-  [[nodiscard]] Turn begin_write(Ticket& ticket) REQUIRES(mutex_);
+  [[nodiscard]] Admission begin_write(Ticket& ticket) REQUIRES(mutex_);
   void end_write(Ticket& ticket, Outcome outcome) REQUIRES(mutex_);
-  void make_room(uint64_t bytes) REQUIRES(mutex_);
+  void evict_for(uint64_t bytes) REQUIRES(mutex_);
   void pop_oldest() REQUIRES(mutex_);
   void forget() REQUIRES(mutex_);
 
@@ -107,10 +107,11 @@ class VolatileCache {
   uint64_t used_ GUARDED_BY(mutex_) = 0;          // by writes_
   uint64_t reserved_ GUARDED_BY(mutex_) = 0;      // by writes in flight
   uint64_t written_back_ GUARDED_BY(mutex_) = 0;
-  uint64_t era_ GUARDED_BY(mutex_) = 0;  // a write that began before forget() is not remembered
+  uint64_t generation_ GUARDED_BY(mutex_) =
+      0;  // a write that began before forget() is not remembered
   // Writes that wait or are in flight, in the order of arrival.
-  std::list<Ticket*> line_ GUARDED_BY(mutex_);
-  uint64_t under_way_ GUARDED_BY(mutex_) = 0;
+  std::list<Ticket*> pending_ GUARDED_BY(mutex_);
+  uint64_t in_flight_ GUARDED_BY(mutex_) = 0;
   uint64_t queues_ GUARDED_BY(mutex_) = 0;
   uint64_t dead_queues_ GUARDED_BY(mutex_) = 0;
 };

@@ -28,7 +28,7 @@ BufferPool::BufferPool(uint64_t bytes_max, ring::Ring& ring, MemoryAccount* memo
 // Small buffers are never refused, and a pool with no buffer in use must be able to make progress.
 bool BufferPool::charge(uint64_t bytes) noexcept {
   if (memory_ == nullptr || memory_->take(bytes)) return true;
-  if (bytes > kOwnBytes) return bytes_out_ == 0 && memory_->take_beyond(bytes);
+  if (bytes > kGuaranteedBytes) return bytes_out_ == 0 && memory_->take_over_limit(bytes);
   memory_->take_always(bytes);
   return true;
 }

@@ -40,7 +40,7 @@ class BufferPool {
   static constexpr uint64_t kLargeArenaBytes = 16 * kMiB;
   static constexpr uint64_t kLargeArenaBufferBytesMax = 2 * kMiB;
   // Guaranteed to each connection: 32 requests of 4 KiB.
-  static constexpr uint64_t kOwnBytes = 128 * kKiB;
+  static constexpr uint64_t kGuaranteedBytes = 128 * kKiB;
 
   // bytes_max: at least kPayloadBytesMax. ring: the thread's. memory: the account that allocations
   // are charged to, or null. Both outlive this.
@@ -60,7 +60,7 @@ class BufferPool {
   // use. If it holds nothing it may take all that is left, because one request can be that large.
   [[nodiscard]] static bool is_fair(uint64_t held, uint64_t more, uint64_t out,
                                     uint64_t bytes_max) noexcept {
-    if (held + more <= kOwnBytes) return true;
+    if (held + more <= kGuaranteedBytes) return true;
     if (held == 0) {
       const uint64_t reserve = more <= kFirstBytes ? bytes_max / kReserveDivisor : kSlackBytes;
       return out + more <= bytes_max + reserve;

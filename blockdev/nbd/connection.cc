@@ -53,8 +53,8 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
       id_(id),
       receive_buffer_(std::make_unique_for_overwrite<std::byte[]>(kReceiveBytes)),
       negotiation_(std::make_unique<Negotiation>(
-          context.exports, arrival.tls, peer_of(socket_.get()), &context.uses, &context.slow_leases,
-          std::bind_front(&Connection::admit_writer, this))) {
+          context.exports, arrival.tls, peer_of(socket_.get()), &context.uses,
+          &context.async_leases, std::bind_front(&Connection::admit_writer, this))) {
   // Replies must not wait for each other. On a Unix socket this fails, and is not needed.
   const int on = 1;
   (void)setsockopt(socket_.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -76,9 +76,9 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
     op->connection = this;
     op->complete = arrived;
   }
-  look_again_.connection = this;
-  look_again_.fire = [](ring::Timer& timer) noexcept {
-    Connection& self = *static_cast<LookAgain&>(timer).connection;
+  poll_timer_.connection = this;
+  poll_timer_.fire = [](ring::Timer& timer) noexcept {
+    Connection& self = *static_cast<PollTimer&>(timer).connection;
     self.look_for_hangup();
     self.context_.pumps.add(self);
   };
@@ -87,10 +87,10 @@ Connection::Connection(ConnectionContext context, Listener arrival, uint64_t id)
 }
 
 Connection::~Connection() {
-  context_.ring.clear_timer(look_again_);
+  context_.ring.clear_timer(poll_timer_);
   writer_.reset();
   queue_.reset();
-  if (slow_lease_) context_.slow_leases.give_back(std::move(lease_));
+  if (async_lease_) context_.async_leases.give_back(std::move(lease_));
   for (Slot& slot : slots_) {
     if (slot.memory != nullptr) {
       *export_bytes_ -= slot.memory_bytes;
@@ -162,7 +162,7 @@ bool Connection::is_over(bool starving) noexcept {
   if (context_.now >= end) return true;
   const SteadyTime short_end = progress_ + options.short_stall_time;
   if (context_.now >= short_end) {
-    if (starving && buffer_bytes_ > BufferPool::kOwnBytes) return true;
+    if (starving && buffer_bytes_ > BufferPool::kGuaranteedBytes) return true;
     set_due(std::min(end, context_.now + options.short_stall_time));
   } else {
     set_due(std::min(end, short_end));
@@ -179,7 +179,7 @@ void Connection::on_received() noexcept {
   if (result < 0) return close("the connection broke");
   if (result == 0) {
     if (state_ == State::kHandshake) return close("the client left during the handshake");
-    hurry();
+    stop_throttling();
     return drain();
   }
   progress_ = context_.now;
@@ -208,7 +208,7 @@ void Connection::pump_handshake() noexcept {
       continue;
     }
     if (handshake_state_ == Negotiation::State::kWait) {
-      if (!negotiation_->is_ready()) return look_again(kLookAgain);
+      if (!negotiation_->is_ready()) return poll_within(kPollInterval);
       feed_handshake();
       continue;
     }
@@ -218,10 +218,10 @@ void Connection::pump_handshake() noexcept {
   }
 }
 
-void Connection::look_again(Duration within) noexcept {
+void Connection::poll_within(Duration within) noexcept {
   const SteadyTime due = context_.now + within;
-  if (look_again_.position == ring::Timer::kNotSet || due < look_again_.due) {
-    context_.ring.set_timer(look_again_, due);
+  if (poll_timer_.position == ring::Timer::kNotSet || due < poll_timer_.due) {
+    context_.ring.set_timer(poll_timer_, due);
   }
 }
 
@@ -246,7 +246,7 @@ void Connection::feed_handshake() noexcept {
   // Acquire everything that transmission needs before the client is told of success.
   lease_ = negotiation_->take_lease();
   use_ = negotiation_->take_use();
-  slow_lease_ = context_.exports.may_wait(negotiation_->export_name());
+  async_lease_ = context_.exports.may_wait(negotiation_->export_name());
   export_bytes_ = &context_.export_bytes[use_->name()];
   asked_for_ = negotiation_->export_name();
   capabilities_ = negotiation_->capabilities();
@@ -257,9 +257,9 @@ void Connection::feed_handshake() noexcept {
 
 bool Connection::admit_writer(WriteOrder& order, std::string_view name) {
   const device::ExclusiveName asked = device::split_exclusive(name);
-  const size_t places = size_t{context_.options.requests_in_flight_max} + 1;
+  const size_t change_slots = size_t{context_.options.requests_in_flight_max} + 1;
   auto joined = order.join(
-      socket_.get(), places,
+      socket_.get(), change_slots,
       {.connection = id_, .exclusive = asked.exclusive, .client_id = std::string(asked.client_id)});
   if (!joined.ok()) {
     fail_to_open(joined.error());
@@ -325,11 +325,11 @@ void Connection::receive() noexcept {
 void Connection::close(std::string_view why) noexcept {
   if (state_ == State::kClosed) return;
   state_ = State::kClosed;
-  end_hunger();
+  release_priority();
   set_due(SteadyTime::max());
   // Ends the receive and the send that the kernel may hold.
   ::shutdown(socket_.get(), SHUT_RDWR);
-  hurry();
+  stop_throttling();
   context_.pumps.add(*this);
   log::info("nbd.closed", {{"connection", id_}, {"problem", why}});
 }

@@ -38,8 +38,8 @@
 #include "blockdev/nbd/instruments.h"
 #include "blockdev/nbd/negotiation.h"
 #include "blockdev/nbd/request.h"
-#include "blockdev/nbd/secure_channel.h"
 #include "blockdev/nbd/server.h"
+#include "blockdev/nbd/tls_channel.h"
 #include "blockdev/nbd/write_order.h"
 #include "common/base/unique_fd.h"
 #include "common/ring/ring.h"
@@ -76,10 +76,10 @@ struct ConnectionContext {
   SteadyTime& next_due;   // when the thread looks at the connections' due times next
   const SteadyTime& now;  // taken once a turn
   bool& starved;          // a connection waits for buffers that others of the thread hold
-  uint64_t& hungry;       // a starved connection that gets buffers first; 0: none
-  ExportUses& uses;
+  uint64_t& priority_id;  // a starved connection that gets buffers first; 0: none
+  ExportConnections& uses;
   ExportBytes& export_bytes;
-  SlowLeases& slow_leases;
+  AsyncLeases& async_leases;
 };
 
 class Connection {
@@ -116,9 +116,9 @@ class Connection {
     bool started = false;
     bool arrived = false;
   };
-  // While an export is being opened (slow_leases.h), or a request waits for other connections.
-  static constexpr Duration kLookAgain = std::chrono::milliseconds(2);
-  struct LookAgain : ring::Timer {
+  // While an export is being opened (async_leases.h), or a request waits for other connections.
+  static constexpr Duration kPollInterval = std::chrono::milliseconds(2);
+  struct PollTimer : ring::Timer {
     Connection* connection = nullptr;
   };
   // Maximum length of the message in an error reply.
@@ -156,7 +156,7 @@ class Connection {
   void watch_progress() noexcept;
   void receive() noexcept;
   void send_handshake() noexcept;
-  void look_again(Duration within) noexcept;
+  void poll_within(Duration within) noexcept;
   [[nodiscard]] bool admit_writer(WriteOrder& order, std::string_view name);
   void fail_to_open(const Error& error);
   [[nodiscard]] MutableBytes receive_space() noexcept;
@@ -166,12 +166,12 @@ class Connection {
   }
   void set_due(SteadyTime due) noexcept;
   void starve() noexcept;
-  void end_hunger() noexcept;
+  void release_priority() noexcept;
 
-  // blockdev/nbd/ending.cc: when this client, another one or the server leaves
+  // blockdev/nbd/connection_shutdown.cc: when this client, another one or the server leaves
   void drain() noexcept;
   void pump_draining() noexcept;
-  void hurry() noexcept;
+  void stop_throttling() noexcept;
   void discard_replies() noexcept;
   void look_for_hangup() noexcept;
   void watch_end() noexcept;
@@ -179,11 +179,11 @@ class Connection {
   [[nodiscard]] bool has_turn(const RequestHeader& header, device::Op op) noexcept;
   void took_turn(const Slot& slot) noexcept;
   // The WriteOrder index for a slot's change. Index 0 is for the request that has no slot yet.
-  [[nodiscard]] size_t place_of(const Slot& slot) const noexcept {
+  [[nodiscard]] size_t change_index(const Slot& slot) const noexcept {
     return static_cast<size_t>(&slots_.back() - &slot) + 1;
   }
 
-  // blockdev/nbd/secure.cc: with TLS between the connection and its socket
+  // blockdev/nbd/connection_tls.cc: with TLS between the connection and its socket
   void start_tls() noexcept;
   [[nodiscard]] bool pump_tls_handshake() noexcept;
   void receive_secure() noexcept;
@@ -199,10 +199,10 @@ class Connection {
   [[nodiscard]] std::optional<RequestHeader> decode() const noexcept;
   [[nodiscard]] bool has_grown() noexcept;
   [[nodiscard]] bool take_request() noexcept;
-  [[nodiscard]] bool refuse(const RequestHeader& header, const Verdict& verdict) noexcept;
-  void refuse_slot(Slot& slot, const RequestHeader& header, const Verdict& verdict) noexcept;
-  void note_refusal(const RequestHeader& header, const Verdict& verdict) noexcept;
-  void start(Slot& slot, const RequestHeader& header, const Verdict& verdict) noexcept;
+  [[nodiscard]] bool refuse(const RequestHeader& header, const Validation& validation) noexcept;
+  void refuse_slot(Slot& slot, const RequestHeader& header, const Validation& validation) noexcept;
+  void record_refusal(const RequestHeader& header, const Validation& validation) noexcept;
+  void start(Slot& slot, const RequestHeader& header, const Validation& validation) noexcept;
   void start_status(Slot& slot) noexcept;
   void submit(Slot& slot) noexcept;
   [[nodiscard]] bool may_take(uint64_t bytes) noexcept;
@@ -211,19 +211,19 @@ class Connection {
   void free_slot(Slot& slot) noexcept;
   void completed(Slot& slot, int32_t error) noexcept;
 
-  // blockdev/nbd/answers.cc: reply encoding
-  void answer_done(Slot& slot) noexcept;
-  void answer_error(Slot& slot, uint32_t error, std::string_view problem) noexcept;
-  void answer_device_error(Slot& slot, int32_t device_error) noexcept;
-  void answer_read(Slot& slot) noexcept;
-  void answer_status(Slot& slot) noexcept;
+  // blockdev/nbd/reply_encoding.cc: reply encoding
+  void reply_success(Slot& slot) noexcept;
+  void reply_with_error(Slot& slot, uint32_t error, std::string_view problem) noexcept;
+  void reply_with_device_error(Slot& slot, int32_t device_error) noexcept;
+  void reply_to_read(Slot& slot) noexcept;
+  void reply_to_block_status(Slot& slot) noexcept;
   void encode_error(Slot& slot, uint32_t error, std::string_view problem,
-                    const uint64_t* place) noexcept;
+                    const uint64_t* error_offset) noexcept;
   [[nodiscard]] uint32_t encode_read_chunk(std::byte* to, const Slot& slot, uint16_t flags,
                                            size_t from, size_t bytes, bool hole) const noexcept;
   [[nodiscard]] bool split_read(Slot& slot) noexcept;
 
-  // blockdev/nbd/replies.cc: sending replies
+  // blockdev/nbd/reply_sending.cc: sending replies
   void push_reply(Slot& slot) noexcept;
   void on_sent() noexcept;
   void send_replies() noexcept;
@@ -241,7 +241,7 @@ class Connection {
   // When the server stops: until when requests are taken, and when the connection is closed.
   SteadyTime serve_until_ = SteadyTime::max();
   SteadyTime close_by_ = SteadyTime::max();
-  bool hurried_ = false;
+  bool unthrottled_ = false;
   bool discards_replies_ = false;  // the client is gone
   bool owes_ = false;
   bool in_pump_list_ = false;
@@ -261,19 +261,19 @@ class Connection {
   Slot* ready_first_ = nullptr;
   Slot* ready_last_ = nullptr;
 
-  std::unique_ptr<SecureChannel> secure_;  // none: the bytes are plain
-  bool tls_failed_ = false;                // and is closed once the alert has left
-  bool secure_waits_ = false;              // more plaintext is pending than fitted
-  bool ended_ = false;                     // the client said that it sends no more
-  Bytes sending_secure_;                   // encrypted, on its way
+  std::unique_ptr<TlsChannel> secure_;  // none: the bytes are plain
+  bool tls_failed_ = false;             // and is closed once the alert has left
+  bool secure_waits_ = false;           // more plaintext is pending than fitted
+  bool ended_ = false;                  // the client said that it sends no more
+  Bytes sending_secure_;                // encrypted, on its way
   std::unique_ptr<Negotiation> negotiation_;
-  LookAgain look_again_;
+  PollTimer poll_timer_;
   ByteVector handshake_out_;
   size_t handshake_sent_ = 0;
   Negotiation::State handshake_state_ = Negotiation::State::kContinue;
 
   std::string asked_for_;  // the export's name as the client gave it
-  std::unique_ptr<ExportUses::Use> use_;
+  std::unique_ptr<ExportConnections::Use> use_;
   std::unique_ptr<WriteOrder::Writer> writer_;     // none: it cannot write, or writes no more
   std::optional<WriteOrder::Change> next_change_;  // of the first request without a slot
   bool turn_known_ = false;  // the writer said kGo for all that has been received
@@ -282,7 +282,7 @@ class Connection {
   uint64_t* export_bytes_ = nullptr;  // of its export on this thread
   // The lease goes last: the queue must be gone before the device may be.
   std::unique_ptr<device::ExportLease> lease_;
-  bool slow_lease_ = false;  // it is given back by slow_leases
+  bool async_lease_ = false;  // it is given back by async_leases
   std::unique_ptr<device::BlockQueue> queue_;
   device::Capabilities capabilities_;
   Session session_;

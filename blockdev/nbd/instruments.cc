@@ -10,7 +10,7 @@ constexpr const char* kConnectionsHelp = "NBD connections accepted, and refused 
 }  // namespace
 
 Instruments::Instruments(metrics::Registry& registry)
-    : WireInstruments(registry, "strata_nbd"),
+    : ProtocolMetrics(registry, "strata_nbd"),
       accepted(registry.counter(kConnectionsName, kConnectionsHelp, {{"outcome", "accepted"}})),
       refused_connections(
           registry.counter(kConnectionsName, kConnectionsHelp, {{"outcome", "refused"}})),

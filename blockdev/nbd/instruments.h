@@ -1,11 +1,11 @@
 // The NBD server's metrics. Recording costs a few relaxed atomics; any thread.
 #pragma once
 
-#include "blockdev/device/wire_instruments.h"
+#include "blockdev/device/protocol_metrics.h"
 
 namespace strata::nbd {
 
-struct Instruments : device::WireInstruments {
+struct Instruments : device::ProtocolMetrics {
   explicit Instruments(metrics::Registry& registry);
 
   metrics::Counter& accepted;

@@ -43,26 +43,27 @@ device::Capabilities capabilities_for(std::string_view name, device::ExportLease
 }  // namespace
 
 Negotiation::~Negotiation() {
-  if (wanted_ != nullptr) slow_->give_back(std::move(wanted_));
-  if (kept_ != nullptr) slow_->give_back(std::move(kept_));
+  if (pending_lease_ != nullptr) async_leases_->give_back(std::move(pending_lease_));
+  if (kept_ != nullptr) async_leases_->give_back(std::move(kept_));
 }
 
-Result<SlowLeases::Lease> Negotiation::lease(std::string_view name) {
+Result<AsyncLeases::Lease> Negotiation::lease(std::string_view name) {
   if (kept_ != nullptr && kept_name_ == name) return std::move(kept_);
-  if (wanted_ == nullptr) {
-    if (slow_ == nullptr || !exports_.may_wait(name)) return exports_.lease_for(name, client_);
-    wanted_ = slow_->ask(std::string(name), client_);
+  if (pending_lease_ == nullptr) {
+    if (async_leases_ == nullptr || !exports_.may_wait(name))
+      return exports_.lease_for(name, client_);
+    pending_lease_ = async_leases_->ask(std::string(name), client_);
   }
-  auto there = wanted_->take();
+  auto there = pending_lease_->take();
   if (!there) return Error(Code::kBusy, "the export is being opened");
-  wanted_.reset();
+  pending_lease_.reset();
   return std::move(*there);
 }
 
 // Clients ask about an export before they choose it: it is not opened twice.
-void Negotiation::keep(std::string_view name, SlowLeases::Lease lease) {
-  if (slow_ == nullptr || !exports_.may_wait(name)) return;
-  if (kept_ != nullptr) slow_->give_back(std::move(kept_));
+void Negotiation::keep(std::string_view name, AsyncLeases::Lease lease) {
+  if (async_leases_ == nullptr || !exports_.may_wait(name)) return;
+  if (kept_ != nullptr) async_leases_->give_back(std::move(kept_));
   kept_name_ = name;
   kept_ = std::move(lease);
 }
@@ -164,7 +165,7 @@ Negotiation::State Negotiation::on_option(ByteVector& out) {
   } else {
     state = on_protected_option(option, out);
   }
-  if (wanted_ != nullptr) return State::kWait;
+  if (pending_lease_ != nullptr) return State::kWait;
   pending_.clear();
   expect_ = Expect::kOptionHeader;
   expected_bytes_ = kOptionHeaderBytes;
@@ -279,7 +280,7 @@ Negotiation::State Negotiation::on_export_name(ByteVector& out) {
   if (needs_tls()) return close("an export was asked for without TLS");
   if (pending_.size() > kExportNameBytesMax) return close("export name too long");
   auto found = lease(as_text(pending_));
-  if (wanted_ != nullptr) return State::kWait;
+  if (pending_lease_ != nullptr) return State::kWait;
   if (!found.ok()) return close("no such export");
   if (!choose(as_text(pending_), std::move(found).value())) {
     return close("the export has as many connections as it may");
@@ -308,7 +309,8 @@ bool Negotiation::choose(std::string_view name, std::unique_ptr<device::ExportLe
   return true;
 }
 
-device::Capabilities Negotiation::foresee(std::string_view name, device::ExportLease& lease) const {
+device::Capabilities Negotiation::expected_capabilities(std::string_view name,
+                                                        device::ExportLease& lease) const {
   device::Capabilities out = capabilities_for(name, lease);
   if (uses_ != nullptr && !device::split_exclusive(name).exclusive &&
       uses_->has_exclusive(counted_as(name, lease))) {
@@ -360,7 +362,8 @@ Negotiation::State Negotiation::on_info(ByteVector& out) {
     return State::kContinue;
   }
   if (option_ != static_cast<uint32_t>(Option::kGo)) {
-    reply_infos(out, name, wanted, (*found)->device().geometry(), foresee(name, **found));
+    reply_infos(out, name, wanted, (*found)->device().geometry(),
+                expected_capabilities(name, **found));
     reply(out, OptionReply::kAck);
     keep(name, std::move(found).value());
     return State::kContinue;
@@ -433,7 +436,7 @@ void Negotiation::reply_error(ByteVector& out, OptionReply type, std::string_vie
 }
 
 void Negotiation::reply_lease_error(ByteVector& out, const Error& error) const {
-  if (wanted_ != nullptr) return;  // the lease is still pending
+  if (pending_lease_ != nullptr) return;  // the lease is still pending
   if (error.code == Code::kNotFound || error.code == Code::kInvalidArgument) {
     log::info("nbd.export_unknown", {{"error", error.message}});
     return reply_error(out, OptionReply::kErrorUnknown, "no such export; LIST shows the names");

@@ -14,7 +14,7 @@
 // unprotected and must be dropped; earlier negotiation results are reset. The caller sends the
 // reply, runs the TLS handshake, calls tls_started(), and continues with the decrypted stream.
 //
-// An export that must be waited for (slow_leases.h): the state is kWait, and consume() is called
+// An export that must be waited for (async_leases.h): the state is kWait, and consume() is called
 // again, with or without new bytes, when is_ready().
 //
 // Thread rule: one thread at a time.
@@ -27,9 +27,9 @@
 #include <string_view>
 
 #include "blockdev/device/export_table.h"
-#include "blockdev/nbd/export_uses.h"
+#include "blockdev/nbd/async_leases.h"
+#include "blockdev/nbd/export_connections.h"
 #include "blockdev/nbd/protocol.h"
-#include "blockdev/nbd/slow_leases.h"
 #include "common/base/bytes.h"
 
 namespace strata::nbd {
@@ -57,11 +57,11 @@ class Negotiation {
   // that may block; null: this thread blocks. admit: needs `uses`; empty: all may write.
   explicit Negotiation(device::ExportTable& exports, TlsMode tls = TlsMode::kOff,
                        std::string client = std::string(device::kThisMachine),
-                       ExportUses* uses = nullptr, SlowLeases* slow = nullptr,
+                       ExportConnections* uses = nullptr, AsyncLeases* async_leases = nullptr,
                        AdmitWriter admit = {}) noexcept
       : exports_(exports),
         uses_(uses),
-        slow_(slow),
+        async_leases_(async_leases),
         admit_(std::move(admit)),
         client_(std::move(client)),
         tls_(tls) {}
@@ -81,7 +81,9 @@ class Negotiation {
   [[nodiscard]] Step consume(Bytes input, ByteVector& out);
 
   // After kWait.
-  [[nodiscard]] bool is_ready() const { return wanted_ == nullptr || wanted_->is_there(); }
+  [[nodiscard]] bool is_ready() const {
+    return pending_lease_ == nullptr || pending_lease_->is_done();
+  }
 
   // The connection is protected from here on. Once, after kStartTls.
   void tls_started() noexcept { protected_ = true; }
@@ -99,15 +101,17 @@ class Negotiation {
     return std::move(lease_);
   }
   // The connection's registration with that export; null if connections are not counted.
-  [[nodiscard]] std::unique_ptr<ExportUses::Use> take_use() noexcept { return std::move(use_); }
+  [[nodiscard]] std::unique_ptr<ExportConnections::Use> take_use() noexcept {
+    return std::move(use_);
+  }
 
  private:
   enum class Expect { kClientFlags, kOptionHeader, kOptionData, kOversizedData };
 
   // The export for this client. While it is waited for: kBusy, and the option is taken up again.
-  [[nodiscard]] Result<SlowLeases::Lease> lease(std::string_view name);
+  [[nodiscard]] Result<AsyncLeases::Lease> lease(std::string_view name);
   // Caches the lease of an export that the client only queried.
-  void keep(std::string_view name, SlowLeases::Lease lease);
+  void keep(std::string_view name, AsyncLeases::Lease lease);
   [[nodiscard]] State on_client_flags();
   [[nodiscard]] State on_option_header(ByteVector& out);
   [[nodiscard]] State on_option(ByteVector& out);
@@ -122,8 +126,8 @@ class Negotiation {
   // False if the export has as many connections as it may.
   [[nodiscard]] bool choose(std::string_view name, std::unique_ptr<device::ExportLease> lease);
   // The capabilities that choose() would grant now.
-  [[nodiscard]] device::Capabilities foresee(std::string_view name,
-                                             device::ExportLease& lease) const;
+  [[nodiscard]] device::Capabilities expected_capabilities(std::string_view name,
+                                                           device::ExportLease& lease) const;
   void reply(ByteVector& out, OptionReply type, Bytes data = {}) const;
   void reply_error(ByteVector& out, OptionReply type, std::string_view message) const;
   void reply_lease_error(ByteVector& out, const Error& error) const;
@@ -135,13 +139,13 @@ class Negotiation {
   }
 
   device::ExportTable& exports_;
-  ExportUses* const uses_;
-  SlowLeases* const slow_;
+  ExportConnections* const uses_;
+  AsyncLeases* const async_leases_;
   const AdmitWriter admit_;
-  std::shared_ptr<SlowLeases::Wanted> wanted_;  // what is waited for
-  std::string kept_name_;                       // what was waited for already
-  SlowLeases::Lease kept_;
-  std::unique_ptr<ExportUses::Use> use_;
+  std::shared_ptr<AsyncLeases::PendingLease> pending_lease_;  // what is waited for
+  std::string kept_name_;                                     // what was waited for already
+  AsyncLeases::Lease kept_;
+  std::unique_ptr<ExportConnections::Use> use_;
   const std::string client_;
   Expect expect_ = Expect::kClientFlags;
   ByteVector pending_;  // what has come of the message that is expected

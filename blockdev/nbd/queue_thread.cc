@@ -16,24 +16,24 @@ constexpr uint32_t kRingEntries = 512;
 // When the process has no descriptor left, accepting again at once would only burn the processor.
 constexpr Duration kAcceptPause = std::chrono::milliseconds(100);
 // How often a connection without buffers retries.
-constexpr Duration kHungryLook = std::chrono::milliseconds(20);
+constexpr Duration kBufferPollInterval = std::chrono::milliseconds(20);
 
 }  // namespace
 
 Result<std::unique_ptr<QueueThread>> QueueThread::create(ServerShared& shared,
                                                          std::vector<Listener> listeners,
-                                                         Deal deal) {
+                                                         Dispatch dispatch) {
   TRY_ASSIGN(auto ring, ring::Ring::create({.entries = kRingEntries}));
   return std::unique_ptr<QueueThread>(
-      new QueueThread(shared, std::move(ring), std::move(listeners), std::move(deal)));
+      new QueueThread(shared, std::move(ring), std::move(listeners), std::move(dispatch)));
 }
 
 QueueThread::QueueThread(ServerShared& shared, std::unique_ptr<ring::Ring> ring,
-                         std::vector<Listener> listeners, Deal deal)
+                         std::vector<Listener> listeners, Dispatch dispatch)
     : shared_(shared),
       ring_(std::move(ring)),
-      deal_(std::move(deal)),
-      buffers_(thread_part(shared.options.memory_bytes_max, shared.options), *ring_,
+      dispatch_(std::move(dispatch)),
+      buffers_(per_thread_share(shared.options.memory_bytes_max, shared.options), *ring_,
                shared.options.memory) {
   for (Listener& listener : listeners) {
     auto accept = std::make_unique<Accept>();
@@ -65,7 +65,7 @@ void QueueThread::adopt(Listener arrival) {
     const MutexLock lock(mutex_);
     arrivals_.push_back(std::move(arrival));
   }
-  has_mail_.store(true, std::memory_order_release);
+  inbox_pending_.store(true, std::memory_order_release);
   ring_->wake();
 }
 
@@ -74,7 +74,7 @@ void QueueThread::disconnect(const std::string& export_name) {
     const MutexLock lock(mutex_);
     ended_.push_back(export_name);
   }
-  has_mail_.store(true, std::memory_order_release);
+  inbox_pending_.store(true, std::memory_order_release);
   ring_->wake();
 }
 
@@ -83,7 +83,7 @@ void QueueThread::request_stop(Deadline deadline) {
     const MutexLock lock(mutex_);
     stop_ = deadline;
   }
-  has_mail_.store(true, std::memory_order_release);
+  inbox_pending_.store(true, std::memory_order_release);
   ring_->wake();
 }
 
@@ -98,13 +98,13 @@ void QueueThread::run() {
   arm_accepts();
   while (!stopped()) {
     // Memory released elsewhere in the process does not wake this thread, so poll.
-    const SteadyTime look = hungry_ != 0 ? now_ + kHungryLook : SteadyTime::max();
+    const SteadyTime look = priority_id_ != 0 ? now_ + kBufferPollInterval : SteadyTime::max();
     const Status turn = ring_->run_once(Deadline::at(std::min(next_due_, look)));
     CHECK(turn.ok(), turn.ok() ? std::string() : turn.error().message);
     now_ = std::chrono::steady_clock::now();
-    if (has_mail_.exchange(false, std::memory_order_acquire)) take_inbox();
+    if (inbox_pending_.exchange(false, std::memory_order_acquire)) take_inbox();
     pump();
-    feed_starved();
+    retry_starved();
     if (now_ >= next_due_) close_due(now_);
   }
 }
@@ -120,22 +120,22 @@ void QueueThread::pump() {
 }
 
 // What one connection gave back may be what another waits for.
-void QueueThread::feed_starved() {
+void QueueThread::retry_starved() {
   if (std::exchange(starved_, false)) {
     for (const auto& connection : connections_) pumps_.add(*connection);
     pump();
   }
-  note_want(hungry_ != 0);
+  report_memory_wait(priority_id_ != 0);
 }
 
 // Reports the wait to the memory account, so that stalled holders of memory learn of it.
-void QueueThread::note_want(bool wants) noexcept {
+void QueueThread::report_memory_wait(bool wants) noexcept {
   MemoryAccount* const memory = shared_.options.memory;
   if (memory == nullptr || std::exchange(wants_, wants) == wants) return;
   if (wants) {
-    memory->begin_want();
+    memory->begin_external_wait();
   } else {
-    memory->end_want();
+    memory->end_external_wait();
   }
 }
 
@@ -159,10 +159,10 @@ void QueueThread::take_inbox() {
                                     next_due_,
                                     now_,
                                     starved_,
-                                    hungry_,
+                                    priority_id_,
                                     shared_.uses,
                                     export_bytes_,
-                                    shared_.slow_leases};
+                                    shared_.async_leases};
     auto connection =
         std::make_unique<Connection>(context, std::move(arrival), shared_.next_id.fetch_add(1));
     connection->index_ = connections_.size();
@@ -195,7 +195,7 @@ void QueueThread::close_due(SteadyTime now) {
   }
   next_due_ = std::min(next_due_, retry_accept_);
   const MemoryAccount* const memory = shared_.options.memory;
-  const bool starving = hungry_ != 0 || (memory != nullptr && memory->is_short());
+  const bool starving = priority_id_ != 0 || (memory != nullptr && memory->is_short());
   for (const auto& connection : connections_) {
     if (connection->due() <= now && connection->is_over(starving)) {
       connection->close("it took too long");
@@ -220,7 +220,7 @@ void QueueThread::destroy(Connection& connection) {
 void QueueThread::arm_accepts() {
   if (stopping_) return;
   for (const auto& accept : accepts_) {
-    if (accept->started || !let_in(*accept)) continue;
+    if (accept->started || !try_admit(*accept)) continue;
     accept->started = true;
     ring_->accept(*accept, accept->listener.socket.get());
   }
@@ -233,16 +233,16 @@ void QueueThread::pause_accepts() {
 }
 
 // False while connections have used up their share of file descriptors: the new client waits.
-bool QueueThread::let_in(Accept& accept) {
+bool QueueThread::try_admit(Accept& accept) {
   if (!accept.arrived.valid()) return true;
   if (!may_use(accept.arrived.get(), DescriptorUse::kConnection)) {
-    accept.arrived = moved_down(std::move(accept.arrived));
+    accept.arrived = dup_to_lowest(std::move(accept.arrived));
   }
   if (!may_use(accept.arrived.get(), DescriptorUse::kConnection)) {
     pause_accepts();
     return false;
   }
-  deal_({std::move(accept.arrived), accept.listener.tls});
+  dispatch_({std::move(accept.arrived), accept.listener.tls});
   return true;
 }
 

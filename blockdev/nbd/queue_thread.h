@@ -28,24 +28,24 @@ struct ServerShared {
         options(settings),
         uses(settings.export_connections_max == 0 ? settings.connections_max
                                                   : settings.export_connections_max),
-        slow_leases(table) {}
+        async_leases(table) {}
   device::ExportTable& exports;
   Instruments instruments;
   const ServerOptions options;
-  ExportUses uses;
-  SlowLeases slow_leases;
+  ExportConnections uses;
+  AsyncLeases async_leases;
   std::atomic<uint32_t> connections{0};
   std::atomic<uint64_t> next_id{1};
 };
 
 class QueueThread {
  public:
-  using Deal = std::function<void(Listener)>;
+  using Dispatch = std::function<void(Listener)>;
 
   // This thread accepts on `listeners`, and passes each new socket with its TLS mode to `dispatch`.
   [[nodiscard]] static Result<std::unique_ptr<QueueThread>> create(ServerShared& shared,
                                                                    std::vector<Listener> listeners,
-                                                                   Deal deal);
+                                                                   Dispatch dispatch);
   ~QueueThread();
   QueueThread(const QueueThread&) = delete;
   QueueThread& operator=(const QueueThread&) = delete;
@@ -67,23 +67,23 @@ class QueueThread {
   };
 
   QueueThread(ServerShared& shared, std::unique_ptr<ring::Ring> ring,
-              std::vector<Listener> listeners, Deal deal);
+              std::vector<Listener> listeners, Dispatch dispatch);
   void run();
   void take_inbox() REQUIRES(own_thread_);
   void pump() REQUIRES(own_thread_);
-  void feed_starved() REQUIRES(own_thread_);
-  void note_want(bool wants) noexcept REQUIRES(own_thread_);
+  void retry_starved() REQUIRES(own_thread_);
+  void report_memory_wait(bool wants) noexcept REQUIRES(own_thread_);
   void close_due(SteadyTime now) REQUIRES(own_thread_);
   void destroy(Connection& connection) REQUIRES(own_thread_);
   void arm_accepts() REQUIRES(own_thread_);
   void accepted(Accept& accept, int32_t result);
   void pause_accepts() REQUIRES(own_thread_);
-  [[nodiscard]] bool let_in(Accept& accept) REQUIRES(own_thread_);
+  [[nodiscard]] bool try_admit(Accept& accept) REQUIRES(own_thread_);
   [[nodiscard]] bool stopped() const noexcept REQUIRES(own_thread_);
 
   ServerShared& shared_;
   std::unique_ptr<ring::Ring> ring_;
-  Deal deal_;
+  Dispatch dispatch_;
   ThreadChecker own_thread_;
   std::vector<std::unique_ptr<Accept>> accepts_ GUARDED_BY(own_thread_);
   SteadyTime retry_accept_ GUARDED_BY(own_thread_) = SteadyTime::max();
@@ -93,16 +93,16 @@ class QueueThread {
   std::vector<std::unique_ptr<Connection>> connections_ GUARDED_BY(own_thread_);
   SteadyTime next_due_ GUARDED_BY(own_thread_) = SteadyTime::max();
   SteadyTime now_ GUARDED_BY(own_thread_){};
-  bool starved_ GUARDED_BY(own_thread_) = false;  // a connection waits for buffers
-  uint64_t hungry_ GUARDED_BY(own_thread_) = 0;   // the connection that gets buffers first
-  bool wants_ GUARDED_BY(own_thread_) = false;    // waiting, as reported to the MemoryAccount
+  bool starved_ GUARDED_BY(own_thread_) = false;      // a connection waits for buffers
+  uint64_t priority_id_ GUARDED_BY(own_thread_) = 0;  // the connection that gets buffers first
+  bool wants_ GUARDED_BY(own_thread_) = false;        // waiting, as reported to the MemoryAccount
   bool stopping_ GUARDED_BY(own_thread_) = false;
 
   Mutex mutex_;
   std::vector<Listener> arrivals_ GUARDED_BY(mutex_);
   std::vector<std::string> ended_ GUARDED_BY(mutex_);  // exports whose connections are closed
   std::optional<Deadline> stop_ GUARDED_BY(mutex_);
-  std::atomic<bool> has_mail_{false};  // set after any of them
+  std::atomic<bool> inbox_pending_{false};  // set after any of them
   std::thread thread_;
 };
 

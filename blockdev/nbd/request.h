@@ -13,7 +13,7 @@ namespace strata::nbd {
 [[nodiscard]] uint16_t transmission_flags(const device::Capabilities& capabilities,
                                           const Session& session) noexcept;
 
-struct Verdict {
+struct Validation {
   uint32_t error = 0;                 // an NBD error value; 0: serve it
   std::string_view problem{};         // why, for people; static storage
   bool past_end = false;              // refused because the range does not lie inside the device
@@ -28,19 +28,19 @@ inline constexpr uint64_t kStatusPayloadMax = 12;
 
 // After error 0 the range lies inside the device, is not empty for anything but a flush, is not
 // longer than kPayloadBytesMax for reads and writes, and every flag is one that was advertised. A
-// block status with status_payload has no range yet: judge_status_payload() finds it.
-[[nodiscard]] Verdict judge(const RequestHeader& header, uint64_t size_bytes,
-                            const device::Capabilities& capabilities,
-                            const Session& session) noexcept;
+// block status with status_payload has no range yet: validate_status_payload() finds it.
+[[nodiscard]] Validation validate(const RequestHeader& header, uint64_t size_bytes,
+                                  const device::Capabilities& capabilities,
+                                  const Session& session) noexcept;
 
 // Finishes validating a block status with a payload. Sets header.length to that of the range.
-[[nodiscard]] Verdict judge_status_payload(RequestHeader& header, Bytes payload,
-                                           uint64_t size_bytes) noexcept;
+[[nodiscard]] Validation validate_status_payload(RequestHeader& header, Bytes payload,
+                                                 uint64_t size_bytes) noexcept;
 
 // For the log: "write"; "unknown" for a number that stands for no command.
 [[nodiscard]] std::string_view command_name(uint16_t command) noexcept;
 
 // The NBD error value for a device's -errno (or 0).
-[[nodiscard]] uint32_t wire_error(int32_t device_error) noexcept;
+[[nodiscard]] uint32_t to_nbd_error(int32_t device_error) noexcept;
 
 }  // namespace strata::nbd

@@ -49,7 +49,7 @@ Status check_tls(const std::vector<Listener>& listeners, const ServerOptions& op
 
 }  // namespace
 
-uint64_t thread_part(uint64_t bytes, const ServerOptions& options) noexcept {
+uint64_t per_thread_share(uint64_t bytes, const ServerOptions& options) noexcept {
   return std::max<uint64_t>(bytes / options.threads, kPayloadBytesMax);
 }
 
@@ -58,7 +58,7 @@ struct Server::Impl {
       : shared(std::make_shared<ServerShared>(exports, registry, options)) {}
 
   // Called on the first thread for every accepted socket.
-  void deal(Listener arrival) {
+  void dispatch(Listener arrival) {
     first_thread.check();
     if (shared->connections.load(std::memory_order_relaxed) >= shared->options.connections_max) {
       shared->instruments.refused_connections.add();
@@ -97,7 +97,7 @@ Result<std::unique_ptr<Server>> Server::start(std::vector<Listener> listeners,
   for (uint32_t i = 0; i < options.threads; ++i) {
     TRY_ASSIGN(auto thread,
                QueueThread::create(*impl->shared, std::move(listeners),
-                                   [raw](Listener one) { raw->deal(std::move(one)); }));
+                                   [raw](Listener one) { raw->dispatch(std::move(one)); }));
     listeners.clear();
     impl->threads.push_back(std::move(thread));
   }
@@ -113,7 +113,7 @@ void Server::stop(Deadline deadline) {
   for (const auto& thread : impl_->threads) thread->request_stop(deadline);
   for (const auto& thread : impl_->threads) thread->join();
   // The metrics gauge keeps what is shared; the exports may be gone by then.
-  impl_->shared->slow_leases.stop();
+  impl_->shared->async_leases.stop();
 }
 
 void Server::disconnect(const std::string& export_name) {

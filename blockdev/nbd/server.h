@@ -57,7 +57,7 @@ struct ServerOptions {
 };
 
 // One thread's share of a byte budget; at least enough for one request.
-[[nodiscard]] uint64_t thread_part(uint64_t bytes, const ServerOptions& options) noexcept;
+[[nodiscard]] uint64_t per_thread_share(uint64_t bytes, const ServerOptions& options) noexcept;
 
 class Server {
  public:

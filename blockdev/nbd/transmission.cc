@@ -29,7 +29,7 @@ void Connection::parse() noexcept {
       drain_bytes_ -= dropped;
       receive_begin_ += dropped;
       if (drain_bytes_ > 0) return;
-      answer_error(*refused_.slot, refused_.error, refused_.problem);
+      reply_with_error(*refused_.slot, refused_.error, refused_.problem);
     } else if (available() < request_bytes_ || !take_request()) {
       return;
     }
@@ -78,44 +78,46 @@ bool Connection::take_request() noexcept {
     close("bad request magic");
     return false;
   }
-  Verdict verdict = judge(*header, device_bytes_, capabilities_, session_);
-  if (verdict.past_end && has_grown()) {
-    verdict = judge(*header, device_bytes_, capabilities_, session_);
+  Validation validation = validate(*header, device_bytes_, capabilities_, session_);
+  if (validation.past_end && has_grown()) {
+    validation = validate(*header, device_bytes_, capabilities_, session_);
   }
-  if (verdict.disconnect) {
+  if (validation.disconnect) {
     drain();
     return false;
   }
   if (free_ == nullptr) return false;
-  if (verdict.error != 0) return refuse(*header, verdict);
-  if (discards_replies_ && (verdict.op == device::Op::kRead || verdict.op == device::Op::kCache)) {
+  if (validation.error != 0) return refuse(*header, validation);
+  if (discards_replies_ &&
+      (validation.op == device::Op::kRead || validation.op == device::Op::kCache)) {
     receive_begin_ += request_bytes_;
     return true;
   }
-  if (!has_turn(*header, verdict.op)) return false;
+  if (!has_turn(*header, validation.op)) return false;
   uint64_t bytes = 0;
-  if (verdict.op == device::Op::kRead || verdict.op == device::Op::kWrite) bytes = header->length;
-  if (verdict.op == device::Op::kBlockStatus) bytes = kExtentsMax * sizeof(device::Extent);
+  if (validation.op == device::Op::kRead || validation.op == device::Op::kWrite)
+    bytes = header->length;
+  if (validation.op == device::Op::kBlockStatus) bytes = kExtentsMax * sizeof(device::Extent);
   if (!may_take(bytes)) return false;
   std::byte* const memory = bytes > 0 ? context_.buffers.take(bytes) : nullptr;
   if (bytes > 0 && memory == nullptr) {
     starve();
     return false;
   }
-  end_hunger();
+  release_priority();
   receive_begin_ += request_bytes_;
   Slot& slot = *take_slot();
   slot.cookie = header->cookie;
   slot.offset = header->offset;
-  slot.op = verdict.op;
+  slot.op = validation.op;
   if (memory != nullptr) give_memory(slot, memory, bytes);
   took_turn(slot);
-  start(slot, *header, verdict);
+  start(slot, *header, validation);
   return true;
 }
 
-bool Connection::refuse(const RequestHeader& header, const Verdict& verdict) noexcept {
-  if (verdict.payload_bytes > kRefusedPayloadMax) {
+bool Connection::refuse(const RequestHeader& header, const Validation& validation) noexcept {
+  if (validation.payload_bytes > kRefusedPayloadMax) {
     close("a payload longer than any limit");
     return false;
   }
@@ -123,22 +125,23 @@ bool Connection::refuse(const RequestHeader& header, const Verdict& verdict) noe
   Slot& slot = *take_slot();
   slot.cookie = header.cookie;
   slot.offset = header.offset;
-  slot.op = verdict.op;
-  refuse_slot(slot, header, verdict);
+  slot.op = validation.op;
+  refuse_slot(slot, header, validation);
   return true;
 }
 
 // Clients send a payload whole before they read: one that is answered in the middle of it may give
 // up the connection.
 void Connection::refuse_slot(Slot& slot, const RequestHeader& header,
-                             const Verdict& verdict) noexcept {
-  note_refusal(header, verdict);
-  drain_bytes_ = verdict.payload_bytes;
-  if (drain_bytes_ == 0) return answer_error(slot, verdict.error, verdict.problem);
-  refused_ = {.slot = &slot, .error = verdict.error, .problem = verdict.problem};
+                             const Validation& validation) noexcept {
+  record_refusal(header, validation);
+  drain_bytes_ = validation.payload_bytes;
+  if (drain_bytes_ == 0) return reply_with_error(slot, validation.error, validation.problem);
+  refused_ = {.slot = &slot, .error = validation.error, .problem = validation.problem};
 }
 
-void Connection::note_refusal(const RequestHeader& header, const Verdict& verdict) noexcept {
+void Connection::record_refusal(const RequestHeader& header,
+                                const Validation& validation) noexcept {
   context_.instruments.refused_requests.add();
   if (refusals_ == kRefusalsLogged) return;
   ++refusals_;
@@ -147,11 +150,12 @@ void Connection::note_refusal(const RequestHeader& header, const Verdict& verdic
                                        {"command", command_name(header.command)},
                                        {"offset", header.offset},
                                        {"length", header.length},
-                                       {"reason", verdict.problem},
+                                       {"reason", validation.problem},
                                        {"last_logged", refusals_ == kRefusalsLogged}});
 }
 
-void Connection::start(Slot& slot, const RequestHeader& header, const Verdict& verdict) noexcept {
+void Connection::start(Slot& slot, const RequestHeader& header,
+                       const Validation& validation) noexcept {
   slot.length = header.length;
   slot.flags = header.flags;
   slot.fua = (header.flags & kFlagFua) != 0;
@@ -160,8 +164,8 @@ void Connection::start(Slot& slot, const RequestHeader& header, const Verdict& v
   const bool has_buffer = slot.memory != nullptr && slot.op != device::Op::kBlockStatus;
   slot.buffer = has_buffer ? MutableBytes(slot.memory, header.length) : MutableBytes();
   slot.payload_received = 0;
-  if (verdict.status_payload) slot.buffer = MutableBytes(slot.memory, verdict.payload_bytes);
-  if (verdict.payload_bytes > 0) {
+  if (validation.status_payload) slot.buffer = MutableBytes(slot.memory, validation.payload_bytes);
+  if (validation.payload_bytes > 0) {
     receiving_ = &slot;
   } else if (slot.op == device::Op::kBlockStatus) {
     start_status(slot);
@@ -173,14 +177,14 @@ void Connection::start(Slot& slot, const RequestHeader& header, const Verdict& v
 void Connection::start_status(Slot& slot) noexcept {
   if ((slot.flags & kFlagPayload) != 0) {
     RequestHeader header{.offset = slot.offset, .length = slot.length};
-    Verdict verdict = judge_status_payload(header, slot.buffer, device_bytes_);
-    if (verdict.past_end && has_grown()) {
-      verdict = judge_status_payload(header, slot.buffer, device_bytes_);
+    Validation validation = validate_status_payload(header, slot.buffer, device_bytes_);
+    if (validation.past_end && has_grown()) {
+      validation = validate_status_payload(header, slot.buffer, device_bytes_);
     }
-    if (verdict.error != 0) {
+    if (validation.error != 0) {
       header.command = static_cast<uint16_t>(Command::kBlockStatus);
-      note_refusal(header, verdict);
-      return answer_error(slot, verdict.error, verdict.problem);
+      record_refusal(header, validation);
+      return reply_with_error(slot, validation.error, validation.problem);
     }
     slot.length = header.length;
   }
@@ -205,27 +209,27 @@ void Connection::submit(Slot& slot) noexcept {
 
 void Connection::completed(Slot& slot, int32_t error) noexcept {
   --in_device_;
-  if (writer_ != nullptr) writer_->clear(place_of(slot));
+  if (writer_ != nullptr) writer_->clear(change_index(slot));
   Instruments& instruments = context_.instruments;
-  const Instruments::OfOp& op = instruments.of(slot.op);
+  const Instruments::PerOp& op = instruments.of(slot.op);
   op.requests->add();
   op.seconds->observe(std::chrono::steady_clock::now() - slot.started);
   context_.pumps.add(*this);
   if (error != 0) {
     op.errors->add();
-    return answer_device_error(slot, error);
+    return reply_with_device_error(slot, error);
   }
   switch (slot.op) {
     case device::Op::kRead:
       instruments.read_bytes.add(slot.buffer.size());
-      return answer_read(slot);
+      return reply_to_read(slot);
     case device::Op::kBlockStatus:
-      return answer_status(slot);
+      return reply_to_block_status(slot);
     case device::Op::kWrite:
       instruments.written_bytes.add(slot.buffer.size());
       [[fallthrough]];
     default:
-      return answer_done(slot);
+      return reply_success(slot);
   }
 }
 
@@ -236,11 +240,12 @@ bool Connection::may_take(uint64_t bytes) noexcept {
   const ServerOptions& options = context_.options;
   if (buffer_bytes_ + memory > options.buffer_bytes_max) return false;
   // While a connection is starved, the others get one request at a time, so that it gets its turn.
-  const bool others_first = context_.hungry != 0 && context_.hungry != id_ && buffer_bytes_ > 0 &&
-                            buffer_bytes_ + memory > BufferPool::kOwnBytes;
+  const bool others_first = context_.priority_id != 0 && context_.priority_id != id_ &&
+                            buffer_bytes_ > 0 &&
+                            buffer_bytes_ + memory > BufferPool::kGuaranteedBytes;
   const bool export_may = options.export_bytes_max == 0 ||
                           BufferPool::is_fair(buffer_bytes_, memory, *export_bytes_,
-                                              thread_part(options.export_bytes_max, options));
+                                              per_thread_share(options.export_bytes_max, options));
   if (!others_first && export_may && context_.buffers.may_take(buffer_bytes_, memory)) return true;
   starve();
   return false;
@@ -248,11 +253,12 @@ bool Connection::may_take(uint64_t bytes) noexcept {
 
 void Connection::starve() noexcept {
   context_.starved = true;
-  if (context_.hungry == 0 && buffer_bytes_ <= BufferPool::kOwnBytes) context_.hungry = id_;
+  if (context_.priority_id == 0 && buffer_bytes_ <= BufferPool::kGuaranteedBytes)
+    context_.priority_id = id_;
 }
 
-void Connection::end_hunger() noexcept {
-  if (context_.hungry == id_) context_.hungry = 0;
+void Connection::release_priority() noexcept {
+  if (context_.priority_id == id_) context_.priority_id = 0;
 }
 
 void Connection::give_memory(Slot& slot, std::byte* memory, uint64_t bytes) noexcept {

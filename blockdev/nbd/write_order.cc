@@ -25,18 +25,18 @@ bool is_unix_socket(int socket) noexcept {
 struct WriteOrder::Member {
   // A reader may see parts of two changes. Then the first has ended, and the second is not earlier
   // than the reader's own, so either result is right.
-  struct Place {
+  struct ChangeSlot {
     std::atomic<uint64_t> offset{0};
     std::atomic<uint64_t> end{0};  // 0: empty
     std::atomic<SteadyTime> arrived{SteadyTime()};
   };
 
   [[nodiscard]] bool holds_back(const Change& change) const noexcept {
-    for (size_t i = 0; i < places_used.load(std::memory_order_acquire); ++i) {
-      const Place& place = places[i];
-      if (change.offset < place.end.load(std::memory_order_acquire) &&
-          place.offset.load(std::memory_order_acquire) < change.end &&
-          place.arrived.load(std::memory_order_acquire) < change.arrived) {
+    for (size_t i = 0; i < slots_used.load(std::memory_order_acquire); ++i) {
+      const ChangeSlot& slot = slots[i];
+      if (change.offset < slot.end.load(std::memory_order_acquire) &&
+          slot.offset.load(std::memory_order_acquire) < change.end &&
+          slot.arrived.load(std::memory_order_acquire) < change.arrived) {
         return true;
       }
     }
@@ -59,18 +59,18 @@ struct WriteOrder::Member {
 
   int socket = -1;
   Claim claim;
-  uint64_t number = 0;        // later members have higher ones
-  std::vector<Place> places;  // none on a Unix socket, where a hang-up always shows at once
-  std::atomic<size_t> places_used{0};
+  uint64_t number = 0;            // later members have higher ones
+  std::vector<ChangeSlot> slots;  // none on a Unix socket, where a hang-up always shows at once
+  std::atomic<size_t> slots_used{0};
   std::atomic<bool> overtaken{false};
 };
 
-Result<std::unique_ptr<WriteOrder::Writer>> WriteOrder::join(int socket, size_t places,
+Result<std::unique_ptr<WriteOrder::Writer>> WriteOrder::join(int socket, size_t slots,
                                                              Claim claim) {
   auto member = std::make_shared<Member>();
   member->socket = socket;
   member->claim = std::move(claim);
-  if (!is_unix_socket(socket)) member->places = std::vector<Member::Place>(places);
+  if (!is_unix_socket(socket)) member->slots = std::vector<Member::ChangeSlot>(slots);
   const MutexLock lock(mutex_);
   const auto keeps_out = [&member](const auto& one) { return one->keeps_out(member->claim); };
   if (std::ranges::any_of(members_, keeps_out)) return std::unique_ptr<Writer>();
@@ -109,27 +109,27 @@ WriteOrder::Writer::~Writer() {
   (void)epoll_ctl(hangups_, EPOLL_CTL_DEL, socket_, nullptr);
 }
 
-WriteOrder::Turn WriteOrder::Writer::turn() noexcept {
+WriteOrder::Admission WriteOrder::Writer::turn() noexcept {
   if (generation_ != order_.generation_.load()) {
     const MutexLock lock(order_.mutex_);
     generation_ = order_.generation_.load();
     events_.resize(order_.members_.size());
     others_ = order_.members_;
-    std::erase_if(others_, [this](const auto& one) { return one == self_ || one->places.empty(); });
+    std::erase_if(others_, [this](const auto& one) { return one == self_ || one->slots.empty(); });
   }
-  if (events_.size() == 1 && !overtaken()) return Turn::kGo;
+  if (events_.size() == 1 && !overtaken()) return Admission::kGo;
   const int count = epoll_wait(hangups_, events_.data(), static_cast<int>(events_.size()), 0);
-  if (count <= 0) return count == 0 ? Turn::kGo : Turn::kWait;
+  if (count <= 0) return count == 0 ? Admission::kGo : Admission::kWait;
   uint64_t first = UINT64_MAX;
   for (const epoll_event& event : std::span(events_).first(static_cast<size_t>(count))) {
     const uint64_t number = event.data.u64;
     first = std::min(first, number);
     if (number != self_->number) continue;
     hung_up_ = true;
-    if ((event.events & EPOLLHUP) != 0 && overtaken()) return Turn::kDrop;
+    if ((event.events & EPOLLHUP) != 0 && overtaken()) return Admission::kDrop;
   }
   // Several that have hung up finish in the order in which they came.
-  return first == self_->number ? Turn::kGo : Turn::kWait;
+  return first == self_->number ? Admission::kGo : Admission::kWait;
 }
 
 bool WriteOrder::Writer::admit(const Change& change) noexcept {
@@ -145,19 +145,19 @@ bool WriteOrder::Writer::admit(const Change& change) noexcept {
   return admitted;
 }
 
-void WriteOrder::Writer::show(size_t place, const Change& change) noexcept {
-  if (self_->places.empty()) return;
-  Member::Place& shown = self_->places[place];
+void WriteOrder::Writer::publish(size_t slot, const Change& change) noexcept {
+  if (self_->slots.empty()) return;
+  Member::ChangeSlot& shown = self_->slots[slot];
   shown.offset.store(change.offset, std::memory_order_release);
   shown.arrived.store(change.arrived, std::memory_order_release);
   shown.end.store(change.end, std::memory_order_release);
-  if (place >= self_->places_used.load(std::memory_order_relaxed)) {
-    self_->places_used.store(place + 1, std::memory_order_release);
+  if (slot >= self_->slots_used.load(std::memory_order_relaxed)) {
+    self_->slots_used.store(slot + 1, std::memory_order_release);
   }
 }
 
-void WriteOrder::Writer::clear(size_t place) noexcept {
-  if (!self_->places.empty()) self_->places[place].end.store(0, std::memory_order_release);
+void WriteOrder::Writer::clear(size_t slot) noexcept {
+  if (!self_->slots.empty()) self_->slots[slot].end.store(0, std::memory_order_release);
 }
 
 bool WriteOrder::Writer::overtaken() const noexcept {

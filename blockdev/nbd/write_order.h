@@ -50,7 +50,7 @@ class WriteOrder {
     uint64_t end = 0;
     SteadyTime arrived{};
   };
-  enum class Turn : uint8_t { kGo, kWait, kDrop };
+  enum class Admission : uint8_t { kGo, kWait, kDrop };
   // Identifies a connection that wants to write.
   struct Claim {
     uint64_t connection = 0;  // connections that were accepted later have higher numbers
@@ -67,12 +67,12 @@ class WriteOrder {
     Writer& operator=(const Writer&) = delete;
 
     // Rules 1 and 3, for all requests that have been received so far.
-    [[nodiscard]] Turn turn() noexcept;
+    [[nodiscard]] Admission turn() noexcept;
     // Rule 2, after turn() said kGo. False: ask both again later.
     [[nodiscard]] bool admit(const Change& change) noexcept;
     // Publishes a change to the other writers until its slot is cleared. Low slots are cheaper.
-    void show(size_t place, const Change& change) noexcept;
-    void clear(size_t place) noexcept;
+    void publish(size_t slot, const Change& change) noexcept;
+    void clear(size_t slot) noexcept;
     // Whether rule 3 would apply after a reset.
     [[nodiscard]] bool overtaken() const noexcept;
 
@@ -89,7 +89,7 @@ class WriteOrder {
 
   // This and the socket outlive the writer. slots: how many changes it can publish. Null if rule 5
   // keeps it out.
-  [[nodiscard]] Result<std::unique_ptr<Writer>> join(int socket, size_t places, Claim claim);
+  [[nodiscard]] Result<std::unique_ptr<Writer>> join(int socket, size_t slots, Claim claim);
   // Whether an exclusive client is connected.
   [[nodiscard]] bool has_exclusive();
 

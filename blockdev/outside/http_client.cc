@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <array>
 
-#include "common/post/curl_parts.h"
+#include "common/post/curl_util.h"
 
 namespace strata::outside {
 namespace {
@@ -20,7 +20,7 @@ constexpr long kTransferSecondsMax = 600;
 constexpr std::chrono::seconds kStopGrace{2};
 constexpr std::chrono::seconds kIdleConnectionMax{5};
 constexpr size_t kIdleHandlesMax = 16;
-constexpr size_t kAnswerHeadBytesMax = 64 * kKiB;
+constexpr size_t kResponseHeadBytesMax = 64 * kKiB;
 
 }  // namespace
 
@@ -35,7 +35,7 @@ struct HttpClient::Transfer {
   static size_t on_head(char* /*data*/, size_t /*one*/, size_t bytes, void* user) {
     Transfer& self = *static_cast<Transfer*>(user);
     self.head_bytes += bytes;
-    return self.head_bytes <= kAnswerHeadBytesMax ? bytes : 0;
+    return self.head_bytes <= kResponseHeadBytesMax ? bytes : 0;
   }
   static size_t on_body(char* data, size_t /*one*/, size_t bytes, void* user) {
     Transfer& self = *static_cast<Transfer*>(user);
@@ -52,7 +52,7 @@ struct HttpClient::Transfer {
 };
 
 HttpClient::HttpClient(HostPort address, bool tls)
-    : address_(std::move(address)), tls_(tls), authorities_(post::find_authorities()) {}
+    : address_(std::move(address)), tls_(tls), authorities_(post::find_ca_bundle()) {}
 
 std::string HttpClient::host() const {
   std::string text = address_.to_string();
@@ -94,14 +94,14 @@ void HttpClient::set_connection_options(void* handle) const {
 }
 
 Result<HttpClient::Response> HttpClient::send(const Request& request) {
-  TRY_ASSIGN(const post::FieldList fields, post::field_list(request.fields));
+  TRY_ASSIGN(const post::CurlHeaders headers, post::header_list(request.headers));
   TRY_ASSIGN(Handle handle, take_handle());
   CURL* const curl = handle.get();
   set_connection_options(curl);
   const std::string url = fmt::format("{}://{}{}", tls_ ? "https" : "http", host(), request.target);
   curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
   curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request.method.c_str());
-  curl_easy_setopt(curl, CURLOPT_HTTPHEADER, fields.get());
+  curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
   if (request.method == "HEAD") curl_easy_setopt(curl, CURLOPT_NOBODY, 1L);
   if (request.method == "PUT") {
     const void* const body = request.body.data();
@@ -110,7 +110,7 @@ Result<HttpClient::Response> HttpClient::send(const Request& request) {
     // With a null pointer libcurl would read the standard input.
     curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body == nullptr ? "" : body);
   }
-  Transfer transfer{.client = *this, .bytes_max = request.answer_bytes_max};
+  Transfer transfer{.client = *this, .bytes_max = request.response_bytes_max};
   std::array<char, CURL_ERROR_SIZE> detail{};
   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail.data());
   curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, Transfer::on_head);

@@ -24,9 +24,9 @@ class HttpClient {
   struct Request {
     std::string method;  // GET, HEAD, PUT or DELETE
     std::string target;  // path and query, percent-encoded
-    std::vector<std::pair<std::string, std::string>> fields;
-    Bytes body;                   // of a PUT
-    size_t answer_bytes_max = 0;  // of the response's body
+    std::vector<std::pair<std::string, std::string>> headers;
+    Bytes body;                     // of a PUT
+    size_t response_bytes_max = 0;  // of the response's body
   };
   struct Response {
     int status = 0;

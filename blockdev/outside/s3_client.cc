@@ -106,9 +106,9 @@ Result<S3Client::Reply> S3Client::attempt(const Call& call, const sigv4::Keys& k
   auto response =
       http_.send({.method = call.method,
                   .target = call.query.empty() ? request.path : request.path + "?" + call.query,
-                  .fields = std::move(request.headers),
+                  .headers = std::move(request.headers),
                   .body = call.body,
-                  .answer_bytes_max = std::max(call.answer_bytes_max, kErrorDocumentBytesMax)});
+                  .response_bytes_max = std::max(call.response_bytes_max, kErrorDocumentBytesMax)});
   if (!response.ok()) return response.error().with_context(name());
   Reply reply{std::move(response).value()};
   const auto xml = codec::parse_xml(reply.body, {.bytes_max = kErrorDocumentBytesMax});

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "blockdev/outside/http_client.h"
-#include "blockdev/outside/s3_place.h"
+#include "blockdev/outside/s3_backend.h"
 #include "common/base/mutex.h"
 
 namespace strata::outside {
@@ -19,7 +19,7 @@ class S3Client {
     std::string query = {};  // encoded and sorted
     Bytes body = {};
     bool if_absent = false;
-    size_t answer_bytes_max = 0;  // an error document is accepted regardless
+    size_t response_bytes_max = 0;  // an error document is accepted regardless
   };
   struct Reply : HttpClient::Response {
     // From S3's error document, which may come with any status. Empty if the body is not one.

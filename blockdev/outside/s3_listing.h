@@ -6,12 +6,12 @@
 #include <string_view>
 #include <vector>
 
-#include "blockdev/chunks/object_place.h"
+#include "blockdev/chunks/backend.h"
 
 namespace strata::outside {
 
 struct S3Listing {
-  std::vector<chunks::PlacedObject> objects;  // ascending; may be empty though more follow
+  std::vector<chunks::BackendObject> objects;  // ascending; may be empty though more follow
   bool truncated = false;
   std::string token;  // for the next page; may be missing
 };

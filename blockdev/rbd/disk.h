@@ -14,8 +14,8 @@
 #include <atomic>
 #include <memory>
 
-#include "blockdev/rbd/extent_teller.h"
-#include "blockdev/rbd/first_writes.h"
+#include "blockdev/rbd/deferred_writes.h"
+#include "blockdev/rbd/extent_scanner.h"
 #include "blockdev/rbd/image.h"
 #include "blockdev/rbd/object_lengths.h"
 #include "blockdev/rbd/writer_lock.h"
@@ -40,25 +40,27 @@ class RbdDisk final : public volume::ClusterDisk {
   [[nodiscard]] Result<std::unique_ptr<device::BlockQueue>> open_queue(ring::Ring& ring) override;
 
   [[nodiscard]] Status begin_writing() override { return lock_->enter(); }
-  [[nodiscard]] Status offer_writing() override { return lock_->enter_or_put_off(); }
+  [[nodiscard]] Status begin_writing_lazily() override { return lock_->enter_or_defer(); }
   void end_writing() noexcept override {
     lengths_.forget();
     lock_->leave();
   }
   void set_size(uint64_t size_bytes) noexcept override;
-  [[nodiscard]] bool lost() const noexcept override { return image_->link().lost(); }
+  [[nodiscard]] bool lost() const noexcept override { return image_->connection().lost(); }
 
   [[nodiscard]] Image& image() noexcept { return *image_; }
-  [[nodiscard]] ExtentTeller& extents() noexcept { return extents_; }
+  [[nodiscard]] ExtentScanner& extents() noexcept { return extents_; }
   // Null: a snapshot.
   [[nodiscard]] WriterLock* lock() noexcept { return lock_.get(); }
-  [[nodiscard]] bool lock_put_off() const noexcept { return lock_ != nullptr && lock_->put_off(); }
-  [[nodiscard]] FirstWrites& first_writes() noexcept { return first_writes_; }
+  [[nodiscard]] bool lock_deferred() const noexcept {
+    return lock_ != nullptr && lock_->deferred();
+  }
+  [[nodiscard]] DeferredWrites& deferred_writes() noexcept { return deferred_writes_; }
   [[nodiscard]] ObjectLengths& lengths() noexcept { return lengths_; }
   [[nodiscard]] bool has_cache() const noexcept { return has_cache_; }
   // librbd reports a cached write that failed to one flush only. After that every change and flush
   // fails with -EIO until the disk is opened again.
-  void note_failed_flush() noexcept { flush_failed_.store(true); }
+  void record_failed_flush() noexcept { flush_failed_.store(true); }
   [[nodiscard]] bool flush_failed() const noexcept override { return flush_failed_.load(); }
 
  private:
@@ -68,7 +70,7 @@ class RbdDisk final : public volume::ClusterDisk {
         size_(size_bytes),
         lengths_(has_cache ? size_bytes : 0),
         extents_(*this),
-        first_writes_(*this) {}
+        deferred_writes_(*this) {}
 
   const std::unique_ptr<Image> image_;
   const bool has_cache_;
@@ -76,8 +78,8 @@ class RbdDisk final : public volume::ClusterDisk {
   std::atomic<bool> flush_failed_{false};
   std::unique_ptr<WriterLock> lock_;  // null: a snapshot
   ObjectLengths lengths_;
-  ExtentTeller extents_;
-  FirstWrites first_writes_;
+  ExtentScanner extents_;
+  DeferredWrites deferred_writes_;
 };
 
 }  // namespace strata::rbd

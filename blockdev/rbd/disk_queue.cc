@@ -26,16 +26,16 @@ enum Step : uint8_t { kLast, kFlushFollows, kFlushing, kAwaitsLock };
 }  // namespace
 
 Result<std::unique_ptr<device::BlockQueue>> DiskQueue::open(RbdDisk& disk, ring::Ring& ring) {
-  UniqueFd bell(eventfd(0, EFD_CLOEXEC));
-  if (!bell.valid()) return errno_error(errno, "opening a queue of an RBD image");
-  return std::unique_ptr<device::BlockQueue>(new DiskQueue(disk, ring, std::move(bell)));
+  UniqueFd event_fd(eventfd(0, EFD_CLOEXEC));
+  if (!event_fd.valid()) return errno_error(errno, "opening a queue of an RBD image");
+  return std::unique_ptr<device::BlockQueue>(new DiskQueue(disk, ring, std::move(event_fd)));
 }
 
-DiskQueue::DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd bell)
-    : disk_(disk), api_(disk.image().api()), ring_(ring), bell_fd_(std::move(bell)) {
-  bell_.queue = this;
-  bell_.complete = [](ring::Operation& op, int32_t) noexcept {
-    DiskQueue& queue = *static_cast<Bell&>(op).queue;
+DiskQueue::DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd event_fd)
+    : disk_(disk), api_(disk.image().api()), ring_(ring), event_fd_(std::move(event_fd)) {
+  notifier_.queue = this;
+  notifier_.complete = [](ring::Operation& op, int32_t) noexcept {
+    DiskQueue& queue = *static_cast<Notifier&>(op).queue;
     queue.listening_ = false;
     queue.take_served();
     if (queue.in_flight_ > 0) queue.listen();
@@ -45,31 +45,31 @@ DiskQueue::DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd bell)
 DiskQueue::~DiskQueue() {
   CHECK(in_flight_ == 0 && !listening_, "a queue was destroyed before its requests completed");
   // The thread that completed the last request may still be using the eventfd.
-  while (ringing_.load(std::memory_order_acquire) != 0) std::this_thread::yield();
+  while (notifying_.load(std::memory_order_acquire) != 0) std::this_thread::yield();
 }
 
 void DiskQueue::submit(IoRequest& request) noexcept {
   request.state = {};
   request.state.queue = this;
-  const bool put_off = disk_.lock_put_off();
-  if (request.op == Op::kFlush && (put_off || !disk_.has_cache()))
+  const bool deferred = disk_.lock_deferred();
+  if (request.op == Op::kFlush && (deferred || !disk_.has_cache()))
     return request.complete(request, 0);
-  const bool keeps_room = request.op == Op::kWriteZeroes && !request.may_punch;
+  const bool keeps_allocation = request.op == Op::kWriteZeroes && !request.may_punch;
   if (request.op == Op::kCache || request.registered.exists() ||
-      (keeps_room && request.fast_only)) {
+      (keeps_allocation && request.fast_only)) {
     return request.complete(request, -EOPNOTSUPP);
   }
   const bool reads = request.op == Op::kRead || request.op == Op::kBlockStatus;
   if (!reads && disk_.flush_failed()) return request.complete(request, -EIO);
-  if ((request.op == Op::kWrite || keeps_room) && disk_.image().link().drives_full()) {
+  if ((request.op == Op::kWrite || keeps_allocation) && disk_.image().connection().drives_full()) {
     return request.complete(request, -ENOSPC);
   }
   ++in_flight_;
   listen();
   if (request.op == Op::kBlockStatus) return disk_.extents().ask(request);
-  if (put_off && !reads) {
+  if (deferred && !reads) {
     request.state.step = kAwaitsLock;
-    return disk_.first_writes().hold(request);
+    return disk_.deferred_writes().hold(request);
   }
   if (request.fua && disk_.has_cache()) request.state.step = kFlushFollows;
   start(request, request.op == Op::kFlush);
@@ -92,11 +92,11 @@ void DiskQueue::start(IoRequest& request, bool flush) noexcept {
                              reinterpret_cast<const char*>(request.buffer.data()), completion,
                              fits ? 0 : kPastTheCache);
   } else {
-    const bool keeps_room = request.op == Op::kWriteZeroes && !request.may_punch;
-    if (!keeps_room) disk_.lengths().cut(request.offset, request.length);
+    const bool keeps_allocation = request.op == Op::kWriteZeroes && !request.may_punch;
+    if (!keeps_allocation) disk_.lengths().cut(request.offset, request.length);
     result = api_.aio_write_zeroes(image, request.offset, request.length, completion,
-                                   keeps_room ? RBD_WRITE_ZEROES_FLAG_THICK_PROVISION : 0,
-                                   keeps_room ? kPastTheCache : 0);
+                                   keeps_allocation ? RBD_WRITE_ZEROES_FLAG_THICK_PROVISION : 0,
+                                   keeps_allocation ? kPastTheCache : 0);
   }
   if (result >= 0) return;
   api_.aio_release(completion);
@@ -109,7 +109,7 @@ void DiskQueue::done(rbd_completion_t completion, void* argument) noexcept {
   const ssize_t result = queue.api_.aio_get_return_value(completion);
   queue.api_.aio_release(completion);
   if (result < 0) {
-    queue.disk_.image().link().note(result);
+    queue.disk_.image().connection().record_result(result);
     return served(request, result == -EDQUOT ? -ENOSPC : static_cast<int32_t>(result));
   }
   if (request.op == Op::kWrite)
@@ -121,11 +121,11 @@ void DiskQueue::done(rbd_completion_t completion, void* argument) noexcept {
 void DiskQueue::served(IoRequest& request, int32_t error) noexcept {
   DiskQueue& queue = *static_cast<DiskQueue*>(request.state.queue);
   if (request.state.step == kFlushing) {
-    if (error != 0) queue.disk_.note_failed_flush();
+    if (error != 0) queue.disk_.record_failed_flush();
     if (error == 0 && queue.disk_.flush_failed()) error = -EIO;
   }
   request.state.error = error;
-  queue.ringing_.fetch_add(1, std::memory_order_relaxed);
+  queue.notifying_.fetch_add(1, std::memory_order_relaxed);
   IoRequest* before = queue.served_.load(std::memory_order_relaxed);
   do {
     request.state.next_queued = before;
@@ -135,14 +135,14 @@ void DiskQueue::served(IoRequest& request, int32_t error) noexcept {
   if (before == nullptr) {
     const uint64_t one = 1;
     // It cannot fail: the count is far from its end.
-    (void)!::write(queue.bell_fd_.get(), &one, sizeof one);
+    (void)!::write(queue.event_fd_.get(), &one, sizeof one);
   }
-  queue.ringing_.fetch_sub(1, std::memory_order_release);
+  queue.notifying_.fetch_sub(1, std::memory_order_release);
 }
 
 void DiskQueue::listen() noexcept {
   if (std::exchange(listening_, true)) return;
-  ring_.read(bell_, bell_fd_.get(), std::as_writable_bytes(std::span(&bell_.rung, 1)), 0);
+  ring_.read(notifier_, event_fd_.get(), std::as_writable_bytes(std::span(&notifier_.count, 1)), 0);
 }
 
 void DiskQueue::take_served() noexcept {

@@ -30,11 +30,11 @@ class DiskQueue final : public device::BlockQueue {
   static void served(device::IoRequest& request, int32_t error) noexcept;
 
  private:
-  struct Bell : ring::Operation {
+  struct Notifier : ring::Operation {
     DiskQueue* queue = nullptr;
-    uint64_t rung = 0;
+    uint64_t count = 0;
   };
-  DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd bell);
+  DiskQueue(RbdDisk& disk, ring::Ring& ring, UniqueFd event_fd);
   static void done(rbd_completion_t completion, void* request) noexcept;
   void start(device::IoRequest& request, bool flush) noexcept;
   void listen() noexcept;
@@ -43,12 +43,12 @@ class DiskQueue final : public device::BlockQueue {
   RbdDisk& disk_;
   const RbdFunctions& api_;
   ring::Ring& ring_;
-  const UniqueFd bell_fd_;
-  Bell bell_;
+  const UniqueFd event_fd_;
+  Notifier notifier_;
   bool listening_ = false;
   uint32_t in_flight_ = 0;
   std::atomic<device::IoRequest*> served_{nullptr};  // by state.next_queued; the last one first
-  std::atomic<uint32_t> ringing_{0};                 // threads that may still use the eventfd
+  std::atomic<uint32_t> notifying_{0};               // threads that may still use the eventfd
 };
 
 }  // namespace strata::rbd

@@ -31,32 +31,34 @@ int ask_list(std::vector<Item>& items, Count& count, Ask ask) {
 
 Status Image::check(int64_t result, std::string_view what) const {
   if (result >= 0) return {};
-  return link_->error(result, what);
+  return connection_->error(result, what);
 }
 
-Result<std::unique_ptr<Image>> Image::open(std::shared_ptr<Link> link, const std::string& id) {
+Result<std::unique_ptr<Image>> Image::open(std::shared_ptr<Connection> connection,
+                                           const std::string& id) {
   rbd_image_t handle = nullptr;
-  const int result = link->api().open_by_id(link->handle(), id.c_str(), &handle, nullptr);
-  if (result < 0) return link->error(result, "opening the RBD image of id " + id);
-  return std::unique_ptr<Image>(new Image(std::move(link), handle));
+  const int result =
+      connection->api().open_by_id(connection->handle(), id.c_str(), &handle, nullptr);
+  if (result < 0) return connection->error(result, "opening the RBD image of id " + id);
+  return std::unique_ptr<Image>(new Image(std::move(connection), handle));
 }
 
-Result<std::unique_ptr<Image>> Image::open_by_name(std::shared_ptr<Link> link,
+Result<std::unique_ptr<Image>> Image::open_by_name(std::shared_ptr<Connection> connection,
                                                    const std::string& name) {
   rbd_image_t handle = nullptr;
-  const int result = link->api().open(link->handle(), name.c_str(), &handle, nullptr);
-  if (result < 0) return link->error(result, "opening the RBD image " + name);
-  return std::unique_ptr<Image>(new Image(std::move(link), handle));
+  const int result = connection->api().open(connection->handle(), name.c_str(), &handle, nullptr);
+  if (result < 0) return connection->error(result, "opening the RBD image " + name);
+  return std::unique_ptr<Image>(new Image(std::move(connection), handle));
 }
 
-Result<std::unique_ptr<Image>> Image::open_to_read(std::shared_ptr<Link> link,
+Result<std::unique_ptr<Image>> Image::open_to_read(std::shared_ptr<Connection> connection,
                                                    const std::string& id,
                                                    const std::string& snapshot) {
   rbd_image_t handle = nullptr;
-  const int result = link->api().open_by_id_read_only(
-      link->handle(), id.c_str(), &handle, snapshot.empty() ? nullptr : snapshot.c_str());
-  if (result < 0) return link->error(result, "opening the RBD image of id " + id);
-  return std::unique_ptr<Image>(new Image(std::move(link), handle));
+  const int result = connection->api().open_by_id_read_only(
+      connection->handle(), id.c_str(), &handle, snapshot.empty() ? nullptr : snapshot.c_str());
+  if (result < 0) return connection->error(result, "opening the RBD image of id " + id);
+  return std::unique_ptr<Image>(new Image(std::move(connection), handle));
 }
 
 Image::~Image() {
@@ -66,7 +68,7 @@ Image::~Image() {
 
 Result<std::unique_ptr<Image>> Image::open_again_to_read() {
   TRY_ASSIGN(const std::string own, id());
-  return open_to_read(link_, own);
+  return open_to_read(connection_, own);
 }
 
 Result<std::string> Image::id() {
@@ -93,7 +95,7 @@ Status Image::grow(uint64_t size_bytes) {
   return check(api().resize2(handle_, size_bytes, false, progress, nullptr), "resizing the image");
 }
 
-Result<std::string> Image::note(const char* key) {
+Result<std::string> Image::get_metadata(const char* key) {
   std::array<char, kImageTextBytes> text{};
   size_t bytes = text.size();
   const int result = api().metadata_get(handle_, key, text.data(), &bytes);
@@ -102,7 +104,7 @@ Result<std::string> Image::note(const char* key) {
   return std::string(text.data());
 }
 
-Status Image::set_note(const char* key, const std::string& text) {
+Status Image::set_metadata(const char* key, const std::string& text) {
   return check(api().metadata_set(handle_, key, text.c_str()), "keeping a text with an image");
 }
 
@@ -162,7 +164,7 @@ Status Image::acquire_lock() {
 }
 
 void Image::release_lock() noexcept {
-  link_->note(api().lock_release(handle_));
+  connection_->record_result(api().lock_release(handle_));
 }
 
 Status Image::break_lock(const std::string& owner) {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/rbd/link.h"
+#include "blockdev/rbd/connection.h"
 #include "blockdev/volume/cluster_volumes.h"
 
 namespace strata::rbd {
@@ -17,13 +17,14 @@ class Image {
  public:
   // By its id, which renaming leaves as it is. One that is open for writing counts as used on all
   // servers, and is not removed.
-  [[nodiscard]] static Result<std::unique_ptr<Image>> open(std::shared_ptr<Link> link,
+  [[nodiscard]] static Result<std::unique_ptr<Image>> open(std::shared_ptr<Connection> connection,
                                                            const std::string& id);
-  [[nodiscard]] static Result<std::unique_ptr<Image>> open_by_name(std::shared_ptr<Link> link,
-                                                                   const std::string& name);
+  [[nodiscard]] static Result<std::unique_ptr<Image>> open_by_name(
+      std::shared_ptr<Connection> connection, const std::string& name);
   // snapshot: empty for the image as it is now.
   [[nodiscard]] static Result<std::unique_ptr<Image>> open_to_read(
-      std::shared_ptr<Link> link, const std::string& id, const std::string& snapshot = {});
+      std::shared_ptr<Connection> connection, const std::string& id,
+      const std::string& snapshot = {});
   ~Image();
   Image(const Image&) = delete;
   Image& operator=(const Image&) = delete;
@@ -32,8 +33,8 @@ class Image {
   void after_close(std::function<void()> call) { after_close_ = std::move(call); }
 
   [[nodiscard]] rbd_image_t handle() const noexcept { return handle_; }
-  [[nodiscard]] Link& link() const noexcept { return *link_; }
-  [[nodiscard]] const RbdFunctions& api() const noexcept { return link_->api(); }
+  [[nodiscard]] Connection& connection() const noexcept { return *connection_; }
+  [[nodiscard]] const RbdFunctions& api() const noexcept { return connection_->api(); }
 
   [[nodiscard]] Result<std::unique_ptr<Image>> open_again_to_read();
   [[nodiscard]] Result<std::string> id();
@@ -41,8 +42,8 @@ class Image {
   [[nodiscard]] Result<uint64_t> size();
   [[nodiscard]] Status grow(uint64_t size_bytes);
   // A value of the image's RBD metadata; empty if there is none.
-  [[nodiscard]] Result<std::string> note(const char* key);
-  [[nodiscard]] Status set_note(const char* key, const std::string& text);
+  [[nodiscard]] Result<std::string> get_metadata(const char* key);
+  [[nodiscard]] Status set_metadata(const char* key, const std::string& text);
   // Whether a write may be acknowledged before it is on the drives.
   [[nodiscard]] Result<bool> has_cache();
   // Clients that have it open for writing, this handle included.
@@ -69,10 +70,11 @@ class Image {
                                                                bool exact);
 
  private:
-  Image(std::shared_ptr<Link> link, rbd_image_t handle) : link_(std::move(link)), handle_(handle) {}
+  Image(std::shared_ptr<Connection> connection, rbd_image_t handle)
+      : connection_(std::move(connection)), handle_(handle) {}
   [[nodiscard]] Status check(int64_t result, std::string_view what) const;
 
-  const std::shared_ptr<Link> link_;
+  const std::shared_ptr<Connection> connection_;
   const rbd_image_t handle_;
   std::function<void()> after_close_;
 };

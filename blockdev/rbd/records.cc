@@ -93,12 +93,13 @@ Result<ClusterVolume> decode(const std::string& row) {
 
 WriterRecord decode_writer(const std::string& row) {
   WriterRecord out;
-  std::istringstream(row) >> out.address >> out.client >> out.host >> out.life_sign;
+  std::istringstream(row) >> out.address >> out.client >> out.host >> out.liveness_token;
   return out;
 }
 
 std::string encode_writer(const WriterRecord& writer) {
-  return fmt::format("{} {} {} {}", writer.address, writer.client, writer.host, writer.life_sign);
+  return fmt::format("{} {} {} {}", writer.address, writer.client, writer.host,
+                     writer.liveness_token);
 }
 
 Error changed_meanwhile(const ClusterVolume& volume) {
@@ -110,7 +111,7 @@ Error changed_meanwhile(const ClusterVolume& volume) {
 }  // namespace
 
 int Records::write(const Rows& expected, const Rows& set, const std::vector<std::string>& removed) {
-  const ceph::RadosFunctions& api = link_->pool().api();
+  const ceph::RadosFunctions& api = connection_->pool().api();
   rados_write_op_t op = api.create_write_op();
   for (const auto& [key, value] : expected) {
     api.write_op_omap_cmp2(op, key.data(), kEqual, value.data(), key.size(), value.size(), nullptr);
@@ -130,15 +131,16 @@ int Records::write(const Rows& expected, const Rows& set, const std::vector<std:
     api.write_op_omap_rm_keys2(op, gone.data(), gone_bytes.data(), gone.size());
   }
   const int result = ObjectWait(api).run([&](rados_completion_t completion) {
-    return api.aio_write_op_operate(op, link_->handle(), completion, kRecordsObject, nullptr, 0);
+    return api.aio_write_op_operate(op, connection_->handle(), completion, kRecordsObject, nullptr,
+                                    0);
   });
   api.release_write_op(op);
-  link_->note(result);
+  connection_->record_result(result);
   return result;
 }
 
 Result<Records::Rows> Records::read(const std::string& prefix) {
-  const ceph::RadosFunctions& api = link_->pool().api();
+  const ceph::RadosFunctions& api = connection_->pool().api();
   Rows out;
   unsigned char more = 1;
   while (more != 0) {
@@ -150,7 +152,7 @@ Result<Records::Rows> Records::read(const std::string& prefix) {
     api.read_op_omap_get_vals2(op, after.c_str(), prefix.c_str(), kRowsMax, &rows, &more,
                                &row_result);
     int result = ObjectWait(api).run([&](rados_completion_t completion) {
-      return api.aio_read_op_operate(op, link_->handle(), completion, kRecordsObject, 0);
+      return api.aio_read_op_operate(op, connection_->handle(), completion, kRecordsObject, 0);
     });
     if (result >= 0) result = row_result;
     char* key = nullptr;
@@ -166,22 +168,22 @@ Result<Records::Rows> Records::read(const std::string& prefix) {
     if (result == -ENOENT) {
       return Error(Code::kIo, "the Ceph pool, or the list of volumes in it, is gone");
     }
-    if (result < 0) return link_->error(result, "reading the list of volumes in the cluster");
+    if (result < 0) return connection_->error(result, "reading the list of volumes in the cluster");
   }
   return out;
 }
 
 Status Records::open() {
-  const ceph::RadosFunctions& api = link_->pool().api();
+  const ceph::RadosFunctions& api = connection_->pool().api();
   for (const char* const object : {kRecordsObject, kTrashObject}) {
     rados_write_op_t op = api.create_write_op();
     api.write_op_create(op, 0, nullptr);
     const int result = ObjectWait(api).run([&](rados_completion_t completion) {
-      return api.aio_write_op_operate(op, link_->handle(), completion, object, nullptr,
+      return api.aio_write_op_operate(op, connection_->handle(), completion, object, nullptr,
                                       ceph::kEvenIfFull);
     });
     api.release_write_op(op);
-    if (result < 0) return link_->error(result, "making the list of volumes in the cluster");
+    if (result < 0) return connection_->error(result, "making the list of volumes in the cluster");
   }
   return {};
 }
@@ -228,7 +230,7 @@ Status Records::add(const ClusterVolume& volume) {
     return Error(Code::kAlreadyExists, fmt::format("the volume '{}' exists already in the cluster",
                                                    volume.metadata.name));
   }
-  if (result < 0) return link_->error(result, "adding a volume to the cluster's list");
+  if (result < 0) return connection_->error(result, "adding a volume to the cluster's list");
   return {};
 }
 
@@ -244,7 +246,7 @@ Status Records::change(const ClusterVolume& volume, const volume::Metadata& now)
   }
   const int result = write(expected, set, removed);
   if (result == -ECANCELED) return changed_meanwhile(volume);
-  if (result < 0) return link_->error(result, "changing a volume in the cluster's list");
+  if (result < 0) return connection_->error(result, "changing a volume in the cluster's list");
   return {};
 }
 
@@ -256,7 +258,7 @@ Status Records::remove(const ClusterVolume& volume) {
             {{kRemovedRow + volume.metadata.id, volume.image}},
             {row, users, kNameRow + volume.metadata.name, kWriterRow + volume.metadata.id});
   if (result == -ECANCELED) return changed_meanwhile(volume);
-  if (result < 0) return link_->error(result, "taking a volume off the cluster's list");
+  if (result < 0) return connection_->error(result, "taking a volume off the cluster's list");
   return {};
 }
 
@@ -273,14 +275,14 @@ Status Records::change_users(const std::string& volume_id,
     edit(users);
     const int result = write(expected, {{row, encode_users(users)}}, {});
     if (result >= 0) return {};
-    if (result != -ECANCELED) return link_->error(result, "saying who uses a volume");
+    if (result != -ECANCELED) return connection_->error(result, "saying who uses a volume");
   }
   return Error(Code::kBusy, "other gateways keep opening and closing the volume; try again");
 }
 
 Status Records::forget(const std::string& volume_id) {
   const int result = write({}, {}, {kRemovedRow + volume_id});
-  if (result < 0) return link_->error(result, "forgetting a removed volume");
+  if (result < 0) return connection_->error(result, "forgetting a removed volume");
   return {};
 }
 
@@ -292,13 +294,13 @@ Result<std::optional<WriterRecord>> Records::writer(const std::string& volume_id
 
 Status Records::set_writer(const std::string& volume_id, const WriterRecord& writer) {
   const int result = write({}, {{kWriterRow + volume_id, encode_writer(writer)}}, {});
-  if (result < 0) return link_->error(result, "saying who writes to a volume");
+  if (result < 0) return connection_->error(result, "saying who writes to a volume");
   return {};
 }
 
-void Records::note_ended(const std::string& volume_id, const WriterRecord& writer) {
+void Records::record_exit(const std::string& volume_id, const WriterRecord& writer) {
   WriterRecord ended = writer;
-  ended.life_sign = ceph::LifeSign::kEnded;
+  ended.liveness_token = ceph::LivenessToken::kEnded;
   const std::string row = kWriterRow + volume_id;
   // If it fails they wait a little longer.
   (void)write({{row, encode_writer(writer)}}, {{row, encode_writer(ended)}}, {});
@@ -306,7 +308,7 @@ void Records::note_ended(const std::string& volume_id, const WriterRecord& write
 
 Status Records::clear_writer(const std::string& volume_id) {
   const int result = write({}, {}, {kWriterRow + volume_id});
-  if (result < 0) return link_->error(result, "saying that nobody writes to a volume");
+  if (result < 0) return connection_->error(result, "saying that nobody writes to a volume");
   return {};
 }
 

@@ -20,7 +20,7 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/rbd/link.h"
+#include "blockdev/rbd/connection.h"
 #include "blockdev/rbd/users.h"
 #include "blockdev/volume/cluster_volumes.h"
 
@@ -32,14 +32,14 @@ struct WriterRecord {
   std::string address;  // as locks name it
   uint64_t client = 0;  // Cluster::number() under which its server responds to probes
   std::string host;
-  std::string life_sign = {};  // the text of a ceph::LivenessToken, or its kEnded
+  std::string liveness_token = {};  // the text of a ceph::LivenessToken, or its kEnded
 };
 
 class Records {
  public:
   using Rows = std::map<std::string, std::string>;
 
-  explicit Records(std::shared_ptr<Link> link) : link_(std::move(link)) {}
+  explicit Records(std::shared_ptr<Connection> connection) : connection_(std::move(connection)) {}
   // Makes the object if it is missing.
   [[nodiscard]] Status open();
 
@@ -69,7 +69,7 @@ class Records {
   [[nodiscard]] Status set_writer(const std::string& volume_id, const WriterRecord& writer);
   // Records, for peers on other hosts, that the writer's process has exited. No effect if the
   // writer has changed.
-  void note_ended(const std::string& volume_id, const WriterRecord& writer);
+  void record_exit(const std::string& volume_id, const WriterRecord& writer);
   [[nodiscard]] Status clear_writer(const std::string& volume_id);
 
  private:
@@ -78,7 +78,7 @@ class Records {
                           const std::vector<std::string>& removed);
   [[nodiscard]] Result<Rows> read(const std::string& prefix);
 
-  const std::shared_ptr<Link> link_;
+  const std::shared_ptr<Connection> connection_;
 };
 
 }  // namespace strata::rbd

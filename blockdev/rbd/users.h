@@ -15,13 +15,13 @@
 namespace strata::rbd {
 
 struct Users {
-  struct Gateway {
+  struct Server {
     uint64_t client = 0;  // Cluster::number()
     std::string host;
   };
-  uint64_t changes = 0;                // of this row
-  uint64_t evictions = 0;              // ClusterVolumes::evict
-  std::vector<Gateway> gateways = {};  // also those that died with the volume open
+  uint64_t changes = 0;              // of this row
+  uint64_t evictions = 0;            // ClusterVolumes::evict
+  std::vector<Server> servers = {};  // also those that died with the volume open
 };
 
 [[nodiscard]] std::string encode_users(const Users& users);

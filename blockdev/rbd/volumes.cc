@@ -21,7 +21,7 @@ using volume::ClusterVolume;
 using volume::Metadata;
 
 // The RBD metadata key that holds an image's volume id.
-constexpr const char* kVolumeNote = "strata.volume";
+constexpr const char* kVolumeIdKey = "strata.volume";
 // So many digits of an id are not in a name by chance.
 constexpr size_t kTellingDigits = 16;
 
@@ -34,7 +34,7 @@ class ImageWriter final : public volume::ClusterWriter {
     const ssize_t result = image_.api().write(image_.handle(), offset, bytes.size(),
                                               reinterpret_cast<const char*>(bytes.data()));
     if (result >= 0) return {};
-    return image_.link().error(result, "writing to the image of a new volume");
+    return image_.connection().error(result, "writing to the image of a new volume");
   }
 
  private:
@@ -53,11 +53,11 @@ Error used_elsewhere(const ClusterVolume& volume) {
 
 Result<RbdVolumes::Session> RbdVolumes::connect(std::shared_ptr<ceph::Cluster> cluster) {
   Session made;
-  TRY_ASSIGN(made.link, Link::open(pool_, std::move(cluster)));
-  made.records = std::make_shared<Records>(made.link);
+  TRY_ASSIGN(made.connection, Connection::open(pool_, std::move(cluster)));
+  made.records = std::make_shared<Records>(made.connection);
   TRY(made.records->open());
-  (void)made.link->look_for_room();
-  TRY_ASSIGN(made.bulletin, Bulletin::open(made.link, [this] { on_news(); }));
+  (void)made.connection->check_space();
+  TRY_ASSIGN(made.notifier, PeerNotifier::open(made.connection, [this] { on_news(); }));
   return made;
 }
 
@@ -94,9 +94,9 @@ RbdVolumes::Session RbdVolumes::session() const {
   return session_;
 }
 
-void RbdVolumes::tell() noexcept {
+void RbdVolumes::announce() noexcept {
   const MutexLock lock(mutex_);
-  tell_ = true;
+  announce_ = true;
   wanted_.notify_one();
 }
 
@@ -112,7 +112,7 @@ void RbdVolumes::on_change(std::function<void()> changed) {
 Result<std::vector<ClusterVolume>> RbdVolumes::list() {
   const Session at = session();
   TRY_ASSIGN(Records::List found, at.records->list());
-  const uint64_t own = at.link->pool().cluster().number();
+  const uint64_t own = at.connection->pool().cluster().number();
   const MutexLock lock(mutex_);
   for (ClusterVolume& volume : found.volumes) {
     const auto size = allocated_.find(volume.metadata.id);
@@ -120,7 +120,7 @@ Result<std::vector<ClusterVolume>> RbdVolumes::list() {
     volume.image_missing = missing_.contains(volume.metadata.id);
     const Users& users = found.users[volume.metadata.id];
     volume.evictions = users.evictions;
-    for (const Users::Gateway& one : users.gateways) {
+    for (const Users::Server& one : users.servers) {
       if (one.client == own || dead_.contains(one.client)) continue;
       volume.user = fmt::format("the gateway on {}", one.host);
     }
@@ -134,13 +134,13 @@ Result<std::vector<ClusterVolume>> RbdVolumes::list() {
 
 // The name of a new volume's image is taken: by a volume, by an image of somebody else's, or by
 // what a crash left of a volume in the making.
-Status RbdVolumes::make_room_for(const Session& at, const Metadata& wanted) {
+Status RbdVolumes::reclaim_name(const Session& at, const Metadata& wanted) {
   const std::string& name = wanted.name;
   std::string volume_id;
   size_t users = 0;
   {
-    TRY_ASSIGN(const auto image, Image::open_by_name(at.link, name));
-    TRY_ASSIGN(volume_id, image->note(kVolumeNote));
+    TRY_ASSIGN(const auto image, Image::open_by_name(at.connection, name));
+    TRY_ASSIGN(volume_id, image->get_metadata(kVolumeIdKey));
     // Before the record is looked for: whoever makes the volume closes the image after adding that.
     TRY_ASSIGN(users, image->users());
   }
@@ -158,9 +158,10 @@ Status RbdVolumes::make_room_for(const Session& at, const Metadata& wanted) {
   if (exists) {
     return Error(Code::kAlreadyExists, fmt::format("the volume '{}' exists already", name));
   }
-  const int result = users > 1 ? -EBUSY : at.link->api().remove(at.link->handle(), name.c_str());
+  const int result =
+      users > 1 ? -EBUSY : at.connection->api().remove(at.connection->handle(), name.c_str());
   if (result >= 0 || result == -ENOENT) return {};
-  if (result != -EBUSY) return at.link->error(result, "removing what was left of a volume");
+  if (result != -EBUSY) return at.connection->error(result, "removing what was left of a volume");
   return Error(Code::kConflict,
                fmt::format("a volume '{}' is being made on another gateway, or was until half a "
                            "minute ago",
@@ -168,8 +169,8 @@ Status RbdVolumes::make_room_for(const Session& at, const Metadata& wanted) {
 }
 
 Status RbdVolumes::make_image(const Session& at, const Metadata& metadata) {
-  const RbdFunctions& api = at.link->api();
-  TRY_ASSIGN(const std::string data_pool, at.link->pool_for_data());
+  const RbdFunctions& api = at.connection->api();
+  TRY_ASSIGN(const std::string data_pool, at.connection->pool_for_data());
   rbd_image_options_t options = nullptr;
   api.image_options_create(&options);
   int result = api.image_options_set_uint64(options, RBD_IMAGE_OPTION_FEATURES, kVolumeFeatures);
@@ -177,34 +178,35 @@ Status RbdVolumes::make_image(const Session& at, const Metadata& metadata) {
     result = api.image_options_set_string(options, RBD_IMAGE_OPTION_DATA_POOL, data_pool.c_str());
   }
   const auto make = [&] {
-    return api.create4(at.link->handle(), metadata.name.c_str(), metadata.size_bytes, options);
+    return api.create4(at.connection->handle(), metadata.name.c_str(), metadata.size_bytes,
+                       options);
   };
   if (result >= 0) result = make();
-  Status room;
+  Status reclaimed;
   if (result == -EEXIST) {
-    room = make_room_for(at, metadata);
-    if (room.ok()) result = make();
+    reclaimed = reclaim_name(at, metadata);
+    if (reclaimed.ok()) result = make();
   }
   api.image_options_destroy(options);
-  TRY(room);
+  TRY(reclaimed);
   if (result >= 0) return {};
-  return at.link->error(result, fmt::format("making the RBD image {}", metadata.name));
+  return at.connection->error(result, fmt::format("making the RBD image {}", metadata.name));
 }
 
 Status RbdVolumes::fill_image(const Session& at, ClusterVolume& made, const Fill& fill) {
   const Metadata& metadata = made.metadata;
   // Stays open until the record exists, so that no peer mistakes it for a crash leftover.
-  TRY_ASSIGN(const auto image, Image::open_by_name(at.link, metadata.name));
-  TRY(image->set_note(kVolumeNote, metadata.id));
+  TRY_ASSIGN(const auto image, Image::open_by_name(at.connection, metadata.name));
+  TRY(image->set_metadata(kVolumeIdKey, metadata.id));
   TRY_ASSIGN(made.image, image->id());
   if (fill) {
     ImageWriter writer(*image, stopping_);
     TRY(fill(writer));
-    const int flushed = at.link->api().flush(image->handle());
-    if (flushed < 0) return at.link->error(flushed, "flushing the image of a new volume");
+    const int flushed = at.connection->api().flush(image->handle());
+    if (flushed < 0) return at.connection->error(flushed, "flushing the image of a new volume");
   }
   // If this server stood still for long, another one has removed the image.
-  TRY(Image::open_to_read(at.link, made.image));
+  TRY(Image::open_to_read(at.connection, made.image));
   return at.records->add(made);
 }
 
@@ -215,22 +217,22 @@ Status RbdVolumes::create(const Metadata& metadata, const Fill& fill) {
   Status filled = fill_image(at, made, fill);
   if (!filled.ok()) {
     // Then the name may be another image's by now.
-    if (!made.image.empty() && !Image::open_to_read(at.link, made.image).ok()) return filled;
-    const int result = at.link->api().remove(at.link->handle(), metadata.name.c_str());
+    if (!made.image.empty() && !Image::open_to_read(at.connection, made.image).ok()) return filled;
+    const int result = at.connection->api().remove(at.connection->handle(), metadata.name.c_str());
     if (result < 0) {
       log::warning("volume.image_left",
                    {{"volume", metadata.name},
-                    {"error", at.link->error(result, "removing its image").message}});
+                    {"error", at.connection->error(result, "removing its image").message}});
     }
     return filled;
   }
-  tell();
+  announce();
   return {};
 }
 
 // The name of the volume's image; empty if somebody has removed that by other means.
 Result<std::string> RbdVolumes::name_to_remove(const Session& at, const ClusterVolume& volume) {
-  const auto image = Image::open_to_read(at.link, volume.image);
+  const auto image = Image::open_to_read(at.connection, volume.image);
   if (!image.ok() && image.error().code == Code::kNotFound) return std::string();
   if (!image.ok()) return image.error();
   TRY_ASSIGN(const size_t users, (*image)->users());
@@ -253,11 +255,12 @@ Status RbdVolumes::remove(const ClusterVolume& volume) {
   if (!name.empty()) {
     // Frees the name at once. A full pool refuses that; the image is removed all the same.
     const std::string removed = std::string(kRemovedImage) + volume.metadata.id;
-    at.link->note(at.link->api().rename(at.link->handle(), name.c_str(), removed.c_str()));
+    at.connection->record_result(
+        at.connection->api().rename(at.connection->handle(), name.c_str(), removed.c_str()));
     const MutexLock lock(mutex_);
     removed_ = true;
   }
-  tell();
+  announce();
   return {};
 }
 
@@ -265,26 +268,26 @@ Status RbdVolumes::rename(const ClusterVolume& volume, const std::string& name) 
   const Session at = session();
   std::string old;
   {
-    TRY_ASSIGN(const auto image, Image::open_to_read(at.link, volume.image));
+    TRY_ASSIGN(const auto image, Image::open_to_read(at.connection, volume.image));
     TRY_ASSIGN(const size_t users, image->users());
     if (users > 0) return used_elsewhere(volume);
     TRY_ASSIGN(old, image->name());
   }
-  const RbdFunctions& api = at.link->api();
-  const int result = api.rename(at.link->handle(), old.c_str(), name.c_str());
+  const RbdFunctions& api = at.connection->api();
+  const int result = api.rename(at.connection->handle(), old.c_str(), name.c_str());
   if (result == -EEXIST) {
     return Error(Code::kAlreadyExists,
                  fmt::format("the pool {} has an RBD image '{}' already", pool_, name));
   }
-  if (result < 0) return at.link->error(result, "renaming the volume's image");
+  if (result < 0) return at.connection->error(result, "renaming the volume's image");
   Metadata renamed = volume.metadata;
   renamed.name = name;
   Status changed = at.records->change(volume, renamed);
   if (!changed.ok()) {
-    at.link->note(api.rename(at.link->handle(), name.c_str(), old.c_str()));
+    at.connection->record_result(api.rename(at.connection->handle(), name.c_str(), old.c_str()));
     return changed;
   }
-  tell();
+  announce();
   return {};
 }
 
@@ -293,12 +296,12 @@ Status RbdVolumes::resize(const ClusterVolume& volume, uint64_t size_bytes) {
   TRY_ASSIGN(const auto image, open_to_change(volume, true));
   TRY_ASSIGN(const uint64_t size, image->size());
   // In a full pool the image would grow, and lose its map of objects for good.
-  if (size < size_bytes) TRY(at.link->look_for_room());
+  if (size < size_bytes) TRY(at.connection->check_space());
   if (size < size_bytes) TRY(image->grow(size_bytes));
   Metadata grown = volume.metadata;
   grown.size_bytes = size_bytes;
   TRY(at.records->change(volume, grown));
-  tell();
+  announce();
   return {};
 }
 
@@ -306,35 +309,36 @@ Status RbdVolumes::set(const ClusterVolume& volume, const volume::Provision& pro
   Metadata changed = volume.metadata;
   changed.provision = provision;
   TRY(session().records->change(volume, changed));
-  tell();
+  announce();
   return {};
 }
 
 Result<std::unique_ptr<volume::ClusterDisk>> RbdVolumes::open(const ClusterVolume& volume) {
-  TRY_ASSIGN(std::shared_ptr<Link> link, disk_links_.take());
-  Result<std::unique_ptr<Image>> opened = Image::open(link, volume.image);
+  TRY_ASSIGN(std::shared_ptr<Connection> connection, disk_connections_.take());
+  Result<std::unique_ptr<Image>> opened = Image::open(connection, volume.image);
   // A connection may have been fenced while it was idle.
-  for (size_t tries = 0; link->lost() && tries < DiskLinks::kLinksMax; ++tries) {
-    TRY_ASSIGN(link, disk_links_.take());
-    opened = Image::open(link, volume.image);
+  for (size_t tries = 0; connection->lost() && tries < DiskConnections::kConnectionsMax; ++tries) {
+    TRY_ASSIGN(connection, disk_connections_.take());
+    opened = Image::open(connection, volume.image);
   }
   TRY_ASSIGN(std::unique_ptr<Image> image, std::move(opened));
-  link->note_drives_full(session().link->drives_full());
+  connection->set_drives_full(session().connection->drives_full());
   TRY(enter_as_user(session(), volume.metadata.id, *image));
   // Over the same connection: once fenced, it cannot overwrite the next writer's row.
-  return RbdDisk::open(std::move(image), std::make_shared<Records>(link), volume.metadata, peers());
+  return RbdDisk::open(std::move(image), std::make_shared<Records>(connection), volume.metadata,
+                       peers());
 }
 
 Result<std::unique_ptr<Image>> RbdVolumes::open_to_change(const ClusterVolume& volume,
                                                           bool may_fence) {
   const Session at = session();
-  TRY_ASSIGN(auto image, Image::open(at.link, volume.image));
+  TRY_ASSIGN(auto image, Image::open(at.connection, volume.image));
   TRY(WriterLock(*image, at.records, volume.metadata, peers()).reach_owner(may_fence));
   return image;
 }
 
 Result<std::vector<volume::ClusterSnapshot>> RbdVolumes::snapshots(const ClusterVolume& volume) {
-  TRY_ASSIGN(const auto image, Image::open_to_read(session().link, volume.image));
+  TRY_ASSIGN(const auto image, Image::open_to_read(session().connection, volume.image));
   return image->snapshots();
 }
 
@@ -372,14 +376,14 @@ Status RbdVolumes::roll_back(const ClusterVolume& volume, const std::string& nam
 
 Result<std::unique_ptr<device::BlockDevice>> RbdVolumes::open_snapshot(const ClusterVolume& volume,
                                                                        const std::string& name) {
-  TRY_ASSIGN(auto image, Image::open_to_read(session().link, volume.image, name));
+  TRY_ASSIGN(auto image, Image::open_to_read(session().connection, volume.image, name));
   return RbdDisk::open_snapshot(std::move(image));
 }
 
 Result<std::vector<volume::ByteRange>> RbdVolumes::changes(const ClusterVolume& volume,
                                                            const std::string& from,
                                                            const std::string& to) {
-  TRY_ASSIGN(const auto image, Image::open_to_read(session().link, volume.image, to));
+  TRY_ASSIGN(const auto image, Image::open_to_read(session().connection, volume.image, to));
   TRY_ASSIGN(const uint64_t size, image->size());
   // The map of objects says at once which have changed; only those are asked for details.
   TRY_ASSIGN(const auto objects, image->changes(from, 0, size, false));

@@ -18,8 +18,8 @@
 #include <string>
 #include <thread>
 
-#include "blockdev/rbd/bulletin.h"
 #include "blockdev/rbd/image.h"
+#include "blockdev/rbd/peer_notifier.h"
 #include "blockdev/rbd/records.h"
 #include "blockdev/rbd/writer_lock.h"
 #include "blockdev/volume/cluster_volumes.h"
@@ -73,25 +73,25 @@ class RbdVolumes final : public volume::ClusterVolumes {
  private:
   // A connection and the objects that depend on it. Replaced when the connection is lost.
   struct Session {
-    std::shared_ptr<Link> link;
+    std::shared_ptr<Connection> connection;
     std::shared_ptr<Records> records;
-    std::shared_ptr<Bulletin> bulletin;
+    std::shared_ptr<PeerNotifier> notifier;
   };
 
-  explicit RbdVolumes(std::string pool) : pool_(std::move(pool)), disk_links_(pool_) {}
+  explicit RbdVolumes(std::string pool) : pool_(std::move(pool)), disk_connections_(pool_) {}
   [[nodiscard]] Result<Session> connect(std::shared_ptr<ceph::Cluster> cluster);
   [[nodiscard]] Session session() const;
-  void tell() noexcept;
+  void announce() noexcept;
   void on_news() noexcept;
   [[nodiscard]] Peers peers();
   // Probes all peers, and records the result for these clients.
-  [[nodiscard]] Result<std::map<uint64_t, Heard>> ask(const std::set<uint64_t>& clients);
+  [[nodiscard]] Result<std::map<uint64_t, Liveness>> ask(const std::set<uint64_t>& clients);
   // See WriterLock::reach_owner.
   [[nodiscard]] Result<std::unique_ptr<Image>> open_to_change(const volume::ClusterVolume& volume,
                                                               bool may_fence);
 
   [[nodiscard]] Status make_image(const Session& at, const volume::Metadata& metadata);
-  [[nodiscard]] Status make_room_for(const Session& at, const volume::Metadata& wanted);
+  [[nodiscard]] Status reclaim_name(const Session& at, const volume::Metadata& wanted);
   [[nodiscard]] Status fill_image(const Session& at, volume::ClusterVolume& made, const Fill& fill);
   [[nodiscard]] Result<std::string> name_to_remove(const Session& at,
                                                    const volume::ClusterVolume& volume);
@@ -108,15 +108,15 @@ class RbdVolumes final : public volume::ClusterVolumes {
   void remove_images(const Session& at, const Records::List& known) REQUIRES(own_thread_);
 
   const std::string pool_;
-  DiskLinks disk_links_;
-  ceph::Silences silences_;
+  DiskConnections disk_connections_;
+  ceph::FailureDetector failure_detector_;
   std::atomic<bool> stopping_{false};  // whoever fills a volume gives up
   mutable Mutex mutex_;
   std::condition_variable wanted_;
   Session session_ GUARDED_BY(mutex_);
   bool ends_ GUARDED_BY(mutex_) = false;
   bool news_ GUARDED_BY(mutex_) = false;
-  bool tell_ GUARDED_BY(mutex_) = false;
+  bool announce_ GUARDED_BY(mutex_) = false;
   bool removed_ GUARDED_BY(mutex_) = true;                        // there may be images to remove
   std::map<std::string, uint64_t> allocated_ GUARDED_BY(mutex_);  // by volume id
   std::set<std::string> missing_ GUARDED_BY(mutex_);              // ids of volumes without an image

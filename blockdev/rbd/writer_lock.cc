@@ -43,21 +43,21 @@ Result<std::optional<WriterRecord>> WriterLock::other_owner() {
 }
 
 bool WriterLock::has_ended(const WriterRecord& owner) const {
-  return image_.link().pool().cluster().life_sign().has_ended(owner.life_sign);
+  return image_.connection().pool().cluster().liveness_token().has_ended(owner.liveness_token);
 }
 
-Result<Heard> WriterLock::wait_for(const WriterRecord& owner) {
+Result<Liveness> WriterLock::wait_for(const WriterRecord& owner) {
   const SteadyTime began = std::chrono::steady_clock::now();
   while (!has_ended(owner)) {
     const SteadyTime asked = std::chrono::steady_clock::now();
-    TRY_ASSIGN(const Heard heard, peers_.ask(owner.client));
-    if (heard != Heard::kSilent) return heard;
+    TRY_ASSIGN(const Liveness liveness, peers_.ask(owner.client));
+    if (liveness != Liveness::kSilent) return liveness;
     if (asked - began > kWaitMax) {
       return Error(Code::kTimeout, "the cluster is too slow to tell which gateways live");
     }
     std::this_thread::sleep_until(asked + kAskEvery);
   }
-  return Heard::kOverdue;
+  return Liveness::kOverdue;
 }
 
 Status WriterLock::fence(const WriterRecord& owner) {
@@ -73,8 +73,8 @@ Status WriterLock::take() {
   for (int tries = 0; tries < kEnterTries; ++tries) {
     TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
     if (owner) {
-      TRY_ASSIGN(const Heard heard, wait_for(*owner));
-      if (heard == Heard::kAnswers) return in_use(*owner);
+      TRY_ASSIGN(const Liveness liveness, wait_for(*owner));
+      if (liveness == Liveness::kAlive) return in_use(*owner);
       TRY(fence(*owner));
       continue;
     }
@@ -94,17 +94,18 @@ Status WriterLock::take() {
 Status WriterLock::begin_as_owner() {
   // Before the first write, so that a successor knows which client to fence.
   TRY_ASSIGN(const std::string address, image_.lock_owner());
-  TRY(records_->set_writer(volume_.id,
-                           {.address = address,
-                            .client = peers_.own,
-                            .host = host_name(),
-                            .life_sign = image_.link().pool().cluster().life_sign().text()}));
+  TRY(records_->set_writer(
+      volume_.id,
+      {.address = address,
+       .client = peers_.own,
+       .host = host_name(),
+       .liveness_token = image_.connection().pool().cluster().liveness_token().text()}));
   // Until it has seen a flush librbd waits for each write, for the sake of guests that know none.
   // Clients of ours are told that flushes count.
   const int flushed = image_.api().flush(image_.handle());
-  if (flushed < 0) return image_.link().error(flushed, "flushing the image of a volume");
+  if (flushed < 0) return image_.connection().error(flushed, "flushing the image of a volume");
   held_ = true;
-  put_off_ = false;
+  deferred_ = false;
   return {};
 }
 
@@ -113,29 +114,29 @@ Status WriterLock::enter() {
   return held_ ? Status() : take();
 }
 
-Status WriterLock::enter_or_put_off() {
+Status WriterLock::enter_or_defer() {
   // A first write is waiting for the owner: this client's writes share its fate.
   if (!mutex_.try_lock()) return {};
   const MutexLock lock(mutex_, std::adopt_lock);
   if (held_) return {};
   TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
   if (!owner || has_ended(*owner)) return take();
-  TRY_ASSIGN(const Heard heard, peers_.ask(owner->client));
-  if (heard == Heard::kAnswers) return in_use(*owner);
+  TRY_ASSIGN(const Liveness liveness, peers_.ask(owner->client));
+  if (liveness == Liveness::kAlive) return in_use(*owner);
   silent_owner_ = *owner;
-  put_off_at_ = std::chrono::steady_clock::now();
-  put_off_ = true;
+  deferred_at_ = std::chrono::steady_clock::now();
+  deferred_ = true;
   return {};
 }
 
-Status WriterLock::enter_late() {
+Status WriterLock::enter_deferred() {
   const MutexLock lock(mutex_);
   if (held_) return {};
   TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
   if (!owner || owner->address != silent_owner_.address) return in_use(silent_owner_);
-  if (peers_.silences.answered_since(owner->client, put_off_at_)) return in_use(*owner);
-  TRY_ASSIGN(const Heard heard, wait_for(*owner));
-  if (heard == Heard::kAnswers) return in_use(*owner);
+  if (peers_.failure_detector.answered_since(owner->client, deferred_at_)) return in_use(*owner);
+  TRY_ASSIGN(const Liveness liveness, wait_for(*owner));
+  if (liveness == Liveness::kAlive) return in_use(*owner);
   TRY(fence(*owner));
   return take();
 }
@@ -143,8 +144,8 @@ Status WriterLock::enter_late() {
 Status WriterLock::reach_owner(bool may_fence) {
   TRY_ASSIGN(const std::optional<WriterRecord> owner, other_owner());
   if (!owner) return {};
-  TRY_ASSIGN(const Heard heard, wait_for(*owner));
-  if (heard == Heard::kAnswers) return {};
+  TRY_ASSIGN(const Liveness liveness, wait_for(*owner));
+  if (liveness == Liveness::kAlive) return {};
   if (may_fence || has_ended(*owner)) return fence(*owner);
   return Error(
       Code::kBusy,
@@ -155,12 +156,12 @@ Status WriterLock::reach_owner(bool may_fence) {
 
 void WriterLock::leave() noexcept {
   const MutexLock lock(mutex_);
-  put_off_ = false;
+  deferred_ = false;
   if (held_.exchange(false)) give_back();
 }
 
 void WriterLock::give_back() noexcept {
-  if (image_.link().lost()) return;
+  if (image_.connection().lost()) return;
   const Status cleared = records_->clear_writer(volume_.id);
   if (!cleared.ok()) {
     log::warning("volume.writer_left",

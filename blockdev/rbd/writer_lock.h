@@ -9,7 +9,7 @@
 // A lock held by another program, such as QEMU, is requested as any RBD client would. librbd breaks
 // it once its owner has been gone for half a minute.
 //
-// Thread rule: from any thread. All but `held` and `put_off` wait for the cluster.
+// Thread rule: from any thread. All but `held` and `deferred` wait for the cluster.
 #pragma once
 
 #include <atomic>
@@ -21,12 +21,12 @@
 #include "blockdev/rbd/image.h"
 #include "blockdev/rbd/records.h"
 #include "common/base/mutex.h"
-#include "common/ceph/silences.h"
+#include "common/ceph/failure_detector.h"
 
 namespace strata::rbd {
 
-enum class Heard : uint8_t {
-  kAnswers,
+enum class Liveness : uint8_t {
+  kAlive,
   kSilent,   // but not for long
   kOverdue,  // for so long that it may be fenced
 };
@@ -34,8 +34,8 @@ enum class Heard : uint8_t {
 // This server's view of the other servers of the pool.
 struct Peers {
   uint64_t own = 0;  // this server's client number in probes
-  std::function<Result<Heard>(uint64_t client)> ask;
-  const ceph::Silences& silences;
+  std::function<Result<Liveness>(uint64_t client)> ask;
+  const ceph::FailureDetector& failure_detector;
 };
 
 class WriterLock {
@@ -53,13 +53,13 @@ class WriterLock {
   // kConflict, naming the server that writes.
   [[nodiscard]] Status enter();
   // The same, but if the owner is silent, locking is deferred until the first write.
-  [[nodiscard]] Status enter_or_put_off();
+  [[nodiscard]] Status enter_or_defer();
   // Takes a deferred lock. Also kConflict if the owner has responded or changed since, because data
   // that the client has read may be stale.
-  [[nodiscard]] Status enter_late();
+  [[nodiscard]] Status enter_deferred();
   void leave() noexcept;
   [[nodiscard]] bool held() const noexcept { return held_.load(std::memory_order_acquire); }
-  [[nodiscard]] bool put_off() const noexcept { return put_off_.load(std::memory_order_acquire); }
+  [[nodiscard]] bool deferred() const noexcept { return deferred_.load(std::memory_order_acquire); }
 
   // Waits until the lock's owner responds. Call before an operation that librbd forwards to the
   // owner, since librbd would fence a silent one. kBusy if there is no response, unless may_fence.
@@ -71,7 +71,7 @@ class WriterLock {
   [[nodiscard]] Result<std::optional<WriterRecord>> other_owner();
   [[nodiscard]] bool has_ended(const WriterRecord& owner) const;
   // Probes the owner until it responds or is overdue.
-  [[nodiscard]] Result<Heard> wait_for(const WriterRecord& owner);
+  [[nodiscard]] Result<Liveness> wait_for(const WriterRecord& owner);
   [[nodiscard]] Status fence(const WriterRecord& owner);
   [[nodiscard]] Status take() REQUIRES(mutex_);
   [[nodiscard]] Status begin_as_owner() REQUIRES(mutex_);
@@ -83,10 +83,10 @@ class WriterLock {
   const volume::Metadata volume_;
   const Peers peers_;
   std::atomic<bool> held_{false};
-  std::atomic<bool> put_off_{false};
+  std::atomic<bool> deferred_{false};
   Mutex mutex_;                                   // held while the lock is taken or given back
   WriterRecord silent_owner_ GUARDED_BY(mutex_);  // the owner when locking was deferred
-  SteadyTime put_off_at_ GUARDED_BY(mutex_){};
+  SteadyTime deferred_at_ GUARDED_BY(mutex_){};
 };
 
 // What a server is called in messages to others: this host's name.

@@ -5,7 +5,7 @@
 #include <iterator>
 #include <thread>
 
-#include "blockdev/snapshot/chunk_crew.h"
+#include "blockdev/snapshot/chunk_workers.h"
 #include "common/base/log.h"
 #include "common/base/zeros.h"
 
@@ -106,7 +106,7 @@ Result<Manifest> ClusterSnapshotter::run_claimed(const Snapshotter::Request& req
   const std::optional<Base> none;
   auto made = copy(request, claim, instant, request.full ? none : base);
   if (made.ok()) remove_old(instant, base);
-  if (made.ok() || is_left_()) return made;
+  if (made.ok() || is_handed_over_()) return made;
   if (const Status gone = cluster_.remove_snapshot(volume_, instant); !gone.ok()) {
     log::warning("snapshot.instant_left",
                  {{"volume", request.volume_name}, {"error", gone.error().message}});
@@ -116,14 +116,15 @@ Result<Manifest> ClusterSnapshotter::run_claimed(const Snapshotter::Request& req
 
 // A write in any of the snapshots was submitted before all volumes were paused. So every write
 // acknowledged before it is in them too.
-Status ClusterSnapshotter::take_together(const std::string& instant, CommonInstant& common) {
+Status ClusterSnapshotter::take_together(const std::string& instant, ConsistencyGroup& common) {
   // Waits for a dead server before the pause, not during it.
   TRY(pause_(false));
   Error late(Code::kTimeout, "the volumes could not be held still together; try again");
-  if (!common.ready.meet(Deadline::after(kClusterReadyWaitMax))) return late;
+  if (!common.ready.arrive_and_wait(Deadline::after(kClusterReadyWaitMax))) return late;
   const Deadline end = Deadline::after(kClusterPauseMax);
   Status taken = pause_(true);
-  if (taken.ok()) taken = common.still.meet(end) ? cluster_.take_snapshot(volume_, instant) : late;
+  if (taken.ok())
+    taken = common.quiesced.arrive_and_wait(end) ? cluster_.take_snapshot(volume_, instant) : late;
   const bool in_time = !end.passed(std::chrono::steady_clock::now());
   // If this fails, the pause ends by itself.
   (void)pause_(false);
@@ -164,8 +165,8 @@ Result<Manifest> ClusterSnapshotter::copy(const Snapshotter::Request& request,
       return {};
     });
   };
-  TRY(run_chunk_crew(changed.size(), make_work,
-                     [&] { return repository_.claims().renew(claim, as_bytes(request.name)); }));
+  TRY(run_chunk_workers(changed.size(), make_work,
+                        [&] { return repository_.claims().renew(claim, as_bytes(request.name)); }));
   const MutexLock lock(mutex_);
   out.new_bytes = new_bytes_;
   if (base) {

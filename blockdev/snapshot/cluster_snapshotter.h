@@ -31,18 +31,18 @@ class ClusterSnapshotter {
   // Pauses requests to the volume on every server, for up to kClusterPauseMax, or resumes them.
   using Pause = std::function<Status(bool on)>;
   // Whether an unfinished snapshot is left for a peer to resume, with its cluster snapshot.
-  using IsLeft = std::function<bool()>;
+  using IsHandedOver = std::function<bool()>;
   // Reference arguments outlive this.
   ClusterSnapshotter(volume::ClusterVolumes& cluster, volume::ClusterVolume volume,
                      Repository& repository, const io::Clock& clock, JobProgress& progress,
-                     Pause pause, IsLeft is_left)
+                     Pause pause, IsHandedOver is_handed_over)
       : cluster_(cluster),
         volume_(std::move(volume)),
         repository_(repository),
         clock_(clock),
         progress_(progress),
         pause_(std::move(pause)),
-        is_left_(std::move(is_left)) {}
+        is_handed_over_(std::move(is_handed_over)) {}
 
   [[nodiscard]] Result<chunks::Manifest> run(const Snapshotter::Request& request);
 
@@ -56,7 +56,7 @@ class ClusterSnapshotter {
   [[nodiscard]] Result<std::optional<Base>> find_base(const std::string& instant);
   [[nodiscard]] Result<chunks::Manifest> run_claimed(const Snapshotter::Request& request,
                                                      const std::string& claim);
-  [[nodiscard]] Status take_together(const std::string& instant, CommonInstant& common);
+  [[nodiscard]] Status take_together(const std::string& instant, ConsistencyGroup& common);
   [[nodiscard]] Result<chunks::Manifest> copy(const Snapshotter::Request& request,
                                               const std::string& claim, const std::string& instant,
                                               const std::optional<Base>& base);
@@ -70,7 +70,7 @@ class ClusterSnapshotter {
   const io::Clock& clock_;
   JobProgress& progress_;
   const Pause pause_;
-  const IsLeft is_left_;
+  const IsHandedOver is_handed_over_;
   Mutex mutex_;
   std::vector<chunks::ManifestEntry> entries_ GUARDED_BY(mutex_);
   uint64_t new_bytes_ GUARDED_BY(mutex_) = 0;

@@ -39,8 +39,8 @@ void CollectQueue::load() {
   }
   const MutexLock lock(mutex_);
   saved_ = lines;
-  while (const auto place = volume::take_value(lines, "place")) {
-    Pass& pass = entries_[std::string(*place)].pass;
+  while (const auto location = volume::take_value(lines, "place")) {
+    Pass& pass = entries_[std::string(*location)].pass;
     pass.requests = 1;
     pass.after_restart = true;
     while (lines.starts_with("release ")) {
@@ -56,10 +56,10 @@ void CollectQueue::save() {
     return one.second.users.empty() && one.second.pass.requests == 0;
   });
   std::string lines;
-  for (const auto& [place, entry] : entries_) {
+  for (const auto& [location, entry] : entries_) {
     // The own repository is collected at every start anyway.
-    if (place == kOwnPlace && entry.pass.released.empty()) continue;
-    lines += fmt::format("place {}\n", place);
+    if (location == kOwnLocation && entry.pass.released.empty()) continue;
+    lines += fmt::format("place {}\n", location);
     for (const std::string& id : entry.pass.released) lines += fmt::format("release {}\n", id);
   }
   if (path_.empty() || lines == saved_) return;
@@ -71,21 +71,21 @@ void CollectQueue::save() {
   }
 }
 
-void CollectQueue::begin_use(const std::string& place, const std::string& id) {
+void CollectQueue::begin_use(const std::string& location, const std::string& id) {
   const MutexLock lock(mutex_);
-  entries_[place].users.insert(id);
+  entries_[location].users.insert(id);
   save();
 }
 
-void CollectQueue::end_use(const std::string& place, const std::string& id) {
+void CollectQueue::end_use(const std::string& location, const std::string& id) {
   const MutexLock lock(mutex_);
-  entries_[place].users.erase(id);
+  entries_[location].users.erase(id);
   save();
 }
 
 void CollectQueue::release(const std::string& volume_id) {
   const MutexLock lock(mutex_);
-  for (auto& [place, entry] : entries_) {
+  for (auto& [location, entry] : entries_) {
     if (entry.users.erase(volume_id) == 0) continue;
     entry.pass.released.insert(volume_id);
     ++entry.pass.requests;
@@ -94,9 +94,9 @@ void CollectQueue::release(const std::string& volume_id) {
   save();
 }
 
-void CollectQueue::request(const std::string& place) {
+void CollectQueue::request(const std::string& location) {
   const MutexLock lock(mutex_);
-  Entry& entry = entries_[place];
+  Entry& entry = entries_[location];
   ++entry.pass.requests;
   entry.due = {};
   save();
@@ -109,11 +109,11 @@ void CollectQueue::forget_own() {
   save();
 }
 
-CollectQueue::Pass CollectQueue::pending(const std::string& place) {
+CollectQueue::Pass CollectQueue::pending(const std::string& location) {
   const MutexLock lock(mutex_);
-  const auto found = entries_.find(place);
+  const auto found = entries_.find(location);
   Pass out = found == entries_.end() ? Pass{} : found->second.pass;
-  out.place = place;
+  out.location = location;
   return out;
 }
 
@@ -121,18 +121,18 @@ std::optional<CollectQueue::Pass> CollectQueue::next(SteadyTime now) {
   const MutexLock lock(mutex_);
   std::optional<Pass> out;
   SteadyTime earliest = now;
-  for (const auto& [place, entry] : entries_) {
+  for (const auto& [location, entry] : entries_) {
     if (entry.pass.requests == 0 || entry.due > earliest) continue;
     earliest = entry.due;
     out = entry.pass;
-    out->place = place;
+    out->location = location;
   }
   return out;
 }
 
 void CollectQueue::finish(const Pass& pass) {
   const MutexLock lock(mutex_);
-  Entry& entry = entries_[pass.place];
+  Entry& entry = entries_[pass.location];
   entry.pass.requests -= std::min(pass.requests, entry.pass.requests);
   entry.pass.after_restart = false;
   entry.pass.failures = 0;
@@ -142,7 +142,7 @@ void CollectQueue::finish(const Pass& pass) {
 
 void CollectQueue::postpone(const Pass& pass, SteadyTime until) {
   const MutexLock lock(mutex_);
-  Entry& entry = entries_[pass.place];
+  Entry& entry = entries_[pass.location];
   entry.pass.failures = pass.failures;
   entry.due = until;
 }

@@ -19,7 +19,7 @@ namespace strata::snapshot {
 class CollectQueue {
  public:
   struct Pass {
-    std::string place;
+    std::string location;
     uint64_t requests = 0;           // that this pass covers
     bool after_restart = false;      // claims of the previous process may be there
     std::set<std::string> released;  // ids of volumes whose claims are to be removed
@@ -32,17 +32,17 @@ class CollectQueue {
 
   // The snapshot or restored volume of that id has a claim in the repository, until end_use or
   // release.
-  void begin_use(const std::string& place, const std::string& id);
-  void end_use(const std::string& place, const std::string& id);
+  void begin_use(const std::string& location, const std::string& id);
+  void end_use(const std::string& location, const std::string& id);
   // The volume needs its claim no longer. Does nothing if it uses no repository.
   void release(const std::string& volume_id);
   // A pass over the repository is due now.
-  void request(const std::string& place);
+  void request(const std::string& location);
   // Drops the entries of repositories in this server's own buckets, which have been removed.
   void forget_own();
 
   // What a pass over the repository would have to do now.
-  [[nodiscard]] Pass pending(const std::string& place);
+  [[nodiscard]] Pass pending(const std::string& location);
   // The pass that has been due for the longest time. It stays due until one of the two below.
   [[nodiscard]] std::optional<Pass> next(SteadyTime now);
   void finish(const Pass& pass);

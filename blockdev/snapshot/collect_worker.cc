@@ -19,13 +19,13 @@ constexpr uint32_t kPassFailuresMax = 400;
 }  // namespace
 
 void CollectWorker::look_for_work() {
-  for (Repository* place : places_.open()) {
-    place->store().place().close_idle();
-    if (place->take_garbage_note()) queue_.request(place->name());
+  for (Repository* repository : repositories_.open()) {
+    repository->store().backend().close_idle();
+    if (repository->take_garbage_flag()) queue_.request(repository->name());
   }
   const SteadyTime now = clock_.steady_now();
   if (begun_.exchange(false) || now >= own_due_) {
-    queue_.request(std::string(kOwnPlace));
+    queue_.request(std::string(kOwnLocation));
     own_due_ = now + kPeriod;
   }
   pass_ = queue_.next(now);
@@ -33,26 +33,26 @@ void CollectWorker::look_for_work() {
 
 Result<bool> CollectWorker::step_pass() {
   if (!collector_) {
-    TRY_ASSIGN(Repository * repository, places_.prepare(*pass_));
+    TRY_ASSIGN(Repository * repository, repositories_.prepare(*pass_));
     collector_.emplace(repository->store(), repository->claims());
   }
   Result<bool> more = collector_->step();
   const MutexLock lock(mutex_);
   totals_ = collector_->totals();
-  if (more.ok() && !*more) errors_.erase(pass_->place);
+  if (more.ok() && !*more) errors_.erase(pass_->location);
   return more;
 }
 
 void CollectWorker::postpone(const Error& error) {
   if (error.code == Code::kBusy) return queue_.postpone(*pass_, clock_.steady_now() + kBusyWait);
-  log::warning("snapshot.gc_failed", {{"place", pass_->place}, {"error", error.message}});
+  log::warning("snapshot.gc_failed", {{"place", pass_->location}, {"error", error.message}});
   if (++pass_->failures == kPassFailuresMax) {
     queue_.finish(*pass_);
   } else {
     queue_.postpone(*pass_, clock_.steady_now() + std::chrono::seconds(pass_->failures));
   }
   const MutexLock lock(mutex_);
-  errors_[pass_->place] = error.message;
+  errors_[pass_->location] = error.message;
 }
 
 // A failed pass is not a failed step: the scheduler's back-off would delay other repositories too.
@@ -80,8 +80,8 @@ worker::Progress CollectWorker::progress() const {
   out.findings = totals_.removed;
   out.note = fmt::format("{} manifests, {} chunks kept, {} removed", totals_.manifests,
                          totals_.kept, totals_.removed);
-  for (const auto& [place, error] : errors_)
-    out.note += fmt::format("; {} failed: {}", place, error);
+  for (const auto& [location, error] : errors_)
+    out.note += fmt::format("; {} failed: {}", location, error);
   return out;
 }
 

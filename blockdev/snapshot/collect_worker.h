@@ -19,15 +19,15 @@ namespace strata::snapshot {
 
 class CollectWorker final : public worker::Worker {
  public:
-  struct Places {
+  struct Repositories {
     // The repositories that are open now.
     std::function<std::vector<Repository*>()> open;
     // Opens the repository of a pass, and removes the claims in it that are not needed any more.
     std::function<Result<Repository*>(const CollectQueue::Pass&)> prepare;
   };
   // Queue and clock outlive this.
-  CollectWorker(CollectQueue& queue, const io::Clock& clock, Places places)
-      : queue_(queue), clock_(clock), places_(std::move(places)) {}
+  CollectWorker(CollectQueue& queue, const io::Clock& clock, Repositories repositories)
+      : queue_(queue), clock_(clock), repositories_(std::move(repositories)) {}
 
   [[nodiscard]] std::string_view name() const noexcept override { return "snapshot-gc"; }
   [[nodiscard]] std::string_view purpose() const noexcept override {
@@ -44,7 +44,7 @@ class CollectWorker final : public worker::Worker {
 
   CollectQueue& queue_;
   const io::Clock& clock_;
-  const Places places_;
+  const Repositories repositories_;
   std::atomic<bool> begun_{false};
   ThreadChecker thread_;  // the worker's
   SteadyTime own_due_ GUARDED_BY(thread_){};

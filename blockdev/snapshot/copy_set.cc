@@ -38,11 +38,11 @@ Status CopySet::begin(const Bitmap* frozen, uint64_t size_bytes) {
   cursor_ = 0;
   ahead_ends_ = false;
   error_.reset();
-  room_ = KeptRoom::create(slabs_max_, memory_);
+  pool_ = SlabPool::create(slabs_max_, memory_);
   return {};
 }
 
-std::optional<uint64_t> CopySet::leave_out_zeroes(uint64_t from, BlockingIo& image) {
+std::optional<uint64_t> CopySet::skip_zeroes(uint64_t from, BlockingIo& image) {
   uint64_t size = 0;
   std::optional<uint64_t> first;
   {
@@ -56,7 +56,7 @@ std::optional<uint64_t> CopySet::leave_out_zeroes(uint64_t from, BlockingIo& ima
   uint64_t zeroes_from = at;
   const auto end_zeroes = [&] {
     const uint64_t end = at == size ? chunks::chunks_of(size) : at / chunks::kChunkBytes;
-    leave_out({(zeroes_from + chunks::kChunkBytes - 1) / chunks::kChunkBytes, end});
+    skip({(zeroes_from + chunks::kChunkBytes - 1) / chunks::kChunkBytes, end});
   };
   const auto extents = image.extents(at, size - at, memory);
   for (const device::Extent& extent : extents) {
@@ -71,7 +71,7 @@ std::optional<uint64_t> CopySet::leave_out_zeroes(uint64_t from, BlockingIo& ima
 }
 
 // Safe by invariant 3: a pending chunk with nothing kept is unchanged since the instant.
-void CopySet::leave_out(ChunkRange zeroes) {
+void CopySet::skip(ChunkRange zeroes) {
   while (zeroes.first < zeroes.end) {
     const uint64_t end = std::min(zeroes.end, zeroes.first + kLeftOutAtOnce);
     const MutexLock lock(mutex_);
@@ -124,7 +124,7 @@ Status CopySet::read_scratch(uint64_t offset, MutableBytes into) {
 }
 
 // The kept blocks over the chunk's bytes as they were read from the image.
-Status CopySet::put_over(const KeptChunk& kept, uint64_t chunk, MutableBytes bytes) {
+Status CopySet::overlay(const KeptChunk& kept, uint64_t chunk, MutableBytes bytes) {
   ByteVector from_scratch;
   for (const KeptRun& run : kept.runs) {
     const auto count = static_cast<size_t>(std::bit_width(run.blocks));
@@ -201,7 +201,7 @@ Result<std::optional<uint64_t>> CopySet::next(BlockingIo& image, MutableBytes in
   if (error_) return *error_;
   lock.unlock();
   if (!done.ok()) return done.error();
-  TRY(put_over(kept, *chunk, into));
+  TRY(overlay(kept, *chunk, into));
   return chunk;
 }
 
@@ -217,7 +217,7 @@ void CopySet::end() {
   in_scratch_.clear();
   forget_kept();
   // Reads still in flight keep the pool alive through their pieces.
-  room_.reset();
+  pool_.reset();
   const MutexLock scratch_lock(scratch_mutex_);
   if (scratch_ == nullptr) return;
   scratch_.reset();

@@ -43,7 +43,7 @@
 
 #include "blockdev/snapshot/bitmap.h"
 #include "blockdev/snapshot/blocking_io.h"
-#include "blockdev/snapshot/kept_room.h"
+#include "blockdev/snapshot/slab_pool.h"
 #include "common/base/mutex.h"
 #include "common/io/file_system.h"
 
@@ -53,10 +53,10 @@ class CopySet {
  public:
   // Preserved chunks in memory: 16 MiB; more go to the scratch file.
   static constexpr size_t kInMemoryMax = 32;
-  static constexpr uint64_t kBlockBytes = KeptRoom::kBlockBytes;
+  static constexpr uint64_t kBlockBytes = SlabPool::kBlockBytes;
   static constexpr size_t kBlocksPerChunk = chunks::kChunkBytes / kBlockBytes;
   // A small write touches at most this many blocks.
-  static constexpr size_t kSmallWriteBlocksMax = KeptRoom::kPieceBlocksMax;
+  static constexpr size_t kSmallWriteBlocksMax = SlabPool::kPieceBlocksMax;
   // Limit per chunk: keeping this many blocks takes about as long as reading all 512 KiB.
   static constexpr size_t kBlocksKeptMax = 32;
   // Kept runs of all chunks together, in memory and in the scratch file: bounds the memory for
@@ -88,7 +88,7 @@ class CopySet {
 
   // scratch_path: a file that nobody else uses; removed at the end. slabs_max: of the memory for
   // kept blocks. memory: where that is taken from, or null. files and memory outlive this.
-  CopySet(io::FileSystem& files, std::string scratch_path, size_t slabs_max = KeptRoom::kSlabsMax,
+  CopySet(io::FileSystem& files, std::string scratch_path, size_t slabs_max = SlabPool::kSlabsMax,
           MemoryAccount* memory = nullptr)
       : files_(files),
         scratch_path_(std::move(scratch_path)),
@@ -100,7 +100,7 @@ class CopySet {
   // Drops pending chunks that the image reports as zeroes, starting at chunk `from`. Returns where
   // to continue; nullopt at the end, or if the image cannot report extents. Call before the first
   // next().
-  [[nodiscard]] std::optional<uint64_t> leave_out_zeroes(uint64_t from, BlockingIo& image);
+  [[nodiscard]] std::optional<uint64_t> skip_zeroes(uint64_t from, BlockingIo& image);
   // Keeps all of the chunks that are written to again and again, before a write has to wait for it;
   // returns after end_keeping_ahead. The scratch file grows by it only while an eighth of its
   // filesystem is free.
@@ -109,11 +109,11 @@ class CopySet {
   // For a write to these bytes.
   [[nodiscard]] Plan plan(uint64_t offset, uint64_t length) const;
   // Memory for the run's data; nullptr if exhausted, and the slow-path thread has to keep the run.
-  [[nodiscard]] KeptRoom::Piece room_for(const BlockRun& run);
+  [[nodiscard]] SlabPool::Piece buffer_for(const BlockRun& run);
   // The number of bytes to read: the part of the run inside the snapshot.
   [[nodiscard]] uint64_t bytes_inside(const BlockRun& run) const;
   // Reports the result of reading the run into the piece.
-  void kept(const BlockRun& run, KeptRoom::Piece piece, const Status& read);
+  void kept(const BlockRun& run, SlabPool::Piece piece, const Status& read);
   // Reads the runs and keeps them, in memory or in the scratch file.
   void keep_blocks(const std::vector<BlockRun>& runs, BlockingIo& image);
   // When it returns nothing in the range needs copying any more.
@@ -144,14 +144,14 @@ class CopySet {
   struct KeptRun {
     uint8_t first = 0;
     uint8_t blocks = 0;     // bit i: first + i
-    KeptRoom::Piece piece;  // or, if there is none,
+    SlabPool::Piece piece;  // or, if there is none,
     uint64_t offset = 0;    // in the scratch file
   };
   struct KeptChunk {
     std::bitset<kBlocksPerChunk> blocks;
     std::vector<KeptRun> runs;
   };
-  void leave_out(ChunkRange zeroes);
+  void skip(ChunkRange zeroes);
   [[nodiscard]] bool needed(uint64_t chunk) const REQUIRES(mutex_);
   [[nodiscard]] bool none_being_read(ChunkRange range) const REQUIRES(mutex_);
   [[nodiscard]] std::optional<uint64_t> choose() REQUIRES(mutex_);
@@ -163,9 +163,9 @@ class CopySet {
   [[nodiscard]] Status read_and_keep(std::span<const BlockRun> runs, BlockingIo& image);
   [[nodiscard]] Result<uint64_t> append_to_scratch(Bytes bytes);
   [[nodiscard]] Status read_scratch(uint64_t offset, MutableBytes into);
-  void note_kept(const BlockRun& run, KeptRoom::Piece piece, uint64_t offset) REQUIRES(mutex_);
+  void record_kept(const BlockRun& run, SlabPool::Piece piece, uint64_t offset) REQUIRES(mutex_);
   [[nodiscard]] KeptChunk take_kept(uint64_t chunk) REQUIRES(mutex_);
-  [[nodiscard]] Status put_over(const KeptChunk& kept, uint64_t chunk, MutableBytes bytes);
+  [[nodiscard]] Status overlay(const KeptChunk& kept, uint64_t chunk, MutableBytes bytes);
   [[nodiscard]] uint64_t inside(const BlockRun& run) const noexcept REQUIRES(mutex_);
   void forget_kept() noexcept REQUIRES(mutex_);
   void fail(const Error& error) REQUIRES(mutex_);
@@ -185,7 +185,7 @@ class CopySet {
   std::vector<uint64_t> being_read_ GUARDED_BY(mutex_);
   std::deque<Preserved> in_memory_ GUARDED_BY(mutex_);
   std::deque<InScratch> in_scratch_ GUARDED_BY(mutex_);
-  std::shared_ptr<KeptRoom> room_ GUARDED_BY(mutex_);
+  std::shared_ptr<SlabPool> pool_ GUARDED_BY(mutex_);
   // Of chunks that are needed.
   std::unordered_map<uint64_t, KeptChunk> partly_kept_ GUARDED_BY(mutex_);
   // The oldest first; some are copied already.

@@ -8,7 +8,8 @@
 namespace strata::snapshot {
 namespace {
 
-constexpr std::string_view kNoRoom = "no room to preserve what a snapshot in progress still needs";
+constexpr std::string_view kNoScratchSpace =
+    "no room to preserve what a snapshot in progress still needs";
 
 // Size of one write to the scratch file. The page cache keeps each write as one unit, and this size
 // is the cheapest.
@@ -57,24 +58,24 @@ uint64_t CopySet::bytes_inside(const BlockRun& run) const {
   return inside(run);
 }
 
-KeptRoom::Piece CopySet::room_for(const BlockRun& run) {
-  std::shared_ptr<KeptRoom> room;
+SlabPool::Piece CopySet::buffer_for(const BlockRun& run) {
+  std::shared_ptr<SlabPool> pool;
   {
     const MutexLock lock(mutex_);
-    room = room_;
+    pool = pool_;
   }
-  return room == nullptr ? KeptRoom::Piece() : room->take(run.count);
+  return pool == nullptr ? SlabPool::Piece() : pool->take(run.count);
 }
 
-void CopySet::kept(const BlockRun& run, KeptRoom::Piece piece, const Status& read) {
+void CopySet::kept(const BlockRun& run, SlabPool::Piece piece, const Status& read) {
   const MutexLock lock(mutex_);
-  if (read.ok()) return note_kept(run, std::move(piece), 0);
+  if (read.ok()) return record_kept(run, std::move(piece), 0);
   if (pending_ == nullptr) return;
   fail(read.error());
   changed_.notify_all();
 }
 
-void CopySet::note_kept(const BlockRun& run, KeptRoom::Piece piece, uint64_t offset) {
+void CopySet::record_kept(const BlockRun& run, SlabPool::Piece piece, uint64_t offset) {
   // One that was copied in the meantime needs them no more.
   if (pending_ == nullptr || error_ || !needed(run.chunk)) return;
   const auto [at, is_first] = partly_kept_.try_emplace(run.chunk);
@@ -114,14 +115,14 @@ void CopySet::keep_blocks(const std::vector<BlockRun>& runs, BlockingIo& image) 
 }
 
 Status CopySet::read_and_keep(std::span<const BlockRun> runs, BlockingIo& image) {
-  std::vector<KeptRoom::Piece> memory;
+  std::vector<SlabPool::Piece> memory;
   std::vector<BlockingIo::Piece> reads;
   std::optional<ChunkBuffer> buffer;
   size_t buffered = 0;
   memory.reserve(runs.size());
   reads.reserve(runs.size());
   for (const BlockRun& run : runs) {
-    std::byte* into = memory.emplace_back(room_for(run)).get();
+    std::byte* into = memory.emplace_back(buffer_for(run)).get();
     if (into == nullptr) {
       if (!buffer) {
         TRY_ASSIGN(buffer, ChunkBuffer::create());
@@ -140,7 +141,7 @@ Status CopySet::read_and_keep(std::span<const BlockRun> runs, BlockingIo& image)
   for (size_t i = 0; i < runs.size(); ++i) {
     const uint64_t at = offset;
     if (memory[i] == nullptr) offset += runs[i].count * kBlockBytes;
-    note_kept(runs[i], std::move(memory[i]), at);
+    record_kept(runs[i], std::move(memory[i]), at);
   }
   return {};
 }
@@ -161,7 +162,7 @@ Result<uint64_t> CopySet::append_to_scratch(Bytes bytes) {
   for (uint64_t done = 0; done < bytes.size(); done += kScratchWriteBytes) {
     const Bytes piece = bytes.subspan(done, std::min(kScratchWriteBytes, bytes.size() - done));
     const Status written = scratch->write_at(offset + done, piece);
-    if (!written.ok()) return written.error().with_context(kNoRoom);
+    if (!written.ok()) return written.error().with_context(kNoScratchSpace);
   }
   return offset;
 }
@@ -247,7 +248,7 @@ Status CopySet::preserve_one(uint64_t chunk, uint64_t size_bytes, BlockingIo& im
     // Waiting writers may proceed before the chunk is in the scratch file.
     changed_.notify_all();
   }
-  TRY(put_over(kept, chunk, buffer->bytes()));
+  TRY(overlay(kept, chunk, buffer->bytes()));
   if (MemoryLease memory; memory.grow_to(memory_, chunks::kChunkBytes)) {
     const MutexLock lock(mutex_);
     if (in_memory_.size() < kInMemoryMax) {

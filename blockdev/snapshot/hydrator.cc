@@ -26,7 +26,7 @@ void Hydrator::add(HydrationInfo volume) {
   entries_[id] = Entry{.info = std::move(volume)};
 }
 
-void Hydrator::let_go(const std::string& volume_id) {
+void Hydrator::release_holds(const std::string& volume_id) {
   const MutexLock step(step_mutex_);
   {
     const MutexLock lock(mutex_);
@@ -97,7 +97,7 @@ Result<worker::Step> Hydrator::step() {
     return out;
   }
   auto fetched = fetch_some(*volume);
-  const bool others = note_outcome(volume->volume_id, fetched);
+  const bool others = record_outcome(volume->volume_id, fetched);
   if (!fetched.ok()) {
     held_.reset();
     // The scheduler's back-off would delay the other volumes too.
@@ -109,7 +109,7 @@ Result<worker::Step> Hydrator::step() {
   return out;
 }
 
-bool Hydrator::note_outcome(const std::string& volume_id, const Result<uint64_t>& fetched) {
+bool Hydrator::record_outcome(const std::string& volume_id, const Result<uint64_t>& fetched) {
   const MutexLock lock(mutex_);
   const auto found = entries_.find(volume_id);
   if (found == entries_.end()) return true;
@@ -157,7 +157,7 @@ Result<uint64_t> Hydrator::fetch_some(const HydrationInfo& volume) {
   auto chunk = slow.next_absent(cursor);
   if (!chunk) chunk = slow.next_absent(0);
   if (!chunk) {
-    TRY(slow.note_hydration());
+    TRY(slow.persist_hydration());
     held_.reset();
     forget(volume.volume_id);
     hydrated_(volume);

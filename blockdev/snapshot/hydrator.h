@@ -1,7 +1,7 @@
 // Hydrator: the background worker that fetches the missing chunks of lazily restored volumes. Like
 // any worker it can be paused and rate-limited.
 //
-// Thread rule: as every worker; add, forget, let_go and list from any thread.
+// Thread rule: as every worker; add, forget, release_holds and list from any thread.
 #pragma once
 
 #include <functional>
@@ -24,7 +24,7 @@ struct HydrationInfo {
   std::string volume;
   std::string snapshot;
   std::string snapshot_id;
-  std::string place;
+  std::string location;
   uint64_t absent_bytes = 0;  // as far as is known
   uint64_t total_bytes = 0;
   std::string error = {};  // why the last step failed; empty if it did not
@@ -41,7 +41,7 @@ class Hydrator final : public worker::Worker {
   void add(HydrationInfo volume);
   void forget(const std::string& volume_id);
   // Gives up its hold of the volume and takes none for some seconds.
-  void let_go(const std::string& volume_id);
+  void release_holds(const std::string& volume_id);
   // Gives up every hold, and takes none any more.
   void stop();
   [[nodiscard]] std::vector<HydrationInfo> list() const;
@@ -64,7 +64,7 @@ class Hydrator final : public worker::Worker {
   [[nodiscard]] Result<uint64_t> fetch_some(const HydrationInfo& volume) REQUIRES(step_mutex_);
   [[nodiscard]] Status hold(const HydrationInfo& volume) REQUIRES(step_mutex_);
   // Keeps the outcome of a step. True if a volume is left whose last step did not fail.
-  [[nodiscard]] bool note_outcome(const std::string& volume_id, const Result<uint64_t>& fetched);
+  [[nodiscard]] bool record_outcome(const std::string& volume_id, const Result<uint64_t>& fetched);
 
   volume::Catalog& catalog_;
   OpenVolumes& open_;

@@ -15,7 +15,7 @@ FetchPool::~FetchPool() {
     stopping_ = true;
     left.swap(jobs_);
   }
-  news_.notify_all();
+  wake_.notify_all();
   for (Job& job : left) job.done(Error(Code::kClosed, "the server stops"));
   for (std::thread& thread : threads_) thread.join();
 }
@@ -34,7 +34,7 @@ void FetchPool::fetch(const chunks::ChunkId& id, Done done) {
     }
     jobs_.push_back({id, std::move(done)});
   }
-  news_.notify_one();
+  wake_.notify_one();
 }
 
 Result<ChunkBuffer> FetchPool::fetch_now(const chunks::ChunkId& id) {
@@ -48,7 +48,7 @@ void FetchPool::work() {
     Job job;
     {
       UniqueLock lock(mutex_);
-      news_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || !jobs_.empty(); });
+      wake_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || !jobs_.empty(); });
       if (jobs_.empty()) return;
       job = std::move(jobs_.front());
       jobs_.pop_front();

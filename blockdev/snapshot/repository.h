@@ -42,7 +42,7 @@ class FetchPool final : public ChunkFetcher {
 
   chunks::ChunkStore& store_;
   Mutex mutex_;
-  std::condition_variable news_;
+  std::condition_variable wake_;
   std::deque<Job> jobs_ GUARDED_BY(mutex_);
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::vector<std::thread> threads_ GUARDED_BY(mutex_);  // begun by the first fetch
@@ -50,12 +50,12 @@ class FetchPool final : public ChunkFetcher {
 
 class Repository {
  public:
-  Repository(std::string place_name, std::unique_ptr<chunks::ObjectPlace> place,
+  Repository(std::string location, std::unique_ptr<chunks::RepositoryBackend> backend,
              std::string server_id, const io::Clock& clock,
              std::shared_ptr<chunks::ClaimSet> held = std::make_shared<chunks::ClaimSet>())
-      : name_(std::move(place_name)),
-        store_(std::move(place)),
-        claims_(store_.place(), std::move(server_id), clock, std::move(held)),
+      : name_(std::move(location)),
+        store_(std::move(backend)),
+        claims_(store_.backend(), std::move(server_id), clock, std::move(held)),
         fetcher_(store_) {}
 
   // The location, as recorded in a volume's files.
@@ -64,8 +64,8 @@ class Repository {
   [[nodiscard]] chunks::Claims& claims() noexcept { return claims_; }
   [[nodiscard]] ChunkFetcher& fetcher() noexcept { return fetcher_; }
   // Chunks may have become garbage: the collecting worker looks at the repository soon.
-  void note_garbage() noexcept { garbage_.store(true); }
-  [[nodiscard]] bool take_garbage_note() noexcept { return garbage_.exchange(false); }
+  void flag_garbage() noexcept { garbage_.store(true); }
+  [[nodiscard]] bool take_garbage_flag() noexcept { return garbage_.exchange(false); }
 
  private:
   const std::string name_;

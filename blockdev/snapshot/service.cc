@@ -54,14 +54,14 @@ class SnapshotService::Lease final : public device::ExportLease {
   std::unique_ptr<device::BlockDevice> device_;
 };
 
-SnapshotService::SnapshotService(Ground ground)
-    : ground_(std::move(ground)),
-      queue_(ground_.files, ground_.queue_path),
-      hydrator_(ground_.catalog, open_, ground_.clock,
+SnapshotService::SnapshotService(Deps deps)
+    : deps_(std::move(deps)),
+      queue_(deps_.files, deps_.queue_path),
+      hydrator_(deps_.catalog, open_, deps_.clock,
                 [this](const HydrationInfo& volume) { hydrated(volume); }),
       collector_(
-          queue_, ground_.clock,
-          {.open = [this] { return open_places(); },
+          queue_, deps_.clock,
+          {.open = [this] { return open_repositories(); },
            .prepare = [this](const CollectQueue::Pass& pass) { return prepare_pass(pass); }}) {}
 
 SnapshotService::~SnapshotService() {
@@ -69,21 +69,21 @@ SnapshotService::~SnapshotService() {
 }
 
 Status SnapshotService::start() {
-  answer_peers(true);
-  for (const volume::VolumeInfo& volume : ground_.catalog.list()) {
+  handle_peer_requests(true);
+  for (const volume::VolumeInfo& volume : deps_.catalog.list()) {
     if (volume.in_cluster) continue;
-    const auto tracking = VolumeState::read_tracking(ground_.files, volume.folder);
+    const auto tracking = VolumeState::read_tracking(deps_.files, volume.folder);
     // A damaged file is told when the volume is opened; its claim stays.
     if (!tracking.ok() || !tracking->origin) continue;
-    queue_.begin_use(tracking->origin->place, volume.id);
+    queue_.begin_use(tracking->origin->location, volume.id);
     hydrator_.add({.volume_id = volume.id,
                    .volume = volume.name,
                    .snapshot = tracking->origin->name,
                    .snapshot_id = tracking->origin->id,
-                   .place = tracking->origin->place});
+                   .location = tracking->origin->location});
   }
   // Stale claims only waste space, so a failure here does not prevent the start.
-  CollectQueue::Pass own = queue_.pending(std::string(kOwnPlace));
+  CollectQueue::Pass own = queue_.pending(std::string(kOwnLocation));
   own.after_restart = true;
   const Result<Repository*> cleaned = prepare_pass(own);
   if (!cleaned.ok()) {
@@ -95,13 +95,13 @@ Status SnapshotService::start() {
 void SnapshotService::stop_retries() {
   const MutexLock lock(mutex_);
   stopping_ = true;
-  for (const auto& [name, one] : repositories_) one->store().place().stop();
+  for (const auto& [name, one] : repositories_) one->store().backend().stop();
 }
 
 void SnapshotService::stop() {
   stop_retries();
   jobs_.stop();
-  answer_peers(false);
+  handle_peer_requests(false);
   hydrator_.stop();
 }
 
@@ -116,79 +116,79 @@ std::string SnapshotService::random_id() {
   return codec::to_hex(Bytes(raw));
 }
 
-Result<Repository*> SnapshotService::repository(const std::string& place) {
-  TRY(check_place(place));
+Result<Repository*> SnapshotService::repository(const std::string& location) {
+  TRY(check_location(location));
   const MutexLock lock(mutex_);
-  const auto found = repositories_.find(place);
+  const auto found = repositories_.find(location);
   if (found != repositories_.end()) return found->second.get();
-  if (repositories_.size() >= kPlacesMax) {
+  if (repositories_.size() >= kRepositoriesMax) {
     return Error(Code::kTooLarge, fmt::format("more than {} different places for snapshots since "
                                               "the start; restart the server",
-                                              kPlacesMax));
+                                              kRepositoriesMax));
   }
-  TRY_ASSIGN(auto made, ground_.make_place(place));
+  TRY_ASSIGN(auto made, deps_.make_backend(location));
   if (stopping_) made->stop();
-  auto repository = std::make_unique<Repository>(place, std::move(made), ground_.server_id,
-                                                 ground_.clock, held_claims_);
-  if (place == kOwnPlace && peers().shared()) repository->claims().share_with(peers());
-  return repositories_.emplace(place, std::move(repository)).first->second.get();
+  auto repository = std::make_unique<Repository>(location, std::move(made), deps_.server_id,
+                                                 deps_.clock, held_claims_);
+  if (location == kOwnLocation && peers().shared()) repository->claims().share_with(peers());
+  return repositories_.emplace(location, std::move(repository)).first->second.get();
 }
 
 Result<std::unique_ptr<device::BlockDevice>> SnapshotService::wrap(
     const volume::OpenVolume& volume, std::unique_ptr<device::BlockDevice> image) {
   TrackedDevice::Parts parts;
   parts.image = std::move(image);
-  TRY_ASSIGN(parts.state, VolumeState::open(ground_.files, volume.folder, volume.id));
+  TRY_ASSIGN(parts.state, VolumeState::open(deps_.files, volume.folder, volume.id));
   if (const auto& origin = parts.state->tracking().origin; origin) {
-    TRY_ASSIGN(Repository * from, repository(origin->place));
+    TRY_ASSIGN(Repository * from, repository(origin->location));
     parts.fetcher = &from->fetcher();
-    TRY_ASSIGN(parts.recoding,
-               Recoding::make(data_keys(), parts.state->origin()->data_key, volume.data_key));
+    TRY_ASSIGN(parts.reencryptor,
+               Reencryptor::make(data_keys(), parts.state->origin()->data_key, volume.data_key));
     // Its files may have been away at the start.
     const std::vector<HydrationInfo> known = hydrator_.list();
     if (std::ranges::find(known, volume.id, &HydrationInfo::volume_id) == known.end()) {
-      queue_.begin_use(origin->place, volume.id);
+      queue_.begin_use(origin->location, volume.id);
       hydrator_.add({.volume_id = volume.id,
                      .volume = volume.name,
                      .snapshot = origin->name,
                      .snapshot_id = origin->id,
-                     .place = origin->place});
+                     .location = origin->location});
     }
   }
   parts.name = volume.name;
   parts.preserved_path = io::join_path(volume.folder, "preserved");
-  parts.files = &ground_.files;
-  parts.memory = ground_.memory;
+  parts.files = &deps_.files;
+  parts.memory = deps_.memory;
   parts.on_close = [this, id = volume.id] { open_.remove(id); };
   // Left by a crash during a snapshot.
-  (void)ground_.files.remove_file(parts.preserved_path);
+  (void)deps_.files.remove_file(parts.preserved_path);
   TRY_ASSIGN(auto device, TrackedDevice::open(std::move(parts)));
   open_.add(volume.id, *device);
   return std::unique_ptr<device::BlockDevice>(std::move(device));
 }
 
 Status SnapshotService::check_files(const volume::OpenVolume& volume) {
-  return VolumeState::check(ground_.files, volume.folder, volume.id);
+  return VolumeState::check(deps_.files, volume.folder, volume.id);
 }
 
 Result<bool> SnapshotService::repair_files(const volume::OpenVolume& volume) {
-  return VolumeState::repair(ground_.files, volume.folder, volume.id);
+  return VolumeState::repair(deps_.files, volume.folder, volume.id);
 }
 
-void SnapshotService::let_go(const std::string& volume_id) {
-  hydrator_.let_go(volume_id);
+void SnapshotService::release_holds(const std::string& volume_id) {
+  hydrator_.release_holds(volume_id);
 }
 
-bool SnapshotService::is_making(const std::string& volume_id) {
+bool SnapshotService::is_snapshotting(const std::string& volume_id) {
   if (alone_.is_locked(making_lock(volume_id)).value()) return true;
   const Result<bool> locked = peers().is_locked(making_lock(volume_id));
   return !locked.ok() || *locked;
 }
 
 Result<uint64_t> SnapshotService::create(const std::string& volume, const std::string& name,
-                                         const std::string& place, uint64_t rate,
+                                         const std::string& location, uint64_t rate,
                                          const SnapshotOptions& options) {
-  TRY_ASSIGN(const volume::VolumeInfo info, ground_.catalog.show(volume));
+  TRY_ASSIGN(const volume::VolumeInfo info, deps_.catalog.show(volume));
   if (info.size_bytes % volume::kVolumeBytesMin != 0) {
     return Error(Code::kUnsupported,
                  fmt::format("snapshots hold whole blocks of 4 KiB, and the image of '{}' ends "
@@ -197,7 +197,7 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
   }
   // Other programs may have changed an image of the user while the server was stopped.
   const bool untracked = info.device && info.device->is_image();
-  TRY_ASSIGN(Repository * to, repository(place));
+  TRY_ASSIGN(Repository * to, repository(location));
   Snapshotter::Request request{.volume_name = info.name,
                                .volume_id = info.id,
                                .name = name,
@@ -206,11 +206,11 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
                                .common = options.common,
                                .data_key = info.data_key,
                                .full = options.full || untracked,
-                               .lock = options.ties.lock.get(),
+                               .lock = options.hooks.lock.get(),
                                .resumed = options.resumed,
                                .urgent = options.urgent};
   if (name.empty()) {
-    const auto seconds = std::chrono::floor<std::chrono::seconds>(ground_.clock.wall_now());
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(deps_.clock.wall_now());
     request.name = fmt::format("{}-{}-{}", info.name, seconds.time_since_epoch().count(),
                                request.id.substr(0, 4));
   }
@@ -223,13 +223,13 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
                  fmt::format("a snapshot of '{}' is being made already; wait for it", info.name));
   }
   auto work = [this, request, to, making = SharedLock(std::move(*taken)),
-               ties = options.ties](JobProgress& progress) mutable {
+               hooks = options.hooks](JobProgress& progress) mutable {
     queue_.begin_use(to->name(), request.id);
     auto made = make_snapshot(request, *to, progress);
-    if (request.common) request.common->call_off();
+    if (request.common) request.common->cancel();
     end_use(*to, request.id, !made.ok() && progress.instant.load());
     making.reset();
-    ties.end(made);
+    hooks.end(made);
     return made;
   };
   return jobs_.begin(fmt::format("snapshot {} of {}", request.name, info.name), std::move(work));
@@ -238,17 +238,17 @@ Result<uint64_t> SnapshotService::create(const std::string& volume, const std::s
 Result<chunks::Manifest> SnapshotService::snapshot_here(const Snapshotter::Request& request,
                                                         Repository& repository,
                                                         JobProgress& progress) {
-  TRY_ASSIGN(const auto hold, ground_.catalog.hold(request.volume_name));
+  TRY_ASSIGN(const auto hold, deps_.catalog.hold(request.volume_name));
   TrackedDevice* const device = open_.find(request.volume_id);
   if (device == nullptr) {
     return Error(Code::kConflict, "the volume was replaced by another of its name; try again");
   }
-  return Snapshotter(*device, repository, ground_.clock, progress).run(request);
+  return Snapshotter(*device, repository, deps_.clock, progress).run(request);
 }
 
 Result<std::string> SnapshotService::make_snapshot(const Snapshotter::Request& request,
                                                    Repository& repository, JobProgress& progress) {
-  const auto there = ground_.catalog.in_cluster(request.volume_name);
+  const auto there = deps_.catalog.in_cluster(request.volume_name);
   TRY_ASSIGN(const chunks::Manifest made,
              there.ok() ? snapshot_in_cluster(request, *there, repository, progress)
                         : snapshot_here(request, repository, progress));
@@ -259,12 +259,12 @@ Result<std::string> SnapshotService::make_snapshot(const Snapshotter::Request& r
 }
 
 Result<volume::VolumeInfo> SnapshotService::restore(const std::string& name,
-                                                    const std::string& place,
+                                                    const std::string& location,
                                                     const std::string& volume,
                                                     const RestoreOptions& options) {
   TRY(chunks::check_snapshot_name(name));
   TRY(volume::check_volume_name(volume));
-  TRY_ASSIGN(Repository * from, repository(place));
+  TRY_ASSIGN(Repository * from, repository(location));
   RestoreOptions wanted = options;
   if (wanted.id.empty()) wanted.id = random_id();
   // Its claim must not be replaced, or removed when this fails.
@@ -274,7 +274,7 @@ Result<volume::VolumeInfo> SnapshotService::restore(const std::string& name,
   // Until the volume's own claim is there this one keeps the collector away.
   const std::string use = wanted.id + "-" + random_id();
   const std::string claim = from->claims().create_key(use);
-  queue_.begin_use(place, use);
+  queue_.begin_use(location, use);
   const Status entered =
       from->claims().enter(claim, as_bytes(volume), Deadline::after(kCollectorEndMax));
   auto made = entered.ok() ? restore_claimed(name, *from, claim, volume, wanted) : entered.error();
@@ -301,14 +301,14 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
   const std::string claim = repository.claims().volume_key(id);
   const Status claimed = repository.claims().renew(claim, chunks::encode_manifest(manifest));
   const DataKey& data_key = wanted.data_key ? wanted.data_key : manifest.data_key;
-  const bool recoded = data_key != manifest.data_key;
+  const bool reencrypted = data_key != manifest.data_key;
   volume::CreateOptions options{
       .id = id,
-      .seeds = VolumeState::restored(id, manifest, repository.name(), recoded),
+      .seeds = VolumeState::restored(id, manifest, repository.name(), reencrypted),
       .provision = wanted.provision,
       .data_key = data_key};
   const uint64_t size_bytes = std::max(manifest.size_bytes, wanted.size_bytes);
-  auto made = claimed.ok() ? ground_.catalog.create(volume, size_bytes, options) : claimed.error();
+  auto made = claimed.ok() ? deps_.catalog.create(volume, size_bytes, options) : claimed.error();
   if (!made.ok()) {
     // A repeated request with the same id may have made the volume meanwhile.
     if (!find_volume(id)) (void)repository.claims().leave(claim);
@@ -320,7 +320,7 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
                  .volume = made->name,
                  .snapshot = name,
                  .snapshot_id = manifest.id,
-                 .place = repository.name(),
+                 .location = repository.name(),
                  .absent_bytes = bytes,
                  .total_bytes = bytes});
   log::info("snapshot.restored", {{"snapshot", name}, {"volume", made->name}});
@@ -328,7 +328,7 @@ Result<volume::VolumeInfo> SnapshotService::restore_claimed(const std::string& n
 }
 
 Result<std::unique_ptr<device::ExportLease>> SnapshotService::lease(const std::string& name) {
-  TRY_ASSIGN(Repository * own, repository(std::string(kOwnPlace)));
+  TRY_ASSIGN(Repository * own, repository(std::string(kOwnLocation)));
   TRY_ASSIGN(chunks::Manifest manifest, own->store().manifest(name));
   std::optional<crypto::Secret> key;
   if (manifest.data_key) {

@@ -31,7 +31,7 @@
 
 namespace strata::snapshot {
 
-inline constexpr size_t kPlacesMax = 16;
+inline constexpr size_t kRepositoriesMax = 16;
 
 struct SnapshotInfo {
   std::string name;
@@ -47,7 +47,7 @@ struct SnapshotInfo {
 };
 
 // The caller's lock and completion callback for a job.
-struct JobTies {
+struct JobHooks {
   // Held until the job ends. If it is lost the job fails, because peers consider it dead.
   std::shared_ptr<worker::PeerLock> lock = {};
   // The job's last step, on its thread; absent: none.
@@ -62,12 +62,12 @@ struct JobTies {
 
 // Optional settings of a new snapshot.
 struct SnapshotOptions {
-  std::string id = {};                         // 32 hexadecimal digits; empty: random
-  std::shared_ptr<CommonInstant> common = {};  // with the snapshots of other volumes; or null
-  bool full = false;                           // as Snapshotter::Request::full
-  bool urgent = false;                         // as Snapshotter::Request::urgent
-  bool resumed = false;                        // see SnapshotService::can_resume()
-  JobTies ties = {};
+  std::string id = {};                            // 32 hexadecimal digits; empty: random
+  std::shared_ptr<ConsistencyGroup> common = {};  // with the snapshots of other volumes; or null
+  bool full = false;                              // as Snapshotter::Request::full
+  bool urgent = false;                            // as Snapshotter::Request::urgent
+  bool resumed = false;                           // see SnapshotService::can_resume()
+  JobHooks hooks = {};
 };
 
 // Optional settings of a restored volume.
@@ -82,19 +82,19 @@ struct RestoreOptions {
 class SnapshotService final : public volume::VolumeHooks {
  public:
   // Creates the backend for a location, without accessing it.
-  using MakePlace =
-      std::function<Result<std::unique_ptr<chunks::ObjectPlace>>(const std::string& place)>;
-  struct Ground {
+  using MakeBackend = std::function<Result<std::unique_ptr<chunks::RepositoryBackend>>(
+      const std::string& location)>;
+  struct Deps {
     io::FileSystem& files;
     volume::Catalog& catalog;
     const io::Clock& clock;
     std::string server_id;  // hexadecimal digits, the same at every start
-    MakePlace make_place;
+    MakeBackend make_backend;
     MemoryAccount* memory = nullptr;  // for what snapshots in progress keep; null: no limit
     std::string queue_path = {};      // the file of the CollectQueue; empty: none
     worker::Peers* peers = nullptr;   // servers sharing the own repository; null: none
   };
-  explicit SnapshotService(Ground ground);
+  explicit SnapshotService(Deps deps);
   ~SnapshotService() override;
   SnapshotService(const SnapshotService&) = delete;
   SnapshotService& operator=(const SnapshotService&) = delete;
@@ -110,46 +110,47 @@ class SnapshotService final : public volume::VolumeHooks {
   // Returns the job id. name: empty for VOLUME-TIME. kConflict while another snapshot of the volume
   // is in progress.
   [[nodiscard]] Result<uint64_t> create(const std::string& volume, const std::string& name,
-                                        const std::string& place, uint64_t rate,
+                                        const std::string& location, uint64_t rate,
                                         const SnapshotOptions& options = {});
   // True if this server is stopping or has lost the job's lock. Unfinished work is then left to a
   // peer or to the next start.
-  [[nodiscard]] bool is_left(const worker::PeerLock& job);
+  [[nodiscard]] bool is_handed_over(const worker::PeerLock& job);
   // Whether the volume is in a cluster that still has the instant of that unfinished snapshot.
   [[nodiscard]] Result<bool> can_resume(const std::string& volume, const std::string& name,
                                         const std::string& id) const;
   // Whether any server is taking a snapshot of the volume.
-  [[nodiscard]] bool is_making(const std::string& volume_id);
-  [[nodiscard]] Result<uint64_t> verify(const std::string& name, const std::string& place);
+  [[nodiscard]] bool is_snapshotting(const std::string& volume_id);
+  [[nodiscard]] Result<uint64_t> verify(const std::string& name, const std::string& location);
   // A copy in the same repository that is encrypted with another key: every chunk is read and
   // stored.
   struct CopyOptions {
     std::string name;
     std::string id;  // 32 hexadecimal digits
     crypto::SealedKey data_key;
-    JobTies ties = {};
+    JobHooks hooks = {};
   };
-  [[nodiscard]] Result<uint64_t> copy_encrypted(const std::string& name, const std::string& place,
+  [[nodiscard]] Result<uint64_t> copy_encrypted(const std::string& name,
+                                                const std::string& location,
                                                 const CopyOptions& options);
   // forget_missing: also releases the claims of restored volumes that are not in the catalogue.
-  [[nodiscard]] Result<uint64_t> collect(const std::string& place, bool forget_missing = false);
+  [[nodiscard]] Result<uint64_t> collect(const std::string& location, bool forget_missing = false);
   // Removes the claim of a snapshot job that is known to be dead, so its chunks become garbage.
   [[nodiscard]] Status drop_claim(const std::string& server_id, const std::string& id);
   [[nodiscard]] Jobs& jobs() noexcept { return jobs_; }
 
-  [[nodiscard]] Result<std::vector<SnapshotInfo>> list(const std::string& place);
-  [[nodiscard]] Result<SnapshotInfo> show(const std::string& name, const std::string& place);
+  [[nodiscard]] Result<std::vector<SnapshotInfo>> list(const std::string& location);
+  [[nodiscard]] Result<SnapshotInfo> show(const std::string& name, const std::string& location);
   // kConflict while it is exported, by any server.
-  [[nodiscard]] Status remove(const std::string& name, const std::string& place);
+  [[nodiscard]] Status remove(const std::string& name, const std::string& location);
   // For a caller that itself removes all snapshots in this server's buckets: drops the state about
   // them. kConflict while one is exported.
   [[nodiscard]] Status forget_own();
   [[nodiscard]] Result<std::vector<chunks::ChangedRange>> diff(const std::string& from,
                                                                const std::string& to,
-                                                               const std::string& place);
+                                                               const std::string& location);
   // A new volume that begins as the snapshot; it can be used at once.
   [[nodiscard]] Result<volume::VolumeInfo> restore(const std::string& name,
-                                                   const std::string& place,
+                                                   const std::string& location,
                                                    const std::string& volume,
                                                    const RestoreOptions& options = {});
   [[nodiscard]] std::vector<HydrationInfo> hydrating() const { return hydrator_.list(); }
@@ -159,16 +160,16 @@ class SnapshotService final : public volume::VolumeHooks {
   // A snapshot of the own repository as a disk. While the lease lives it is not deleted.
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> lease(const std::string& name);
 
-  [[nodiscard]] Result<Repository*> repository(const std::string& place);
-  [[nodiscard]] worker::Peers& peers() noexcept { return ground_.peers ? *ground_.peers : alone_; }
+  [[nodiscard]] Result<Repository*> repository(const std::string& location);
+  [[nodiscard]] worker::Peers& peers() noexcept { return deps_.peers ? *deps_.peers : alone_; }
   // Those of the catalogue.
-  [[nodiscard]] crypto::DataKeys* data_keys() const noexcept { return ground_.catalog.data_keys(); }
+  [[nodiscard]] crypto::DataKeys* data_keys() const noexcept { return deps_.catalog.data_keys(); }
 
   [[nodiscard]] Result<std::unique_ptr<device::BlockDevice>> wrap(
       const volume::OpenVolume& volume, std::unique_ptr<device::BlockDevice> image) override;
   [[nodiscard]] Status check_files(const volume::OpenVolume& volume) override;
   [[nodiscard]] Result<bool> repair_files(const volume::OpenVolume& volume) override;
-  void let_go(const std::string& volume_id) override;
+  void release_holds(const std::string& volume_id) override;
   void removed(const std::string& volume_id) override;
 
  private:
@@ -204,11 +205,11 @@ class SnapshotService final : public volume::VolumeHooks {
                                                               const std::string& volume,
                                                               const RestoreOptions& wanted);
   // Whether this server pauses volumes when the others ask for that.
-  void answer_peers(bool on);
+  void handle_peer_requests(bool on);
   void hydrated(const HydrationInfo& volume);
   // The snapshot or volume of that id has left its claim. garbage: chunks may be left over.
   void end_use(Repository& repository, const std::string& id, bool garbage);
-  [[nodiscard]] std::vector<Repository*> open_places();
+  [[nodiscard]] std::vector<Repository*> open_repositories();
   [[nodiscard]] Result<Repository*> prepare_pass(const CollectQueue::Pass& pass);
   [[nodiscard]] Status clean_claims(Repository& repository, bool forget_missing);
   [[nodiscard]] std::optional<volume::VolumeInfo> find_volume(const std::string& id) const;
@@ -216,7 +217,7 @@ class SnapshotService final : public volume::VolumeHooks {
   [[nodiscard]] bool may_need_origin(const volume::VolumeInfo& volume) const;
   [[nodiscard]] std::string random_id();
 
-  const Ground ground_;
+  const Deps deps_;
   worker::Peers alone_;
   OpenVolumes open_;
   const std::shared_ptr<chunks::ClaimSet> held_claims_ = std::make_shared<chunks::ClaimSet>();

@@ -16,8 +16,8 @@ std::string reading_lock(const std::string& name, int number) {
 
 }  // namespace
 
-Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::string& place) {
-  TRY_ASSIGN(Repository * from, repository(place));
+Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::string& location) {
+  TRY_ASSIGN(Repository * from, repository(location));
   TRY_ASSIGN(const chunks::Manifest manifest, from->store().manifest(name));
   return SnapshotInfo{.name = manifest.name,
                       .id = manifest.id,
@@ -31,14 +31,14 @@ Result<SnapshotInfo> SnapshotService::show(const std::string& name, const std::s
                       .data_key = manifest.data_key};
 }
 
-Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& place) {
-  TRY_ASSIGN(Repository * from, repository(place));
+Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& location) {
+  TRY_ASSIGN(Repository * from, repository(location));
   TRY_ASSIGN(const auto stored, from->store().list_manifests());
   std::vector<SnapshotInfo> out;
   for (const chunks::StoredManifest& one : stored) {
     // A manifest is never changed: one of the same name, time, size and ETag is the same.
-    const std::string key =
-        fmt::format("{} {} {} {} {}", place, one.name, one.modified_ms, one.size_bytes, one.etag);
+    const std::string key = fmt::format("{} {} {} {} {}", location, one.name, one.modified_ms,
+                                        one.size_bytes, one.etag);
     {
       const MutexLock lock(mutex_);
       const auto found = known_.find(key);
@@ -47,7 +47,7 @@ Result<std::vector<SnapshotInfo>> SnapshotService::list(const std::string& place
         continue;
       }
     }
-    auto info = show(one.name, place);
+    auto info = show(one.name, location);
     if (!info.ok()) {
       // Deleted meanwhile, or damaged: `show` and `verify` say how.
       const Code code = info.error().code;
@@ -96,14 +96,14 @@ Result<bool> SnapshotService::is_read(const std::string& name) {
   return exported_.contains(name);
 }
 
-Status SnapshotService::remove(const std::string& name, const std::string& place) {
-  TRY_ASSIGN(Repository * from, repository(place));
+Status SnapshotService::remove(const std::string& name, const std::string& location) {
+  TRY_ASSIGN(Repository * from, repository(location));
   TRY_ASSIGN(const bool there, from->store().has_manifest(name));
   if (!there) {
     return Error(Code::kNotFound, fmt::format("there is no snapshot '{}' in {}", name,
-                                              from->store().place().name()));
+                                              from->store().backend().name()));
   }
-  if (place == kOwnPlace) {
+  if (location == kOwnLocation) {
     TRY_ASSIGN(const bool read, is_read(name));
     if (read) {
       return Error(Code::kConflict, "snapshot_in_use",
@@ -114,9 +114,9 @@ Status SnapshotService::remove(const std::string& name, const std::string& place
   }
   const Status deleted = from->store().remove_manifest(name);
   // Also after an error: perhaps only the response was lost.
-  queue_.request(place);
+  queue_.request(location);
   if (!deleted.ok()) return deleted.error();
-  log::info("snapshot.deleted", {{"snapshot", name}, {"place", place}});
+  log::info("snapshot.deleted", {{"snapshot", name}, {"place", location}});
   return {};
 }
 
@@ -131,15 +131,15 @@ Status SnapshotService::forget_own() {
 
 Result<std::vector<chunks::ChangedRange>> SnapshotService::diff(const std::string& from,
                                                                 const std::string& to,
-                                                                const std::string& place) {
-  TRY_ASSIGN(Repository * repository, repository(place));
+                                                                const std::string& location) {
+  TRY_ASSIGN(Repository * repository, repository(location));
   TRY_ASSIGN(const chunks::Manifest a, repository->store().manifest(from));
   TRY_ASSIGN(const chunks::Manifest b, repository->store().manifest(to));
   return chunks::changed_ranges(a, b);
 }
 
-Result<uint64_t> SnapshotService::verify(const std::string& name, const std::string& place) {
-  TRY_ASSIGN(Repository * from, repository(place));
+Result<uint64_t> SnapshotService::verify(const std::string& name, const std::string& location) {
+  TRY_ASSIGN(Repository * from, repository(location));
   TRY_ASSIGN(const bool there, from->store().has_manifest(name));
   if (!there) return Error(Code::kNotFound, fmt::format("there is no snapshot '{}'", name));
   return jobs_.begin(fmt::format("verify {}", name), [this, name, from](JobProgress& progress) {

@@ -1,7 +1,7 @@
 // SnapshotService: snapshots and restores of cluster volumes.
 #include <algorithm>
 
-#include "blockdev/snapshot/chunk_crew.h"
+#include "blockdev/snapshot/chunk_workers.h"
 #include "blockdev/snapshot/cluster_snapshotter.h"
 #include "blockdev/snapshot/service.h"
 #include "common/base/log.h"
@@ -19,21 +19,21 @@ void pause_here(volume::Catalog& catalog, std::string_view text) {
 
 }  // namespace
 
-void SnapshotService::answer_peers(bool on) {
-  const auto pause = [this](const std::string& text) { pause_here(ground_.catalog, text); };
-  peers().answer(kPauseTopic, on ? worker::Peers::Answer(pause) : nullptr);
+void SnapshotService::handle_peer_requests(bool on) {
+  const auto pause = [this](const std::string& text) { pause_here(deps_.catalog, text); };
+  peers().subscribe(kPauseTopic, on ? worker::Peers::TopicHandler(pause) : nullptr);
 }
 
-bool SnapshotService::is_left(const worker::PeerLock& job) {
+bool SnapshotService::is_handed_over(const worker::PeerLock& job) {
   const MutexLock lock(mutex_);
   return stopping_ || !job.held();
 }
 
 Result<bool> SnapshotService::can_resume(const std::string& volume, const std::string& name,
                                          const std::string& id) const {
-  const auto there = ground_.catalog.in_cluster(volume);
+  const auto there = deps_.catalog.in_cluster(volume);
   if (!there.ok() || there->image_missing) return false;
-  TRY_ASSIGN(const auto instant, find_instant(*ground_.catalog.cluster(), *there, id, name));
+  TRY_ASSIGN(const auto instant, find_instant(*deps_.catalog.cluster(), *there, id, name));
   return instant.has_value();
 }
 
@@ -47,11 +47,11 @@ Result<chunks::Manifest> SnapshotService::snapshot_in_cluster(const Snapshotter:
   }
   const auto pause = [&](bool on) {
     const std::string text = (on ? "+" : "-") + request.volume_name;
-    pause_here(ground_.catalog, text);
+    pause_here(deps_.catalog, text);
     return peers().call(kPauseTopic, text);
   };
-  const auto left = [&] { return request.lock != nullptr && is_left(*request.lock); };
-  ClusterSnapshotter snapshotter(*ground_.catalog.cluster(), volume, repository, ground_.clock,
+  const auto left = [&] { return request.lock != nullptr && is_handed_over(*request.lock); };
+  ClusterSnapshotter snapshotter(*deps_.catalog.cluster(), volume, repository, deps_.clock,
                                  progress, pause, left);
   return snapshotter.run(request);
 }
@@ -67,20 +67,20 @@ Result<volume::VolumeInfo> SnapshotService::restore_in_cluster(const chunks::Man
       .id = wanted.id, .provision = wanted.provision, .data_key = data_key, .in_cluster = true};
   options.fill = [&](volume::ClusterWriter& into) {
     const std::function<Result<ChunkWork>()> make_copy = [&]() -> Result<ChunkWork> {
-      TRY_ASSIGN(auto made, Recoding::make(data_keys(), manifest.data_key, data_key));
-      const std::shared_ptr<Recoding> recoding = std::move(made);
-      return ChunkWork([&, recoding](size_t item, MutableBytes buffer) -> Status {
+      TRY_ASSIGN(auto made, Reencryptor::make(data_keys(), manifest.data_key, data_key));
+      const std::shared_ptr<Reencryptor> reencryptor = std::move(made);
+      return ChunkWork([&, reencryptor](size_t item, MutableBytes buffer) -> Status {
         const chunks::ManifestEntry& entry = manifest.chunks[item];
         TRY(repository.store().get_chunk(entry.id, buffer));
-        if (recoding) recoding->apply(entry.index, buffer);
+        if (reencryptor) reencryptor->apply(entry.index, buffer);
         const uint64_t inside = chunks::bytes_of_chunk(entry.index, manifest.size_bytes);
         return into.write(entry.index * chunks::kChunkBytes, Bytes(buffer).first(inside));
       });
     };
-    return run_chunk_crew(manifest.chunks.size(), make_copy,
-                          [&] { return repository.claims().renew(claim, as_bytes(volume)); });
+    return run_chunk_workers(manifest.chunks.size(), make_copy,
+                             [&] { return repository.claims().renew(claim, as_bytes(volume)); });
   };
-  TRY_ASSIGN(auto made, ground_.catalog.create(
+  TRY_ASSIGN(auto made, deps_.catalog.create(
                             volume, std::max(manifest.size_bytes, wanted.size_bytes), options));
   log::info("snapshot.restored", {{"snapshot", manifest.name}, {"volume", made.name}});
   return made;

@@ -30,7 +30,7 @@ Result<std::string> collect_now(Repository& repository, const JobProgress& progr
 
 }  // namespace
 
-std::vector<Repository*> SnapshotService::open_places() {
+std::vector<Repository*> SnapshotService::open_repositories() {
   const MutexLock lock(mutex_);
   std::vector<Repository*> out;
   out.reserve(repositories_.size());
@@ -39,14 +39,14 @@ std::vector<Repository*> SnapshotService::open_places() {
 }
 
 std::optional<volume::VolumeInfo> SnapshotService::find_volume(const std::string& id) const {
-  for (const volume::VolumeInfo& one : ground_.catalog.list()) {
+  for (const volume::VolumeInfo& one : deps_.catalog.list()) {
     if (one.id == id) return one;
   }
   return std::nullopt;
 }
 
 bool SnapshotService::may_need_origin(const volume::VolumeInfo& volume) const {
-  const auto tracking = VolumeState::read_tracking(ground_.files, volume.folder);
+  const auto tracking = VolumeState::read_tracking(deps_.files, volume.folder);
   return !tracking.ok() || tracking->volume_id != volume.id || tracking->origin.has_value();
 }
 
@@ -72,18 +72,18 @@ Status SnapshotService::clean_claims(Repository& repository, bool forget_missing
 }
 
 Result<Repository*> SnapshotService::prepare_pass(const CollectQueue::Pass& pass) {
-  TRY_ASSIGN(Repository * place, repository(pass.place));
+  TRY_ASSIGN(Repository * target, repository(pass.location));
   for (const std::string& id : pass.released) {
     // A repeated request of a cloud's API may have restored a volume with the same id since.
     const auto volume = find_volume(id);
     const auto tracking =
-        volume ? VolumeState::read_tracking(ground_.files, volume->folder) : Tracking{};
+        volume ? VolumeState::read_tracking(deps_.files, volume->folder) : Tracking{};
     if (!tracking.ok() || tracking->origin) continue;
-    TRY(place->claims().leave(place->claims().volume_key(id)));
-    queue_.end_use(pass.place, id);
+    TRY(target->claims().leave(target->claims().volume_key(id)));
+    queue_.end_use(pass.location, id);
   }
-  if (pass.after_restart) TRY(clean_claims(*place, false));
-  return place;
+  if (pass.after_restart) TRY(clean_claims(*target, false));
+  return target;
 }
 
 void SnapshotService::end_use(Repository& repository, const std::string& id, bool garbage) {
@@ -92,14 +92,14 @@ void SnapshotService::end_use(Repository& repository, const std::string& id, boo
 }
 
 Status SnapshotService::drop_claim(const std::string& server_id, const std::string& id) {
-  TRY_ASSIGN(Repository * own, repository(std::string(kOwnPlace)));
-  TRY(own->store().place().remove(chunks::Claims::create_key(server_id, id)));
-  own->note_garbage();
+  TRY_ASSIGN(Repository * own, repository(std::string(kOwnLocation)));
+  TRY(own->store().backend().remove(chunks::Claims::create_key(server_id, id)));
+  own->flag_garbage();
   return {};
 }
 
 void SnapshotService::hydrated(const HydrationInfo& volume) {
-  const auto from = repository(volume.place);
+  const auto from = repository(volume.location);
   if (!from.ok() || !(*from)->claims().leave((*from)->claims().volume_key(volume.volume_id)).ok()) {
     return queue_.release(volume.volume_id);
   }
@@ -113,8 +113,8 @@ void SnapshotService::removed(const std::string& volume_id) {
   queue_.release(volume_id);
 }
 
-Result<uint64_t> SnapshotService::collect(const std::string& place, bool forget_missing) {
-  TRY_ASSIGN(Repository * from, repository(place));
+Result<uint64_t> SnapshotService::collect(const std::string& location, bool forget_missing) {
+  TRY_ASSIGN(Repository * from, repository(location));
   const auto work = [this, from, forget_missing](JobProgress& progress) -> Result<std::string> {
     TRY(prepare_pass(queue_.pending(from->name())));
     if (forget_missing) TRY(clean_claims(*from, true));

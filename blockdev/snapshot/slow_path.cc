@@ -19,18 +19,18 @@ SlowPath::SlowPath(TrackedDevice& device, TrackedDevice::Parts& parts)
     : device_(device),
       state_(std::move(parts.state)),
       fetcher_(parts.fetcher),
-      recoding_(std::move(parts.recoding)),
+      reencryptor_(std::move(parts.reencryptor)),
       name_(parts.name),
-      copies_(*parts.files, parts.preserved_path, KeptRoom::kSlabsMax, parts.memory) {}
+      copies_(*parts.files, parts.preserved_path, SlabPool::kSlabsMax, parts.memory) {}
 
 SlowPath::~SlowPath() {
   {
     UniqueLock lock(mutex_);
-    news_.wait(lock, [this]() REQUIRES(mutex_) { return fetches_under_way_ == 0; });
+    wake_.wait(lock, [this]() REQUIRES(mutex_) { return fetches_in_flight_ == 0; });
     stopping_ = true;
   }
-  news_.notify_all();
-  if (office_.joinable()) office_.join();
+  wake_.notify_all();
+  if (worker_.joinable()) worker_.join();
 }
 
 Status SlowPath::start() {
@@ -50,21 +50,21 @@ Status SlowPath::start() {
     origin_chunks_ = origin->chunks.size();
     device_.hydrating_.store(true, std::memory_order_release);
   }
-  return start_office();
+  return start_worker();
 }
 
-Status SlowPath::start_office() {
+Status SlowPath::start_worker() {
   const MutexLock lock(mutex_);
   if (started_) return {};
   std::promise<Status> promise;
   std::future<Status> opened = promise.get_future();
-  TRY_ASSIGN(office_, start_thread("the snapshots of a volume",
+  TRY_ASSIGN(worker_, start_thread("the snapshots of a volume",
                                    [this, promise = std::move(promise)]() mutable {
                                      work(std::move(promise));
                                    }));
   Status ready = opened.get();
   started_ = ready.ok();
-  if (!started_) office_.join();
+  if (!started_) worker_.join();
   return ready;
 }
 
@@ -80,18 +80,18 @@ void SlowPath::post_demand(Demand demand) {
     const MutexLock lock(mutex_);
     demands_.push_back(demand);
   }
-  news_.notify_all();
+  wake_.notify_all();
 }
 
-device::IoRequest* SlowPath::take_granted(Lane& lane) noexcept {
+device::IoRequest* SlowPath::take_granted(QueueState& queue_state) noexcept {
   const MutexLock lock(mutex_);
-  return std::exchange(lane.granted, nullptr);
+  return std::exchange(queue_state.granted, nullptr);
 }
 
 void SlowPath::writes_ended() noexcept {
   // Under the mutex, so the wake-up is not lost between the check of the counts and the wait.
   const MutexLock lock(mutex_);
-  news_.notify_all();
+  wake_.notify_all();
 }
 
 void SlowPath::grant(const Demand& demand, const Status& status) noexcept {
@@ -101,29 +101,29 @@ void SlowPath::grant(const Demand& demand, const Status& status) noexcept {
   }
   const MutexLock lock(mutex_);
   device::IoRequest& request = *demand.request;
-  Lane& lane = *static_cast<Lane*>(request.state.lane);
+  QueueState& queue_state = *static_cast<QueueState*>(request.state.context);
   request.state.attempts = 0;
   if (!status.ok()) {
     request.state.attempts = demand.write && status.error().code == Code::kNoSpace ? ENOSPC : EIO;
   }
-  request.state.next_queued = std::exchange(lane.granted, &request);
+  request.state.next_queued = std::exchange(queue_state.granted, &request);
   // Whoever put the first one in the list has signalled, and the list is taken after the signal.
   if (request.state.next_queued != nullptr) return;
   const uint64_t one = 1;
   // The counter stays far below its maximum: the owner reads it back to zero.
-  (void)!::write(lane.signal.get(), &one, sizeof one);
+  (void)!::write(queue_state.signal.get(), &one, sizeof one);
 }
 
 Status SlowPath::run(std::function<Status()> command) {
-  TRY(start_office());
+  TRY(start_worker());
   std::promise<Status> promise;
-  std::future<Status> answer = promise.get_future();
+  std::future<Status> future = promise.get_future();
   {
     const MutexLock lock(mutex_);
     commands_.emplace_back([&promise, &command] { promise.set_value(command()); });
   }
-  news_.notify_all();
-  return answer.get();
+  wake_.notify_all();
+  return future.get();
 }
 
 void SlowPath::work(std::promise<Status> opened) {
@@ -139,7 +139,7 @@ void SlowPath::work(std::promise<Status> opened) {
     std::vector<Fetched> fetched;
     {
       UniqueLock lock(mutex_);
-      news_.wait(lock, [this]() REQUIRES(mutex_) {
+      wake_.wait(lock, [this]() REQUIRES(mutex_) {
         return stopping_ || !demands_.empty() || !commands_.empty() || !fetched_.empty();
       });
       demands.swap(demands_);
@@ -157,7 +157,7 @@ void SlowPath::work(std::promise<Status> opened) {
     serve(std::move(demands));
   }
   // If this fails, the chunks are merely fetched again.
-  (void)note_fetched();
+  (void)persist_fetched();
   image_.reset();
 }
 
@@ -177,8 +177,8 @@ void SlowPath::serve(std::vector<Demand> demands) {
 }
 
 void SlowPath::open_for(const std::vector<Demand>& writes) {
-  const Status marked = note_marks(writes);
-  if (marked.ok()) return let_go(writes);
+  const Status marked = persist_marks(writes);
+  if (marked.ok()) return grant_writes(writes);
   log::error("snapshot.open_failed", {{"volume", name_}, {"error", marked.error().message}});
   for (const Demand& demand : writes) grant(demand, marked);
 }
@@ -186,26 +186,27 @@ void SlowPath::open_for(const std::vector<Demand>& writes) {
 // Each mark costs a flush that its writer waits for. If many chunks of a region were written since
 // the last instant, the rest probably will be, and marking them together costs one flush. At worst
 // the next snapshot reads them needlessly.
-ChunkRange SlowPath::with_neighbours(ChunkRange range) const {
-  const uint64_t first = range.first / kNeighbours * kNeighbours;
+ChunkRange SlowPath::widen_to_region(ChunkRange range) const {
+  const uint64_t first = range.first / kRegionChunks * kRegionChunks;
   const ChunkRange all{
-      first, std::min(first + kNeighbours, chunks::chunks_of(device_.geometry().size_bytes))};
+      first, std::min(first + kRegionChunks, chunks::chunks_of(device_.geometry().size_bytes))};
   // What is not in the image yet must not count as changed.
   if (device_.hydrating() || range.end > all.end) return range;
-  return device_.marked_->count(all) < kNeighboursMarked ? range : all;
+  return device_.marked_->count(all) < kRegionMarkedMin ? range : all;
 }
 
-Status SlowPath::note_marks(const std::vector<Demand>& writes) {
+Status SlowPath::persist_marks(const std::vector<Demand>& writes) {
   std::vector<ChunkRange> ranges;
   ranges.reserve(writes.size());
-  for (const Demand& demand : writes) ranges.push_back(with_neighbours(demand.range));
+  for (const Demand& demand : writes) ranges.push_back(widen_to_region(demand.range));
   // A chunk that is written to must never be fetched again, whatever happens.
-  const bool fresh = std::any_of(unnoted_.begin(), unnoted_.end(), [&](const ChunkRange& one) {
-    return std::any_of(ranges.begin(), ranges.end(), [&](const ChunkRange& range) {
-      return one.first < range.end && range.first < one.end;
-    });
-  });
-  if (fresh) TRY(note_fetched());
+  const bool fresh =
+      std::any_of(unpersisted_.begin(), unpersisted_.end(), [&](const ChunkRange& one) {
+        return std::any_of(ranges.begin(), ranges.end(), [&](const ChunkRange& range) {
+          return one.first < range.end && range.first < one.end;
+        });
+      });
+  if (fresh) TRY(persist_fetched());
   if (state_->tracks()) TRY(state_->mark(ranges));
   for (const ChunkRange& range : ranges) device_.marked_->set_range(range);
   return {};
@@ -214,7 +215,7 @@ Status SlowPath::note_marks(const std::vector<Demand>& writes) {
 // First grants, as a batch, the writes that need only a few blocks kept; then, one by one, those
 // that need whole chunks. A small write can proceed once its chunk is marked and, if its queue had
 // no buffer, its blocks are kept.
-void SlowPath::let_go(const std::vector<Demand>& writes) {
+void SlowPath::grant_writes(const std::vector<Demand>& writes) {
   std::vector<CopySet::BlockRun> runs;
   std::vector<const Demand*> small;
   std::vector<const Demand*> large;
@@ -243,7 +244,7 @@ void SlowPath::let_go(const std::vector<Demand>& writes) {
   }
 }
 
-Status SlowPath::begin_snapshot(bool whole, CommonInstant* common) {
+Status SlowPath::begin_snapshot(bool whole, ConsistencyGroup* common) {
   return run([this, whole, common]() -> Status {
     thread_.check();
     TRY(state_->prepare_snapshot());
@@ -254,21 +255,23 @@ Status SlowPath::begin_snapshot(bool whole, CommonInstant* common) {
 }
 
 bool SlowPath::drained() {
-  const MutexLock lock(device_.lanes_mutex_);
-  return std::all_of(device_.lanes_.begin(), device_.lanes_.end(), [](const Lane* lane) {
-    return lane->writing.load(std::memory_order_seq_cst) == 0;
-  });
+  const MutexLock lock(device_.queue_states_mutex_);
+  return std::all_of(device_.queue_states_.begin(), device_.queue_states_.end(),
+                     [](const QueueState* queue_state) {
+                       return queue_state->writing.load(std::memory_order_seq_cst) == 0;
+                     });
 }
 
-Status SlowPath::freeze(bool whole, CommonInstant* common) {
-  device_.gate_closed_.store(true, std::memory_order_seq_cst);
+Status SlowPath::freeze(bool whole, ConsistencyGroup* common) {
+  device_.writes_paused_.store(true, std::memory_order_seq_cst);
   bool quiet = false;
   {
     UniqueLock lock(mutex_);
-    quiet = news_.wait_for(lock, kGateMax, [this] { return drained(); });
+    quiet = wake_.wait_for(lock, kDrainTimeout, [this] { return drained(); });
   }
   Status begun;
-  if (quiet && common != nullptr && !common->still.meet(Deadline::after(kCommonGateMax))) {
+  if (quiet && common != nullptr &&
+      !common->quiesced.arrive_and_wait(Deadline::after(kGroupBarrierTimeout))) {
     begun = Error(Code::kTimeout, "the volumes could not be held still together; try again");
   } else if (quiet) {
     state_->switch_generation();
@@ -277,9 +280,9 @@ Status SlowPath::freeze(bool whole, CommonInstant* common) {
   } else {
     begun = Error(Code::kTimeout, fmt::format("the writes of the volume did not end within {} s; "
                                               "is its disk all right?",
-                                              kGateMax.count()));
+                                              kDrainTimeout.count()));
   }
-  device_.gate_closed_.store(false, std::memory_order_seq_cst);
+  device_.writes_paused_.store(false, std::memory_order_seq_cst);
   return begun;
 }
 

@@ -16,7 +16,7 @@
 #include <thread>
 #include <vector>
 
-#include "blockdev/snapshot/common_instant.h"
+#include "blockdev/snapshot/consistency_group.h"
 #include "blockdev/snapshot/copy_set.h"
 #include "blockdev/snapshot/tracked_device.h"
 #include "common/base/mutex.h"
@@ -27,14 +27,14 @@ namespace strata::snapshot {
 // Concurrent fetches per volume.
 inline constexpr size_t kFetchesMax = 16;
 // After this many fetched chunks the image is flushed and the hydration bitmap is saved.
-inline constexpr size_t kUnnotedMax = 64;
+inline constexpr size_t kUnpersistedMax = 64;
 // A whole region (32 MiB) is marked as changed once kRegionMarkedMin of its chunks are.
-inline constexpr uint64_t kNeighbours = 64;
-inline constexpr uint64_t kNeighboursMarked = 16;
+inline constexpr uint64_t kRegionChunks = 64;
+inline constexpr uint64_t kRegionMarkedMin = 16;
 // If writes in flight do not complete in this time, the snapshot fails; the volume does not.
-inline constexpr std::chrono::seconds kGateMax{20};
+inline constexpr std::chrono::seconds kDrainTimeout{20};
 // How long the writers of a volume wait for other volumes.
-inline constexpr std::chrono::seconds kCommonGateMax{5};
+inline constexpr std::chrono::seconds kGroupBarrierTimeout{5};
 
 class SlowPath {
  public:
@@ -49,14 +49,14 @@ class SlowPath {
 
   // For the queues.
   void demand(device::IoRequest& request, uint64_t length, bool write) noexcept;
-  [[nodiscard]] device::IoRequest* take_granted(Lane& lane) noexcept;
+  [[nodiscard]] device::IoRequest* take_granted(QueueState& queue_state) noexcept;
   void writes_ended() noexcept;
 
   // Prepares a snapshot and freezes its instant. copies() then yields the chunks to copy: all if
   // `whole`, otherwise those in frozen(), which may have changed since the base (nullptr: all).
   // After success, call either finish_snapshot or abandon_snapshot once. common: the consistency
   // group, or null.
-  [[nodiscard]] Status begin_snapshot(bool whole, CommonInstant* common = nullptr);
+  [[nodiscard]] Status begin_snapshot(bool whole, ConsistencyGroup* common = nullptr);
   [[nodiscard]] CopySet& copies() noexcept { return copies_; }
   [[nodiscard]] const Bitmap* frozen() const noexcept { return state_->frozen(); }
   [[nodiscard]] Status finish_snapshot(SnapshotReference base);
@@ -80,7 +80,7 @@ class SlowPath {
   };
   [[nodiscard]] Hydration hydration() const noexcept;
   // Records durably what has been fetched; ends the hydration if nothing is absent any more.
-  [[nodiscard]] Status note_hydration();
+  [[nodiscard]] Status persist_hydration();
 
  private:
   struct Demand {
@@ -100,42 +100,42 @@ class SlowPath {
   [[nodiscard]] Status run(std::function<Status()> command);
   void serve(std::vector<Demand> demands) REQUIRES(thread_);
   void open_for(const std::vector<Demand>& writes) REQUIRES(thread_);
-  [[nodiscard]] ChunkRange with_neighbours(ChunkRange range) const;
-  [[nodiscard]] Status note_marks(const std::vector<Demand>& writes) REQUIRES(thread_);
-  void let_go(const std::vector<Demand>& writes) REQUIRES(thread_);
+  [[nodiscard]] ChunkRange widen_to_region(ChunkRange range) const;
+  [[nodiscard]] Status persist_marks(const std::vector<Demand>& writes) REQUIRES(thread_);
+  void grant_writes(const std::vector<Demand>& writes) REQUIRES(thread_);
   void grant(const Demand& demand, const Status& status) noexcept;
   void start_fetches(ChunkRange range) REQUIRES(thread_);
   void take_fetched(Fetched fetched) REQUIRES(thread_);
   [[nodiscard]] Status store_fetched(uint64_t chunk, MutableBytes bytes) REQUIRES(thread_);
-  [[nodiscard]] Status note_fetched() REQUIRES(thread_);
-  [[nodiscard]] Status freeze(bool whole, CommonInstant* common) REQUIRES(thread_);
+  [[nodiscard]] Status persist_fetched() REQUIRES(thread_);
+  [[nodiscard]] Status freeze(bool whole, ConsistencyGroup* common) REQUIRES(thread_);
   [[nodiscard]] bool drained();
   void close_all() noexcept REQUIRES(thread_);
-  [[nodiscard]] Status start_office();
+  [[nodiscard]] Status start_worker();
 
   TrackedDevice& device_;
   const std::unique_ptr<VolumeState> state_;
   ChunkFetcher* const fetcher_;
-  const std::unique_ptr<Recoding> recoding_ PT_GUARDED_BY(thread_);
+  const std::unique_ptr<Reencryptor> reencryptor_ PT_GUARDED_BY(thread_);
   const std::string name_;
   CopySet copies_;
 
-  Mutex mutex_ ACQUIRED_BEFORE(device_.lanes_mutex_);
-  std::condition_variable news_;
+  Mutex mutex_ ACQUIRED_BEFORE(device_.queue_states_mutex_);
+  std::condition_variable wake_;
   std::vector<Demand> demands_ GUARDED_BY(mutex_);
   std::deque<std::function<void()>> commands_ GUARDED_BY(mutex_);
   std::vector<Fetched> fetched_ GUARDED_BY(mutex_);
-  size_t fetches_under_way_ GUARDED_BY(mutex_) = 0;
+  size_t fetches_in_flight_ GUARDED_BY(mutex_) = 0;
   bool stopping_ GUARDED_BY(mutex_) = false;
   bool started_ GUARDED_BY(mutex_) = false;
-  std::thread office_ GUARDED_BY(mutex_);
+  std::thread worker_ GUARDED_BY(mutex_);
 
   ThreadChecker thread_;  // the slow-path thread
   std::unique_ptr<BlockingIo> image_ GUARDED_BY(thread_);
   std::vector<Demand> waiting_ GUARDED_BY(thread_);  // for fetches
   std::set<uint64_t> fetching_ GUARDED_BY(thread_);
   // Fetched and in the image, not yet recorded on disk.
-  std::vector<ChunkRange> unnoted_ GUARDED_BY(thread_);
+  std::vector<ChunkRange> unpersisted_ GUARDED_BY(thread_);
   std::atomic<uint64_t> absent_{0};
   uint64_t origin_chunks_ = 0;
 };

@@ -16,14 +16,14 @@ void SlowPath::start_fetches(ChunkRange range) {
     CHECK(id != nullptr, "only chunks of the origin are ever absent");
     {
       const MutexLock lock(mutex_);
-      ++fetches_under_way_;
+      ++fetches_in_flight_;
     }
     fetcher_->fetch(*id, [this, at = *chunk](Result<ChunkBuffer> bytes) {
       const MutexLock lock(mutex_);
       fetched_.push_back({at, std::move(bytes)});
-      --fetches_under_way_;
+      --fetches_in_flight_;
       // Under the mutex: the destructor may finish right after the last fetch.
-      news_.notify_all();
+      wake_.notify_all();
     });
   }
 }
@@ -44,26 +44,26 @@ void SlowPath::take_fetched(Fetched fetched) {
 }
 
 Status SlowPath::store_fetched(uint64_t chunk, MutableBytes bytes) {
-  if (recoding_ != nullptr) recoding_->apply(chunk, bytes);
+  if (reencryptor_ != nullptr) reencryptor_->apply(chunk, bytes);
   TRY(image_->write_chunk(chunk, device_.geometry().size_bytes, bytes));
   device_.present_->set(chunk);
   absent_.fetch_sub(1);
-  unnoted_.push_back({chunk, chunk + 1});
-  if (unnoted_.size() >= kUnnotedMax || absent_.load() == 0) {
-    const Status noted = note_fetched();
+  unpersisted_.push_back({chunk, chunk + 1});
+  if (unpersisted_.size() >= kUnpersistedMax || absent_.load() == 0) {
+    const Status persisted = persist_fetched();
     // Readers can use the data anyway. Writers try again and get the error.
-    if (!noted.ok()) {
-      log::error("snapshot.note_failed", {{"volume", name_}, {"error", noted.error().message}});
+    if (!persisted.ok()) {
+      log::error("snapshot.note_failed", {{"volume", name_}, {"error", persisted.error().message}});
     }
   }
   return {};
 }
 
-Status SlowPath::note_fetched() {
-  if (!unnoted_.empty()) {
+Status SlowPath::persist_fetched() {
+  if (!unpersisted_.empty()) {
     TRY(image_->flush());
-    TRY(state_->mark_hydrated(unnoted_));
-    unnoted_.clear();
+    TRY(state_->mark_hydrated(unpersisted_));
+    unpersisted_.clear();
   }
   if (!device_.hydrating() || absent_.load() != 0) return {};
   TRY(state_->end_hydration());
@@ -72,19 +72,19 @@ Status SlowPath::note_fetched() {
   return {};
 }
 
-Status SlowPath::note_hydration() {
+Status SlowPath::persist_hydration() {
   return run([this]() -> Status {
     thread_.check();
-    return note_fetched();
+    return persist_fetched();
   });
 }
 
 Status SlowPath::ensure_present(ChunkRange range) {
   if (!device_.hydrating()) return {};
   std::promise<Status> promise;
-  std::future<Status> answer = promise.get_future();
+  std::future<Status> future = promise.get_future();
   post_demand({.waiter = &promise, .range = range});
-  return answer.get();
+  return future.get();
 }
 
 std::optional<uint64_t> SlowPath::next_absent(uint64_t from) const noexcept {

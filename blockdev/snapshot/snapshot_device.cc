@@ -30,15 +30,15 @@ class SnapshotQueue final : public device::BlockQueue {
     };
   }
   ~SnapshotQueue() override {
-    CHECK(under_way_ == 0 && !wakeup_armed_,
+    CHECK(in_progress_ == 0 && !wakeup_armed_,
           "a block queue was destroyed before its requests completed");
   }
   SnapshotQueue(const SnapshotQueue&) = delete;
   SnapshotQueue& operator=(const SnapshotQueue&) = delete;
 
   [[nodiscard]] Status start() {
-    lane_.signal = UniqueFd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-    if (!lane_.signal.valid()) return errno_error(errno, "eventfd for a block queue");
+    queue_state_.signal = UniqueFd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+    if (!queue_state_.signal.valid()) return errno_error(errno, "eventfd for a block queue");
     return {};
   }
 
@@ -50,7 +50,7 @@ class SnapshotQueue final : public device::BlockQueue {
       case Op::kRead:
         break;
       case Op::kBlockStatus:
-        device_.tell_status(request);
+        device_.report_status(request);
         return request.complete(request, 0);
       case Op::kWrite:
       case Op::kTrim:
@@ -60,8 +60,8 @@ class SnapshotQueue final : public device::BlockQueue {
         return request.complete(request, -EOPNOTSUPP);
     }
     request.length = request.buffer.size();
-    if (device_.read(request, lane_)) return request.complete(request, 0);
-    ++under_way_;
+    if (device_.read(request, queue_state_)) return request.complete(request, 0);
+    ++in_progress_;
     arm_wakeup();
   }
 
@@ -73,30 +73,30 @@ class SnapshotQueue final : public device::BlockQueue {
   void arm_wakeup() noexcept {
     if (wakeup_armed_) return;
     wakeup_armed_ = true;
-    ring_.poll(wakeup_, lane_.signal.get(), POLLIN);
+    ring_.poll(wakeup_, queue_state_.signal.get(), POLLIN);
   }
 
   void run_granted() noexcept {
     uint64_t count = 0;
-    (void)!::read(lane_.signal.get(), &count, sizeof count);
+    (void)!::read(queue_state_.signal.get(), &count, sizeof count);
     IoRequest* request = nullptr;
     {
       const MutexLock lock(device_.mutex_);
-      request = std::exchange(lane_.granted, nullptr);
+      request = std::exchange(queue_state_.granted, nullptr);
     }
     while (request != nullptr) {
       IoRequest* const following = std::exchange(request->state.next_queued, nullptr);
-      --under_way_;
+      --in_progress_;
       request->complete(*request, -static_cast<int32_t>(request->state.attempts));
       request = following;
     }
-    if (under_way_ > 0) arm_wakeup();
+    if (in_progress_ > 0) arm_wakeup();
   }
 
   SnapshotDevice& device_;
   ring::Ring& ring_;
-  SnapshotDevice::Lane lane_;
-  uint32_t under_way_ = 0;
+  SnapshotDevice::QueueState queue_state_;
+  uint32_t in_progress_ = 0;
   bool wakeup_armed_ = false;
   Wakeup wakeup_;
 };
@@ -136,7 +136,7 @@ void SnapshotDevice::fill(IoRequest& request, uint64_t chunk, Bytes bytes) const
   }
 }
 
-void SnapshotDevice::tell_status(IoRequest& request) const {
+void SnapshotDevice::report_status(IoRequest& request) const {
   const uint64_t end = request.offset + request.length;
   for (uint64_t at = request.offset; at < end;) {
     const uint64_t chunk = at / chunks::kChunkBytes;
@@ -155,8 +155,8 @@ void SnapshotDevice::tell_status(IoRequest& request) const {
 }
 
 // state.piece counts the chunks that the request still waits for.
-bool SnapshotDevice::read(IoRequest& request, Lane& lane) {
-  request.state.lane = &lane;
+bool SnapshotDevice::read(IoRequest& request, QueueState& queue_state) {
+  request.state.context = &queue_state;
   std::vector<std::pair<uint64_t, const chunks::ChunkId*>> to_fetch;
   {
     const MutexLock lock(mutex_);
@@ -205,10 +205,10 @@ void SnapshotDevice::fetched(uint64_t chunk, Result<ChunkBuffer> bytes) {
 }
 
 void SnapshotDevice::give(IoRequest& request) {
-  Lane& lane = *static_cast<Lane*>(request.state.lane);
-  request.state.next_queued = std::exchange(lane.granted, &request);
+  QueueState& queue_state = *static_cast<QueueState*>(request.state.context);
+  request.state.next_queued = std::exchange(queue_state.granted, &request);
   const uint64_t one = 1;
-  (void)!::write(lane.signal.get(), &one, sizeof one);
+  (void)!::write(queue_state.signal.get(), &one, sizeof one);
 }
 
 }  // namespace strata::snapshot

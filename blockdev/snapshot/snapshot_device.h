@@ -40,14 +40,14 @@ class SnapshotDevice final : public device::BlockDevice {
 
  private:
   friend class SnapshotQueue;
-  struct Lane {
+  struct QueueState {
     UniqueFd signal;
     // By state.next_queued.
     device::IoRequest* granted GUARDED_BY(&SnapshotDevice::mutex_) = nullptr;
   };
-  void tell_status(device::IoRequest& request) const;
+  void report_status(device::IoRequest& request) const;
   // True if the read is complete. Otherwise the request returns through its QueueState.
-  [[nodiscard]] bool read(device::IoRequest& request, Lane& lane);
+  [[nodiscard]] bool read(device::IoRequest& request, QueueState& queue_state);
   void fetched(uint64_t chunk, Result<ChunkBuffer> bytes);
   void give(device::IoRequest& request) REQUIRES(mutex_);
   void fill(device::IoRequest& request, uint64_t chunk, Bytes bytes) const;

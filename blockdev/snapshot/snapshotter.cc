@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <thread>
 
-#include "blockdev/snapshot/chunk_crew.h"
+#include "blockdev/snapshot/chunk_workers.h"
 #include "common/base/check.h"
 #include "common/base/log.h"
 #include "common/base/thread.h"
@@ -49,7 +49,7 @@ Result<Manifest> Snapshotter::run(const Request& request) {
 
 std::optional<Manifest> Snapshotter::find_base(const DataKey& data_key) {
   const Tracking tracking = device_.slow_path().tracking();
-  if (!tracking.base || tracking.changes.empty() || tracking.base->place != repository_.name()) {
+  if (!tracking.base || tracking.changes.empty() || tracking.base->location != repository_.name()) {
     return std::nullopt;
   }
   auto manifest = repository_.store().manifest(tracking.base->name);
@@ -61,7 +61,7 @@ std::optional<Manifest> Snapshotter::find_base(const DataKey& data_key) {
 }
 
 Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::string& claim) {
-  const ClientUse before = device_.use();
+  const ClientActivity before = device_.use();
   TRY_ASSIGN(const bool taken, repository_.store().has_manifest(request.name));
   if (taken) {
     return Error(Code::kAlreadyExists, "there is a snapshot '" + request.name + "' already");
@@ -77,9 +77,9 @@ Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::str
   if (const Status present = make_present(base == nullptr); !present.ok()) {
     return present.error().with_context("cannot fetch the rest of the restored volume");
   }
-  std::optional<CopierGate> gate;
-  if (!request.urgent) gate.emplace(watch_clients(before), [this] { return device_.use(); });
-  if (request.common && !request.common->ready.meet(Deadline::after(kReadyWaitMax))) {
+  std::optional<CopierThrottle> throttle;
+  if (!request.urgent) throttle.emplace(measure_clients(before), [this] { return device_.use(); });
+  if (request.common && !request.common->ready.arrive_and_wait(Deadline::after(kReadyWaitMax))) {
     return Error(Code::kTimeout, "another of the volumes is not ready for a snapshot; try again");
   }
   TRY(volume.begin_snapshot(base == nullptr, request.common.get()));
@@ -89,9 +89,9 @@ Result<Manifest> Snapshotter::run_claimed(const Request& request, const std::str
     const MutexLock lock(mutex_);
     bucket_.set_rate(request.rate, std::chrono::steady_clock::now());
   }
-  Status done = leave_out_zeroes();
+  Status done = skip_zeroes();
   progress_.total_bytes.store(volume.copies().total() * chunks::kChunkBytes);
-  if (done.ok()) done = copy(base, request, claim, gate ? &*gate : nullptr);
+  if (done.ok()) done = copy(base, request, claim, throttle ? &*throttle : nullptr);
   if (done.ok()) done = flush_image();
   Manifest manifest;
   if (done.ok()) {
@@ -135,29 +135,29 @@ Status Snapshotter::make_present(bool whole) {
   return {};
 }
 
-Pace Snapshotter::watch_clients(const ClientUse& before) {
-  const ClientUse from = device_.use();
+Pacer Snapshotter::measure_clients(const ClientActivity& before) {
+  const ClientActivity from = device_.use();
   if (from.writing || from.requests != before.requests) std::this_thread::sleep_for(kWatch);
   return {from, device_.use()};
 }
 
-Status Snapshotter::leave_out_zeroes() {
+Status Snapshotter::skip_zeroes() {
   TRY_ASSIGN(const auto image, BlockingIo::open(device_.image()));
   std::optional<uint64_t> at = 0;
   while (at) {
     if (progress_.cancelled.load()) return Error(Code::kConflict, "the snapshot was cancelled");
-    at = device_.slow_path().copies().leave_out_zeroes(*at, *image);
+    at = device_.slow_path().copies().skip_zeroes(*at, *image);
   }
   return {};
 }
 
 Status Snapshotter::copy(const Manifest* base, const Request& request, const std::string& claim,
-                         CopierGate* gate) {
+                         CopierThrottle* throttle) {
   CopySet& copies = device_.slow_path().copies();
   const auto make_work = [&]() -> Result<ChunkWork> {
-    std::shared_ptr<CopierGate::Copier> copier;
-    if (gate != nullptr) {
-      copier = std::make_shared<CopierGate::Copier>(*gate);
+    std::shared_ptr<CopierThrottle::Copier> copier;
+    if (throttle != nullptr) {
+      copier = std::make_shared<CopierThrottle::Copier>(*throttle);
       // On Linux a thread has a priority of its own. Refused, it copies at the usual one.
       (void)setpriority(PRIO_PROCESS, static_cast<id_t>(gettid()), kCopierNice);
     }
@@ -169,9 +169,10 @@ Status Snapshotter::copy(const Manifest* base, const Request& request, const std
   // Without it every write keeps what it overwrites by itself. Copiers that never pause take the
   // chunks that are written to about as soon as it would.
   Result<std::thread> keeper = std::thread();
-  if (gate != nullptr) keeper = start_thread("keeping for a snapshot", [this] { keep_ahead(); });
+  if (throttle != nullptr)
+    keeper = start_thread("keeping for a snapshot", [this] { keep_ahead(); });
   const auto renew = [&] { return repository_.claims().renew(claim, as_bytes(request.name)); };
-  Status copied = run_chunk_crew(copies.total(), make_work, renew, kCopiers);
+  Status copied = run_chunk_workers(copies.total(), make_work, renew, kCopiers);
   copies.end_keeping_ahead();
   if (keeper.ok() && keeper->joinable()) keeper->join();
   copies.empty_scratch();
@@ -190,8 +191,8 @@ void Snapshotter::keep_ahead() {
   if (image.ok()) device_.slow_path().copies().keep_ahead(**image);
 }
 
-Status Snapshotter::copy_chunk(const Manifest* base, BlockingIo& image, CopierGate::Copier* copier,
-                               MutableBytes buffer) {
+Status Snapshotter::copy_chunk(const Manifest* base, BlockingIo& image,
+                               CopierThrottle::Copier* copier, MutableBytes buffer) {
   TRY(pause_for_rate());
   TRY_ASSIGN(const auto chunk, device_.slow_path().copies().next(image, buffer));
   CHECK(chunk.has_value(), "a snapshot has as many chunks to copy as were counted");

@@ -21,7 +21,7 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/snapshot/copier_gate.h"
+#include "blockdev/snapshot/copier_throttle.h"
 #include "blockdev/snapshot/repository.h"
 #include "blockdev/snapshot/slow_path.h"
 #include "common/base/mutex.h"
@@ -42,14 +42,14 @@ class Snapshotter {
   struct Request {
     std::string volume_name;
     std::string volume_id;
-    std::string name;                            // of the snapshot
-    std::string id;                              // 32 hexadecimal digits, random
-    uint64_t rate = 0;                           // bytes a second to copy; 0: no limit
-    std::shared_ptr<CommonInstant> common = {};  // with the snapshots of other volumes; or null
-    DataKey data_key = {};                       // of the volume: its chunks are copied as they are
-    bool full = false;                           // without a base: every chunk is checked
-    const worker::PeerLock* lock = nullptr;      // no manifest is stored once it is lost
-    bool resumed = false;                        // in a cluster: its instant was taken before
+    std::string name;                               // of the snapshot
+    std::string id;                                 // 32 hexadecimal digits, random
+    uint64_t rate = 0;                              // bytes a second to copy; 0: no limit
+    std::shared_ptr<ConsistencyGroup> common = {};  // with the snapshots of other volumes; or null
+    DataKey data_key = {};                   // of the volume: its chunks are copied as they are
+    bool full = false;                       // without a base: every chunk is checked
+    const worker::PeerLock* lock = nullptr;  // no manifest is stored once it is lost
+    bool resumed = false;                    // in a cluster: its instant was taken before
     bool urgent = false;  // the copying does not give way to the volume's clients
   };
   // All outlive this.
@@ -65,15 +65,15 @@ class Snapshotter {
                                                      const std::string& claim);
   [[nodiscard]] std::optional<chunks::Manifest> find_base(const DataKey& data_key);
   [[nodiscard]] Status make_present(bool whole);
-  [[nodiscard]] Pace watch_clients(const ClientUse& before);
+  [[nodiscard]] Pacer measure_clients(const ClientActivity& before);
   // throttle: null if the copying never pauses.
   [[nodiscard]] Status copy(const chunks::Manifest* base, const Request& request,
-                            const std::string& claim, CopierGate* gate);
-  [[nodiscard]] Status leave_out_zeroes();
+                            const std::string& claim, CopierThrottle* throttle);
+  [[nodiscard]] Status skip_zeroes();
   [[nodiscard]] Status flush_image();
   void keep_ahead();
   [[nodiscard]] Status copy_chunk(const chunks::Manifest* base, BlockingIo& image,
-                                  CopierGate::Copier* copier, MutableBytes buffer);
+                                  CopierThrottle::Copier* copier, MutableBytes buffer);
   [[nodiscard]] Status pause_for_rate();
   [[nodiscard]] chunks::Manifest make_manifest(const Request& request, const chunks::Manifest* base,
                                                int64_t created_ms);

@@ -24,7 +24,7 @@ Result<std::unique_ptr<TrackedDevice>> TrackedDevice::open(Parts parts) {
 TrackedDevice::~TrackedDevice() {
   if (on_close_) on_close_();
   slow_path_.reset();
-  CHECK(lanes_.empty(), "a device was destroyed before its queues");
+  CHECK(queue_states_.empty(), "a device was destroyed before its queues");
 }
 
 Result<std::unique_ptr<device::BlockQueue>> TrackedDevice::open_queue(ring::Ring& ring) {
@@ -34,13 +34,13 @@ Result<std::unique_ptr<device::BlockQueue>> TrackedDevice::open_queue(ring::Ring
   return std::unique_ptr<device::BlockQueue>(std::move(queue));
 }
 
-ClientUse TrackedDevice::use() {
-  ClientUse out{.at = std::chrono::steady_clock::now()};
-  const MutexLock lock(lanes_mutex_);
-  for (const Lane* lane : lanes_) {
-    out.writing |= lane->writing.load(std::memory_order_relaxed) != 0;
-    out.held += lane->held.load(std::memory_order_relaxed);
-    out.requests += lane->passed.load(std::memory_order_relaxed);
+ClientActivity TrackedDevice::use() {
+  ClientActivity out{.at = std::chrono::steady_clock::now()};
+  const MutexLock lock(queue_states_mutex_);
+  for (const QueueState* queue_state : queue_states_) {
+    out.writing |= queue_state->writing.load(std::memory_order_relaxed) != 0;
+    out.held += queue_state->held.load(std::memory_order_relaxed);
+    out.requests += queue_state->passed.load(std::memory_order_relaxed);
   }
   return out;
 }

@@ -43,8 +43,8 @@
 #include "blockdev/device/block_device.h"
 #include "blockdev/snapshot/bitmap.h"
 #include "blockdev/snapshot/chunk_fetcher.h"
-#include "blockdev/snapshot/pace.h"
-#include "blockdev/snapshot/recoding.h"
+#include "blockdev/snapshot/pacer.h"
+#include "blockdev/snapshot/reencryptor.h"
 #include "blockdev/snapshot/volume_state.h"
 #include "common/base/memory_account.h"
 #include "common/base/mutex.h"
@@ -55,7 +55,7 @@ namespace strata::snapshot {
 class SlowPath;
 
 // The state that one queue shares with the slow path.
-struct alignas(64) Lane {
+struct alignas(64) QueueState {
   std::atomic<uint32_t> writing{0};      // writes in flight in the image
   std::atomic<uint64_t> passed{0};       // requests so far; only the owner adds
   std::atomic<uint64_t> held{0};         // writes that found their chunk closed; as passed
@@ -70,7 +70,7 @@ class TrackedDevice final : public device::BlockDevice {
     std::unique_ptr<VolumeState> state;
     ChunkFetcher* fetcher = nullptr;  // outlives the device; needed while the state has an origin
     // Applied to fetched chunks before they go to the image; null: they are written unchanged.
-    std::unique_ptr<Recoding> recoding = {};
+    std::unique_ptr<Reencryptor> reencryptor = {};
     std::string name;                 // for the log
     std::string preserved_path;       // a scratch file for preserved chunks; none there now
     io::FileSystem* files = nullptr;  // outlives the device
@@ -92,7 +92,7 @@ class TrackedDevice final : public device::BlockDevice {
   // The underlying image, bypassing this layer, for copying.
   [[nodiscard]] device::BlockDevice& image() noexcept { return *image_; }
   // Samples client activity, for background work that yields to it.
-  [[nodiscard]] ClientUse use();
+  [[nodiscard]] ClientActivity use();
   // Whether some chunks have not been fetched yet.
   [[nodiscard]] bool hydrating() const noexcept {
     return hydrating_.load(std::memory_order_acquire);
@@ -103,26 +103,26 @@ class TrackedDevice final : public device::BlockDevice {
   friend class SlowPath;
   explicit TrackedDevice(std::unique_ptr<device::BlockDevice> image) : image_(std::move(image)) {}
 
-  enum class Way : uint8_t { kOpen, kMarked, kOffice };
+  enum class WritePath : uint8_t { kOpen, kMarked, kSlowPath };
   // A writer calls this after incrementing its queue's count and before starting.
-  [[nodiscard]] Way way_to_write(ChunkRange range) const noexcept {
-    if (gate_closed_.load(std::memory_order_seq_cst)) return Way::kOffice;
-    if (all_open_.load(std::memory_order_acquire) || open_->all(range)) return Way::kOpen;
-    return marked_->all(range) ? Way::kMarked : Way::kOffice;
+  [[nodiscard]] WritePath write_path(ChunkRange range) const noexcept {
+    if (writes_paused_.load(std::memory_order_seq_cst)) return WritePath::kSlowPath;
+    if (all_open_.load(std::memory_order_acquire) || open_->all(range)) return WritePath::kOpen;
+    return marked_->all(range) ? WritePath::kMarked : WritePath::kSlowPath;
   }
   [[nodiscard]] bool may_read(ChunkRange range) const noexcept {
     return !hydrating() || present_->all(range);
   }
 
   const std::unique_ptr<device::BlockDevice> image_;
-  std::atomic<bool> gate_closed_{false};
+  std::atomic<bool> writes_paused_{false};
   std::atomic<bool> all_open_{true};
   std::atomic<bool> hydrating_{false};
   std::unique_ptr<Bitmap> open_;
   std::unique_ptr<Bitmap> marked_;   // since the last instant
   std::unique_ptr<Bitmap> present_;  // in the image, for reading; used while hydrating
-  Mutex lanes_mutex_;
-  std::vector<Lane*> lanes_ GUARDED_BY(lanes_mutex_);
+  Mutex queue_states_mutex_;
+  std::vector<QueueState*> queue_states_ GUARDED_BY(queue_states_mutex_);
   std::unique_ptr<SlowPath> slow_path_;
   std::function<void()> on_close_;
 };

@@ -48,22 +48,22 @@ TrackedQueue::TrackedQueue(TrackedDevice& device, ring::Ring& ring,
 }
 
 TrackedQueue::~TrackedQueue() {
-  CHECK(kept_ == 0 && !wakeup_armed_ && lane_.writing.load() == 0,
+  CHECK(kept_ == 0 && !wakeup_armed_ && queue_state_.writing.load() == 0,
         "a block queue was destroyed before its requests completed");
-  const MutexLock lock(device_.lanes_mutex_);
-  std::erase(device_.lanes_, &lane_);
+  const MutexLock lock(device_.queue_states_mutex_);
+  std::erase(device_.queue_states_, &queue_state_);
 }
 
 Status TrackedQueue::start() {
-  lane_.signal = UniqueFd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  if (!lane_.signal.valid()) return errno_error(errno, "eventfd for a block queue");
-  const MutexLock lock(device_.lanes_mutex_);
-  device_.lanes_.push_back(&lane_);
+  queue_state_.signal = UniqueFd(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  if (!queue_state_.signal.valid()) return errno_error(errno, "eventfd for a block queue");
+  const MutexLock lock(device_.queue_states_mutex_);
+  device_.queue_states_.push_back(&queue_state_);
   return {};
 }
 
 void TrackedQueue::submit(IoRequest& request) noexcept {
-  count_one(lane_.passed);
+  count_one(queue_state_.passed);
   if (writes(request)) return start_write(request);
   if (request.op == Op::kFlush || !device_.hydrating()) {
     image_->submit(request);
@@ -102,11 +102,11 @@ void TrackedQueue::start_write(IoRequest& request) noexcept {
     last_waiting_ = &request;
     return;
   }
-  lane_.writing.fetch_add(1, std::memory_order_seq_cst);
-  const auto way = device_.way_to_write(chunks_touched(request.offset, length_of(request)));
-  if (way == TrackedDevice::Way::kOpen) return submit_write(take_slot(request));
-  count_one(lane_.held);
-  if (way == TrackedDevice::Way::kMarked && keep_and_write(request)) return;
+  queue_state_.writing.fetch_add(1, std::memory_order_seq_cst);
+  const auto path = device_.write_path(chunks_touched(request.offset, length_of(request)));
+  if (path == TrackedDevice::WritePath::kOpen) return submit_write(take_slot(request));
+  count_one(queue_state_.held);
+  if (path == TrackedDevice::WritePath::kMarked && keep_and_write(request)) return;
   end_of_write();
   keep(request, true);
 }
@@ -139,7 +139,7 @@ bool TrackedQueue::keep_and_write(IoRequest& request) noexcept {
     submit_write(take_slot(request));
     return true;
   }
-  KeptRoom::Piece piece = copies.room_for(plan.run);
+  SlabPool::Piece piece = copies.buffer_for(plan.run);
   if (piece == nullptr) return false;
   Slot& slot = take_slot(request);
   slot.run = plan.run;
@@ -181,13 +181,13 @@ void TrackedQueue::written(Slot& slot, int32_t error) noexcept {
 }
 
 void TrackedQueue::end_of_write() noexcept {
-  lane_.writing.fetch_sub(1, std::memory_order_seq_cst);
-  if (device_.gate_closed_.load(std::memory_order_seq_cst)) device_.slow_path_->writes_ended();
+  queue_state_.writing.fetch_sub(1, std::memory_order_seq_cst);
+  if (device_.writes_paused_.load(std::memory_order_seq_cst)) device_.slow_path_->writes_ended();
 }
 
 void TrackedQueue::keep(IoRequest& request, bool write) noexcept {
   request.state = device::DeviceState{};
-  request.state.lane = &lane_;
+  request.state.context = &queue_state_;
   ++kept_;
   arm_wakeup();
   device_.slow_path_->demand(request, length_of(request), write);
@@ -196,14 +196,14 @@ void TrackedQueue::keep(IoRequest& request, bool write) noexcept {
 void TrackedQueue::arm_wakeup() noexcept {
   if (wakeup_armed_) return;
   wakeup_armed_ = true;
-  ring_.poll(wakeup_, lane_.signal.get(), POLLIN);
+  ring_.poll(wakeup_, queue_state_.signal.get(), POLLIN);
 }
 
 void TrackedQueue::run_granted() noexcept {
   uint64_t count = 0;
   // Nothing to read means a signal for requests that were taken before: fine.
-  (void)!::read(lane_.signal.get(), &count, sizeof count);
-  IoRequest* request = device_.slow_path_->take_granted(lane_);
+  (void)!::read(queue_state_.signal.get(), &count, sizeof count);
+  IoRequest* request = device_.slow_path_->take_granted(queue_state_);
   while (request != nullptr) {
     IoRequest* const following = std::exchange(request->state.next_queued, nullptr);
     --kept_;

@@ -32,7 +32,7 @@ class TrackedQueue final : public device::BlockQueue {
     device::IoRequest* outer = nullptr;
     Slot* next_free = nullptr;
     CopySet::BlockRun run;  // that is being kept
-    KeptRoom::Piece piece;
+    SlabPool::Piece piece;
   };
   struct Wakeup : ring::Operation {
     TrackedQueue* queue = nullptr;
@@ -54,7 +54,7 @@ class TrackedQueue final : public device::BlockQueue {
   TrackedDevice& device_;
   ring::Ring& ring_;
   std::unique_ptr<device::BlockQueue> image_;
-  Lane lane_;
+  QueueState queue_state_;
   std::unique_ptr<std::array<Slot, kSlots>> slots_;
   Slot* free_ = nullptr;
   device::IoRequest* first_waiting_ = nullptr;  // for a slot, by state.next_queued

@@ -41,14 +41,14 @@ bool is_id(std::string_view text) {
 
 std::string reference_text(const std::optional<SnapshotReference>& reference) {
   if (!reference) return std::string(kNone);
-  return fmt::format("{} {} {}", reference->id, reference->name, reference->place);
+  return fmt::format("{} {} {}", reference->id, reference->name, reference->location);
 }
 
 Status read_reference(std::string_view text, std::optional<SnapshotReference>& out) {
   if (text == kNone) return {};
   const auto parts = words(text);
   if (parts.size() != 3 || !is_id(parts[0]) || !chunks::check_snapshot_name(parts[1]).ok() ||
-      !check_place(parts[2]).ok()) {
+      !check_location(parts[2]).ok()) {
     return corrupt("a snapshot is not 'ID NAME PLACE'");
   }
   out = SnapshotReference{std::string(parts[0]), std::string(parts[1]), std::string(parts[2])};
@@ -70,15 +70,15 @@ Status read_generations(std::string_view text, std::vector<uint64_t>& out) {
 
 }  // namespace
 
-Status check_place(std::string_view place) {
+Status check_location(std::string_view location) {
   const bool good =
-      !place.empty() && place.size() <= kPlaceBytesMax &&
-      std::all_of(place.begin(), place.end(), [](char c) { return c > ' ' && c < 127; });
+      !location.empty() && location.size() <= kLocationBytesMax &&
+      std::all_of(location.begin(), location.end(), [](char c) { return c > ' ' && c < 127; });
   if (good) return {};
   return Error(Code::kInvalidArgument, "snapshot_place",
                fmt::format("a place for snapshots is 's3://BUCKET[/PREFIX][?endpoint=URL]' of at "
                            "most {} characters without spaces",
-                           kPlaceBytesMax));
+                           kLocationBytesMax));
 }
 
 std::string encode_tracking(const Tracking& tracking) {

@@ -15,9 +15,9 @@ namespace strata::snapshot {
 
 inline constexpr uint64_t kTrackingVersion = 1;
 inline constexpr uint64_t kTrackingBytesMax = 8192;
-inline constexpr size_t kPlaceBytesMax = 1024;
+inline constexpr size_t kLocationBytesMax = 1024;
 // The default location: this program's own object server.
-inline constexpr std::string_view kOwnPlace = "own";
+inline constexpr std::string_view kOwnLocation = "own";
 // While a snapshot is in progress: the current bitmap and its successor.
 inline constexpr size_t kGenerationsMax = 2;
 
@@ -25,7 +25,7 @@ inline constexpr size_t kGenerationsMax = 2;
 struct SnapshotReference {
   std::string id;  // 32 hexadecimal digits
   std::string name;
-  std::string place;  // "own", or the URL of another repository
+  std::string location;  // "own", or the URL of another repository
   friend bool operator==(const SnapshotReference&, const SnapshotReference&) = default;
 };
 
@@ -40,8 +40,8 @@ struct Tracking {
   friend bool operator==(const Tracking&, const Tracking&) = default;
 };
 
-// Characters that a URL may have, no space; at most kPlaceBytesMax.
-[[nodiscard]] Status check_place(std::string_view place);
+// Characters that a URL may have, no space; at most kLocationBytesMax.
+[[nodiscard]] Status check_location(std::string_view location);
 
 [[nodiscard]] std::string encode_tracking(const Tracking& tracking);
 // kUnsupported for a newer version; kCorrupt, with what is wrong, for anything else that

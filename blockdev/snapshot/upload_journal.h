@@ -16,15 +16,15 @@
 #include <string>
 #include <vector>
 
+#include "blockdev/chunks/backend.h"
 #include "blockdev/chunks/chunk.h"
 #include "blockdev/chunks/manifest.h"
-#include "blockdev/chunks/object_place.h"
 #include "common/crypto/sealed_key.h"
 
 namespace strata::snapshot {
 
 // A snapshot that is to be written by a client.
-struct UploadWish {
+struct UploadSpec {
   std::string name;
   std::string id;  // 32 hexadecimal digits
   uint64_t size_bytes = 0;
@@ -40,11 +40,11 @@ struct UploadWish {
 };
 
 struct UploadHead {
-  UploadWish wish;
+  UploadSpec spec;
   int64_t used_ms = 0;    // about when the last block came
   uint64_t percent = 0;   // the highest progress that the client has reported
   bool closing = false;   // somebody has begun to complete it: a block may come too late
-  bool taken_up = false;  // from a legacy file: it had no claim, and may have lost chunks
+  bool imported = false;  // from a legacy file: it had no claim, and may have lost chunks
 };
 
 // A block's stored chunk and, if encrypted, the masked SHA-256 of its plaintext (uploads.cc).
@@ -61,7 +61,7 @@ using UploadedBlocks = std::map<uint32_t, UploadedBlock>;
 // Decoding any other kind of file gives kCorrupt.
 struct UploadFile {
   static constexpr size_t kBytesMax = 320 * kMiB;
-  UploadWish wish;
+  UploadSpec spec;
   UploadedBlocks blocks;
 };
 [[nodiscard]] Result<UploadFile> decode_upload_file(Bytes file);
@@ -69,7 +69,7 @@ struct UploadFile {
 class UploadJournal {
  public:
   // The repository outlives this.
-  explicit UploadJournal(chunks::ObjectPlace& place) : place_(place) {}
+  explicit UploadJournal(chunks::RepositoryBackend& backend) : backend_(backend) {}
 
   [[nodiscard]] static std::string head_key(const std::string& name);
   // The names of all uploads.
@@ -81,21 +81,21 @@ class UploadJournal {
                                           const std::function<void(UploadHead& head)>& edit);
 
   // Durably maps the blocks to these chunks.
-  [[nodiscard]] Status add(const UploadWish& wish, const UploadedBlocks& blocks);
-  [[nodiscard]] Result<UploadedBlocks> blocks(const UploadWish& wish);
+  [[nodiscard]] Status add(const UploadSpec& spec, const UploadedBlocks& blocks);
+  [[nodiscard]] Result<UploadedBlocks> blocks(const UploadSpec& spec);
   // Stores a copy of the manifest, since the parent may be deleted before the upload ends.
-  [[nodiscard]] Status keep_parent(const UploadWish& wish, const chunks::Manifest& parent);
-  [[nodiscard]] Result<chunks::Manifest> parent(const UploadWish& wish);
+  [[nodiscard]] Status keep_parent(const UploadSpec& spec, const chunks::Manifest& parent);
+  [[nodiscard]] Result<chunks::Manifest> parent(const UploadSpec& spec);
 
   // The names and ids of the uploads that have blocks or a parent here, with a head or without.
-  [[nodiscard]] Result<std::vector<UploadWish>> owners();
+  [[nodiscard]] Result<std::vector<UploadSpec>> owners();
   // Removes some hundred of those objects. Whether there are more.
-  [[nodiscard]] Result<bool> remove_some(const UploadWish& wish);
+  [[nodiscard]] Result<bool> remove_some(const UploadSpec& spec);
 
  private:
   [[nodiscard]] Result<std::vector<std::string>> keys(const std::string& prefix, size_t most);
 
-  chunks::ObjectPlace& place_;
+  chunks::RepositoryBackend& backend_;
 };
 
 }  // namespace strata::snapshot

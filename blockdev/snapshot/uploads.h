@@ -29,10 +29,10 @@ inline constexpr size_t kUploadsMax = 64;
 inline constexpr std::string_view kNoVolumeName = "upload";
 inline constexpr std::string_view kNoVolumeId = "00000000000000000000000000000000";
 // Error reason: the client's UploadSummary does not match the blocks that it wrote.
-inline constexpr std::string_view kUploadDiffers = "upload_differs";
+inline constexpr std::string_view kUploadMismatch = "upload_differs";
 
 // The block count and checksum that a client states when it completes an upload.
-struct UploadClaim {
+struct UploadSummary {
   uint64_t blocks = 0;
   std::optional<std::string> checksum;  // SHA-256 of their SHA-256s, by ascending index; raw
 };
@@ -40,26 +40,26 @@ struct UploadClaim {
 class SnapshotUploads final : public worker::Worker {
  public:
   // All outlive this.
-  struct Ground {
+  struct Deps {
     io::FileSystem& files;
     const io::Clock& clock;
     std::string folder;  // in which older releases kept uploads
     SnapshotService& snapshots;
   };
-  explicit SnapshotUploads(Ground ground) : ground_(std::move(ground)) {}
+  explicit SnapshotUploads(Deps deps) : deps_(std::move(deps)) {}
 
   // Moves the uploads of the folder into the journal. The collector must not run yet.
   [[nodiscard]] Status start();
 
   // parent: the name of the snapshot that it begins as, and is encrypted as; empty: zeroes.
   // kNotFound if there is none, kBusy past kUploadsMax.
-  [[nodiscard]] Status begin(UploadWish wish, const std::string& parent);
+  [[nodiscard]] Status begin(UploadSpec spec, const std::string& parent);
   // bytes: a chunk in the clear, of that id. percent: how far the client says it is. kNotFound if
   // there is no such upload (any more), kOutOfRange for a block past its end.
   [[nodiscard]] Status put(const std::string& name, uint64_t index, const chunks::ChunkId& id,
                            Bytes bytes, unsigned percent = 0);
   // After kInvalidArgument with kUploadMismatch the upload stays open.
-  [[nodiscard]] Status complete(const std::string& name, const UploadClaim& claim);
+  [[nodiscard]] Status complete(const std::string& name, const UploadSummary& claim);
   // Discards the upload. Succeeds if there is none.
   [[nodiscard]] Status abandon(const std::string& name);
   [[nodiscard]] Status abandon_all();
@@ -77,13 +77,13 @@ class SnapshotUploads final : public worker::Worker {
  private:
   using Lock = std::unique_ptr<worker::PeerLock>;
   [[nodiscard]] Result<Lock> lock(const std::string& name,
-                                  Duration patience = worker::kLockPatience);
+                                  Duration patience = worker::kLockTimeout);
   [[nodiscard]] Result<Repository*> repository();
   [[nodiscard]] int64_t now_ms() const;
   // Nullopt for an unencrypted upload.
-  [[nodiscard]] Result<std::optional<crypto::Secret>> key_of(const UploadWish& wish) const;
+  [[nodiscard]] Result<std::optional<crypto::Secret>> key_of(const UploadSpec& spec) const;
   // After a block: kNotFound unless it will be in the snapshot.
-  [[nodiscard]] Status confirm(Repository& own, const UploadWish& wish, unsigned percent);
+  [[nodiscard]] Status confirm(Repository& own, const UploadSpec& spec, unsigned percent);
   // Reads the chunks that may be missing or damaged; kCorrupt if one is.
   [[nodiscard]] Status check_chunks(Repository& own, const UploadHead& head,
                                     const UploadedBlocks& written, const chunks::Manifest& parent,
@@ -91,19 +91,19 @@ class SnapshotUploads final : public worker::Worker {
   // Both need the upload's lock. unfinished() returns the head only if the upload is still open: a
   // server may have died between storing the manifest and removing the head.
   [[nodiscard]] Result<UploadHead> unfinished(Repository& own, const std::string& name);
-  [[nodiscard]] Status forget(Repository& own, const UploadWish& wish);
+  [[nodiscard]] Status forget(Repository& own, const UploadSpec& spec);
 
   // The steps of the background worker.
-  [[nodiscard]] Status take_up_files();
-  [[nodiscard]] Status take_up(Repository& own, const std::string& name);
-  [[nodiscard]] Status end_if_forgotten(Repository& own, const std::string& name);
+  [[nodiscard]] Status import_files();
+  [[nodiscard]] Status import_file(Repository& own, const std::string& name);
+  [[nodiscard]] Status expire_if_idle(Repository& own, const std::string& name);
   // Removes the journal objects of ended uploads. Returns whether more remain.
   [[nodiscard]] Result<bool> sweep(Repository& own);
 
-  const Ground ground_;
+  const Deps deps_;
   int64_t started_ms_ = 0;
   bool files_left_ = false;  // for the worker to try again
-  std::atomic<uint64_t> under_way_{0};
+  std::atomic<uint64_t> in_progress_{0};
   std::atomic<uint64_t> given_up_{0};
 };
 

@@ -124,11 +124,11 @@ Status VolumeState::load_origin() {
 
 std::vector<volume::SeedFile> VolumeState::restored(const std::string& volume_id,
                                                     const chunks::Manifest& manifest,
-                                                    const std::string& place, bool recoded) {
-  const SnapshotReference origin{manifest.id, manifest.name, place};
+                                                    const std::string& location, bool reencrypted) {
+  const SnapshotReference origin{manifest.id, manifest.name, location};
   Tracking tracking{.volume_id = volume_id, .base = {}, .changes = {}, .origin = origin};
   std::vector<volume::SeedFile> out;
-  if (!recoded) {
+  if (!reencrypted) {
     tracking.base = origin;
     tracking.changes = {1};
     out.push_back({changes_name(1), empty_bitmap_file({BitmapKind::kChanges, volume_id, 1})});

@@ -44,8 +44,8 @@ class VolumeState {
   // the image's bytes differ from the snapshot's, so that cannot be the base of the next snapshot.
   [[nodiscard]] static std::vector<volume::SeedFile> restored(const std::string& volume_id,
                                                               const chunks::Manifest& manifest,
-                                                              const std::string& place,
-                                                              bool recoded = false);
+                                                              const std::string& location,
+                                                              bool reencrypted = false);
 
   [[nodiscard]] const Tracking& tracking() const noexcept { return tracking_; }
   // Whether writes must be marked before they are made.

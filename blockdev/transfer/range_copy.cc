@@ -27,8 +27,8 @@ constexpr size_t kExtentsAtOnce = 256;
 
 // Adds what holds data from `offset` on, and says how far it has looked: more than 0 bytes.
 uint64_t add_data(BlockingIo& disk, uint64_t offset, uint64_t length, volume::RangeSet& into) {
-  std::array<device::Extent, kExtentsAtOnce> room;
-  const std::span<const device::Extent> extents = disk.extents(offset, length, room);
+  std::array<device::Extent, kExtentsAtOnce> buffer;
+  const std::span<const device::Extent> extents = disk.extents(offset, length, buffer);
   if (extents.empty()) {
     into.add(volume::ByteRange{offset, length});
     return length;

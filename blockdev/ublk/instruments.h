@@ -1,14 +1,14 @@
 // Metrics shared by all ublk devices. Recording costs a few relaxed atomics; any thread.
 #pragma once
 
-#include "blockdev/device/wire_instruments.h"
+#include "blockdev/device/protocol_metrics.h"
 #include "common/metrics/metrics.h"
 
 namespace strata::ublk {
 
-struct Instruments : device::WireInstruments {
+struct Instruments : device::ProtocolMetrics {
   explicit Instruments(metrics::Registry& registry)
-      : WireInstruments(registry, "strata_ublk"),
+      : ProtocolMetrics(registry, "strata_ublk"),
         recovered(registry.counter("strata_ublk_recovered_devices_total",
                                    "Devices of an earlier server that went on.", {})),
         fua_requests(registry.counter("strata_ublk_fua_requests_total",

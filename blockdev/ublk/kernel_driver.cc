@@ -166,14 +166,15 @@ class KernelDriver final : public Driver {
   }
   [[nodiscard]] Status call(ControlCommand command, uint32_t device, MutableBytes payload,
                             uint64_t data, uint16_t path_bytes = 0) const {
-    ControlWire wire;
-    wire.device = device;
-    wire.length = static_cast<uint16_t>(payload.size());
-    wire.address = reinterpret_cast<uintptr_t>(payload.data());
-    wire.data = data;
-    wire.path_length = path_bytes;
-    TRY_ASSIGN(const int32_t result, ring::wide_command(control_.get(), on_wire(command, encoded_),
-                                                        std::as_bytes(std::span(&wire, 1))));
+    ControlPayload raw;
+    raw.device = device;
+    raw.length = static_cast<uint16_t>(payload.size());
+    raw.address = reinterpret_cast<uintptr_t>(payload.data());
+    raw.data = data;
+    raw.path_length = path_bytes;
+    TRY_ASSIGN(const int32_t result,
+               ring::wide_command(control_.get(), opcode_of(command, encoded_),
+                                  std::as_bytes(std::span(&raw, 1))));
     if (result >= 0) return {};
     return command_error(command, device, -result);
   }

@@ -41,21 +41,21 @@ KernelQueue::~KernelQueue() {
 
 void KernelQueue::fetch(ring::Ring& ring, ring::Operation& arrived, uint16_t tag,
                         const TagData& data) noexcept {
-  say(ring, arrived, QueueCommand::kFetch, tag, -1, data);
+  send_command(ring, arrived, QueueCommand::kFetch, tag, -1, data);
 }
 
 void KernelQueue::commit_and_fetch(ring::Ring& ring, ring::Operation& arrived, uint16_t tag,
                                    int32_t result, const TagData& data) noexcept {
-  say(ring, arrived, QueueCommand::kCommitAndFetch, tag, result, data);
+  send_command(ring, arrived, QueueCommand::kCommitAndFetch, tag, result, data);
 }
 
-void KernelQueue::say(ring::Ring& ring, ring::Operation& arrived, QueueCommand command,
-                      uint16_t tag, int32_t result, const TagData& data) noexcept {
+void KernelQueue::send_command(ring::Ring& ring, ring::Operation& arrived, QueueCommand command,
+                               uint16_t tag, int32_t result, const TagData& data) noexcept {
   // With user copy the kernel rejects a buffer address.
-  const QueueWire wire{queue_, tag, result,
-                       user_copy_ ? 0 : reinterpret_cast<uintptr_t>(data.memory)};
-  ring::send_command(ring, arrived, device_->get(), on_wire(command, encoded_),
-                     std::as_bytes(std::span(&wire, 1)),
+  const QueuePayload raw{queue_, tag, result,
+                         user_copy_ ? 0 : reinterpret_cast<uintptr_t>(data.memory)};
+  ring::send_command(ring, arrived, device_->get(), opcode_of(command, encoded_),
+                     std::as_bytes(std::span(&raw, 1)),
                      auto_buffers_ ? auto_buffer(data.buffer) : 0);
 }
 
@@ -67,13 +67,13 @@ IoDescriptor KernelQueue::descriptor(uint16_t tag) const noexcept {
 }
 
 int32_t KernelQueue::copy_in(uint16_t tag, MutableBytes into) noexcept {
-  const auto place = static_cast<off_t>(data_at(queue_, tag));
-  return outcome(pread(device_->get(), into.data(), into.size(), place), into.size());
+  const auto position = static_cast<off_t>(data_at(queue_, tag));
+  return outcome(pread(device_->get(), into.data(), into.size(), position), into.size());
 }
 
 int32_t KernelQueue::copy_out(uint16_t tag, Bytes from) noexcept {
-  const auto place = static_cast<off_t>(data_at(queue_, tag));
-  return outcome(pwrite(device_->get(), from.data(), from.size(), place), from.size());
+  const auto position = static_cast<off_t>(data_at(queue_, tag));
+  return outcome(pwrite(device_->get(), from.data(), from.size(), position), from.size());
 }
 
 }  // namespace strata::ublk

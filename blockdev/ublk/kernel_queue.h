@@ -38,8 +38,8 @@ class KernelQueue final : public QueueChannel {
         encoded_(encoded),
         user_copy_((info.flags & kUserCopy) != 0),
         auto_buffers_((info.flags & kAutoBuffers) != 0) {}
-  void say(ring::Ring& ring, ring::Operation& arrived, QueueCommand command, uint16_t tag,
-           int32_t result, const TagData& data) noexcept;
+  void send_command(ring::Ring& ring, ring::Operation& arrived, QueueCommand command, uint16_t tag,
+                    int32_t result, const TagData& data) noexcept;
 
   const std::shared_ptr<UniqueFd> device_;
   const uint16_t queue_;

@@ -45,7 +45,7 @@ inline constexpr uint32_t kQueueCommandBytes = 16;
 constexpr uint32_t ioctl_number(bool writes, uint32_t number, uint32_t bytes) noexcept {
   return (writes ? 3U : 2U) << 30U | bytes << 16U | uint32_t{'u'} << 8U | number;
 }
-constexpr uint32_t on_wire(ControlCommand command, bool encoded) noexcept {
+constexpr uint32_t opcode_of(ControlCommand command, bool encoded) noexcept {
   const auto number = static_cast<uint32_t>(command);
   if (!encoded) return number;
   const bool reads = command == ControlCommand::kGetDeviceInfo ||
@@ -53,18 +53,18 @@ constexpr uint32_t on_wire(ControlCommand command, bool encoded) noexcept {
                      command == ControlCommand::kGetFeatures;
   return ioctl_number(!reads, number, kControlBytes);
 }
-constexpr uint32_t on_wire(QueueCommand command, bool encoded) noexcept {
+constexpr uint32_t opcode_of(QueueCommand command, bool encoded) noexcept {
   const auto number = static_cast<uint32_t>(command);
   return encoded ? ioctl_number(true, number, kQueueCommandBytes) : number;
 }
-static_assert(on_wire(ControlCommand::kGetFeatures, true) == 0x80207513);
-static_assert(on_wire(ControlCommand::kAddDevice, true) == 0xc0207504);
-static_assert(on_wire(QueueCommand::kFetch, true) == 0xc0107520);
+static_assert(opcode_of(ControlCommand::kGetFeatures, true) == 0x80207513);
+static_assert(opcode_of(ControlCommand::kAddDevice, true) == 0xc0207504);
+static_assert(opcode_of(QueueCommand::kFetch, true) == 0xc0107520);
 
 inline constexpr uint32_t kAnyDevice = ~0U;
 inline constexpr uint16_t kNoQueue = 0xffff;
 
-struct ControlWire {
+struct ControlPayload {
   uint32_t device = 0;
   uint16_t queue = kNoQueue;
   uint16_t length = 0;   // of what `address` points to
@@ -74,7 +74,7 @@ struct ControlWire {
   uint16_t padding = 0;
   uint32_t reserved = 0;
 };
-static_assert(sizeof(ControlWire) == kControlBytes);
+static_assert(sizeof(ControlPayload) == kControlBytes);
 
 // What a kernel offers (GET_FEATURES), what a device is asked to have, and what it has then.
 inline constexpr uint64_t kUserRecovery = 1U << 3;
@@ -140,13 +140,13 @@ inline constexpr uint32_t kReadOnly = 1;
 inline constexpr uint32_t kVolatileCache = 4;
 inline constexpr uint32_t kFua = 8;
 
-struct QueueWire {
+struct QueuePayload {
   uint16_t queue = 0;
   uint16_t tag = 0;
   int32_t result = 0;    // bytes, or -errno
   uint64_t address = 0;  // of the tag's buffer; 0 with user copy
 };
-static_assert(sizeof(QueueWire) == kQueueCommandBytes);
+static_assert(sizeof(QueuePayload) == kQueueCommandBytes);
 
 // With kAutoBuffers, the value in the command's ring entry that names the buffer table index for
 // the request's data. If registration fails, the request still arrives, with kFlagNoBuffer.

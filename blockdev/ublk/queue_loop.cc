@@ -131,7 +131,7 @@ void QueueLoop::run(std::promise<Status> ready) {
   ready.set_value(std::move(begun));
   while (serves) {
     const bool stopping = stop_.load(std::memory_order_acquire);
-    if (stopping) block_->hurry();
+    if (stopping) block_->stop_throttling();
     if (in_device_ == 0 && (stopping || offered_ == 0)) break;
     const bool may_rest = gives_back_ && in_device_ == 0 && used_bytes_ >= kWorthBytes;
     if (!may_rest) {
@@ -153,7 +153,7 @@ Status QueueLoop::offer_all() {
   TRY(ring_->run_once(kPast));
   if (auto_buffers_) {
     TRY_ASSIGN(const uint32_t first,
-               ring_->make_room_for_drivers(static_cast<uint32_t>(slots_.size())));
+               ring_->reserve_driver_buffers(static_cast<uint32_t>(slots_.size())));
     for (Slot& slot : slots_) slot.data.buffer = first + slot.tag;
   }
   TRY_ASSIGN(block_, disk_.open_queue(*ring_));
@@ -192,7 +192,7 @@ void QueueLoop::fail_overdue() noexcept {
     slot.overdue = true;
     std::swap(slot.data.memory, slot.spare);
     count(slot, -EIO);
-    answer(slot, -EIO);
+    commit(slot, -EIO);
   }
 }
 
@@ -204,7 +204,7 @@ void QueueLoop::arrived(Slot& slot, int32_t result) noexcept {
     // While stopping, leave the request: the kernel reissues it to the next server.
     if (!stop_.load(std::memory_order_relaxed)) return begin(slot);
     // An unprivileged device has no next server.
-    if (unprivileged_) answer(slot, -EIO);
+    if (unprivileged_) commit(slot, -EIO);
     return;
   }
   const bool first = refused_ == 0;
@@ -218,20 +218,20 @@ void QueueLoop::arrived(Slot& slot, int32_t result) noexcept {
 void QueueLoop::begin(Slot& slot) noexcept {
   slot.started = std::chrono::steady_clock::now();
   if (unprivileged_) {
-    if (timing_.overdue.load() > 0) return answer(slot, -EIO);
+    if (timing_.overdue.load() > 0) return commit(slot, -EIO);
     slot.hold_until_max = slot.started + timing_.request_timeout * 2 / 3;
     next_overdue_ = std::min(next_overdue_, slot.started + overdue_after(timing_.request_timeout));
   }
   const IoDescriptor descriptor = channel_->descriptor(slot.tag);
-  Verdict verdict = judge(descriptor, limits_, slot);
-  if (verdict.past_end) {
+  Validation validation = validate(descriptor, limits_, slot);
+  if (validation.past_end) {
     // It may have grown.
     limits_.device_bytes = disk_.geometry().size_bytes;
-    verdict = judge(descriptor, limits_, slot);
+    validation = validate(descriptor, limits_, slot);
   }
-  if (verdict.error != 0) {
+  if (validation.error != 0) {
     instruments_.refused_requests.add();
-    return answer(slot, verdict.error);
+    return commit(slot, validation.error);
   }
   const bool fua = (descriptor.op_flags & kFlagFua) != 0;
   if (fua) instruments_.fua_requests.add();
@@ -263,7 +263,7 @@ void QueueLoop::copy(Slot& slot) noexcept {
   used_bytes_ += slot.length;
   if (user_copy_ && slot.op == device::Op::kWrite) {
     const int32_t error = channel_->copy_in(slot.tag, slot.buffer);
-    if (error != 0) return answer(slot, error);
+    if (error != 0) return commit(slot, error);
   }
   submit(slot);
 }
@@ -312,11 +312,11 @@ void QueueLoop::completed(Slot& slot, int32_t error) noexcept {
     return submit(slot);
   }
   count(slot, error);
-  answer(slot, error);
+  commit(slot, error);
 }
 
 void QueueLoop::count(const Slot& slot, int32_t error) noexcept {
-  const device::WireInstruments::OfOp& op = instruments_.of(slot.asked);
+  const device::ProtocolMetrics::PerOp& op = instruments_.of(slot.asked);
   op.requests->add();
   op.seconds->observe(std::chrono::steady_clock::now() - slot.started);
   if (error != 0) return op.errors->add();
@@ -324,10 +324,10 @@ void QueueLoop::count(const Slot& slot, int32_t error) noexcept {
   if (slot.asked == device::Op::kWrite) instruments_.written_bytes.add(slot.data_bytes);
 }
 
-void QueueLoop::answer(Slot& slot, int32_t error) noexcept {
+void QueueLoop::commit(Slot& slot, int32_t error) noexcept {
   // For requests without data the kernel asks only whether it is an error.
   const int32_t result =
-      error == 0 ? static_cast<int32_t>(slot.data_bytes) : answer_of_error(error);
+      error == 0 ? static_cast<int32_t>(slot.data_bytes) : to_kernel_error(error);
   ++offered_;
   quiet_ = false;
   channel_->commit_and_fetch(*ring_, slot.arrived, slot.tag, result, slot.data);

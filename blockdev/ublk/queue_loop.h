@@ -94,7 +94,7 @@ class QueueLoop {
   void submit(Slot& slot) noexcept REQUIRES(own_thread_);
   [[nodiscard]] bool refused_registered(Slot& slot, int32_t error) noexcept REQUIRES(own_thread_);
   void completed(Slot& slot, int32_t error) noexcept;
-  void answer(Slot& slot, int32_t error) noexcept REQUIRES(own_thread_);
+  void commit(Slot& slot, int32_t error) noexcept REQUIRES(own_thread_);
   void count(const Slot& slot, int32_t error) noexcept;
   void fail_overdue() noexcept REQUIRES(own_thread_);
   void give_memory_back() noexcept REQUIRES(own_thread_);

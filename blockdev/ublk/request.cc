@@ -43,8 +43,8 @@ int32_t op_of(uint32_t op_flags, const device::Capabilities& capabilities,
 
 }  // namespace
 
-Verdict judge(const IoDescriptor& asked, const DiskLimits& limits,
-              device::IoRequest& out) noexcept {
+Validation validate(const IoDescriptor& asked, const DiskLimits& limits,
+                    device::IoRequest& out) noexcept {
   if (const int32_t error = op_of(asked.op_flags, limits.capabilities, out.op); error != 0) {
     return {error};
   }
@@ -66,7 +66,7 @@ Verdict judge(const IoDescriptor& asked, const DiskLimits& limits,
   return {};
 }
 
-int32_t answer_of_error(int32_t error) noexcept {
+int32_t to_kernel_error(int32_t error) noexcept {
   return error == -ENOSPC || error == -EOPNOTSUPP ? error : -EIO;
 }
 

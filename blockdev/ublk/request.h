@@ -16,19 +16,19 @@ struct DiskLimits {
   device::Capabilities capabilities = {};
 };
 
-struct Verdict {
+struct Validation {
   int32_t error = 0;      // 0, or the -errno to return
   bool past_end = false;  // the error is that it reaches past the end
 };
 
 // Validates a descriptor and, if it is valid, fills in `out` except for its buffer. The length of a
 // read or write is then a multiple of the sector size, and within the limit.
-[[nodiscard]] Verdict judge(const IoDescriptor& asked, const DiskLimits& limits,
-                            device::IoRequest& out) noexcept;
+[[nodiscard]] Validation validate(const IoDescriptor& asked, const DiskLimits& limits,
+                                  device::IoRequest& out) noexcept;
 
 // Maps a disk error to the kernel's result: "no space" and "not supported" are kept, and all others
 // become an I/O error.
-[[nodiscard]] int32_t answer_of_error(int32_t error) noexcept;
+[[nodiscard]] int32_t to_kernel_error(int32_t error) noexcept;
 
 // The ublk parameters of a disk, whose size is a multiple of the sector. zero_copy: the disk gets
 // the kernel's pages as they are.

@@ -25,7 +25,7 @@ bool inside(uint64_t sector, uint64_t bytes, uint64_t device_bytes) noexcept {
 
 }  // namespace
 
-std::string_view take_apart(Chain& chain, BlockRequest& out) noexcept {
+std::string_view parse_block_request(Chain& chain, BlockRequest& out) noexcept {
   if (chain.readable_bytes < sizeof(BlockHeader)) return "a request is shorter than its header";
   if (chain.writable_bytes == 0) return "a request has no room for its status";
   copy_front(chain.segments, 0, reinterpret_cast<std::byte*>(&out.header), sizeof out.header);
@@ -56,28 +56,28 @@ std::string_view take_apart(Chain& chain, BlockRequest& out) noexcept {
   return {};
 }
 
-BlockVerdict judge(const BlockRequest& request, uint64_t device_bytes,
-                   const device::Capabilities& capabilities) noexcept {
-  BlockVerdict out;
+BlockValidation validate(const BlockRequest& request, uint64_t device_bytes,
+                         const device::Capabilities& capabilities) noexcept {
+  BlockValidation out;
   bool changes = true;
   bool offered = true;
-  bool has_place = false;
+  bool has_offset = false;
   switch (static_cast<BlockType>(request.header.type)) {
     case BlockType::kIn:
       out.op = device::Op::kRead;
-      has_place = true;
+      has_offset = true;
       changes = false;
       break;
     case BlockType::kOut:
       out.op = device::Op::kWrite;
-      has_place = true;
+      has_offset = true;
       break;
     case BlockType::kFlush:
       out.op = device::Op::kFlush;
       changes = false;
       break;
     case BlockType::kGetId:
-      out.answer_id = true;
+      out.is_get_id = true;
       changes = false;
       break;
     case BlockType::kDiscard:
@@ -97,7 +97,7 @@ BlockVerdict judge(const BlockRequest& request, uint64_t device_bytes,
     out.status = kStatusUnsupported;
   } else if (changes && capabilities.read_only) {
     out.status = kStatusError;
-  } else if (has_place) {
+  } else if (has_offset) {
     const uint64_t bytes = request.data_bytes;
     if (bytes == 0 || bytes % kSectorBytes != 0 || bytes > kRequestBytesMax) {
       out.status = kStatusError;
@@ -111,8 +111,8 @@ BlockVerdict judge(const BlockRequest& request, uint64_t device_bytes,
   return out;
 }
 
-uint8_t judge_ranges(const Chain& data, uint64_t data_bytes, device::Op op, uint64_t device_bytes,
-                     BlockRanges& out, bool& past_end) noexcept {
+uint8_t validate_ranges(const Chain& data, uint64_t data_bytes, device::Op op,
+                        uint64_t device_bytes, BlockRanges& out, bool& past_end) noexcept {
   past_end = false;
   if (data_bytes == 0 || data_bytes % sizeof(BlockRange) != 0 ||
       data_bytes > kRangesMax * sizeof(BlockRange)) {

@@ -27,18 +27,18 @@ struct BlockRequest {
 // Removes the header from the front of the chain and the status byte from its end, leaving the data
 // segments in the direction that the request type uses. Returns an empty string, or the problem:
 // then no status can be reported to the guest.
-[[nodiscard]] std::string_view take_apart(Chain& chain, BlockRequest& out) noexcept;
+[[nodiscard]] std::string_view parse_block_request(Chain& chain, BlockRequest& out) noexcept;
 
 // The result of validation: the operation to run, or the status to fail with.
-struct BlockVerdict {
+struct BlockValidation {
   uint8_t status = kStatusOk;  // anything else fails the request
-  bool answer_id = false;
+  bool is_get_id = false;
   bool past_end = false;  // refused only because it goes beyond the end: the disk may have grown
   device::Op op = device::Op::kRead;
   uint64_t offset = 0;  // bytes; of reads and writes
 };
-[[nodiscard]] BlockVerdict judge(const BlockRequest& request, uint64_t device_bytes,
-                                 const device::Capabilities& capabilities) noexcept;
+[[nodiscard]] BlockValidation validate(const BlockRequest& request, uint64_t device_bytes,
+                                       const device::Capabilities& capabilities) noexcept;
 
 // The ranges of a discard or write zeroes, copied and validated.
 struct BlockRanges {
@@ -46,9 +46,9 @@ struct BlockRanges {
   uint32_t count = 0;
 };
 // Returns kStatusOk, or the status to fail with. `past_end` as above.
-[[nodiscard]] uint8_t judge_ranges(const Chain& data, uint64_t data_bytes, device::Op op,
-                                   uint64_t device_bytes, BlockRanges& out,
-                                   bool& past_end) noexcept;
+[[nodiscard]] uint8_t validate_ranges(const Chain& data, uint64_t data_bytes, device::Op op,
+                                      uint64_t device_bytes, BlockRanges& out,
+                                      bool& past_end) noexcept;
 
 // Maps a device's -errno to a virtio-blk status.
 [[nodiscard]] uint8_t status_of(int32_t device_error) noexcept;

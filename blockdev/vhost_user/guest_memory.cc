@@ -18,7 +18,7 @@ bool overlap(uint64_t a, uint64_t b, uint64_t a_bytes, uint64_t b_bytes) noexcep
 
 }  // namespace
 
-Status GuestMemory::add(const RegionWire& region, int fd) {
+Status GuestMemory::add(const MemoryRegion& region, int fd) {
   if (regions_.size() >= kRegionsMax) {
     return Error(Code::kTooLarge, fmt::format("more than {} memory regions", kRegionsMax));
   }
@@ -43,7 +43,7 @@ Status GuestMemory::add(const RegionWire& region, int fd) {
   return {};
 }
 
-Status GuestMemory::remove(const RegionWire& region) {
+Status GuestMemory::remove(const MemoryRegion& region) {
   const auto found = std::find_if(regions_.begin(), regions_.end(), [&](const Region& one) {
     return one.where.guest_address == region.guest_address && one.where.bytes == region.bytes &&
            one.where.user_address == region.user_address;
@@ -62,7 +62,7 @@ MutableBytes GuestMemory::at_guest(uint64_t address, uint64_t length) const noex
   for (size_t step = 0; step < regions_.size(); ++step) {
     size_t index = last_hit_ + step;
     if (index >= regions_.size()) index -= regions_.size();
-    const RegionWire& where = regions_[index].where;
+    const MemoryRegion& where = regions_[index].where;
     if (address < where.guest_address || address - where.guest_address >= where.bytes) continue;
     last_hit_ = index;
     const uint64_t from = address - where.guest_address;
@@ -73,7 +73,7 @@ MutableBytes GuestMemory::at_guest(uint64_t address, uint64_t length) const noex
 
 MutableBytes GuestMemory::at_user(uint64_t address, uint64_t length) const noexcept {
   for (const Region& region : regions_) {
-    const RegionWire& where = region.where;
+    const MemoryRegion& where = region.where;
     if (address < where.user_address || address - where.user_address >= where.bytes) continue;
     const uint64_t from = address - where.user_address;
     if (length > where.bytes - from) return {};

@@ -16,9 +16,9 @@ class GuestMemory {
  public:
   // Maps one more region. kInvalidArgument if it is empty, wraps around, overlaps another one or
   // does not fit the file; kTooLarge at kRegionsMax.
-  [[nodiscard]] Status add(const RegionWire& region, int fd);
+  [[nodiscard]] Status add(const MemoryRegion& region, int fd);
   // Of exactly these addresses and this length; else kNotFound.
-  [[nodiscard]] Status remove(const RegionWire& region);
+  [[nodiscard]] Status remove(const MemoryRegion& region);
   void clear() noexcept { regions_.clear(); }
   [[nodiscard]] bool empty() const noexcept { return regions_.empty(); }
 
@@ -33,7 +33,7 @@ class GuestMemory {
 
  private:
   struct Region {
-    RegionWire where;
+    MemoryRegion where;
     SharedMapping mapping;
   };
   std::vector<Region> regions_;

@@ -102,15 +102,15 @@ void InflightLog::published(uint16_t used) noexcept {
   put(memory_.data() + kUsedAt, used);
 }
 
-CacheChoice noted_cache(MutableBytes note) noexcept {
-  if (note.empty()) return CacheChoice::kUnknown;
-  const auto choice = static_cast<CacheChoice>(get<uint8_t>(note.data()));
+CacheChoice load_cache_choice(MutableBytes record) noexcept {
+  if (record.empty()) return CacheChoice::kUnknown;
+  const auto choice = static_cast<CacheChoice>(get<uint8_t>(record.data()));
   const bool known = choice == CacheChoice::kWriteBack || choice == CacheChoice::kWriteThrough;
   return known ? choice : CacheChoice::kUnknown;
 }
 
-void note_cache(MutableBytes note, CacheChoice choice) noexcept {
-  if (!note.empty()) put(note.data(), static_cast<uint8_t>(choice));
+void store_cache_choice(MutableBytes record, CacheChoice choice) noexcept {
+  if (!record.empty()) put(record.data(), static_cast<uint8_t>(choice));
 }
 
 }  // namespace strata::vhost_user

@@ -64,9 +64,9 @@ enum class CacheChoice : uint8_t {
   kWriteBack = 1,
   kWriteThrough = 2,
 };
-inline constexpr uint64_t kCacheNoteBytes = 64;
+inline constexpr uint64_t kCacheRecordBytes = 64;
 // record: kCacheRecordBytes long. If it is empty, the mode is unknown and is not stored.
-[[nodiscard]] CacheChoice noted_cache(MutableBytes note) noexcept;
-void note_cache(MutableBytes note, CacheChoice choice) noexcept;
+[[nodiscard]] CacheChoice load_cache_choice(MutableBytes record) noexcept;
+void store_cache_choice(MutableBytes record, CacheChoice choice) noexcept;
 
 }  // namespace strata::vhost_user

@@ -10,7 +10,7 @@ constexpr const char* kSessionsHelp = "Front ends that connected, and those that
 }  // namespace
 
 Instruments::Instruments(metrics::Registry& registry)
-    : WireInstruments(registry, "strata_vhost_user"),
+    : ProtocolMetrics(registry, "strata_vhost_user"),
       resumed_requests(registry.counter("strata_vhost_user_resumed_requests_total",
                                         "Requests of an earlier server that were served again.",
                                         {})),

@@ -93,7 +93,7 @@ std::string_view decode_regions(Form form, Bytes payload, size_t fds, Request& o
   const bool good_fds = fds == count || (form == Form::kRemoveRegion && fds == 0);
   if (!good_fds) return kDescriptors;
   // SET_MEM_TABLE may come as the whole table with only the first ones meant.
-  const size_t bytes = count * sizeof(RegionWire);
+  const size_t bytes = count * sizeof(MemoryRegion);
   if (payload.size() < kTableHeaderBytes + bytes) return kLength;
   if (form != Form::kTable && payload.size() != kTableHeaderBytes + bytes) return kLength;
   out.regions = payload.subspan(kTableHeaderBytes, bytes);
@@ -106,7 +106,7 @@ std::string_view decode_config(Bytes payload, size_t fds, Request& out) noexcept
   if (payload.size() < sizeof out.config) return kLength;
   std::memcpy(&out.config, payload.data(), sizeof out.config);
   const Bytes rest = payload.subspan(sizeof out.config);
-  ConfigWire& config = out.config;
+  ConfigRange& config = out.config;
   if (rest.size() != config.size) return kLength;
   if (config.size == 0 || config.size > kConfigBytesMax || config.offset > kConfigBytesMax ||
       config.offset + config.size > kConfigBytesMax) {
@@ -120,8 +120,10 @@ std::string_view decode_config(Bytes payload, size_t fds, Request& out) noexcept
 
 std::string_view decode_inflight(Form form, Bytes payload, size_t fds, Request& out) noexcept {
   if (fds != (form == Form::kInflightFd ? 1 : 0)) return kDescriptors;
-  if (payload.size() < kInflightWireBytes || payload.size() > sizeof out.inflight) return kLength;
-  std::memcpy(reinterpret_cast<std::byte*>(&out.inflight), payload.data(), kInflightWireBytes);
+  if (payload.size() < kInflightDescriptionBytes || payload.size() > sizeof out.inflight)
+    return kLength;
+  std::memcpy(reinterpret_cast<std::byte*>(&out.inflight), payload.data(),
+              kInflightDescriptionBytes);
   if (out.inflight.queues == 0 || out.inflight.queues > kQueuesMax) return kRing;
   if (out.inflight.entries == 0 || out.inflight.entries > kRingEntriesMax) {
     return "it asks for an impossible number of ring entries";
@@ -166,8 +168,8 @@ std::string_view decode_form(Form form, Bytes payload, size_t fds, Request& out)
 
 }  // namespace
 
-RegionWire Request::region(uint32_t index) const noexcept {
-  RegionWire out;
+MemoryRegion Request::region(uint32_t index) const noexcept {
+  MemoryRegion out;
   std::memcpy(&out, regions.data() + index * sizeof out, sizeof out);
   return out;
 }

@@ -20,14 +20,14 @@ struct Request {
   uint32_t ring = 0;    // below kQueuesMax
   VringState state;
   VringAddress address;
-  std::span<const std::byte> regions;  // count of RegionWire, by region()
+  std::span<const std::byte> regions;  // count of MemoryRegion, by region()
   uint32_t region_count = 0;
-  ConfigWire config;   // of a GET_CONFIG: of no bytes if the range does not exist
+  ConfigRange config;  // of a GET_CONFIG: of no bytes if the range does not exist
   Bytes config_bytes;  // of a SET_CONFIG
-  InflightWire inflight;
+  InflightDescription inflight;
   uint32_t payload_bytes = 0;
 
-  [[nodiscard]] RegionWire region(uint32_t index) const noexcept;
+  [[nodiscard]] MemoryRegion region(uint32_t index) const noexcept;
 };
 
 // Empty text, or what is wrong with the header alone: the stream cannot be followed any further.

@@ -111,15 +111,15 @@ struct VringAddress {
 };
 static_assert(sizeof(VringAddress) == 40);
 
-struct RegionWire {
+struct MemoryRegion {
   uint64_t guest_address = 0;
   uint64_t bytes = 0;
   uint64_t user_address = 0;  // in the front end
   uint64_t file_offset = 0;
 };
-static_assert(sizeof(RegionWire) == 32);
+static_assert(sizeof(MemoryRegion) == 32);
 
-struct ConfigWire {
+struct ConfigRange {
   uint32_t offset = 0;
   uint32_t size = 0;
   uint32_t flags = 0;
@@ -127,14 +127,14 @@ struct ConfigWire {
 inline constexpr uint32_t kConfigBytesMax = 256;
 inline constexpr uint32_t kConfigFromDriver = 0;  // the flags of a SET_CONFIG by the guest
 
-struct InflightWire {
+struct InflightDescription {
   uint64_t bytes = 0;
   uint64_t file_offset = 0;
   uint16_t queues = 0;
   uint16_t entries = 0;
 };
-inline constexpr size_t kInflightWireBytes = 20;  // some front ends send the padding too
-static_assert(sizeof(InflightWire) == 24);
+inline constexpr size_t kInflightDescriptionBytes = 20;  // some front ends send the padding too
+static_assert(sizeof(InflightDescription) == 24);
 
 // The number of a SET_VRING_KICK, CALL or ERR.
 inline constexpr uint64_t kVringIndexMask = 0xff;

@@ -19,10 +19,10 @@ namespace {
 
 // Requests per batch. Batches of one or two cost more in system calls than they gain in overlap;
 // batching a whole deep queue leaves the disk and the guest waiting.
-constexpr uint32_t kHandOver = 8;
+constexpr uint32_t kBatchRequests = 8;
 
 // Without waiting: others may hold the descriptor and have read it.
-void take_kicks(Watch& kick) noexcept {
+void take_kicks(FdPoll& kick) noexcept {
   std::array<uint64_t, 32> counts;  // an eventfd has one, a pipe one for each kick
   const iovec part{counts.data(), sizeof counts};
   ssize_t got = preadv2(kick.fd.get(), &part, 1, -1, RWF_NOWAIT);
@@ -185,7 +185,7 @@ bool Queue::fetch() {
     if (inflight_.present() && !slots_[head].busy) inflight_.taken(head);
     take(head);
     if (broken_) return false;
-    if (budget % kHandOver == 1) {
+    if (budget % kBatchRequests == 1) {
       advance();
       shared_.ring.submit();
       publish();
@@ -201,7 +201,7 @@ void Queue::advance() {
     done_ = std::exchange(slot.next, nullptr);
     end_piece(slot);
     go_on(slot);
-    if (finished_.size() >= kHandOver) publish();
+    if (finished_.size() >= kBatchRequests) publish();
   }
 }
 
@@ -211,7 +211,7 @@ void Queue::take(uint16_t head) {
   const bool indirect = (shared_.features & kRingIndirect) != 0;
   std::string_view problem = walk_chain(ring_, shared_.memory, head, indirect, chain_);
   BlockRequest request;
-  if (problem.empty()) problem = take_apart(chain_, request);
+  if (problem.empty()) problem = parse_block_request(chain_, request);
   // What was read may be the zeroes that stand for lost memory: the session ends before it acts,
   // and the request, of which nothing is known, stays in the log.
   if (shared_.memory.lost()) return break_ring("the shared memory was taken away");
@@ -231,21 +231,21 @@ void Queue::take(uint16_t head) {
   slot.range = 0;
   slot.ranges.count = 0;
   ++shared_.active;
-  BlockVerdict verdict = judge(request, shared_.device_bytes, shared_.capabilities);
-  if (verdict.past_end && shared_.has_grown()) {
-    verdict = judge(request, shared_.device_bytes, shared_.capabilities);
+  BlockValidation validation = validate(request, shared_.device_bytes, shared_.capabilities);
+  if (validation.past_end && shared_.has_grown()) {
+    validation = validate(request, shared_.device_bytes, shared_.capabilities);
   }
-  begin(slot, request, verdict);
+  begin(slot, request, validation);
 }
 
-void Queue::begin(Slot& slot, const BlockRequest& request, const BlockVerdict& verdict) {
-  if (verdict.status != kStatusOk) {
+void Queue::begin(Slot& slot, const BlockRequest& request, const BlockValidation& validation) {
+  if (validation.status != kStatusOk) {
     shared_.instruments.refused_requests.add();
-    return finish(slot, verdict.status);
+    return finish(slot, validation.status);
   }
-  if (verdict.answer_id) return answer_id(slot);
-  slot.op = verdict.op;
-  slot.offset = verdict.offset;
+  if (validation.is_get_id) return reply_with_id(slot);
+  slot.op = validation.op;
+  slot.offset = validation.offset;
   slot.length = 0;
   slot.buffer = {};
   slot.may_punch = true;
@@ -280,9 +280,10 @@ void Queue::begin(Slot& slot, const BlockRequest& request, const BlockVerdict& v
 void Queue::begin_ranges(Slot& slot, uint64_t data_bytes) {
   bool past_end = false;
   uint8_t status =
-      judge_ranges(chain_, data_bytes, slot.op, shared_.device_bytes, slot.ranges, past_end);
+      validate_ranges(chain_, data_bytes, slot.op, shared_.device_bytes, slot.ranges, past_end);
   if (past_end && shared_.has_grown()) {
-    status = judge_ranges(chain_, data_bytes, slot.op, shared_.device_bytes, slot.ranges, past_end);
+    status =
+        validate_ranges(chain_, data_bytes, slot.op, shared_.device_bytes, slot.ranges, past_end);
   }
   if (shared_.memory.lost()) status = kStatusError;
   if (status == kStatusOk) return next_range(slot);
@@ -291,7 +292,7 @@ void Queue::begin_ranges(Slot& slot, uint64_t data_bytes) {
   finish(slot, status);
 }
 
-void Queue::answer_id(Slot& slot) noexcept {
+void Queue::reply_with_id(Slot& slot) noexcept {
   std::array<std::byte, kIdBytes> id{};
   const size_t bytes = std::min(shared_.serial.size(), id.size());
   std::memcpy(id.data(), shared_.serial.data(), bytes);

@@ -26,7 +26,7 @@
 
 #include "blockdev/vhost_user/block_request.h"
 #include "blockdev/vhost_user/inflight.h"
-#include "blockdev/vhost_user/shared.h"
+#include "blockdev/vhost_user/session_state.h"
 #include "blockdev/vhost_user/split_ring.h"
 
 namespace strata::vhost_user {
@@ -56,7 +56,7 @@ struct Slot : device::IoRequest {
 
 class Queue {
  public:
-  Queue(Shared& shared, uint32_t index) noexcept : shared_(shared), index_(index) {}
+  Queue(SessionState& shared, uint32_t index) noexcept : shared_(shared), index_(index) {}
   ~Queue();
   Queue(const Queue&) = delete;
   Queue& operator=(const Queue&) = delete;
@@ -89,9 +89,9 @@ class Queue {
   friend class BouncePool;
   [[nodiscard]] bool fetch();
   void take(uint16_t head);
-  void begin(Slot& slot, const BlockRequest& request, const BlockVerdict& verdict);
+  void begin(Slot& slot, const BlockRequest& request, const BlockValidation& validation);
   void begin_ranges(Slot& slot, uint64_t data_bytes);
-  void answer_id(Slot& slot) noexcept;
+  void reply_with_id(Slot& slot) noexcept;
   void advance();
   void go_on(Slot& slot);
   void next_piece(Slot& slot);
@@ -106,7 +106,7 @@ class Queue {
   void publish();
   void break_ring(std::string_view why);
 
-  Shared& shared_;
+  SessionState& shared_;
   const uint32_t index_;
   uint32_t entries_ = 0;
   VringAddress address_;
@@ -116,9 +116,9 @@ class Queue {
   bool mapped_ = false;  // its areas lie in the memory
   SplitRing ring_;
   InflightLog inflight_;
-  std::unique_ptr<Watch> kick_;
-  Signal call_;
-  Signal error_;
+  std::unique_ptr<FdPoll> kick_;
+  EventNotifier call_;
+  EventNotifier error_;
   uint16_t next_available_ = 0;
   uint16_t used_ = 0;
   std::vector<uint16_t> resume_;  // of an earlier server, served first

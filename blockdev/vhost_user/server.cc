@@ -81,7 +81,7 @@ class Server::Loop {
   };
 
   void post() noexcept {
-    has_mail_.store(true, std::memory_order_release);
+    inbox_pending_.store(true, std::memory_order_release);
     ring_->wake();
   }
   void run();
@@ -108,7 +108,7 @@ class Server::Loop {
   Mutex mutex_;
   std::optional<Deadline> stop_ GUARDED_BY(mutex_);
   std::atomic<bool> refresh_{false};
-  std::atomic<bool> has_mail_{false};  // set after either of them
+  std::atomic<bool> inbox_pending_{false};  // set after either of them
   std::atomic<uint32_t> sessions_{0};
   std::thread thread_;
 };
@@ -128,7 +128,7 @@ void Server::Loop::run() {
     const Status turn = ring_->run_once(next_deadline(again));
     CHECK(turn.ok(), turn.ok() ? std::string() : turn.error().message);
     now_ = std::chrono::steady_clock::now();
-    if (has_mail_.exchange(false, std::memory_order_acquire)) take_inbox();
+    if (inbox_pending_.exchange(false, std::memory_order_acquire)) take_inbox();
     if (now_ >= retry_accept_) arm_accept();
     again = false;
     if (!session_) continue;

@@ -56,12 +56,12 @@ bool has_own_reply(Message kind) noexcept {
 
 }  // namespace
 
-Result<std::unique_ptr<Session>> Session::open(const Ground& ground, UniqueFd socket,
+Result<std::unique_ptr<Session>> Session::open(const Deps& deps, UniqueFd socket,
                                                std::unique_ptr<device::ExportLease> lease) {
-  std::unique_ptr<Session> self(new Session(ground, std::move(socket), std::move(lease)));
-  Shared& shared = self->shared_;
-  TRY_ASSIGN(shared.block, shared.device->open_queue(ground.ring));
-  for (uint32_t i = 0; i < ground.options.queues; ++i) {
+  std::unique_ptr<Session> self(new Session(deps, std::move(socket), std::move(lease)));
+  SessionState& shared = self->shared_;
+  TRY_ASSIGN(shared.block, shared.device->open_queue(deps.ring));
+  for (uint32_t i = 0; i < deps.options.queues; ++i) {
     self->queues_.push_back(std::make_unique<Queue>(shared, i));
   }
   // A duplicate: the watch may outlive the session's own descriptor's use.
@@ -71,11 +71,11 @@ Result<std::unique_ptr<Session>> Session::open(const Ground& ground, UniqueFd so
   return self;
 }
 
-Session::Session(const Ground& ground, UniqueFd socket, std::unique_ptr<device::ExportLease> lease)
-    : options_(ground.options),
+Session::Session(const Deps& deps, UniqueFd socket, std::unique_ptr<device::ExportLease> lease)
+    : options_(deps.options),
       socket_(std::move(socket)),
       lease_(std::move(lease)),
-      shared_(ground.ring, ground.instruments, ground.now, ground.options.memory),
+      shared_(deps.ring, deps.instruments, deps.now, deps.options.memory),
       channel_(socket_.get()) {
   shared_.device = &lease_->device();
   shared_.capabilities = shared_.device->capabilities();
@@ -148,7 +148,7 @@ void Session::close(std::string_view why) {
   }
   for (const auto& queue : queues_) queue->abandon();
   // The volume's next writer waits for the lease, and so for these requests.
-  shared_.block->hurry();
+  shared_.block->stop_throttling();
   shared_.retire(std::move(watch_));
   shutdown(socket_.get(), SHUT_RDWR);
 }
@@ -193,7 +193,7 @@ void Session::read_messages() {
 }
 
 void Session::dispatch() {
-  const Status done = carry_out(request_, incoming_.fds);
+  const Status done = handle_message(request_, incoming_.fds);
   shared_.pump_wanted = true;
   incoming_.fds.clear();
   if (state_ == State::kClosed) return;
@@ -206,15 +206,15 @@ void Session::dispatch() {
                  {{"export", options_.label}, {"message", name}, {"reason", done.error().message}});
     if (!told) return close(fmt::format("{} was refused", name));
   }
-  if (told) answer_number(done.ok() ? 0 : 1);
+  if (told) send_number(done.ok() ? 0 : 1);
 }
 
-void Session::answer(Bytes payload, int fd) {
+void Session::send_reply(Bytes payload, int fd) {
   if (!channel_.reply(incoming_.header, payload, fd)) close("it does not read its replies");
 }
 
-void Session::answer_number(uint64_t number) {
-  answer(std::as_bytes(std::span(&number, 1)));
+void Session::send_number(uint64_t number) {
+  send_reply(std::as_bytes(std::span(&number, 1)));
 }
 
 uint64_t Session::offered_features() const noexcept {

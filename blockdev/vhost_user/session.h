@@ -27,7 +27,7 @@
 #include "blockdev/vhost_user/message.h"
 #include "blockdev/vhost_user/queue.h"
 #include "blockdev/vhost_user/server.h"
-#include "blockdev/vhost_user/shared.h"
+#include "blockdev/vhost_user/session_state.h"
 #include "common/base/result.h"
 
 namespace strata::vhost_user {
@@ -35,14 +35,14 @@ namespace strata::vhost_user {
 class Session {
  public:
   // References into the server, which outlives the session.
-  struct Ground {
+  struct Deps {
     ring::Ring& ring;
     Instruments& instruments;
     const ServerOptions& options;
     const SteadyTime& now;
   };
   [[nodiscard]] static Result<std::unique_ptr<Session>> open(
-      const Ground& ground, UniqueFd socket, std::unique_ptr<device::ExportLease> lease);
+      const Deps& deps, UniqueFd socket, std::unique_ptr<device::ExportLease> lease);
   ~Session();
   Session(const Session&) = delete;
   Session& operator=(const Session&) = delete;
@@ -62,21 +62,21 @@ class Session {
   struct SizeTimer : ring::Timer {
     Session* session = nullptr;
   };
-  Session(const Ground& ground, UniqueFd socket, std::unique_ptr<device::ExportLease> lease);
+  Session(const Deps& deps, UniqueFd socket, std::unique_ptr<device::ExportLease> lease);
 
   // session.cc
   void read_messages();
   void dispatch();
   void announce_size();
   [[nodiscard]] uint64_t offered_features() const noexcept;
-  void answer(Bytes payload, int fd = -1);
-  void answer_number(uint64_t number);
+  void send_reply(Bytes payload, int fd = -1);
+  void send_number(uint64_t number);
 
-  // blockdev/vhost_user/messages.cc
-  [[nodiscard]] Status carry_out(const Request& request, std::vector<UniqueFd>& fds);
-  [[nodiscard]] Status carry_out_device(const Request& request, std::vector<UniqueFd>& fds);
-  [[nodiscard]] Status carry_out_ring(const Request& request, std::vector<UniqueFd>& fds);
-  [[nodiscard]] Status carry_out_memory(const Request& request, std::vector<UniqueFd>& fds);
+  // blockdev/vhost_user/session_messages.cc
+  [[nodiscard]] Status handle_message(const Request& request, std::vector<UniqueFd>& fds);
+  [[nodiscard]] Status handle_device_message(const Request& request, std::vector<UniqueFd>& fds);
+  [[nodiscard]] Status handle_ring_message(const Request& request, std::vector<UniqueFd>& fds);
+  [[nodiscard]] Status handle_memory_message(const Request& request, std::vector<UniqueFd>& fds);
   [[nodiscard]] Status set_features(uint64_t features);
   [[nodiscard]] Status set_config(const Request& request);
   void get_config(const Request& request);
@@ -88,20 +88,20 @@ class Session {
   const UniqueFd socket_;
   // The lease goes last: the queue must be gone before the device may be.
   std::unique_ptr<device::ExportLease> lease_;
-  Shared shared_;
+  SessionState shared_;
   std::vector<std::unique_ptr<Queue>> queues_;
   State state_ = State::kOpen;
   Channel channel_;
-  std::unique_ptr<Watch> watch_;
+  std::unique_ptr<FdPoll> watch_;
   Incoming incoming_;
   Request request_;
   bool pending_ = false;  // request_ waits until no request is in flight
   uint64_t protocol_features_ = 0;
   UniqueFd backend_channel_;
   SharedMapping inflight_;
-  MutableBytes cache_note_;  // in it
-  bool has_run_ = false;     // a ring has run, so the guest's driver is not new
-  uint64_t told_bytes_ = 0;  // the size that the front end read on this connection; 0: none
+  MutableBytes cache_record_;  // in it
+  bool has_run_ = false;       // a ring has run, so the guest's driver is not new
+  uint64_t told_bytes_ = 0;    // the size that the front end read on this connection; 0: none
   SizeTimer size_timer_;
 };
 

@@ -87,7 +87,7 @@ VolumeInfo Catalog::Impl::describe(Entry& entry) {
     info.allocated_bytes = image->allocated_bytes;
   }
   const MutexLock opened(entry.device_mutex);
-  follow_layers(entry);
+  sync_layers(entry);
   info.io = layers::io_state(entry.layers, time.now() - *entry.layers_since);
   info.cache = entry.cache->content();
   if (entry.device == nullptr) return info;

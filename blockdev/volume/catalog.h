@@ -30,7 +30,7 @@
 
 #include "blockdev/device/export_table.h"
 #include "blockdev/layers/meter_layer.h"
-#include "blockdev/layers/timekeeper.h"
+#include "blockdev/layers/time_source.h"
 #include "blockdev/volume/cluster_volumes.h"
 #include "blockdev/volume/fsck.h"
 #include "blockdev/volume/host_device.h"
@@ -53,9 +53,9 @@ inline constexpr size_t kVolumesMax = 1024;
 inline constexpr uint64_t kVolumeBytesMin = 4096;
 inline constexpr uint64_t kVolumeBytesMax = 64 * kTiB;  // and a multiple of 4096
 
-inline constexpr std::chrono::seconds kClusterPatience{30};
+inline constexpr std::chrono::seconds kClusterTimeout{30};
 // For callers that can go on without the cluster, for example with local volumes.
-inline constexpr std::chrono::seconds kClusterGlance{2};
+inline constexpr std::chrono::seconds kClusterShortTimeout{2};
 
 // Error reason: the volume is in use.
 inline constexpr std::string_view kInUseReason = "volume_in_use";
@@ -126,7 +126,7 @@ struct VolumeKey {
 };
 
 // A block device or raw image file to back a new volume.
-struct DeviceWish {
+struct DeviceSpec {
   std::string path;
   bool adopt = false;  // keep the device's data; otherwise it must be blank
   DiskKind kind = DiskKind::kDevice;
@@ -137,7 +137,7 @@ struct CreateOptions {
   std::string id = {};               // 32 hexadecimal digits that nobody else has; empty: random
   std::vector<SeedFile> seeds = {};  // must not use the catalogue's own file names
   Provision provision = {};
-  std::optional<DeviceWish> device = {};  // the size is then 0, and comes from the device
+  std::optional<DeviceSpec> device = {};  // the size is then 0, and comes from the device
   // The name of a file in the catalogue's folder that becomes the image, flushed and not longer
   // than the volume; it begins with kIncomingImage. Empty: the volume is full of zeroes.
   std::string image = {};
@@ -153,7 +153,7 @@ struct CreateOptions {
 // Dependencies and settings of a catalogue that have defaults.
 struct CatalogOptions {
   metrics::Registry* registry = nullptr;     // for layers `meter`; outlives the catalogue
-  layers::Timekeeper* timekeeper = nullptr;  // null: real time
+  layers::TimeSource* timekeeper = nullptr;  // null: real time
   HostDevices* devices = nullptr;            // null: those of this host
   bool direct = true;                        // images bypass the page cache
   // Free-space accounting shared with other writers to the same filesystems; null: images may use
@@ -172,7 +172,7 @@ struct CatalogOptions {
 };
 
 // Holds a volume during a simulated power cut.
-struct PowerHold {
+struct PowerCutLease {
   std::unique_ptr<device::ExportLease> lease;  // as Catalog::hold gives it
   std::shared_ptr<layers::VolatileCache> cache;
 };
@@ -202,7 +202,7 @@ class Catalog final : public device::ExportTable {
   [[nodiscard]] ClusterVolumes* cluster() const noexcept;
   // Loads every change that peers made before this call. Without it, their changes arrive with a
   // short delay. kTimeout if the cluster does not respond.
-  [[nodiscard]] Status catch_up(Duration patience = kClusterPatience) const;
+  [[nodiscard]] Status catch_up(Duration timeout = kClusterTimeout) const;
   // See ClusterVolumes. No-ops for a local volume.
   [[nodiscard]] Status claim(std::string_view name);
   [[nodiscard]] Status evict(std::string_view name);
@@ -229,7 +229,8 @@ class Catalog final : public device::ExportTable {
   [[nodiscard]] std::vector<VolumeHealth> unhealthy() const;
   // kConflict while a client is connected or uninterruptible work holds the volume. may_remove:
   // checked for a cluster volume; a claim() after that check prevents the removal.
-  [[nodiscard]] Status remove(std::string_view name, const std::function<Status()>& may_go = {});
+  [[nodiscard]] Status remove(std::string_view name,
+                              const std::function<Status()>& may_remove = {});
   // Makes the volume larger, also while clients use it: those that ask for its size again see the
   // new one, and the new part reads as zeroes, or as what the device holds there. kInvalidArgument
   // for a smaller size, or for more than the device has.
@@ -253,7 +254,7 @@ class Catalog final : public device::ExportTable {
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> hold(std::string_view name);
   // Like hold(), with write access; in a cluster no peer can write meanwhile. kInvalidArgument
   // without the layer `volatile-cache`.
-  [[nodiscard]] Result<PowerHold> hold_for_cut(std::string_view name);
+  [[nodiscard]] Result<PowerCutLease> hold_for_power_cut(std::string_view name);
 
   // Holds back new requests of this server's clients to the volume for `time`; zero resumes them.
   void pause(std::string_view name, Duration time);
@@ -263,7 +264,7 @@ class Catalog final : public device::ExportTable {
   // For migration. While set, changes fail with kBusy and writes fail, also for connected clients.
   // Operations already in flight continue.
   void refuse_changes(bool refuse) noexcept;
-  [[nodiscard]] bool changes_under_way() const;
+  [[nodiscard]] bool changes_in_flight() const;
   // The ranges written through this catalogue since the last call; nullopt if they were not
   // tracked.
   [[nodiscard]] Result<std::optional<RangeSet>> take_written(const VolumeKey& volume);

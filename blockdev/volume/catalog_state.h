@@ -9,11 +9,11 @@
 #include "blockdev/layers/layer_stack.h"
 #include "blockdev/layers/read_only_device.h"
 #include "blockdev/volume/catalog.h"
+#include "blockdev/volume/coalescing_runner.h"
 #include "blockdev/volume/image_file.h"
 #include "blockdev/volume/known_volumes.h"
-#include "blockdev/volume/rounds.h"
 #include "blockdev/volume/volume_folder.h"
-#include "blockdev/volume/write_gate.h"
+#include "blockdev/volume/write_tracker.h"
 #include "common/base/mutex.h"
 
 namespace strata::volume {
@@ -60,7 +60,7 @@ struct Entry {
   // Held while its files are examined, and while they are changed without `changing`.
   Mutex files_mutex ACQUIRED_AFTER(copying);
   std::unique_ptr<ImageLock> image_lock GUARDED_BY(files_mutex);  // of an image file of the user
-  WriteGate gate;
+  WriteTracker tracker;
   TimedMutex copying;  // held by hold_stored()
   // Opened by the first client and closed after the last one.
   Mutex device_mutex ACQUIRED_AFTER(files_mutex) ACQUIRED_BEFORE(&Tables::mutex);
@@ -99,7 +99,7 @@ struct Catalog::Impl : Tables {
   class Lease;
   enum class Use { kWrite, kRead, kHold };
   // What a lease is for, decided under `mutex`.
-  struct Wish {
+  struct LeaseRequest {
     std::string_view client;
     bool hold = false;
     bool writes = false;  // a hold that writes
@@ -113,8 +113,8 @@ struct Catalog::Impl : Tables {
   [[nodiscard]] Metadata metadata_of(const Entry& entry) const EXCLUDES(mutex);
   [[nodiscard]] OpenVolume for_hooks(const Metadata& metadata) const;
   [[nodiscard]] Result<std::unique_ptr<device::ExportLease>> take(std::string_view name,
-                                                                  const Wish& wish);
-  [[nodiscard]] Result<Use> decide(const Entry& entry, const Wish& wish, bool read_only,
+                                                                  const LeaseRequest& request);
+  [[nodiscard]] Result<Use> decide(const Entry& entry, const LeaseRequest& request, bool read_only,
                                    std::string_view token) const REQUIRES(mutex);
   [[nodiscard]] Result<std::unique_ptr<OpenDevice>> open_device(Entry& entry)
       REQUIRES(entry.device_mutex);
@@ -134,7 +134,7 @@ struct Catalog::Impl : Tables {
   // kConflict if a volume has the device or a part of it.
   [[nodiscard]] Status check_device_free(const std::string& identity) const;
   // Fails if the volume's device is smaller than the size.
-  [[nodiscard]] Status check_device_room(const Metadata& metadata, uint64_t size_bytes);
+  [[nodiscard]] Status check_device_capacity(const Metadata& metadata, uint64_t size_bytes);
   // Writes the metadata and, once it is durable, makes it the volume's.
   [[nodiscard]] Status store(Entry& entry, Metadata metadata) REQUIRES(change, entry.files_mutex);
   // Keeps new leases away; kConflict if the volume is used. Under `change`, or
@@ -145,7 +145,7 @@ struct Catalog::Impl : Tables {
   // are unchanged.
   void apply_limits(Entry& entry, bool restart = false);
   // Updates the entry's layer state from its metadata, and returns that metadata.
-  Metadata follow_layers(Entry& entry) REQUIRES(entry.device_mutex);
+  Metadata sync_layers(Entry& entry) REQUIRES(entry.device_mutex);
 
   // health.cc.
   enum class Depth {
@@ -168,7 +168,7 @@ struct Catalog::Impl : Tables {
   // The volume, if it is usable now.
   [[nodiscard]] Result<std::shared_ptr<Entry>> get_usable(std::string_view name);
   // Records why a volume could not be opened, and returns the error for the client.
-  [[nodiscard]] Error not_opened(Entry& entry, const Error& error);
+  [[nodiscard]] Error record_open_failure(Entry& entry, const Error& error);
   [[nodiscard]] Result<FsckReport> fsck(Entry& entry, FsckOptions wanted);
 
   // earlier_writer.cc. Whether the volume is closed and writes of a killed server can still reach
@@ -190,7 +190,7 @@ struct Catalog::Impl : Tables {
   [[nodiscard]] bool is_in_cluster(std::string_view name) const;
   [[nodiscard]] Result<VolumeInfo> add_to_cluster(Metadata metadata, const CreateOptions& wanted);
   [[nodiscard]] Status remove_from_cluster(std::string_view name,
-                                           const std::function<Status()>& may_go);
+                                           const std::function<Status()>& may_remove);
   [[nodiscard]] Result<VolumeInfo> rename_in_cluster(std::string_view name,
                                                      std::string_view new_name);
   // `change` applies the change in the cluster.
@@ -200,7 +200,7 @@ struct Catalog::Impl : Tables {
   [[nodiscard]] Status with_unused(std::string_view name,
                                    const std::function<Status(const ClusterVolume& volume)>& work);
   // Runs `attempt` on the current cluster state, and retries if a peer changed it concurrently.
-  [[nodiscard]] Status when_current(const std::function<Status()>& attempt);
+  [[nodiscard]] Status retry_on_conflict(const std::function<Status()>& attempt);
   // Reloads the cluster's volume list. Cluster volumes enter and leave the tables only here.
   [[nodiscard]] Status refresh_cluster();
   [[nodiscard]] std::vector<std::shared_ptr<Entry>> merge(const std::vector<ClusterVolume>& all,
@@ -208,8 +208,8 @@ struct Catalog::Impl : Tables {
       REQUIRES(refreshing);
 
   // Migration. A ChangeGuard counts one change as in flight while it lives.
-  using Turn = std::unique_ptr<std::atomic<uint32_t>, void (*)(std::atomic<uint32_t>*)>;
-  [[nodiscard]] Result<Turn> begin_change();
+  using ChangeGuard = std::unique_ptr<std::atomic<uint32_t>, void (*)(std::atomic<uint32_t>*)>;
+  [[nodiscard]] Result<ChangeGuard> begin_change();
   [[nodiscard]] Result<std::shared_ptr<Entry>> get_same(const VolumeKey& volume) const;
   [[nodiscard]] bool is_of_other_store(std::string_view name) const;
   [[nodiscard]] Status end_move_snapshots(const ClusterVolume& volume, std::string_view keep) const;
@@ -222,8 +222,8 @@ struct Catalog::Impl : Tables {
   const io::Clock& clock;
   RandomSource& random GUARDED_BY(change);
   const CatalogOptions options;
-  layers::SystemTimekeeper system_time;
-  layers::Timekeeper& time;
+  layers::SystemTimeSource system_time;
+  layers::TimeSource& time;
   SystemDevices system_devices;
   HostDevices& devices;
   std::unique_ptr<io::SpaceShare> space;  // of the images' filesystem; or null
@@ -235,7 +235,7 @@ struct Catalog::Impl : Tables {
   std::set<std::string> names_hidden GUARDED_BY(refreshing);
   Mutex evicting;
   std::function<void(const std::string&)> disconnect GUARDED_BY(evicting);
-  std::unique_ptr<Rounds> catching_up;  // null without a cluster
+  std::unique_ptr<CoalescingRunner> catching_up;  // null without a cluster
   Mutex change ACQUIRED_BEFORE(&Entry::files_mutex);
   std::map<std::string, std::shared_ptr<Entry>, std::less<>> volumes GUARDED_BY(mutex);
 };

@@ -107,13 +107,13 @@ Result<VolumeInfo> Catalog::Impl::add(Metadata metadata, const CreateOptions& wa
 
 // The claim is held until the volume is there, so nobody mounts the device meanwhile.
 Result<VolumeInfo> Catalog::Impl::add_on_device(Metadata metadata, const CreateOptions& wanted) {
-  const DeviceWish& wish = *wanted.device;
-  TRY_ASSIGN(const ClaimedDevice claimed, devices.claim(wish.path, true));
+  const DeviceSpec& spec = *wanted.device;
+  TRY_ASSIGN(const ClaimedDevice claimed, devices.claim(spec.path, true));
   TRY(check_device_free(claimed.found.identity));
-  metadata.device = DeviceReference{wish.path, claimed.found.identity};
+  metadata.device = DeviceReference{spec.path, claimed.found.identity};
   metadata.size_bytes = round_down(claimed.found.size_bytes, kVolumeBytesMin);
   TRY(check_volume_size(metadata.size_bytes));
-  if (!wish.adopt) TRY(check_device_blank(*claimed.file, metadata.size_bytes, wish.path));
+  if (!spec.adopt) TRY(check_device_blank(*claimed.file, metadata.size_bytes, spec.path));
   return add(std::move(metadata), wanted);
 }
 
@@ -127,7 +127,7 @@ Result<VolumeInfo> Catalog::Impl::add_on_image(Metadata metadata, const CreateOp
   if (std::filesystem::weakly_canonical(image.path, unknown).string().starts_with(own + "/")) {
     return Error(Code::kConflict, "volume_image", image.path + " belongs to a volume already");
   }
-  TRY_ASSIGN(const FoundDevice found, look_at_disk(devices, image));
+  TRY_ASSIGN(const FoundDevice found, probe_disk(devices, image));
   if (const Status fits = check_image_size(found.size_bytes); !fits.ok()) {
     return fits.error().with_context(image.path);
   }
@@ -150,8 +150,8 @@ Status Catalog::Impl::check_device_free(const std::string& identity) const {
   return {};
 }
 
-Status Catalog::Impl::check_device_room(const Metadata& metadata, uint64_t size_bytes) {
-  TRY_ASSIGN(const FoundDevice found, look_at_disk(devices, *metadata.device));
+Status Catalog::Impl::check_device_capacity(const Metadata& metadata, uint64_t size_bytes) {
+  TRY_ASSIGN(const FoundDevice found, probe_disk(devices, *metadata.device));
   TRY(check_same_device(*metadata.device, metadata.size_bytes, found));
   if (size_bytes <= found.size_bytes) return {};
   return Error(Code::kInvalidArgument, "volume_size",
@@ -173,7 +173,7 @@ Status Catalog::Impl::begin_exclusive(Entry& entry, std::string_view name) {
     }
     entry.changing = true;
   }
-  if (hooks != nullptr) hooks->let_go(metadata_of(entry).id);
+  if (hooks != nullptr) hooks->release_holds(metadata_of(entry).id);
   const auto unless_held = [&]() -> Status {
     const MutexLock lock(mutex);
     if (entry.holds == 0) return {};
@@ -193,9 +193,9 @@ void Catalog::Impl::end_exclusive(Entry& entry) {
   entry.changing = false;
 }
 
-Status Catalog::remove(std::string_view name, const std::function<Status()>& may_go) {
+Status Catalog::remove(std::string_view name, const std::function<Status()>& may_remove) {
   TRY_ASSIGN(const auto turn, impl_->begin_change());
-  if (impl_->is_in_cluster(name)) return impl_->remove_from_cluster(name, may_go);
+  if (impl_->is_in_cluster(name)) return impl_->remove_from_cluster(name, may_remove);
   const MutexLock change(impl_->change);
   std::shared_ptr<Entry> entry;
   {
@@ -271,7 +271,7 @@ Result<VolumeInfo> Catalog::resize(std::string_view name, uint64_t size_bytes) {
   const Metadata before = impl_->metadata_of(*entry);
   const uint64_t now = before.size_bytes;
   if (size_bytes <= now) return only_grows(name, now);
-  if (before.device) TRY(impl_->check_device_room(before, size_bytes));
+  if (before.device) TRY(impl_->check_device_capacity(before, size_bytes));
   TRY_ASSIGN(Metadata grown, impl_->folder.grow(before, size_bytes));
   impl_->known_volumes.keep(grown);
   {

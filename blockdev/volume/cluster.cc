@@ -37,7 +37,7 @@ Status Catalog::use_cluster(ClusterVolumes& cluster) {
   impl_->cluster = &cluster;
   TRY(impl_->refresh_cluster());
   TRY_ASSIGN(impl_->catching_up,
-             Rounds::start([impl = impl_.get()] { return impl->refresh_cluster(); }));
+             CoalescingRunner::start([impl = impl_.get()] { return impl->refresh_cluster(); }));
   cluster.on_change([impl = impl_.get()] {
     const Status fresh = impl->refresh_cluster();
     if (!fresh.ok()) log::warning("volume.cluster_unread", {{"error", fresh.error().to_string()}});
@@ -49,9 +49,9 @@ ClusterVolumes* Catalog::cluster() const noexcept {
   return impl_->cluster;
 }
 
-Status Catalog::catch_up(Duration patience) const {
+Status Catalog::catch_up(Duration timeout) const {
   if (impl_->catching_up == nullptr) return {};
-  std::optional<Status> outcome = impl_->catching_up->await(Deadline::after(patience));
+  std::optional<Status> outcome = impl_->catching_up->await(Deadline::after(timeout));
   if (outcome) return std::move(*outcome);
   return Error(Code::kTimeout, "the Ceph cluster does not answer for its list of volumes");
 }
@@ -146,7 +146,7 @@ Status Catalog::Impl::with_unused(std::string_view name,
   return done;
 }
 
-Status Catalog::Impl::when_current(const std::function<Status()>& attempt) {
+Status Catalog::Impl::retry_on_conflict(const std::function<Status()>& attempt) {
   for (int tries = 1;; ++tries) {
     TRY(refresh_cluster());
     Status done = attempt();
@@ -155,12 +155,12 @@ Status Catalog::Impl::when_current(const std::function<Status()>& attempt) {
 }
 
 Status Catalog::Impl::remove_from_cluster(std::string_view name,
-                                          const std::function<Status()>& may_go) {
+                                          const std::function<Status()>& may_remove) {
   const auto remove = [&](const ClusterVolume& volume) -> Status {
-    if (may_go) TRY(may_go());
+    if (may_remove) TRY(may_remove());
     return cluster->remove(volume);
   };
-  TRY(when_current([&] { return with_unused(name, remove); }));
+  TRY(retry_on_conflict([&] { return with_unused(name, remove); }));
   log::info("volume.removed", {{"volume", name}});
   return {};
 }
@@ -198,7 +198,7 @@ Result<VolumeInfo> Catalog::Impl::change_in_cluster(
     lock.unlock();
     return change_it(volume);
   };
-  TRY(when_current(attempt));
+  TRY(retry_on_conflict(attempt));
   TRY(refresh_cluster());
   return describe(*entry);
 }

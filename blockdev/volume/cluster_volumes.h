@@ -56,7 +56,7 @@ class ClusterDisk : public device::BlockDevice {
   [[nodiscard]] virtual Status begin_writing() = 0;
   // The same for a client that may never write: an unresponsive writer is not fenced until the
   // first write. That write waits, and fails with -EPERM if the writer comes back.
-  [[nodiscard]] virtual Status offer_writing() { return begin_writing(); }
+  [[nodiscard]] virtual Status begin_writing_lazily() { return begin_writing(); }
   // One call ends any number of calls to the two above.
   virtual void end_writing() noexcept = 0;
   // The volume has grown, perhaps through a peer.

@@ -33,7 +33,7 @@ Status Catalog::Impl::wait_for_earlier_writer(Entry& entry) const {
     auto& deadline = entry.earlier_writer_deadline;
     if (!deadline) deadline = Deadline::after(device::kEarlierWriterWait);
     if (deadline->passed(std::chrono::steady_clock::now())) {
-      return device::still_written(fmt::format("the volume '{}'", metadata_of(entry).name));
+      return device::writer_busy_error(fmt::format("the volume '{}'", metadata_of(entry).name));
     }
     lock.unlock();
     std::this_thread::sleep_for(device::kWriterLockPause);

@@ -33,7 +33,7 @@ Status encrypt_file(io::File& file, const crypto::Secret& key) {
     for (uint64_t from = 0; from < bytes.size(); from += kSparseBytes) {
       const MutableBytes piece = bytes.subspan(from, std::min(kSparseBytes, bytes.size() - from));
       if (!holds_data(piece)) continue;
-      cipher::recode(at + from, piece, nullptr, &cipher);
+      cipher::reencrypt(at + from, piece, nullptr, &cipher);
       TRY(file.write_at(at + from, piece));
     }
   }

@@ -17,14 +17,14 @@ namespace {
 
 constexpr size_t kPieceBytes = kMiB;
 
-struct Stretch {
+struct Region {
   uint64_t first = 0;
   uint64_t end = 0;
 };
 
 // The next bytes in [from, to) that the filesystem has data for: others are zeroes, and on no disk.
 // Empty if there are none; all where it cannot tell.
-Stretch next_data(const io::File& image, uint64_t from, uint64_t to) {
+Region next_data(const io::File& image, uint64_t from, uint64_t to) {
   if (image.descriptor() < 0) return {from, to};
   std::array<device::Extent, 16> extents;
   while (from < to) {
@@ -127,7 +127,7 @@ class Check {
     report_.checked.emplace_back(metadata.device->is_image()
                                      ? "the length of the image"
                                      : "the identity and size of the device");
-    const auto seen = look_at_disk(devices_, *metadata.device);
+    const auto seen = probe_disk(devices_, *metadata.device);
     const Status good = seen.ok() ? check_same_device(*metadata.device, metadata.size_bytes, *seen)
                                   : Status(seen.error());
     if (!good.ok()) found(good.error().message);
@@ -171,7 +171,7 @@ class Check {
 
   Result<bool> only_zeroes(io::File& image, uint64_t from, uint64_t to) {
     ByteVector piece(kPieceBytes);
-    for (Stretch data; from < to;) {
+    for (Region data; from < to;) {
       if (from >= data.end) data = next_data(image, from, to);
       from = std::max(from, data.first);
       if (from == to) break;
@@ -204,7 +204,7 @@ class Check {
     const auto address = reinterpret_cast<uintptr_t>(memory.data());
     const MutableBytes piece(memory.data() + (round_up(address, 4096) - address), kPieceBytes);
     size_t unreadable = 0;
-    for (Stretch data = next_data(**image, 0, size); data.first < data.end;
+    for (Region data = next_data(**image, 0, size); data.first < data.end;
          data = next_data(**image, data.end, size)) {
       for (uint64_t at = round_down(data.first, 4096); at < data.end; at += kPieceBytes) {
         const auto got = (*image)->read_at(

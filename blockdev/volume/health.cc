@@ -89,7 +89,7 @@ Status Catalog::Impl::load() {
 Status Catalog::Impl::check_disk(Entry& entry, const Metadata& metadata, bool open) {
   if (!metadata.device) return folder.check_image(metadata);
   const DeviceReference& disk = *metadata.device;
-  TRY_ASSIGN(const FoundDevice found, look_at_disk(devices, disk));
+  TRY_ASSIGN(const FoundDevice found, probe_disk(devices, disk));
   TRY(check_same_device(disk, metadata.size_bytes, found));
   if (!disk.is_image() || (entry.image_lock && entry.image_lock->holds(disk.path))) return {};
   // Clients of the file that was there before would write beside those of the new one.
@@ -161,7 +161,7 @@ void Catalog::Impl::examine(Entry& entry, Depth depth) {
   tables.unlock();
   if (!found.ok()) {
     // The image that comes back may be another.
-    entry.gate.stop_noting();
+    entry.tracker.stop_tracking();
     const MutexLock opened(entry.device_mutex);
     if (entry.cache != nullptr) entry.cache->write_back();
   }
@@ -191,7 +191,7 @@ Result<std::shared_ptr<Entry>> Catalog::Impl::get_usable(std::string_view name) 
   return entry;
 }
 
-Error Catalog::Impl::not_opened(Entry& entry, const Error& error) {
+Error Catalog::Impl::record_open_failure(Entry& entry, const Error& error) {
   if (error.code == Code::kBusy || error.code == Code::kConflict) return error;
   if (check_usable(entry).ok()) examine(entry, Depth::kAll);
   TRY(check_usable(entry));

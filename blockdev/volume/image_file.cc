@@ -99,7 +99,7 @@ Status check_image_size(uint64_t size_bytes) {
                            size_bytes, kImageSectorBytes));
 }
 
-Result<FoundDevice> look_at_disk(HostDevices& devices, const DeviceReference& disk) {
+Result<FoundDevice> probe_disk(HostDevices& devices, const DeviceReference& disk) {
   return disk.is_image() ? look_at_image(disk.path) : devices.look(disk.path);
 }
 

@@ -25,7 +25,7 @@ inline constexpr uint64_t kImageSectorBytes = 512;
 [[nodiscard]] Status check_image_size(uint64_t size_bytes);
 
 // Probes the device or image file that is now at the reference's path.
-[[nodiscard]] Result<FoundDevice> look_at_disk(HostDevices& devices, const DeviceReference& disk);
+[[nodiscard]] Result<FoundDevice> probe_disk(HostDevices& devices, const DeviceReference& disk);
 
 class ImageLock {
  public:

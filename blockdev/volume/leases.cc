@@ -55,7 +55,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
     if (disk && disk->is_image()) catalog_.examine(*entry_, Depth::kFiles);
     TRY(catalog_.wait_for_earlier_writer(*entry_));
     const Status opened = use_device();
-    if (!opened.ok()) return catalog_.not_opened(*entry_, opened.error());
+    if (!opened.ok()) return catalog_.record_open_failure(*entry_, opened.error());
     const MutexLock tables(catalog_.mutex);
     entry_->open_problem.clear();
     return {};
@@ -92,7 +92,7 @@ class Catalog::Impl::Lease final : public device::ExportLease {
                                known_as_));
     }
     if (use_ != Use::kWrite && !must_write_) return {};
-    Status alone = must_write_ ? disk.begin_writing() : disk.offer_writing();
+    Status alone = must_write_ ? disk.begin_writing() : disk.begin_writing_lazily();
     if (!alone.ok() && (alone.error().code != Code::kConflict || must_write_)) return alone;
     if (!alone.ok()) {
       log::warning("volume.read_only_lease",
@@ -153,7 +153,7 @@ Status Catalog::Impl::open_disk(const Metadata& metadata, OpenDevice& open) {
 }
 
 Result<std::unique_ptr<OpenDevice>> Catalog::Impl::open_device(Entry& entry) {
-  const Metadata metadata = follow_layers(entry);
+  const Metadata metadata = sync_layers(entry);
   ClusterVolume there;
   {
     const MutexLock tables(mutex);
@@ -167,7 +167,7 @@ Result<std::unique_ptr<OpenDevice>> Catalog::Impl::open_device(Entry& entry) {
   } else {
     TRY(open_disk(metadata, *open));
   }
-  open->disk = entry.gate.over(std::move(open->disk), refuses);
+  open->disk = entry.tracker.over(std::move(open->disk), refuses);
   open->stored = open->disk.get();
   TRY(unlock(metadata, *open));
   // The delays of a volume are the same in each run: the seed is its identity.
@@ -188,17 +188,17 @@ void Catalog::Impl::release(Entry& entry, Use use, const std::string& attachment
   --(use == Use::kHold ? entry.holds : entry.clients);
 }
 
-Result<Catalog::Impl::Use> Catalog::Impl::decide(const Entry& entry, const Wish& wish,
+Result<Catalog::Impl::Use> Catalog::Impl::decide(const Entry& entry, const LeaseRequest& request,
                                                  bool read_only, std::string_view token) const {
-  if (wish.hold) return Use::kHold;
+  if (request.hold) return Use::kHold;
   const auto& disk = entry.metadata.device;
   if (read_only || (disk && disk->read_only())) return Use::kRead;
-  const std::string who = token.empty() ? std::string(wish.client) : attachment_of(token);
+  const std::string who = token.empty() ? std::string(request.client) : attachment_of(token);
   if (entry.writers == 0 || entry.writer == who) return Use::kWrite;
   if (token.empty()) {
     log::warning(
         "volume.read_only_lease",
-        {{"volume", entry.metadata.name}, {"client", wish.client}, {"writer", entry.writer}});
+        {{"volume", entry.metadata.name}, {"client", request.client}, {"writer", entry.writer}});
     return Use::kRead;
   }
   return Error(Code::kConflict, kInUseReason,
@@ -208,7 +208,7 @@ Result<Catalog::Impl::Use> Catalog::Impl::decide(const Entry& entry, const Wish&
 }
 
 Result<std::unique_ptr<device::ExportLease>> Catalog::Impl::take(std::string_view name,
-                                                                 const Wish& wish) {
+                                                                 const LeaseRequest& request) {
   const auto asked = parse_export_name(name);
   if (!asked) {
     return Error(Code::kNotFound,
@@ -225,15 +225,16 @@ Result<std::unique_ptr<device::ExportLease>> Catalog::Impl::take(std::string_vie
       return Error(Code::kNotFound, fmt::format("the volume '{}' is being removed or renamed",
                                                 entry->metadata.name));
     }
-    TRY_ASSIGN(const Use use, decide(*entry, wish, asked->read_only, asked->token));
+    TRY_ASSIGN(const Use use, decide(*entry, request, asked->read_only, asked->token));
     if (use == Use::kWrite && entry->writers++ == 0) {
-      entry->writer = asked->token.empty() ? std::string(wish.client) : attachment_of(asked->token);
+      entry->writer =
+          asked->token.empty() ? std::string(request.client) : attachment_of(asked->token);
     }
     ++(use == Use::kHold ? entry->holds : entry->clients);
     const std::string attachment(short_token(asked->token));
     if (!attachment.empty()) entry->attachments.insert(attachment);
     lease = std::make_unique<Lease>(*this, entry, use, attachment,
-                                    wish.writes || (use == Use::kWrite && !attachment.empty()));
+                                    request.writes || (use == Use::kWrite && !attachment.empty()));
   }
   TRY(lease->open());
   return std::unique_ptr<device::ExportLease>(std::move(lease));
@@ -269,9 +270,9 @@ std::vector<std::string> Catalog::attachments(std::string_view name) const {
   return {entry->attachments.begin(), entry->attachments.end()};
 }
 
-Result<PowerHold> Catalog::hold_for_cut(std::string_view name) {
+Result<PowerCutLease> Catalog::hold_for_power_cut(std::string_view name) {
   TRY(check_volume_name(name));
-  PowerHold out;
+  PowerCutLease out;
   TRY_ASSIGN(out.lease, impl_->take(name, {.client = "the server", .hold = true, .writes = true}));
   TRY_ASSIGN(const auto entry, impl_->get_usable(name));
   const MutexLock opened(entry->device_mutex);
@@ -283,7 +284,7 @@ Result<PowerHold> Catalog::hold_for_cut(std::string_view name) {
                            name));
 }
 
-Metadata Catalog::Impl::follow_layers(Entry& entry) {
+Metadata Catalog::Impl::sync_layers(Entry& entry) {
   Metadata now = metadata_of(entry);
   if (entry.cache == nullptr) entry.cache = std::make_shared<layers::VolatileCache>(options.memory);
   if (entry.layers_since && entry.layers == now.provision.layers) return now;
@@ -296,7 +297,7 @@ Metadata Catalog::Impl::follow_layers(Entry& entry) {
 void Catalog::Impl::apply_limits(Entry& entry, bool restart) {
   const MutexLock opened(entry.device_mutex);
   if (restart) entry.layers_since.reset();
-  const Metadata now = follow_layers(entry);
+  const Metadata now = sync_layers(entry);
   if (entry.device == nullptr) return;
   entry.device->stack->set(stack_settings(now.provision, now.size_bytes), entry.layers_since);
 }

@@ -24,7 +24,7 @@ Error corrupt(std::string_view what) {
 
 // The oldest format version that can express the metadata.
 uint64_t version_of(const Metadata& metadata) {
-  if (!std::ranges::all_of(metadata.provision.layers, layers::is_classic)) return 8;
+  if (!std::ranges::all_of(metadata.provision.layers, layers::fits_format_v7)) return 8;
   if (metadata.device && metadata.device->is_image()) return 7;
   const std::string& profile = metadata.provision.profile;
   if (profile.starts_with("pd-") || profile.starts_with("hyperdisk-")) return 6;

@@ -37,7 +37,7 @@ class VolumeHooks {
   [[nodiscard]] virtual Result<bool> repair_files(const OpenVolume& /*volume*/) { return false; }
   // The volume is about to be removed: interruptible background work releases its hold, and takes
   // no new one for some seconds.
-  virtual void let_go(const std::string& volume_id) = 0;
+  virtual void release_holds(const std::string& volume_id) = 0;
   // The volume was removed on request. Not called for one whose files have only gone missing. It
   // does not change the catalogue.
   virtual void removed(const std::string& /*volume_id*/) {}

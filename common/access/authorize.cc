@@ -53,17 +53,17 @@ bool grants_by_name(const Acl& acl, Permission wanted, const Context& context) {
 }
 
 void ask_acl(const Principal& principal, const AclRule& rule, const BucketSide& side,
-             const Context& context, ResourceSide& answer) {
+             const Context& context, ResourceSide& result) {
   const std::optional<Acl>& acl =
       rule.object ? (side.object != nullptr ? side.object->acl : std::nullopt) : side.access.acl;
   if (!acl) return;
   const bool signed_in = principal.kind != CallerKind::kAnonymous;
   if (!side.access.block.ignore_public_acls) {
-    answer.acl_allows_everyone = grants_to_everyone(*acl, rule.permission, signed_in);
+    result.acl_allows_everyone = grants_to_everyone(*acl, rule.permission, signed_in);
   }
   // Like a grant to everyone, it needs no policy of the caller's own.
-  if (grants_by_name(*acl, rule.permission, context)) answer.acl_allows_everyone = true;
-  answer.acl_allows = grants_to(*acl, rule.permission, principal.canonical_id);
+  if (grants_by_name(*acl, rule.permission, context)) result.acl_allows_everyone = true;
+  result.acl_allows = grants_to(*acl, rule.permission, principal.canonical_id);
 }
 
 bool is_policy_action(std::string_view action) noexcept {
@@ -106,32 +106,32 @@ bool needs_object(const BucketAccess& access, std::string_view action) noexcept 
 
 Decision authorize(const Caller& caller, std::string_view action, const Resource& resource,
                    const Context& context, const BucketSide& side, Trace* trace) {
-  ResourceSide answer;
-  answer.account = side.owner;
-  if (side.access.policy.policy != nullptr) answer.policy = &side.access.policy;
-  answer.restrict_public =
+  ResourceSide result;
+  result.account = side.owner;
+  if (side.access.policy.policy != nullptr) result.policy = &side.access.policy;
+  result.restrict_public =
       side.access.block.restrict_public_buckets && side.access.policy_is_public;
-  answer.owner_root_is_exempt = is_policy_action(action);
+  result.owner_root_is_exempt = is_policy_action(action);
   if (side.access.acls_count()) {
     const bool foreign = side.object != nullptr && !side.object->owner.empty() &&
                          side.object->owner != side.owner && is_about_object(action);
     if (foreign) {
       say(trace, "the object belongs to account " + side.object->owner +
                      ": the bucket's policy can deny but not allow");
-      answer.account = side.object->owner;
-      answer.policy_may_allow = false;
+      result.account = side.object->owner;
+      result.policy_may_allow = false;
     }
     const AclRule* const rule = rule_of(action);
     if (rule != nullptr) {
-      ask_acl(*caller.principal, *rule, side, context, answer);
+      ask_acl(*caller.principal, *rule, side, context, result);
       say(trace,
           std::string("the access control list of the ") + (rule->object ? "object" : "bucket") +
-              (answer.acl_allows || answer.acl_allows_everyone ? " grants " : " does not grant ") +
+              (result.acl_allows || result.acl_allows_everyone ? " grants " : " does not grant ") +
               std::string(permission_name(rule->permission)));
     }
   }
   const std::string arn = resource.arn();
-  return evaluate(*caller.principal, {action, arn, &context}, answer, trace);
+  return evaluate(*caller.principal, {action, arn, &context}, result, trace);
 }
 
 Decision authorize_own(const Caller& caller, std::string_view action, std::string_view arn,

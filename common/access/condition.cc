@@ -125,7 +125,7 @@ bool matches_value(const Condition& condition, const Pattern& wanted, const std:
     case ConditionType::kStringLike:
       return wanted.matches(given, &context);
     case ConditionType::kStringIgnoreCase:
-      return wanted.matches(given, &context, Letters::kAnyCase);
+      return wanted.matches(given, &context, CaseMatch::kAnyCase);
     default:
       break;
   }

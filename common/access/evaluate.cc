@@ -13,7 +13,7 @@ namespace strata::access {
 namespace {
 
 bool any_matches(const std::vector<Pattern>& patterns, std::string_view value,
-                 const Context* context, Letters letters) {
+                 const Context* context, CaseMatch letters) {
   return std::any_of(patterns.begin(), patterns.end(), [&](const Pattern& pattern) {
     return pattern.matches(value, context, letters);
   });
@@ -24,50 +24,50 @@ bool holds_text(const std::vector<std::string>& list, const std::string& text) {
 }
 
 // How closely the set names the principal.
-Named how_named(const PrincipalSet& set, const Principal& principal) {
-  if (set.everyone) return Named::kItself;
+PrincipalMatch how_named(const PrincipalSet& set, const Principal& principal) {
+  if (set.everyone) return PrincipalMatch::kItself;
   // A service, such as S3 sending an event, has no account, and its name instead of an ARN.
   if (principal.kind == CallerKind::kAnonymous) {
-    return holds_text(set.services, principal.arn) ? Named::kItself : Named::kNot;
+    return holds_text(set.services, principal.arn) ? PrincipalMatch::kItself : PrincipalMatch::kNot;
   }
   if ((principal.kind == CallerKind::kRole || is_federated(principal)) &&
       holds_text(set.arns, principal.arn)) {
-    return Named::kSession;
+    return PrincipalMatch::kSession;
   }
   if (holds_text(set.arns, principal.arn) || holds_text(set.arns, principal.role_arn)) {
-    return Named::kItself;
+    return PrincipalMatch::kItself;
   }
   if (holds_text(set.accounts, principal.account) ||
       holds_text(set.canonical, principal.canonical_id)) {
-    return principal.kind == CallerKind::kRoot ? Named::kItself : Named::kAccount;
+    return principal.kind == CallerKind::kRoot ? PrincipalMatch::kItself : PrincipalMatch::kAccount;
   }
-  return Named::kNot;
+  return PrincipalMatch::kNot;
 }
 
 // Why a statement does not apply; nullopt when it does, and then how the principal is named in it.
 std::optional<std::string_view> mismatch(const Statement& statement, const Principal& principal,
-                                         const Question& question, Named& named) {
-  named = Named::kItself;
+                                         const AccessRequest& request, PrincipalMatch& named) {
+  named = PrincipalMatch::kItself;
   if (statement.principal) {
     named = how_named(*statement.principal, principal);
     if (statement.not_principal) {
-      if (named >= Named::kItself) return "the principal is excepted";
-      named = Named::kItself;
-    } else if (named == Named::kNot) {
+      if (named >= PrincipalMatch::kItself) return "the principal is excepted";
+      named = PrincipalMatch::kItself;
+    } else if (named == PrincipalMatch::kNot) {
       return "another principal";
     }
   }
-  if (any_matches(statement.actions, question.action, nullptr, Letters::kAnyCase) ==
+  if (any_matches(statement.actions, request.action, nullptr, CaseMatch::kAnyCase) ==
       statement.not_action) {
     return "another action";
   }
   if (!statement.resources.empty() &&
-      any_matches(statement.resources, question.resource, question.context, Letters::kExact) ==
+      any_matches(statement.resources, request.resource, request.context, CaseMatch::kExact) ==
           statement.not_resource) {
     return "another resource";
   }
   for (const Condition& condition : statement.conditions) {
-    if (question.context == nullptr || !holds(condition, *question.context)) {
+    if (request.context == nullptr || !holds(condition, *request.context)) {
       return "a condition does not hold";
     }
   }
@@ -75,16 +75,16 @@ std::optional<std::string_view> mismatch(const Statement& statement, const Princ
 }
 
 // The first condition that fails, in words.
-std::string failing_condition(const Statement& statement, const Question& question) {
+std::string failing_condition(const Statement& statement, const AccessRequest& request) {
   for (const Condition& condition : statement.conditions) {
-    if (question.context == nullptr || !holds(condition, *question.context)) {
+    if (request.context == nullptr || !holds(condition, *request.context)) {
       return ": " + condition.operator_name + " " + condition.key;
     }
   }
   return {};
 }
 
-void note(Trace* trace, const NamedPolicy& policy, size_t index, const Question& question,
+void note(Trace* trace, const NamedPolicy& policy, size_t index, const AccessRequest& request,
           std::optional<std::string_view> why_not) {
   if (trace == nullptr) return;
   const Statement& statement = policy.policy->statements[index];
@@ -94,7 +94,7 @@ void note(Trace* trace, const NamedPolicy& policy, size_t index, const Question&
     line += "applies";
   } else {
     line += std::string("does not apply, ") + std::string(*why_not);
-    if (*why_not == "a condition does not hold") line += failing_condition(statement, question);
+    if (*why_not == "a condition does not hold") line += failing_condition(statement, request);
   }
   trace->push_back(std::move(line));
 }
@@ -109,66 +109,69 @@ Decision decide_by(bool allowed, std::string_view reason, const NamedPolicy& pol
 }
 
 // What several policies say together: a denial counts at once, else the first that allows.
-struct Together {
-  Says says = Says::kNothing;
+struct CombinedResult {
+  PolicyEffect effect = PolicyEffect::kNothing;
   const NamedPolicy* policy = nullptr;
   size_t statement = 0;
 };
 
-Together ask_all(const std::vector<NamedPolicy>& policies, const Principal& principal,
-                 const Question& question, Trace* trace) {
-  Together together;
+CombinedResult ask_all(const std::vector<NamedPolicy>& policies, const Principal& principal,
+                       const AccessRequest& request, Trace* trace) {
+  CombinedResult together;
   for (const NamedPolicy& policy : policies) {
-    const PolicyAnswer answer = ask_policy(policy, principal, question, trace);
-    if (answer.says == Says::kDeny) return {Says::kDeny, &policy, answer.statement};
-    if (answer.says == Says::kAllow && together.says == Says::kNothing) {
-      together = {Says::kAllow, &policy, answer.statement};
+    const PolicyResult result = evaluate_policy(policy, principal, request, trace);
+    if (result.effect == PolicyEffect::kDeny)
+      return {PolicyEffect::kDeny, &policy, result.statement};
+    if (result.effect == PolicyEffect::kAllow && together.effect == PolicyEffect::kNothing) {
+      together = {PolicyEffect::kAllow, &policy, result.statement};
     }
   }
   return together;
 }
 
 // What the principal's own side says, its session policies not yet counted.
-Together identity_side(const Principal& principal, const Question& question, Trace* trace) {
+CombinedResult identity_side(const Principal& principal, const AccessRequest& request,
+                             Trace* trace) {
   if (principal.kind == CallerKind::kRoot) {
     if (trace != nullptr) trace->push_back("the account's root: everything is granted to it");
-    return {Says::kAllow, nullptr, 0};
+    return {PolicyEffect::kAllow, nullptr, 0};
   }
-  return ask_all(principal.policies, principal, question, trace);
+  return ask_all(principal.policies, principal, request, trace);
 }
 
 constexpr std::string_view kNoAllow = "no policy allows it: the default is to deny";
 
-struct Answers {
-  Together identity;
-  Together session;  // kAllow where nothing narrows the session
-  PolicyAnswer resource;
+struct PolicyResults {
+  CombinedResult identity;
+  CombinedResult session;  // kAllow where nothing narrows the session
+  PolicyResult resource;
 };
 
-Decision combine(const Principal& principal, const ResourceSide& side, const Answers& answers) {
+Decision combine(const Principal& principal, const ResourceSide& side,
+                 const PolicyResults& results) {
   const bool own = principal.account == side.account;
-  const bool by_policy = answers.resource.says == Says::kAllow;
-  const bool in_session = answers.session.says == Says::kAllow;
-  const bool identity = answers.identity.says == Says::kAllow;
+  const bool by_policy = results.resource.effect == PolicyEffect::kAllow;
+  const bool in_session = results.session.effect == PolicyEffect::kAllow;
+  const bool identity = results.identity.effect == PolicyEffect::kAllow;
   const auto by_resource = [&](std::string_view reason) {
     if (!by_policy) return decide(true, reason);
-    return decide_by(true, reason, *side.policy, answers.resource.statement);
+    return decide_by(true, reason, *side.policy, results.resource.statement);
   };
   if (own) {
-    if (by_policy && answers.resource.named == Named::kSession) {
+    if (by_policy && results.resource.named == PrincipalMatch::kSession) {
       return by_resource("the resource's policy allows it to this session");
     }
     if (!in_session) return decide(false, "the session's policy does not allow it");
-    if (by_policy && answers.resource.named >= Named::kItself) {
+    if (by_policy && results.resource.named >= PrincipalMatch::kItself) {
       return by_resource("the resource's policy allows it");
     }
     if (side.acl_allows_everyone) return decide(true, "the access control list allows it");
     if (!identity) return decide(false, kNoAllow);
-    if (answers.identity.policy == nullptr) {
+    if (results.identity.policy == nullptr) {
       return decide(true, "the account's root may do everything to what its account owns");
     }
-    return decide_by(true, "an identity policy allows it", *answers.identity.policy,
-                     answers.identity.statement);
+    return decide_by(true, "an identity policy allows it", *results.identity.policy,
+                     results.identity.statement);
   }
   if (!by_policy && !side.acl_allows && !side.acl_allows_everyone) {
     return decide(false, "it belongs to another account, which has not allowed it");
@@ -190,70 +193,70 @@ std::string Decision::explain() const {
   return text;
 }
 
-PolicyAnswer ask_policy(const NamedPolicy& policy, const Principal& principal,
-                        const Question& question, Trace* trace) {
-  PolicyAnswer answer;
+PolicyResult evaluate_policy(const NamedPolicy& policy, const Principal& principal,
+                             const AccessRequest& request, Trace* trace) {
+  PolicyResult result;
   for (size_t i = 0; i < policy.policy->statements.size(); ++i) {
     const Statement& statement = policy.policy->statements[i];
-    Named named = Named::kNot;
-    const auto why_not = mismatch(statement, principal, question, named);
-    note(trace, policy, i, question, why_not);
+    PrincipalMatch named = PrincipalMatch::kNot;
+    const auto why_not = mismatch(statement, principal, request, named);
+    note(trace, policy, i, request, why_not);
     if (why_not) continue;
-    if (statement.effect == Effect::kDeny) return {Says::kDeny, named, i};
-    if (answer.says == Says::kNothing || named > answer.named) {
-      answer = {Says::kAllow, named, i};
+    if (statement.effect == Effect::kDeny) return {PolicyEffect::kDeny, named, i};
+    if (result.effect == PolicyEffect::kNothing || named > result.named) {
+      result = {PolicyEffect::kAllow, named, i};
     }
   }
-  return answer;
+  return result;
 }
 
-Decision evaluate(const Principal& principal, const Question& question, const ResourceSide& side,
-                  Trace* trace) {
+Decision evaluate(const Principal& principal, const AccessRequest& request,
+                  const ResourceSide& side, Trace* trace) {
   // An operation without an action was left out of the route table: nobody may run it.
-  if (question.action.empty()) return decide(false, "the operation names no action");
-  Answers answers;
+  if (request.action.empty()) return decide(false, "the operation names no action");
+  PolicyResults results;
   const bool exempt = side.owner_root_is_exempt && is_owner(principal, side.account);
   if (side.policy != nullptr && !exempt) {
-    answers.resource = ask_policy(*side.policy, principal, question, trace);
-    if (answers.resource.says == Says::kDeny) {
+    results.resource = evaluate_policy(*side.policy, principal, request, trace);
+    if (results.resource.effect == PolicyEffect::kDeny) {
       return decide_by(false, "the resource's policy denies it", *side.policy,
-                       answers.resource.statement);
+                       results.resource.statement);
     }
-    if (!side.policy_may_allow) answers.resource = {};
+    if (!side.policy_may_allow) results.resource = {};
     if (side.restrict_public && principal.account != side.account &&
-        answers.resource.says == Says::kAllow) {
+        results.resource.effect == PolicyEffect::kAllow) {
       if (trace != nullptr) {
         trace->push_back(
             "the bucket restricts public access and its policy is public: other "
             "accounts and anonymous callers are kept out");
       }
-      answers.resource = {};
+      results.resource = {};
     }
   }
   if (principal.kind == CallerKind::kAnonymous) {
-    if (answers.resource.says == Says::kAllow) {
+    if (results.resource.effect == PolicyEffect::kAllow) {
       return decide_by(true, "the resource's policy allows it to everyone", *side.policy,
-                       answers.resource.statement);
+                       results.resource.statement);
     }
     if (side.acl_allows_everyone) {
       return decide(true, "the access control list allows it to everyone");
     }
     return decide(false, "nothing is granted to anonymous callers");
   }
-  answers.identity = identity_side(principal, question, trace);
-  if (answers.identity.says == Says::kDeny) {
-    return decide_by(false, "an identity policy denies it", *answers.identity.policy,
-                     answers.identity.statement);
+  results.identity = identity_side(principal, request, trace);
+  if (results.identity.effect == PolicyEffect::kDeny) {
+    return decide_by(false, "an identity policy denies it", *results.identity.policy,
+                     results.identity.statement);
   }
-  answers.session.says = Says::kAllow;
+  results.session.effect = PolicyEffect::kAllow;
   if (principal.narrowed) {
-    answers.session = ask_all(principal.session_policies, principal, question, trace);
-    if (answers.session.says == Says::kDeny) {
-      return decide_by(false, "the session's policy denies it", *answers.session.policy,
-                       answers.session.statement);
+    results.session = ask_all(principal.session_policies, principal, request, trace);
+    if (results.session.effect == PolicyEffect::kDeny) {
+      return decide_by(false, "the session's policy denies it", *results.session.policy,
+                       results.session.statement);
     }
   }
-  return combine(principal, side, answers);
+  return combine(principal, side, results);
 }
 
 }  // namespace strata::access

@@ -16,7 +16,7 @@
 namespace strata::access {
 
 // What is asked: an action ("s3:GetObject") on a resource ("arn:aws:s3:::bucket/key").
-struct Question {
+struct AccessRequest {
   std::string_view action;
   std::string_view resource;
   const Context* context = nullptr;  // never null when policies are asked
@@ -45,19 +45,19 @@ struct Decision {
 // The lines of an explanation, one for each statement that was looked at.
 using Trace = std::vector<std::string>;
 
-[[nodiscard]] Decision evaluate(const Principal& principal, const Question& question,
+[[nodiscard]] Decision evaluate(const Principal& principal, const AccessRequest& request,
                                 const ResourceSide& side, Trace* trace = nullptr);
 
 // The effect of a single policy on a request.
-enum class Says : uint8_t { kNothing, kAllow, kDeny };
+enum class PolicyEffect : uint8_t { kNothing, kAllow, kDeny };
 // How a principal was named: by account only (its administrators decide further), or itself.
-enum class Named : uint8_t { kNot, kAccount, kItself, kSession };
-struct PolicyAnswer {
-  Says says = Says::kNothing;
-  Named named = Named::kNot;  // the closest of the allowing statements
+enum class PrincipalMatch : uint8_t { kNot, kAccount, kItself, kSession };
+struct PolicyResult {
+  PolicyEffect effect = PolicyEffect::kNothing;
+  PrincipalMatch named = PrincipalMatch::kNot;  // the closest of the allowing statements
   size_t statement = 0;
 };
-[[nodiscard]] PolicyAnswer ask_policy(const NamedPolicy& policy, const Principal& principal,
-                                      const Question& question, Trace* trace = nullptr);
+[[nodiscard]] PolicyResult evaluate_policy(const NamedPolicy& policy, const Principal& principal,
+                                           const AccessRequest& request, Trace* trace = nullptr);
 
 }  // namespace strata::access

@@ -70,16 +70,16 @@ GlobalContext::Values GlobalContext::of_session(std::string_view key) const {
 }
 
 GlobalContext::Values GlobalContext::of_connection(std::string_view key) const {
-  if (key == "aws:sourceip") return if_any(facts_.client);
+  if (key == "aws:sourceip") return if_any(info_.client);
   if (key == "aws:securetransport") {
-    return facts_.secure ? one(*facts_.secure ? "true" : "false") : std::nullopt;
+    return info_.secure ? one(*info_.secure ? "true" : "false") : std::nullopt;
   }
-  if (key == "aws:useragent") return if_there(facts_.user_agent);
-  if (key == "aws:referer") return if_there(facts_.referer);
-  if (key == "aws:currenttime") return one(iso_text(facts_.now_ms));
-  if (key == "aws:epochtime") return one(std::to_string(facts_.now_ms / 1000));
-  if (key == "aws:requestedregion") return if_any(facts_.region);
-  if (key == "aws:resourceaccount") return if_any(facts_.resource_account);
+  if (key == "aws:useragent") return if_there(info_.user_agent);
+  if (key == "aws:referer") return if_there(info_.referer);
+  if (key == "aws:currenttime") return one(iso_text(info_.now_ms));
+  if (key == "aws:epochtime") return one(std::to_string(info_.now_ms / 1000));
+  if (key == "aws:requestedregion") return if_any(info_.region);
+  if (key == "aws:resourceaccount") return if_any(info_.resource_account);
   return std::nullopt;
 }
 

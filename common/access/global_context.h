@@ -18,7 +18,7 @@ namespace strata::access {
 
 // The request attributes that conditions can test. Every value comes from signed data, the
 // connection or a trusted proxy. The referenced strings must outlive this.
-struct RequestFacts {
+struct RequestInfo {
   std::string_view client{};     // "127.0.0.1", "unix"; empty: unknown
   std::optional<bool> secure{};  // under TLS; nullopt: there is no connection
   const std::string* user_agent = nullptr;
@@ -33,13 +33,13 @@ class GlobalContext : public Context {
   using Values = std::optional<std::vector<std::string>>;
 
   // who outlives this.
-  GlobalContext(const Principal& who, const RequestFacts& facts) : who_(who), facts_(facts) {}
+  GlobalContext(const Principal& who, const RequestInfo& info) : who_(who), info_(info) {}
 
   [[nodiscard]] Values find(std::string_view key) const override;
 
  protected:
   [[nodiscard]] const Principal& who() const noexcept { return who_; }
-  [[nodiscard]] const RequestFacts& facts() const noexcept { return facts_; }
+  [[nodiscard]] const RequestInfo& request_info() const noexcept { return info_; }
 
   [[nodiscard]] static Values one(std::string value);
   [[nodiscard]] static Values if_any(std::string_view value);  // empty: the key is absent
@@ -51,7 +51,7 @@ class GlobalContext : public Context {
   [[nodiscard]] Values of_connection(std::string_view key) const;
 
   const Principal& who_;
-  const RequestFacts facts_;
+  const RequestInfo info_;
 };
 
 }  // namespace strata::access

@@ -12,7 +12,7 @@ namespace strata::access {
 }
 
 // Prefixes the name of an object's uploader, whom Google shows as its owner. It matches no caller.
-inline constexpr std::string_view kUploaderHead = "uploader-";
+inline constexpr std::string_view kUploaderPrefix = "uploader-";
 
 // A Context has this key, followed by a grantee's name, if that grantee matches the caller.
 inline constexpr std::string_view kGranteeKey = "grantee ";

@@ -79,11 +79,11 @@ Pattern Pattern::parse(std::string_view text, Syntax syntax) {
   return pattern;
 }
 
-bool Pattern::match(const std::vector<Symbol>& symbols, std::string_view value, Letters letters) {
+bool Pattern::match(const std::vector<Symbol>& symbols, std::string_view value, CaseMatch letters) {
   const auto same = [letters](Symbol symbol, char c) {
     if (symbol > 255) return false;
     const char wanted = static_cast<char>(symbol);
-    return letters == Letters::kExact ? wanted == c : lower(wanted) == lower(c);
+    return letters == CaseMatch::kExact ? wanted == c : lower(wanted) == lower(c);
   };
   size_t at = 0;
   size_t in = 0;
@@ -130,7 +130,7 @@ std::optional<std::vector<Pattern::Symbol>> Pattern::replace(const Context* cont
   return out;
 }
 
-bool Pattern::matches(std::string_view value, const Context* context, Letters letters) const {
+bool Pattern::matches(std::string_view value, const Context* context, CaseMatch letters) const {
   if (variables_.empty()) return match(symbols_, value, letters);
   const auto replaced = replace(context);
   return replaced && match(*replaced, value, letters);
@@ -152,7 +152,7 @@ std::optional<std::string> Pattern::expand(const Context* context) const {
   return out;
 }
 
-bool glob_matches(std::string_view pattern, std::string_view value, Letters letters) {
+bool glob_matches(std::string_view pattern, std::string_view value, CaseMatch letters) {
   return Pattern::parse(pattern, {true, false}).matches(value, nullptr, letters);
 }
 

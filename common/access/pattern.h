@@ -29,7 +29,7 @@ class EmptyContext final : public Context {
   }
 };
 
-enum class Letters : uint8_t { kExact, kAnyCase };
+enum class CaseMatch : uint8_t { kExact, kAnyCase };
 
 class Pattern {
  public:
@@ -45,7 +45,7 @@ class Pattern {
   // False too when a variable has no value in this request. What a variable stands for is taken
   // literally: a '*' in a user's name is no wildcard.
   [[nodiscard]] bool matches(std::string_view value, const Context* context,
-                             Letters letters = Letters::kExact) const;
+                             CaseMatch letters = CaseMatch::kExact) const;
 
   [[nodiscard]] const std::string& text() const noexcept { return text_; }
   // Whether it stands for one value and no other.
@@ -67,7 +67,7 @@ class Pattern {
   };
 
   [[nodiscard]] static bool match(const std::vector<Symbol>& symbols, std::string_view value,
-                                  Letters letters);
+                                  CaseMatch letters);
   [[nodiscard]] std::optional<std::vector<Symbol>> replace(const Context* context) const;
   [[nodiscard]] size_t add_variable(std::string_view text, size_t at);
 
@@ -79,6 +79,6 @@ class Pattern {
 
 // Whether '*' and '?' of `pattern` can be filled so that it becomes `value`.
 [[nodiscard]] bool glob_matches(std::string_view pattern, std::string_view value,
-                                Letters letters = Letters::kExact);
+                                CaseMatch letters = CaseMatch::kExact);
 
 }  // namespace strata::access

@@ -7,7 +7,7 @@
 
 #include "common/access/policy_syntax.h"
 #include "common/base/parse.h"
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/codec/json_reader.h"
 
 namespace strata::access {
@@ -276,7 +276,7 @@ Result<Json> read_json(std::string_view text) {
   }
   Result<Json> json = codec::parse_ordered_json(text, kPolicyJson);
   if (json.ok()) return json;
-  if (codec::find_json_fault(text, kPolicyJson)) {
+  if (codec::find_json_error(text, kPolicyJson)) {
     return malformed_policy("This policy contains invalid Json");
   }
   return malformed_policy("This policy contains invalid Json: " + json.error().message);

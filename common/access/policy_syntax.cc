@@ -83,7 +83,7 @@ size_t counted_characters(std::string_view text) noexcept {
   }));
 }
 
-std::string kept_text(std::string_view text) {
+std::string stored_policy_text(std::string_view text) {
   constexpr size_t kKeptAsWritten = 20 * kKiB;
   if (text.size() <= kKeptAsWritten) return std::string(text);
   std::string kept;

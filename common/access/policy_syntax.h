@@ -31,6 +31,6 @@ struct PrincipalArn {
 [[nodiscard]] size_t counted_characters(std::string_view text) noexcept;
 // A document as it is kept: as it was written, or, where that is long, without the white space
 // between its names and values.
-[[nodiscard]] std::string kept_text(std::string_view text);
+[[nodiscard]] std::string stored_policy_text(std::string_view text);
 
 }  // namespace strata::access

@@ -115,11 +115,11 @@ ActionCover cover_of(const Pattern& action) {
   ActionCover cover;
   for (const std::string_view name : kBucketActions) {
     if (cover.bucket) break;
-    cover.bucket = action.matches(name, nullptr, Letters::kAnyCase);
+    cover.bucket = action.matches(name, nullptr, CaseMatch::kAnyCase);
   }
   for (const std::string_view name : kObjectActions) {
     if (cover.object) break;
-    cover.object = action.matches(name, nullptr, Letters::kAnyCase);
+    cover.object = action.matches(name, nullptr, CaseMatch::kAnyCase);
   }
   return cover;
 }

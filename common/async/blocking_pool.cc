@@ -24,8 +24,8 @@ BlockingPool::BlockingPool(std::string name, size_t threads)
     threads_.push_back(std::move(thread).value());
   }
   // Without the watchdog the pool never grows.
-  if (auto keeper = start_thread("files that block", [this] { keep_going(); }); keeper.ok()) {
-    keeper_ = std::move(keeper).value();
+  if (auto watchdog = start_thread("files that block", [this] { run_watchdog(); }); watchdog.ok()) {
+    watchdog_ = std::move(watchdog).value();
   }
 }
 
@@ -35,8 +35,8 @@ BlockingPool::~BlockingPool() {
     stopping_ = true;
   }
   available_.notify_all();
-  wanted_.notify_all();
-  if (keeper_.joinable()) keeper_.join();
+  watchdog_needed_.notify_all();
+  if (watchdog_.joinable()) watchdog_.join();
   for (std::thread& thread : threads_) thread.join();
 }
 
@@ -46,11 +46,11 @@ void BlockingPool::enqueue(Job& job) {
     const MutexLock lock(mutex_);
     CHECK(!stopping_, "the pool is stopping");
     jobs_.push_back(&job);
-    keep = idle_ < jobs_.size() && !keeping_ && threads_.size() < threads_max_;
-    if (keep) keeping_ = true;
+    keep = idle_ < jobs_.size() && !watchdog_active_ && threads_.size() < threads_max_;
+    if (keep) watchdog_active_ = true;
   }
   available_.notify_one();
-  if (keep) wanted_.notify_one();
+  if (keep) watchdog_needed_.notify_one();
 }
 
 size_t BlockingPool::queued() const {
@@ -76,14 +76,15 @@ void BlockingPool::work() {
   }
 }
 
-void BlockingPool::keep_going() {
+void BlockingPool::run_watchdog() {
   pthread_setname_np(pthread_self(), name_.c_str());
   UniqueLock lock(mutex_);
   for (;;) {
-    wanted_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || keeping_; });
+    watchdog_needed_.wait(lock,
+                          [this]() REQUIRES(mutex_) { return stopping_ || watchdog_active_; });
     const uint64_t begun = begun_;
     const auto stops = [this]() REQUIRES(mutex_) { return stopping_; };
-    if (wanted_.wait_for(lock, kStuckAfter, stops)) return;
+    if (watchdog_needed_.wait_for(lock, kStuckAfter, stops)) return;
     bool refused = false;
     if (!jobs_.empty() && begun_ == begun) {
       auto thread = start_thread("files that block", [this] { work(); });
@@ -91,7 +92,7 @@ void BlockingPool::keep_going() {
       if (!refused) threads_.push_back(std::move(thread).value());
     }
     // Where the system gives no more threads, the next job that waits asks again.
-    keeping_ = !refused && !jobs_.empty() && threads_.size() < threads_max_;
+    watchdog_active_ = !refused && !jobs_.empty() && threads_.size() < threads_max_;
   }
 }
 

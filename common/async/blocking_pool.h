@@ -82,20 +82,20 @@ class BlockingPool {
  private:
   void work();
   // The watchdog thread: starts more threads when jobs are stuck.
-  void keep_going();
+  void run_watchdog();
 
   const std::string name_;
   const size_t threads_max_;
   mutable Mutex mutex_;
   std::condition_variable available_;
-  std::condition_variable wanted_;  // wakes the watchdog
+  std::condition_variable watchdog_needed_;  // wakes the watchdog
   std::deque<Job*> jobs_ GUARDED_BY(mutex_);
-  size_t idle_ GUARDED_BY(mutex_) = 0;       // threads that wait for a job
-  uint64_t begun_ GUARDED_BY(mutex_) = 0;    // jobs so far
-  bool keeping_ GUARDED_BY(mutex_) = false;  // the watchdog checks for progress
+  size_t idle_ GUARDED_BY(mutex_) = 0;               // threads that wait for a job
+  uint64_t begun_ GUARDED_BY(mutex_) = 0;            // jobs so far
+  bool watchdog_active_ GUARDED_BY(mutex_) = false;  // the watchdog checks for progress
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::vector<std::thread> threads_ GUARDED_BY(mutex_);
-  std::thread keeper_;
+  std::thread watchdog_;
 };
 
 }  // namespace strata::async

@@ -21,13 +21,13 @@ struct PieceToSend {
 };
 
 // Lends the consumer's memory to a source, which fills it directly and so saves a copy.
-class PieceRoom {
+class BufferProvider {
  public:
-  virtual ~PieceRoom() = default;
+  virtual ~BufferProvider() = default;
   // The buffer for the next bytes; may be empty. It is valid only in this turn of the event loop:
   // the source fills it and returns the piece at once, and the consumer commits the piece before it
   // suspends.
-  [[nodiscard]] virtual MutableBytes room() noexcept { return {}; }
+  [[nodiscard]] virtual MutableBytes next_buffer() noexcept { return {}; }
 };
 
 // Thread rule: used by one task at a time.
@@ -39,7 +39,9 @@ class ByteSource {
   // passes on (length, checksum, signature) reports a mismatch instead of the end.
   [[nodiscard]] virtual Task<Result<Bytes>> next() = 0;
   // Like next(), but the piece may be in the provider's buffer.
-  [[nodiscard]] virtual Task<Result<Bytes>> next_into(PieceRoom& /*room*/) { return next(); }
+  [[nodiscard]] virtual Task<Result<Bytes>> next_into(BufferProvider& /*provider*/) {
+    return next();
+  }
   // Like next(), for a consumer that only forwards: the piece may be in a pipe instead of memory. A
   // piece in a pipe needs no later verification.
   [[nodiscard]] virtual Task<Result<PieceToSend>> next_to_send() {

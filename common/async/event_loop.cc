@@ -4,7 +4,7 @@
 #include <thread>
 #include <utility>
 
-#include "common/async/in_step.h"
+#include "common/async/lockstep.h"
 #include "common/base/log_batch.h"
 
 namespace strata::async {
@@ -38,7 +38,7 @@ Status EventLoop::run() {
   log::Batch lines;
   Status outcome;
   run_posted();
-  take_steps();
+  run_lockstep_tasks();
   while (!stopping_.load(std::memory_order_acquire)) {
     lines.flush();
     Deadline until = Deadline::never();
@@ -48,11 +48,11 @@ Status EventLoop::run() {
     if (!outcome.ok()) break;
     run_posted();
     run_timers();
-    take_steps();
+    run_lockstep_tasks();
   }
   // What was posted before the stop, but after this turn's look.
   if (outcome.ok()) run_posted();
-  take_steps();
+  run_lockstep_tasks();
   stopping_.store(false, std::memory_order_release);
   current_loop = nullptr;
   thread_.detach();  // whoever stopped the loop may clear its timers; the ring keeps its thread

@@ -66,7 +66,7 @@ class WriteAwaiter final : public FileAwaiter {
 
 // A read that its task may leave behind: it owns itself until it has ended.
 struct AbandonableRead final : ring::Operation, Timer {
-  std::shared_ptr<const void> keeper;
+  std::shared_ptr<const void> keep_alive;
   std::shared_ptr<AbandonableRead> self;
   Completion<std::optional<size_t>>* waiter = nullptr;
 
@@ -119,12 +119,12 @@ Task<Result<size_t>> read_file_at(BlockingPool& pool, io::File& file, uint64_t o
 
 Task<std::optional<size_t>> try_read_file_at(io::File& file, uint64_t offset, MutableBytes out,
                                              Deadline deadline,
-                                             std::shared_ptr<const void> keeper) {
+                                             std::shared_ptr<const void> keep_alive) {
   EventLoop& loop = EventLoop::current();
   Completion<std::optional<size_t>> outcome;
   const auto read = std::make_shared<AbandonableRead>();
   read->complete = &AbandonableRead::completed;
-  read->keeper = std::move(keeper);
+  read->keep_alive = std::move(keep_alive);
   read->self = read;
   read->waiter = &outcome;
   loop.ring().read(*read, file.descriptor(), out, offset);

@@ -23,7 +23,7 @@ namespace strata::async {
 // the read completes.
 [[nodiscard]] Task<std::optional<size_t>> try_read_file_at(io::File& file, uint64_t offset,
                                                            MutableBytes out, Deadline deadline,
-                                                           std::shared_ptr<const void> keeper);
+                                                           std::shared_ptr<const void> keep_alive);
 
 // kYes: as io::File::write_stable_at, for a file of which io::flushes_flagged_writes holds.
 enum class Stable : bool { kNo, kYes };

@@ -97,7 +97,7 @@ Task<Status> send_pages(Socket& socket, PagePipe& pages, size_t bytes, Deadline 
   co_return Status();
 }
 
-std::unique_ptr<PagePipe> PagePipes::take() {
+std::unique_ptr<PagePipe> PagePipePool::take() {
   {
     const MutexLock lock(mutex_);
     if (taken_ == kPipesMax) return nullptr;
@@ -113,7 +113,7 @@ std::unique_ptr<PagePipe> PagePipes::take() {
   return made;
 }
 
-void PagePipes::give(std::unique_ptr<PagePipe> pipe) {
+void PagePipePool::give(std::unique_ptr<PagePipe> pipe) {
   const MutexLock lock(mutex_);
   --taken_;
   // Leftover bytes would be sent to the next user's client.

@@ -55,7 +55,7 @@ class PagePipe {
                                       Deadline deadline);
 
 // A bounded pool of reusable pipes. Thread rule: any thread.
-class PagePipes {
+class PagePipePool {
  public:
   // In use at a time: the kernel limits a user's pipe memory, and each takes two descriptors.
   static constexpr size_t kPipesMax = 32;

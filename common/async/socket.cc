@@ -19,8 +19,8 @@ namespace {
 
 constexpr int kListenBacklog = 1024;
 // Probing takes two seconds in all if the listener is alive.
-constexpr int kAnswersMax = 40;
-constexpr std::chrono::milliseconds kAnswerWait{50};
+constexpr int kProbesMax = 40;
+constexpr std::chrono::milliseconds kProbeInterval{50};
 
 struct UnixAddress {
   sockaddr_un address{};
@@ -50,14 +50,14 @@ Result<UnixAddress> unix_address(const std::string& path) {
 // A live listener keeps its socket file; that of a dead process is replaced. A process that has
 // just exited may accept connections a little longer, because the kernel tears down its io_uring
 // requests asynchronously.
-bool keeps_answering(const UnixAddress& target) {
+bool has_live_listener(const UnixAddress& target) {
   const auto* raw = reinterpret_cast<const sockaddr*>(&target.address);
-  for (int i = 0; i < kAnswersMax; ++i) {
+  for (int i = 0; i < kProbesMax; ++i) {
     const UniqueFd probe(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     // EAGAIN: the backlog is full, so the listener is alive.
     const bool answered = connect(probe.get(), raw, sizeof target.address) == 0 || errno == EAGAIN;
     if (!answered) return false;
-    std::this_thread::sleep_for(kAnswerWait);
+    std::this_thread::sleep_for(kProbeInterval);
   }
   return true;
 }
@@ -174,7 +174,7 @@ Result<Listener> Listener::unix_socket(const std::string& path, unsigned mode) {
     if (!S_ISSOCK(existing.st_mode)) {
       return Error(Code::kAlreadyExists, fmt::format("{} exists and is not a socket", path));
     }
-    if (keeps_answering(target)) {
+    if (has_live_listener(target)) {
       return Error(Code::kConflict, fmt::format("another process listens on {}", path));
     }
     unlink(path.c_str());

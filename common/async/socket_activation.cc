@@ -55,7 +55,7 @@ Result<std::vector<UniqueFd>> take_activated_sockets(const Activation& activatio
   return sockets;
 }
 
-SocketPlace place_of_socket(int fd) {
+SocketEndpoint endpoint_of_socket(int fd) {
   sockaddr_storage bound{};
   socklen_t bytes = sizeof bound;
   if (getsockname(fd, reinterpret_cast<sockaddr*>(&bound), &bytes) != 0) return {};
@@ -72,8 +72,8 @@ SocketPlace place_of_socket(int fd) {
   }
   // A path of the maximum length has no terminating NUL.
   const auto& address = reinterpret_cast<const sockaddr_un&>(bound);
-  const size_t room = bytes - std::min<size_t>(bytes, offsetof(sockaddr_un, sun_path));
-  const std::string path(address.sun_path, strnlen(address.sun_path, room));
+  const size_t capacity = bytes - std::min<size_t>(bytes, offsetof(sockaddr_un, sun_path));
+  const std::string path(address.sun_path, strnlen(address.sun_path, capacity));
   if (bound.ss_family != AF_UNIX || path.empty()) return {};
   return {.path = std::filesystem::absolute(path).lexically_normal().string()};
 }

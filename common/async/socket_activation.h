@@ -29,10 +29,10 @@ struct Activation {
 
 // Where clients of this host reach a listening socket: one of the two, or neither for a Unix socket
 // without a file.
-struct SocketPlace {
+struct SocketEndpoint {
   std::optional<std::string> path = {};  // absolute
   std::optional<HostPort> tcp = {};
 };
-[[nodiscard]] SocketPlace place_of_socket(int fd);
+[[nodiscard]] SocketEndpoint endpoint_of_socket(int fd);
 
 }  // namespace strata::async

@@ -9,15 +9,15 @@
 namespace strata::async {
 namespace {
 
-class MemoryTurn final : public MemoryAccount::Waiter, public Timer {
+class MemoryAwaiter final : public MemoryAccount::Waiter, public Timer {
  public:
-  MemoryTurn(MemoryAccount& account, uint64_t bytes, Duration patience) : account_(account) {
-    EventLoop::current().set_timer(*this, Deadline::after(patience));
+  MemoryAwaiter(MemoryAccount& account, uint64_t bytes, Duration timeout) : account_(account) {
+    EventLoop::current().set_timer(*this, Deadline::after(timeout));
     account_.wait(*this, bytes);
   }
-  ~MemoryTurn() { EventLoop::current().clear_timer(*this); }
-  MemoryTurn(const MemoryTurn&) = delete;
-  MemoryTurn& operator=(const MemoryTurn&) = delete;
+  ~MemoryAwaiter() { EventLoop::current().clear_timer(*this); }
+  MemoryAwaiter(const MemoryAwaiter&) = delete;
+  MemoryAwaiter& operator=(const MemoryAwaiter&) = delete;
 
   void granted() noexcept override { done.set(true); }
   void expired() noexcept override {
@@ -32,11 +32,11 @@ class MemoryTurn final : public MemoryAccount::Waiter, public Timer {
 
 }  // namespace
 
-Task<Result<MemoryLease>> take_memory(MemoryAccount* account, uint64_t bytes, Duration patience) {
+Task<Result<MemoryLease>> take_memory(MemoryAccount* account, uint64_t bytes, Duration timeout) {
   if (account == nullptr || bytes < MemoryAccount::kCountedBytesMin) co_return MemoryLease();
-  bytes = std::min(bytes, account->room() / kMemoryShareMax);
+  bytes = std::min(bytes, account->capacity() / kMemoryShareMax);
   if (account->take(bytes)) co_return MemoryLease(*account, bytes);
-  MemoryTurn turn(*account, bytes, patience);
+  MemoryAwaiter turn(*account, bytes, timeout);
   const bool granted = co_await turn.done;
   if (granted) co_return MemoryLease(*account, bytes);
   co_return Error(Code::kBusy, "no memory was left for this request in time");

@@ -24,7 +24,7 @@ class Timer {
  private:
   friend class TimerHeap;
   static constexpr size_t kUnset = static_cast<size_t>(-1);
-  size_t place_ = kUnset;
+  size_t index_ = kUnset;
 };
 
 class TimerHeap {
@@ -51,10 +51,10 @@ class TimerHeap {
     SteadyTime when;
     Timer* timer;
   };
-  void put(size_t place, Entry entry) noexcept;
+  void put(size_t index, Entry entry) noexcept;
   // Moves the entry up or down until the heap is ordered.
-  void rise(size_t place, Entry entry) noexcept;
-  void sink(size_t place, Entry entry) noexcept;
+  void sift_up(size_t index, Entry entry) noexcept;
+  void sift_down(size_t index, Entry entry) noexcept;
 
   std::vector<Entry> heap_;
 };

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "common/base/shown.h"
+#include "common/base/escape.h"
 
 namespace strata {
 void Description::add(std::string_view name, std::string_view value) {
@@ -37,10 +37,10 @@ const std::string* Description::find(std::string_view name) const noexcept {
 std::string printable(std::string_view bytes) {
   std::string out;
   for (size_t at = bytes.find('\\'); at != std::string_view::npos; at = bytes.find('\\')) {
-    out += shown(bytes.substr(0, at)) + "\\x5c";
+    out += escape_text(bytes.substr(0, at)) + "\\x5c";
     bytes.remove_prefix(at + 1);
   }
-  return out + shown(bytes);
+  return out + escape_text(bytes);
 }
 
 }  // namespace strata

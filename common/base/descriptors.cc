@@ -17,7 +17,7 @@ bool may_use(int fd, DescriptorUse use) noexcept {
   return fd < 0 || static_cast<uint64_t>(fd) < limit - left;
 }
 
-UniqueFd moved_down(UniqueFd fd) noexcept {
+UniqueFd dup_to_lowest(UniqueFd fd) noexcept {
   UniqueFd lower(fcntl(fd.get(), F_DUPFD_CLOEXEC, 0));
   return lower.valid() && lower.get() < fd.get() ? std::move(lower) : std::move(fd);
 }

@@ -25,6 +25,6 @@ enum class DescriptorUse : uint8_t {
 // Whether a newly opened descriptor is within the share of `use`. If not, close it or let it wait.
 [[nodiscard]] bool may_use(int fd, DescriptorUse use) noexcept;
 // The same file or socket under the lowest number that is free now, if that is lower.
-[[nodiscard]] UniqueFd moved_down(UniqueFd fd) noexcept;
+[[nodiscard]] UniqueFd dup_to_lowest(UniqueFd fd) noexcept;
 
 }  // namespace strata

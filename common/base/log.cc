@@ -10,9 +10,9 @@
 #include <cstdio>
 #include <memory>
 
-#include "common/base/byte_runs.h"
+#include "common/base/byte_scan.h"
+#include "common/base/escape.h"
 #include "common/base/log_batch.h"
-#include "common/base/shown.h"
 
 namespace strata::log {
 namespace {
@@ -230,7 +230,7 @@ void Batch::flush() noexcept {
   lines_->text.clear();
 }
 
-void write_soon(Level level, std::string_view event, Fields fields) {
+void write_batched(Level level, std::string_view event, Fields fields) {
   if (batch_of_thread == nullptr) return write(level, event, fields);
   if (enabled(level)) batch_of_thread->add(level, event, fields);
 }

@@ -28,6 +28,6 @@ class Batch {
 };
 
 // As write(), into the thread's Batch if it has one.
-void write_soon(Level level, std::string_view event, Fields fields);
+void write_batched(Level level, std::string_view event, Fields fields);
 
 }  // namespace strata::log

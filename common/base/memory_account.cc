@@ -15,7 +15,7 @@ constexpr uint64_t kRequestsDivisor = 4;
 }  // namespace
 
 MemoryAccount::MemoryAccount(uint64_t limit_bytes) noexcept
-    : limit_(limit_bytes), room_(limit_bytes) {}
+    : limit_(limit_bytes), capacity_(limit_bytes) {}
 
 bool MemoryAccount::add_within(uint64_t bytes, uint64_t bound) noexcept {
   uint64_t taken = taken_.load(std::memory_order_relaxed);
@@ -26,18 +26,18 @@ bool MemoryAccount::add_within(uint64_t bytes, uint64_t bound) noexcept {
 }
 
 bool MemoryAccount::take(uint64_t bytes) noexcept {
-  return waiting_.load(std::memory_order_relaxed) == 0 && add_within(bytes, room());
+  return waiting_.load(std::memory_order_relaxed) == 0 && add_within(bytes, capacity());
 }
 
 bool MemoryAccount::take_spare(uint64_t bytes) noexcept {
-  const uint64_t room = this->room();
-  return !is_short() && add_within(bytes, room - room / kSpareDivisor);
+  const uint64_t capacity = this->capacity();
+  return !is_short() && add_within(bytes, capacity - capacity / kSpareDivisor);
 }
 
-bool MemoryAccount::take_beyond(uint64_t bytes) noexcept {
+bool MemoryAccount::take_over_limit(uint64_t bytes) noexcept {
   uint64_t taken = taken_.load(std::memory_order_relaxed);
   do {
-    if (taken > room()) return false;
+    if (taken > capacity()) return false;
   } while (!taken_.compare_exchange_weak(taken, taken + bytes));
   return true;
 }
@@ -78,17 +78,17 @@ bool MemoryAccount::cancel(Waiter& waiter) noexcept {
   return true;
 }
 
-void MemoryAccount::set_other(uint64_t bytes) noexcept {
-  other_.store(bytes, std::memory_order_relaxed);
+void MemoryAccount::set_untracked(uint64_t bytes) noexcept {
+  untracked_.store(bytes, std::memory_order_relaxed);
   const uint64_t least = limit_ / kRequestsDivisor;
-  room_.store(std::max(limit_ - std::min(bytes, limit_), least));
+  capacity_.store(std::max(limit_ - std::min(bytes, limit_), least));
   if (waiting_.load() == 0) return;
   const MutexLock lock(mutex_);
   serve();
 }
 
 void MemoryAccount::serve() noexcept {
-  while (first_ != nullptr && add_within(first_->bytes_, room())) {
+  while (first_ != nullptr && add_within(first_->bytes_, capacity())) {
     Waiter& next = *first_;
     unlink(next);
     next.granted();

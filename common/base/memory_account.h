@@ -32,7 +32,7 @@ class MemoryAccount {
   [[nodiscard]] bool take_spare(uint64_t bytes) noexcept;
   // For callers that could otherwise never progress: may exceed the limit, unless it already is
   // exceeded.
-  [[nodiscard]] bool take_beyond(uint64_t bytes) noexcept;
+  [[nodiscard]] bool take_over_limit(uint64_t bytes) noexcept;
   // For small, bounded allocations that must not fail.
   void take_always(uint64_t bytes) noexcept;
   void give_back(uint64_t bytes) noexcept;
@@ -58,28 +58,30 @@ class MemoryAccount {
   // True: it waits no more, and granted() will not be called. False: it has been, or is being.
   [[nodiscard]] bool cancel(Waiter& waiter) noexcept;
   // Counts a caller that waits outside this queue, so that is_short() reflects it.
-  void begin_want() noexcept { wanting_.fetch_add(1, std::memory_order_relaxed); }
-  void end_want() noexcept { wanting_.fetch_sub(1, std::memory_order_relaxed); }
+  void begin_external_wait() noexcept { external_waiters_.fetch_add(1, std::memory_order_relaxed); }
+  void end_external_wait() noexcept { external_waiters_.fetch_sub(1, std::memory_order_relaxed); }
 
   // More than half of the capacity is taken: callers that can use less should.
   [[nodiscard]] bool is_tight() const noexcept {
-    return taken_.load(std::memory_order_relaxed) > room_.load(std::memory_order_relaxed) / 2;
+    return taken_.load(std::memory_order_relaxed) > capacity_.load(std::memory_order_relaxed) / 2;
   }
   // A caller is waiting: spare buffers are to be freed, and stalled holders lose their memory.
   [[nodiscard]] bool is_short() const noexcept {
     return waiting_.load(std::memory_order_relaxed) != 0 ||
-           wanting_.load(std::memory_order_relaxed) != 0;
+           external_waiters_.load(std::memory_order_relaxed) != 0;
   }
 
   // Reports the process's untracked memory. Requests always keep a quarter of the limit.
-  void set_other(uint64_t bytes) noexcept;
+  void set_untracked(uint64_t bytes) noexcept;
 
   [[nodiscard]] uint64_t limit() const noexcept { return limit_; }
   // The bytes that requests may currently hold, and the bytes that they do hold.
-  [[nodiscard]] uint64_t room() const noexcept { return room_.load(std::memory_order_relaxed); }
+  [[nodiscard]] uint64_t capacity() const noexcept {
+    return capacity_.load(std::memory_order_relaxed);
+  }
   [[nodiscard]] uint64_t taken() const noexcept { return taken_.load(std::memory_order_relaxed); }
   [[nodiscard]] uint64_t used() const noexcept {
-    return taken() + other_.load(std::memory_order_relaxed);
+    return taken() + untracked_.load(std::memory_order_relaxed);
   }
   // Totals since the start: waits, and refusals after a wait.
   [[nodiscard]] uint64_t waits() const noexcept { return waits_.load(std::memory_order_relaxed); }
@@ -94,10 +96,10 @@ class MemoryAccount {
 
   const uint64_t limit_;
   // Read by everybody, changed seldom.
-  std::atomic<uint64_t> room_;
-  std::atomic<uint64_t> other_{0};
+  std::atomic<uint64_t> capacity_;
+  std::atomic<uint64_t> untracked_{0};
   std::atomic<uint32_t> waiting_{0};
-  std::atomic<uint32_t> wanting_{0};
+  std::atomic<uint32_t> external_waiters_{0};
   std::atomic<uint64_t> waits_{0};
   std::atomic<uint64_t> refusals_{0};
   Mutex mutex_;

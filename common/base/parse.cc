@@ -11,7 +11,7 @@
 #include <cmath>
 #include <utility>
 
-#include "common/base/byte_runs.h"
+#include "common/base/byte_scan.h"
 #include "common/base/bytes.h"
 
 namespace strata {

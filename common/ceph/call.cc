@@ -31,7 +31,7 @@ void Call::done(rados_completion_t completion, void* call) {
   self.result_ = self.api_.aio_get_return_value(completion);
   self.api_.aio_release(completion);
   if (self.result_ == kFenced) self.connection_->fenced = true;
-  self.connection_->answers = self.result_ != -ETIMEDOUT;
+  self.connection_->responsive = self.result_ != -ETIMEDOUT;
   self.loop_->post(self.waiter_);
 }
 

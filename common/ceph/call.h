@@ -13,18 +13,19 @@
 namespace strata::ceph {
 
 // Selects the object's pool, and whether a write proceeds when that pool is full.
-enum class Kept : uint8_t {
-  kAsRecord,        // in the connection's pool; written there even if that is full
-  kAsData,          // in the same pool, which refuses it when it is full
-  kAsDataElsewhere  // in the data pool, which the connection has opened; refused likewise
+enum class ObjectKind : uint8_t {
+  kRecord,         // in the connection's pool; written there even if that is full
+  kData,           // in the same pool, which refuses it when it is full
+  kDataInDataPool  // in the data pool, which the connection has opened; refused likewise
 };
 
 // co_await it once: 0 or more, or -errno. The object's name, the operation and all buffers that it
 // names outlive the wait.
 class Call {
  public:
-  Call(std::shared_ptr<PoolConnection> connection, const std::string& object, Kept kept) noexcept
-      : connection_(std::move(connection)), api_(connection_->api), object_(object), kept_(kept) {}
+  Call(std::shared_ptr<PoolConnection> connection, const std::string& object,
+       ObjectKind kind) noexcept
+      : connection_(std::move(connection)), api_(connection_->api), object_(object), kind_(kind) {}
   Call(const Call&) = delete;
   Call& operator=(const Call&) = delete;
   virtual ~Call() = default;
@@ -36,12 +37,13 @@ class Call {
  protected:
   [[nodiscard]] virtual int begin(rados_completion_t completion) = 0;
   [[nodiscard]] rados_ioctx_t handle() const noexcept {
-    return kept_ == Kept::kAsDataElsewhere ? connection_->data_handle.load() : connection_->handle;
+    return kind_ == ObjectKind::kDataInDataPool ? connection_->data_handle.load()
+                                                : connection_->handle;
   }
   const std::shared_ptr<PoolConnection> connection_;
   const RadosFunctions& api_;
   const std::string& object_;
-  const Kept kept_;
+  const ObjectKind kind_;
 
  private:
   static void done(rados_completion_t completion, void* call);
@@ -53,14 +55,14 @@ class Call {
 class WriteCall final : public Call {
  public:
   WriteCall(std::shared_ptr<PoolConnection> connection, const std::string& object,
-            rados_write_op_t op, Kept kept) noexcept
-      : Call(std::move(connection), object, kept), op_(op) {}
+            rados_write_op_t op, ObjectKind kind) noexcept
+      : Call(std::move(connection), object, kind), op_(op) {}
 
  private:
   [[nodiscard]] int begin(rados_completion_t completion) override {
     return api_.aio_write_op_operate(
         op_, handle(), completion, object_.c_str(), nullptr,
-        kept_ == Kept::kAsRecord ? kEvenIfFull : LIBRADOS_OPERATION_FULL_TRY);
+        kind_ == ObjectKind::kRecord ? kEvenIfFull : LIBRADOS_OPERATION_FULL_TRY);
   }
   rados_write_op_t op_;
 };
@@ -68,8 +70,8 @@ class WriteCall final : public Call {
 class ReadCall final : public Call {
  public:
   ReadCall(std::shared_ptr<PoolConnection> connection, const std::string& object,
-           rados_read_op_t op, Kept kept) noexcept
-      : Call(std::move(connection), object, kept), op_(op) {}
+           rados_read_op_t op, ObjectKind kind) noexcept
+      : Call(std::move(connection), object, kind), op_(op) {}
 
  private:
   [[nodiscard]] int begin(rados_completion_t completion) override {

@@ -102,7 +102,7 @@ void Pool::end_unused() {
   before_.erase(first, before_.end());
 }
 
-Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds patience,
+Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds timeout,
                                                   std::span<const Preference> preferences) {
   TRY_ASSIGN(const RadosFunctions* const api, rados_functions());
   const std::string user = user_of_arguments(environment("CEPH_ARGS"));
@@ -120,13 +120,13 @@ Result<std::shared_ptr<Cluster>> Cluster::connect(std::chrono::seconds patience,
   api->conf_parse_env(handle, nullptr);
   const std::string seconds = std::to_string(kConnectMax.count());
   api->conf_set(handle, "client_mount_timeout", seconds.c_str());
-  if (patience.count() > 0) set_if_none(*api, handle, "rados_osd_op_timeout", patience);
+  if (timeout.count() > 0) set_if_none(*api, handle, "rados_osd_op_timeout", timeout);
   set_if_none(*api, handle, "rados_mon_op_timeout", kMonitorPatience);
   for (const Preference& wanted : preferences) set_if_usual(*api, handle, wanted);
   error = api->connect(handle);
   if (error < 0) return not_connected(error, user);
   TRY_ASSIGN(const std::string address, cluster->address());
-  cluster->life_sign_ = LifeSign(address);
+  cluster->liveness_token_ = LivenessToken(address);
   return cluster;
 }
 
@@ -134,7 +134,8 @@ Cluster::~Cluster() {
   api_.shutdown(handle_);
 }
 
-Result<rados_ioctx_t> Cluster::open_handle(const std::string& name, const std::string& room) {
+Result<rados_ioctx_t> Cluster::open_handle(const std::string& name,
+                                           const std::string& rados_namespace) {
   rados_ioctx_t handle = nullptr;
   const int error = api_.ioctx_create(handle_, name.c_str(), &handle);
   if (error == -ENOENT) {
@@ -144,13 +145,14 @@ Result<rados_ioctx_t> Cluster::open_handle(const std::string& name, const std::s
                              name));
   }
   if (error < 0) return errno_error(-error, fmt::format("opening the pool {}", name));
-  if (!room.empty()) api_.ioctx_set_namespace(handle, room.c_str());
+  if (!rados_namespace.empty()) api_.ioctx_set_namespace(handle, rados_namespace.c_str());
   api_.set_pool_full_try(handle);
   return handle;
 }
 
-Result<std::unique_ptr<Pool>> Cluster::open_pool(const std::string& name, const std::string& room) {
-  TRY_ASSIGN(rados_ioctx_t handle, open_handle(name, room));
+Result<std::unique_ptr<Pool>> Cluster::open_pool(const std::string& name,
+                                                 const std::string& rados_namespace) {
+  TRY_ASSIGN(rados_ioctx_t handle, open_handle(name, rados_namespace));
   auto connection = std::make_shared<PoolConnection>(shared_from_this(), handle);
   return std::unique_ptr<Pool>(new Pool(name, std::move(connection)));
 }
@@ -182,7 +184,7 @@ Status Cluster::fence(const std::string& address) {
   return {};
 }
 
-Result<std::string> Cluster::ask_monitor(const std::string& command) {
+Result<std::string> Cluster::mon_command(const std::string& command) {
   const char* text = command.c_str();
   char* output = nullptr;
   char* status = nullptr;
@@ -190,12 +192,12 @@ Result<std::string> Cluster::ask_monitor(const std::string& command) {
   size_t status_bytes = 0;
   const int error =
       api_.mon_command(handle_, &text, 1, "", 0, &output, &output_bytes, &status, &status_bytes);
-  std::string answer = output == nullptr ? "" : std::string(output, output_bytes);
+  std::string response = output == nullptr ? "" : std::string(output, output_bytes);
   const std::string why = status == nullptr ? "" : std::string(status, status_bytes);
   api_.buffer_free(output);
   api_.buffer_free(status);
   if (error < 0) return errno_error(-error, "asking a Ceph monitor").with_context(why);
-  return answer;
+  return response;
 }
 
 }  // namespace strata::ceph

@@ -18,7 +18,7 @@
 
 #include "common/base/mutex.h"
 #include "common/base/result.h"
-#include "common/ceph/life_sign.h"
+#include "common/ceph/liveness_token.h"
 #include "common/ceph/rados_functions.h"
 
 namespace strata::ceph {
@@ -44,7 +44,7 @@ struct PoolConnection {
   // The cluster has refused this client, because another one has fenced it.
   std::atomic<bool> fenced{false};
   // Whether the last operation completed without a timeout.
-  std::atomic<bool> answers{true};
+  std::atomic<bool> responsive{true};
 };
 
 class Pool {
@@ -89,7 +89,7 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
   // client.admin. timeout: how long an operation waits for unresponsive OSDs, unless ceph.conf says
   // something else; 0: for ever, as a disk does.
   [[nodiscard]] static Result<std::shared_ptr<Cluster>> connect(
-      std::chrono::seconds patience = {}, std::span<const Preference> preferences = {});
+      std::chrono::seconds timeout = {}, std::span<const Preference> preferences = {});
   ~Cluster();
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
@@ -99,9 +99,10 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
 
   // kNotFound, saying how to make it, if there is no such pool. The namespace may be empty.
   [[nodiscard]] Result<std::unique_ptr<Pool>> open_pool(const std::string& name,
-                                                        const std::string& room = {});
+                                                        const std::string& rados_namespace = {});
   // Like open_pool(), but returns a raw handle that the caller must destroy.
-  [[nodiscard]] Result<rados_ioctx_t> open_handle(const std::string& name, const std::string& room);
+  [[nodiscard]] Result<rados_ioctx_t> open_handle(const std::string& name,
+                                                  const std::string& rados_namespace);
 
   // This client's address, which other clients pass to fence(), and its cluster-wide unique id.
   [[nodiscard]] Result<std::string> address() const;
@@ -110,18 +111,18 @@ class Cluster : public std::enable_shared_from_this<Cluster> {
   [[nodiscard]] Status fence(const std::string& address);
 
   // Lasts as long as this connection.
-  [[nodiscard]] const LifeSign& life_sign() const noexcept { return life_sign_; }
+  [[nodiscard]] const LivenessToken& liveness_token() const noexcept { return liveness_token_; }
   // The value of a numeric Ceph option for this client; 0 if there is no such option.
   [[nodiscard]] uint64_t setting(const char* option) const;
 
   // Returns a monitor's response as JSON. command: JSON as `ceph` sends it, {"prefix": "status"}.
-  [[nodiscard]] Result<std::string> ask_monitor(const std::string& command);
+  [[nodiscard]] Result<std::string> mon_command(const std::string& command);
 
  private:
   Cluster(const RadosFunctions& api, rados_t handle) : api_(api), handle_(handle) {}
   const RadosFunctions& api_;
   rados_t handle_;
-  LifeSign life_sign_;
+  LivenessToken liveness_token_;
 };
 
 // The user that Ceph's programs would take from the text of CEPH_ARGS, without "client."; "admin"

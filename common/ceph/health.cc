@@ -36,8 +36,8 @@ std::string text(const Json& object, const char* name) {
 
 }  // namespace
 
-Result<Health> parse_health(const std::string& answer) {
-  TRY_ASSIGN(const Json status, parse(answer));
+Result<Health> parse_health(const std::string& response) {
+  TRY_ASSIGN(const Json status, parse(response));
   Health health;
   const Json state = member(status, "health");
   health.state = text(state, "status");
@@ -53,14 +53,14 @@ Result<Health> parse_health(const std::string& answer) {
   return health;
 }
 
-Result<Health> ask_health(Cluster& cluster) {
-  TRY_ASSIGN(const std::string answer,
-             cluster.ask_monitor(R"({"prefix": "status", "format": "json"})"));
-  return parse_health(answer);
+Result<Health> query_health(Cluster& cluster) {
+  TRY_ASSIGN(const std::string response,
+             cluster.mon_command(R"({"prefix": "status", "format": "json"})"));
+  return parse_health(response);
 }
 
-Result<Spaces> parse_spaces(const std::string& answer) {
-  TRY_ASSIGN(const Json usage, parse(answer));
+Result<Spaces> parse_spaces(const std::string& response) {
+  TRY_ASSIGN(const Json usage, parse(response));
   const Json pools = member(usage, "pools");
   Spaces spaces;
   for (const Json& one : pools) {
@@ -70,15 +70,15 @@ Result<Spaces> parse_spaces(const std::string& answer) {
   return spaces;
 }
 
-Result<Spaces> ask_spaces(Cluster& cluster) {
-  TRY_ASSIGN(const std::string answer,
-             cluster.ask_monitor(R"({"prefix": "df", "format": "json"})"));
-  return parse_spaces(answer);
+Result<Spaces> query_spaces(Cluster& cluster) {
+  TRY_ASSIGN(const std::string response,
+             cluster.mon_command(R"({"prefix": "df", "format": "json"})"));
+  return parse_spaces(response);
 }
 
-Result<Pools> parse_pools(const std::string& answer) {
+Result<Pools> parse_pools(const std::string& response) {
   constexpr uint64_t kErasureType = 3;
-  const Json list = codec::json_or_null(answer, codec::kOwnJson);
+  const Json list = codec::json_or_null(response, codec::kOwnJson);
   if (!list.is_array()) {
     return Error(Code::kInternal, "a Ceph monitor's list of pools is not what was expected");
   }
@@ -86,35 +86,35 @@ Result<Pools> parse_pools(const std::string& answer) {
   for (const Json& one : list) {
     // "hashpspool,full,full_quota"
     const std::string flags = "," + text(one, "flags_names") + ",";
-    PoolFacts& facts = pools[text(one, "pool_name")];
-    facts.quota_used = flags.find(",full_quota,") != std::string::npos;
-    facts.full = facts.quota_used || flags.find(",full,") != std::string::npos;
-    facts.erasure_coded = number(one, "type") == kErasureType;
-    facts.overwrites = !facts.erasure_coded || flags.find(",ec_overwrites,") != std::string::npos;
-    facts.size = static_cast<uint32_t>(number(one, "size"));
-    facts.min_size = static_cast<uint32_t>(number(one, "min_size"));
-    facts.quota_bytes = number(one, "quota_max_bytes");
+    PoolInfo& info = pools[text(one, "pool_name")];
+    info.quota_used = flags.find(",full_quota,") != std::string::npos;
+    info.full = info.quota_used || flags.find(",full,") != std::string::npos;
+    info.erasure_coded = number(one, "type") == kErasureType;
+    info.overwrites = !info.erasure_coded || flags.find(",ec_overwrites,") != std::string::npos;
+    info.size = static_cast<uint32_t>(number(one, "size"));
+    info.min_size = static_cast<uint32_t>(number(one, "min_size"));
+    info.quota_bytes = number(one, "quota_max_bytes");
   }
   return pools;
 }
 
-Result<Pools> ask_pools(Cluster& cluster) {
+Result<Pools> query_pools(Cluster& cluster) {
   TRY_ASSIGN(
-      const std::string answer,
-      cluster.ask_monitor(R"({"prefix": "osd pool ls", "detail": "detail", "format": "json"})"));
-  return parse_pools(answer);
+      const std::string response,
+      cluster.mon_command(R"({"prefix": "osd pool ls", "detail": "detail", "format": "json"})"));
+  return parse_pools(response);
 }
 
-uint64_t room_left(const PoolFacts& facts, const Space& space) noexcept {
-  if (facts.full) return 0;
-  if (facts.quota_bytes == 0) return space.available_bytes;
+uint64_t space_left(const PoolInfo& info, const Space& space) noexcept {
+  if (info.full) return 0;
+  if (info.quota_bytes == 0) return space.available_bytes;
   return std::min(space.available_bytes,
-                  facts.quota_bytes - std::min(facts.quota_bytes, space.stored_bytes));
+                  info.quota_bytes - std::min(info.quota_bytes, space.stored_bytes));
 }
 
 Status check_replicated(Cluster& cluster, const std::string& pool, std::string_view advice) {
   // If the query fails, the first use of the pool reports the problem.
-  Result<Pools> pools = ask_pools(cluster);
+  Result<Pools> pools = query_pools(cluster);
   if (!pools.ok() || !(*pools)[pool].erasure_coded) return {};
   return Error(Code::kInvalidArgument,
                fmt::format("the pool {} is erasure-coded, and Ceph keeps only data in such a pool, "

@@ -17,8 +17,8 @@ struct Health {
   uint64_t osds = 0;
   uint64_t osds_up = 0;
 };
-[[nodiscard]] Result<Health> ask_health(Cluster& cluster);
-[[nodiscard]] Result<Health> parse_health(const std::string& answer);
+[[nodiscard]] Result<Health> query_health(Cluster& cluster);
+[[nodiscard]] Result<Health> parse_health(const std::string& response);
 
 struct Space {
   uint64_t stored_bytes = 0;     // in the pool, one copy counted
@@ -26,10 +26,10 @@ struct Space {
 };
 // By the pools' names. One that was made seconds ago may be missing.
 using Spaces = std::map<std::string, Space>;
-[[nodiscard]] Result<Spaces> ask_spaces(Cluster& cluster);
-[[nodiscard]] Result<Spaces> parse_spaces(const std::string& answer);
+[[nodiscard]] Result<Spaces> query_spaces(Cluster& cluster);
+[[nodiscard]] Result<Spaces> parse_spaces(const std::string& response);
 
-struct PoolFacts {
+struct PoolInfo {
   bool full = false;        // it takes no new data: a drive is full, or its quota is used up
   bool quota_used = false;  // of bytes or of objects
   bool erasure_coded = false;
@@ -38,12 +38,12 @@ struct PoolFacts {
   uint32_t min_size = 0;
   uint64_t quota_bytes = 0;  // 0: none
 };
-using Pools = std::map<std::string, PoolFacts>;
-[[nodiscard]] Result<Pools> ask_pools(Cluster& cluster);
-[[nodiscard]] Result<Pools> parse_pools(const std::string& answer);
+using Pools = std::map<std::string, PoolInfo>;
+[[nodiscard]] Result<Pools> query_pools(Cluster& cluster);
+[[nodiscard]] Result<Pools> parse_pools(const std::string& response);
 
 // What the pool can still take, its quota counted.
-[[nodiscard]] uint64_t room_left(const PoolFacts& facts, const Space& space) noexcept;
+[[nodiscard]] uint64_t space_left(const PoolInfo& info, const Space& space) noexcept;
 // kInvalidArgument, with the advice, for an erasure-coded pool: its objects have no omap entries.
 [[nodiscard]] Status check_replicated(Cluster& cluster, const std::string& pool,
                                       std::string_view advice);

@@ -80,7 +80,7 @@ Result<nlohmann::ordered_json> parse_ordered_json(std::string_view text, const J
   return tree;
 }
 
-std::optional<size_t> find_json_fault(std::string_view text, const JsonLimits& limits) {
+std::optional<size_t> find_json_error(std::string_view text, const JsonLimits& limits) {
   if (!measure_json(text, limits).ok()) return std::nullopt;
   // Only the parser's exception says where.
   try {

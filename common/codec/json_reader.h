@@ -36,7 +36,7 @@ inline constexpr uint64_t kJsonValueBytes = 160;
                                                                 const JsonLimits& limits);
 
 // The offset of the first syntax error; nullopt if there is none or a limit is exceeded.
-[[nodiscard]] std::optional<size_t> find_json_fault(std::string_view text,
+[[nodiscard]] std::optional<size_t> find_json_error(std::string_view text,
                                                     const JsonLimits& limits);
 
 // The values of a tree, as JsonLimits counts them.

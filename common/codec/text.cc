@@ -7,7 +7,7 @@
 #include <cstring>
 #include <utility>
 
-#include "common/base/byte_runs.h"
+#include "common/base/byte_scan.h"
 
 namespace strata::codec {
 namespace {
@@ -230,13 +230,13 @@ std::optional<std::string> uri_decode(std::string_view text, bool plus_is_space)
   return raw;
 }
 
-std::optional<std::string_view> uri_decode_view(std::string_view text, std::string& room,
+std::optional<std::string_view> uri_decode_view(std::string_view text, std::string& storage,
                                                 bool plus_is_space) {
   if (unescaped_run(text, plus_is_space) == text.size()) return text;
   std::optional<std::string> decoded = uri_decode(text, plus_is_space);
   if (!decoded) return std::nullopt;
-  room = std::move(*decoded);
-  return room;
+  storage = std::move(*decoded);
+  return storage;
 }
 
 bool is_utf8(std::string_view text) noexcept {

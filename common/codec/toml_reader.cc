@@ -17,7 +17,7 @@ class TomlScanner {
  public:
   explicit TomlScanner(std::string_view text) : text_(text) {}
 
-  std::optional<TomlFault> scan() {
+  std::optional<TomlError> scan() {
     for (; at_ < text_.size(); ++at_) {
       step(text_[at_]);
       if (depth_ > kTomlDepthMax) {
@@ -31,7 +31,7 @@ class TomlScanner {
   }
 
  private:
-  enum class Place : uint8_t { kKey, kHeader, kValue };
+  enum class Position : uint8_t { kKey, kHeader, kValue };
   struct Open {
     bool is_table;
     size_t depth;
@@ -43,18 +43,18 @@ class TomlScanner {
     } else if (c == '#') {
       at_ = std::min(text_.find('\n', at_), text_.size()) - 1;
     } else if (c == '\n' && open_.empty()) {
-      place_ = Place::kKey;
+      position_ = Position::kKey;
       depth_ = header_depth_;
-    } else if (c == '.' && place_ != Place::kValue) {
+    } else if (c == '.' && position_ != Position::kValue) {
       descend();
-    } else if (place_ == Place::kHeader) {
+    } else if (position_ == Position::kHeader) {
       if (c == ']') header_depth_ = depth_;
-    } else if (c == '[' && place_ == Place::kKey && open_.empty()) {
-      place_ = Place::kHeader;
+    } else if (c == '[' && position_ == Position::kKey && open_.empty()) {
+      position_ = Position::kHeader;
       depth_ = 0;
       descend();
-    } else if (c == '=' && place_ == Place::kKey) {
-      place_ = Place::kValue;
+    } else if (c == '=' && position_ == Position::kKey) {
+      position_ = Position::kValue;
       descend();
     } else if (c == '[' || c == '{') {
       open_.push_back({c == '{', depth_});
@@ -63,7 +63,7 @@ class TomlScanner {
       begin_item();
     } else if ((c == ']' || c == '}') && !open_.empty()) {
       open_.pop_back();
-      place_ = Place::kValue;
+      position_ = Position::kValue;
     }
   }
 
@@ -76,7 +76,7 @@ class TomlScanner {
   void begin_item() {
     const Open& inner = open_.back();
     depth_ = std::max(inner.depth, open_.size());
-    place_ = inner.is_table ? Place::kKey : Place::kValue;
+    position_ = inner.is_table ? Position::kKey : Position::kValue;
     if (!inner.is_table) descend();
   }
 
@@ -96,14 +96,14 @@ class TomlScanner {
     }
   }
 
-  [[nodiscard]] TomlFault fault(std::string why) const {
+  [[nodiscard]] TomlError fault(std::string why) const {
     return {static_cast<size_t>(std::ranges::count(text_.substr(0, at_), '\n')) + 1,
             std::move(why)};
   }
 
   std::string_view text_;
   size_t at_ = 0;
-  Place place_ = Place::kKey;
+  Position position_ = Position::kKey;
   std::vector<Open> open_;
   size_t header_depth_ = 0;
   size_t depth_ = 0;
@@ -112,13 +112,13 @@ class TomlScanner {
 
 }  // namespace
 
-std::variant<toml::table, TomlFault> parse_toml(std::string_view text) {
-  if (std::optional<TomlFault> fault = TomlScanner(text).scan()) return std::move(*fault);
+std::variant<toml::table, TomlError> parse_toml(std::string_view text) {
+  if (std::optional<TomlError> fault = TomlScanner(text).scan()) return std::move(*fault);
   // The packaged toml++ reports by exception; it ends here.
   try {
     return toml::parse(text);
   } catch (const toml::parse_error& error) {
-    return TomlFault{error.source().begin.line, std::string(error.description())};
+    return TomlError{error.source().begin.line, std::string(error.description())};
   }
 }
 

@@ -17,12 +17,12 @@ inline constexpr size_t kTomlDepthMax = 32;
 // Each part of a header or key, and each item of an array.
 inline constexpr size_t kTomlValuesMax = 250'000;
 
-struct TomlFault {
+struct TomlError {
   size_t line = 0;  // from 1
   std::string why;
 };
 
 // An error for bad syntax, and past a limit.
-[[nodiscard]] std::variant<toml::table, TomlFault> parse_toml(std::string_view text);
+[[nodiscard]] std::variant<toml::table, TomlError> parse_toml(std::string_view text);
 
 }  // namespace strata::codec

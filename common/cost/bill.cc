@@ -73,8 +73,9 @@ using Line = std::tuple<std::string_view, std::string_view, PriceClass, std::str
 std::map<Line, Tally> lines_of(const std::vector<Tally>& tallies) {
   std::map<Line, Tally> lines;
   for (const Tally& one : tallies) {
-    Tally& sum = lines[{one.api, one.operation, price_class_of(one.api, one.operation, one.manner),
-                        one.storage_class.empty() ? kStandardClass : one.storage_class}];
+    Tally& sum =
+        lines[{one.api, one.operation, price_class_of(one.api, one.operation, one.method_class),
+               one.storage_class.empty() ? kStandardClass : one.storage_class}];
     for (size_t i = 0; i < kOutcomes; ++i) sum.requests[i] += one.requests[i];
     sum.bytes_in += one.bytes_in;
     sum.bytes_out += one.bytes_out;
@@ -94,28 +95,28 @@ class Biller {
   }
 
   void add_pile(const std::string& name, const std::string& kind, const std::string& storage_class,
-                const Pile& pile) {
+                const ObjectTotals& stored_totals) {
     Dollars month{};
-    const auto objects = static_cast<double>(pile.objects);
+    const auto objects = static_cast<double>(stored_totals.objects);
     for (size_t cloud = 0; cloud < kClouds.size(); ++cloud) {
       const Price& price = use(cloud, prices_[cloud].of_class(storage_class));
-      const double bytes = static_cast<double>(pile.bytes) + pile.padding_bytes[cloud] +
-                           objects * price.extra_kib * 1024;
+      const double bytes = static_cast<double>(stored_totals.bytes) +
+                           stored_totals.padding_bytes[cloud] + objects * price.extra_kib * 1024;
       month[cloud] =
           in_gb(bytes) * price.gb_month + in_gb(objects * price.extra_standard_kib * 1024) *
                                               prices_[cloud].of_class(kStandardClass).gb_month;
     }
     Bucket& bucket = buckets_[name];
     json row = {{"kind", kind}, {"storage_class", storage_class}};
-    row["objects"] = pile.objects;
-    row["bytes"] = pile.bytes;
+    row["objects"] = stored_totals.objects;
+    row["bytes"] = stored_totals.bytes;
     row["month"] = dollars_json(month);
     bucket.storage.push_back(std::move(row));
     add_to(bucket.month, month);
     add_to(storage_, month);
   }
 
-  void add_volume(const StockedVolume& volume) {
+  void add_volume(const VolumeUsage& volume) {
     Dollars month{};
     const uint64_t whole_gb = (volume.size_bytes + kGiB - 1) / kGiB;
     const double mib_s = static_cast<double>(volume.bytes_per_second) / static_cast<double>(kMiB);
@@ -136,7 +137,7 @@ class Biller {
   }
 
   // snapshots: null for a bill without what is stored.
-  [[nodiscard]] json finish(const Pile* snapshots) {
+  [[nodiscard]] json finish(const ObjectTotals* snapshots) {
     json bill = {{"currency", "USD"}, {"buckets", json::array()}};
     for (auto& [name, bucket] : buckets_) {
       json row = {{"name", name}, {"traffic", dollars_json(bucket.traffic)}};
@@ -221,7 +222,7 @@ class Biller {
     add_to(egress_, egress);
   }
 
-  void finish_month(const Pile& snapshots, json& bill) {
+  void finish_month(const ObjectTotals& snapshots, json& bill) {
     Dollars month{};
     for (size_t cloud = 0; cloud < kClouds.size() && snapshots.objects > 0; ++cloud) {
       month[cloud] = in_gb(static_cast<double>(snapshots.bytes)) * use_own(cloud).snapshot_gb_month;
@@ -250,16 +251,17 @@ class Biller {
 
 }  // namespace
 
-json make_bill(const Prices& prices, const Reading& traffic, const Stock* stock) {
+json make_bill(const Prices& prices, const Reading& traffic, const Usage* usage) {
   Biller biller(prices);
   for (const auto& [bucket, tallies] : traffic.buckets) biller.add_traffic(bucket, tallies);
-  if (stock != nullptr) {
-    for (const auto& [bucket, piles] : stock->buckets()) {
-      for (const auto& [what, pile] : piles) biller.add_pile(bucket, what.first, what.second, pile);
+  if (usage != nullptr) {
+    for (const auto& [bucket, class_totals] : usage->buckets()) {
+      for (const auto& [what, stored_totals] : class_totals)
+        biller.add_pile(bucket, what.first, what.second, stored_totals);
     }
-    for (const StockedVolume& volume : stock->volumes()) biller.add_volume(volume);
+    for (const VolumeUsage& volume : usage->volumes()) biller.add_volume(volume);
   }
-  json bill = biller.finish(stock == nullptr ? nullptr : &stock->snapshots());
+  json bill = biller.finish(usage == nullptr ? nullptr : &usage->snapshots());
   bill["since_ms"] = traffic.since.time_since_epoch().count();
   bill["now_ms"] = traffic.now.time_since_epoch().count();
   return bill;

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "common/cost/meter.h"
-#include "common/cost/stock.h"
+#include "common/cost/usage.h"
 
 namespace strata::cost {
 
@@ -16,7 +16,7 @@ inline constexpr const char* kCostPath = "/v1/cost";
 
 // usage: null to bill the traffic only.
 [[nodiscard]] nlohmann::json make_bill(const Prices& prices, const Reading& traffic,
-                                       const Stock* stock);
+                                       const Usage* usage);
 
 // Formats a bill as text. Throws nlohmann's exceptions if the JSON is not a bill.
 [[nodiscard]] std::string bill_text(const nlohmann::json& bill);

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/base/escape.h"
 #include "common/base/parse.h"
-#include "common/base/shown.h"
 #include "common/codec/http_date.h"
 #include "common/cost/bill.h"
 
@@ -16,8 +16,8 @@ constexpr size_t kLabelColumns = 44;
 
 std::string bill_line(std::string_view label, std::string_view amount,
                       const ByCloud<std::string>& cells) {
-  return fmt::format("{} {:>11} {:>13} {:>13} {:>13}\n", in_columns(label, kLabelColumns), amount,
-                     cells[0], cells[1], cells[2]);
+  return fmt::format("{} {:>11} {:>13} {:>13} {:>13}\n", pad_to_columns(label, kLabelColumns),
+                     amount, cells[0], cells[1], cells[2]);
 }
 
 // Seven decimals are enough to show the price of a single read.

@@ -7,10 +7,10 @@
 
 namespace strata::cost {
 
-front::ControlRoute cost_route(Meter& meter, Prices prices, TakeStock take_stock) {
-  return [&meter, prices = std::move(prices), take_stock = std::move(take_stock)](
+front::ControlRoute cost_route(Meter& meter, Prices prices, CollectUsage collect_usage) {
+  return [&meter, prices = std::move(prices), collect_usage = std::move(collect_usage)](
              const std::string& method, const std::string& path,
-             const std::string& /*body*/) -> front::ControlAnswer {
+             const std::string& /*body*/) -> front::ControlResponse {
     const std::string rest = path.substr(std::string_view(kCostPath).size());
     if (!rest.empty() && rest != "/mark" && rest != "/traffic") {
       return front::control_error(Error(Code::kNotFound, "the cost meter has no " + path));
@@ -24,10 +24,10 @@ front::ControlRoute cost_route(Meter& meter, Prices prices, TakeStock take_stock
     }
     const Reading traffic = meter.read();
     if (!rest.empty()) return {200, codec::dump_json(make_bill(prices, traffic, nullptr))};
-    Stock stock(prices);
-    const Status taken = take_stock(stock);
+    Usage usage(prices);
+    const Status taken = collect_usage(usage);
     if (!taken.ok()) return front::control_error(taken.error());
-    return {200, codec::dump_json(make_bill(prices, traffic, &stock))};
+    return {200, codec::dump_json(make_bill(prices, traffic, &usage))};
   };
 }
 

@@ -13,9 +13,10 @@
 namespace strata::cost {
 
 // Adds everything the server stores to `usage`. Runs on a pool thread.
-using TakeStock = std::function<Status(Stock& stock)>;
+using CollectUsage = std::function<Status(Usage& usage)>;
 
 // The meter outlives the route.
-[[nodiscard]] front::ControlRoute cost_route(Meter& meter, Prices prices, TakeStock take_stock);
+[[nodiscard]] front::ControlRoute cost_route(Meter& meter, Prices prices,
+                                             CollectUsage collect_usage);
 
 }  // namespace strata::cost

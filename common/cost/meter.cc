@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "common/http/under_way.h"
+#include "common/http/in_flight_request.h"
 
 namespace strata::cost {
 namespace {
@@ -15,7 +15,8 @@ constexpr size_t kBucketNameBytesMax = 255;
 Tally* find_tally(std::vector<Tally>& tallies, const Tally& kind) {
   for (Tally& one : tallies) {
     if (one.operation.data() == kind.operation.data() && one.api.data() == kind.api.data() &&
-        one.storage_class.data() == kind.storage_class.data() && one.manner == kind.manner) {
+        one.storage_class.data() == kind.storage_class.data() &&
+        one.method_class == kind.method_class) {
       return &one;
     }
   }
@@ -40,9 +41,9 @@ Tally& Meter::tally_for(std::string_view bucket, const Tally& kind, bool done) {
   }
   // Anyone can name nonexistent buckets, so failed requests get at most half of the capacity.
   const size_t share = done ? 1 : 2;
-  const bool has_room = tallies_ < kTalliesMax / share &&
-                        (last_bucket_ != nullptr || buckets.size() < kNamedBucketsMax / share);
-  if (!has_room && !bucket.empty() && bucket != kOtherBuckets) {
+  const bool has_capacity = tallies_ < kTalliesMax / share &&
+                            (last_bucket_ != nullptr || buckets.size() < kNamedBucketsMax / share);
+  if (!has_capacity && !bucket.empty() && bucket != kOtherBuckets) {
     return tally_for(kOtherBuckets, kind, done);
   }
   ++tallies_;
@@ -51,9 +52,9 @@ Tally& Meter::tally_for(std::string_view bucket, const Tally& kind, bool done) {
 
 void Meter::count(const http::ExchangeRecord& record) noexcept {
   const http::Summary& summary = record.summary;
-  const http::StorageUse use = http::UnderWay::storage_of(summary);
+  const http::StorageUse use = http::InFlightRequest::storage_of(summary);
   const Outcome outcome = outcome_of(record);
-  const Tally kind{summary.api, summary.operation, use.storage_class, manner_of(record)};
+  const Tally kind{summary.api, summary.operation, use.storage_class, method_class_of(record)};
   std::string_view bucket;
   if (has_buckets(summary.api)) {
     bucket = summary.resource;

@@ -25,7 +25,7 @@ struct Tally {
   std::string_view api;
   std::string_view operation;
   std::string_view storage_class;  // empty: the standard one
-  Manner manner = Manner::kGet;
+  MethodClass method_class = MethodClass::kGet;
   std::array<uint64_t, kOutcomes> requests{};  // by Outcome
   uint64_t bytes_in = 0;
   uint64_t bytes_out = 0;

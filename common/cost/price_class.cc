@@ -64,17 +64,17 @@ bool has_buckets(std::string_view api) noexcept {
   return api == "s3" || api == "gcs" || api == "azure" || api == "website";
 }
 
-Manner manner_of(const http::ExchangeRecord& record) noexcept {
-  if (record.method == "GET") return Manner::kGet;
-  if (record.method == "HEAD" || record.method == "OPTIONS") return Manner::kAsk;
-  if (record.method == "DELETE") return Manner::kDelete;
+MethodClass method_class_of(const http::ExchangeRecord& record) noexcept {
+  if (record.method == "GET") return MethodClass::kGet;
+  if (record.method == "HEAD" || record.method == "OPTIONS") return MethodClass::kHead;
+  if (record.method == "DELETE") return MethodClass::kDelete;
   const bool goes_on = record.summary.api == "gcs" && record.head != nullptr &&
                        holds_one(record.head->query, {"upload_id=", "rewriteToken="});
-  return goes_on ? Manner::kSendMore : Manner::kSend;
+  return goes_on ? MethodClass::kContinueWrite : MethodClass::kWrite;
 }
 
 PriceClass price_class_of(std::string_view api, std::string_view operation,
-                          Manner manner) noexcept {
+                          MethodClass method_class) noexcept {
   if (api == "ebs") return class_of_snapshot_call(operation);
   // Calls that the real cloud lacks are free. So is Google's batch, whose parts are counted.
   if (!has_buckets(api) ||
@@ -82,18 +82,18 @@ PriceClass price_class_of(std::string_view api, std::string_view operation,
                             "Get Cloud Metadata"})) {
     return PriceClass::kFree;
   }
-  switch (manner) {
-    case Manner::kGet:
+  switch (method_class) {
+    case MethodClass::kGet:
       return class_of_get(operation);
-    case Manner::kAsk:
+    case MethodClass::kHead:
       return PriceClass::kDescribe;
-    case Manner::kDelete:
+    case MethodClass::kDelete:
       return holds_one(operation, {"AccessControls.", ".notifications.", "Immutability"})
                  ? PriceClass::kChange
                  : PriceClass::kFree;
-    case Manner::kSendMore:
+    case MethodClass::kContinueWrite:
       return PriceClass::kChunk;
-    case Manner::kSend:
+    case MethodClass::kWrite:
       break;
   }
   return class_of_send(operation);

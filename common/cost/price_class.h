@@ -28,11 +28,11 @@ enum class PriceClass : uint8_t {
 [[nodiscard]] std::string_view name_of(PriceClass price_class) noexcept;
 
 // The HTTP method, reduced to the cases that billing distinguishes.
-enum class Manner : uint8_t { kGet, kAsk, kDelete, kSend, kSendMore };
-[[nodiscard]] Manner manner_of(const http::ExchangeRecord& record) noexcept;
+enum class MethodClass : uint8_t { kGet, kHead, kDelete, kWrite, kContinueWrite };
+[[nodiscard]] MethodClass method_class_of(const http::ExchangeRecord& record) noexcept;
 
 [[nodiscard]] PriceClass price_class_of(std::string_view api, std::string_view operation,
-                                        Manner manner) noexcept;
+                                        MethodClass method_class) noexcept;
 
 // The clouds bill different outcomes. A cloud that bills one also bills all earlier ones.
 enum class Outcome : uint8_t {

@@ -48,7 +48,7 @@ Error bad_price(std::string_view table, std::string_view key, std::string_view w
 
 Result<toml::table> parse_prices(std::string_view text) {
   auto parsed = codec::parse_toml(text);
-  if (const auto* const fault = std::get_if<codec::TomlFault>(&parsed)) {
+  if (const auto* const fault = std::get_if<codec::TomlError>(&parsed)) {
     return Error(Code::kInvalidArgument, fmt::format("line {}: {}", fault->line, fault->why));
   }
   return std::get<toml::table>(std::move(parsed));

@@ -67,16 +67,15 @@ AesGcm::AesGcm(const Secret& key) : impl_(std::make_unique<Impl>()) {
 }
 AesGcm::~AesGcm() = default;
 
-void AesGcm::seal(const Nonce& nonce, Bytes vouched, Bytes plain, MutableBytes sealed) {
-  CHECK(plain.size() <= kMessageBytesMax && vouched.size() <= kMessageBytesMax);
+void AesGcm::seal(const Nonce& nonce, Bytes aad, Bytes plain, MutableBytes sealed) {
+  CHECK(plain.size() <= kMessageBytesMax && aad.size() <= kMessageBytesMax);
   CHECK(sealed.size() == plain.size() + kTagBytes);
   if (!impl_->sealing) impl_->sealing = make_context(impl_->key, true);
   EVP_CIPHER_CTX* const context = impl_->sealing.get();
   CHECK(EVP_CipherInit_ex(context, nullptr, nullptr, nullptr, in(nonce), -1) == 1);
   int written = 0;
-  if (!vouched.empty()) {
-    CHECK(EVP_CipherUpdate(context, nullptr, &written, in(vouched),
-                           static_cast<int>(vouched.size())) == 1);
+  if (!aad.empty()) {
+    CHECK(EVP_CipherUpdate(context, nullptr, &written, in(aad), static_cast<int>(aad.size())) == 1);
   }
   if (!plain.empty()) {
     CHECK(EVP_CipherUpdate(context, out(sealed), &written, in(plain),
@@ -88,16 +87,15 @@ void AesGcm::seal(const Nonce& nonce, Bytes vouched, Bytes plain, MutableBytes s
                             out(sealed.last(kTagBytes))) == 1);
 }
 
-bool AesGcm::open(const Nonce& nonce, Bytes vouched, Bytes sealed, MutableBytes plain) {
+bool AesGcm::open(const Nonce& nonce, Bytes aad, Bytes sealed, MutableBytes plain) {
   CHECK(sealed.size() >= kTagBytes && plain.size() == sealed.size() - kTagBytes);
-  CHECK(plain.size() <= kMessageBytesMax && vouched.size() <= kMessageBytesMax);
+  CHECK(plain.size() <= kMessageBytesMax && aad.size() <= kMessageBytesMax);
   if (!impl_->opening) impl_->opening = make_context(impl_->key, false);
   EVP_CIPHER_CTX* const context = impl_->opening.get();
   CHECK(EVP_CipherInit_ex(context, nullptr, nullptr, nullptr, in(nonce), -1) == 1);
   int written = 0;
-  if (!vouched.empty()) {
-    CHECK(EVP_CipherUpdate(context, nullptr, &written, in(vouched),
-                           static_cast<int>(vouched.size())) == 1);
+  if (!aad.empty()) {
+    CHECK(EVP_CipherUpdate(context, nullptr, &written, in(aad), static_cast<int>(aad.size())) == 1);
   }
   if (!plain.empty()) {
     CHECK(EVP_CipherUpdate(context, out(plain), &written, in(sealed),

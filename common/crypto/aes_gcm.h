@@ -24,12 +24,12 @@ class AesGcm {
   AesGcm(const AesGcm&) = delete;
   AesGcm& operator=(const AesGcm&) = delete;
 
-  // Writes ciphertext and tag: `sealed` has plain.size() + kTagBytes (CHECK). `vouched`: bytes that
+  // Writes ciphertext and tag: `sealed` has plain.size() + kTagBytes (CHECK). `aad`: bytes that
   // must be the same when the message is opened. Messages of up to 1 GiB.
-  void seal(const Nonce& nonce, Bytes vouched, Bytes plain, MutableBytes sealed);
+  void seal(const Nonce& nonce, Bytes aad, Bytes plain, MutableBytes sealed);
   // False if authentication fails; `plain` is then zeroed. Its size must be sealed.size() -
   // kTagBytes (CHECK).
-  [[nodiscard]] bool open(const Nonce& nonce, Bytes vouched, Bytes sealed, MutableBytes plain);
+  [[nodiscard]] bool open(const Nonce& nonce, Bytes aad, Bytes sealed, MutableBytes plain);
 
  private:
   struct Impl;

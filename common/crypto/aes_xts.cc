@@ -56,12 +56,12 @@ struct AesXts::Impl {
   XtsContext decrypting;
 };
 
-AesXts::AesXts(const Secret& key, const Secret& place_key) : impl_(std::make_unique<Impl>()) {
+AesXts::AesXts(const Secret& key, const Secret& tweak_key) : impl_(std::make_unique<Impl>()) {
   std::array<std::byte, 2 * kKeyBytes> keys;
-  CHECK(CRYPTO_memcmp(key.bytes().data(), place_key.bytes().data(), kKeyBytes) != 0,
+  CHECK(CRYPTO_memcmp(key.bytes().data(), tweak_key.bytes().data(), kKeyBytes) != 0,
         "the two keys of XTS must differ");
   std::memcpy(keys.data(), key.bytes().data(), kKeyBytes);
-  std::memcpy(keys.data() + kKeyBytes, place_key.bytes().data(), kKeyBytes);
+  std::memcpy(keys.data() + kKeyBytes, tweak_key.bytes().data(), kKeyBytes);
   impl_->encrypting = make_xts(keys, 1);
   impl_->decrypting = make_xts(keys, 0);
   wipe(keys);

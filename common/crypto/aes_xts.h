@@ -15,7 +15,7 @@ namespace strata::crypto {
 class AesXts {
  public:
   // The data key and the tweak key must differ (CHECK).
-  AesXts(const Secret& key, const Secret& place_key);
+  AesXts(const Secret& key, const Secret& tweak_key);
   ~AesXts();
   AesXts(const AesXts&) = delete;
   AesXts& operator=(const AesXts&) = delete;

@@ -23,7 +23,7 @@ class Secret {
 
   [[nodiscard]] Bytes bytes() const noexcept { return bytes_; }
   // To be filled.
-  [[nodiscard]] MutableBytes room() noexcept { return bytes_; }
+  [[nodiscard]] MutableBytes mutable_bytes() noexcept { return bytes_; }
 
  private:
   std::array<std::byte, kKeyBytes> bytes_{};

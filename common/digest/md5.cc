@@ -31,7 +31,7 @@ struct Md5::Impl {
 Md5::Md5() : impl_(std::make_unique<Impl>()) {
   CHECK(MD5_Init(&impl_->context) == 1);
 }
-Md5::Md5(const Midway& from) : Md5() {
+Md5::Md5(const Midstate& from) : Md5() {
   CHECK(from.bytes % kMd5BlockBytes == 0);
   if (from.bytes == 0) return;
   MD5_CTX& context = impl_->context;
@@ -43,7 +43,7 @@ Md5::Md5(const Midway& from) : Md5() {
 }
 Md5::~Md5() = default;
 
-Md5::Midway Md5::midway() const noexcept {
+Md5::Midstate Md5::midstate() const noexcept {
   const MD5_CTX& context = impl_->context;
   const uint64_t bytes = (uint64_t{context.Nh} << 32 | context.Nl) / 8;
   return {bytes - context.num, {context.A, context.B, context.C, context.D}};

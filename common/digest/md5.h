@@ -14,18 +14,18 @@ namespace strata::digest {
 class Md5 final : public Hasher {
  public:
   // The state after a whole number of blocks, to save and resume later. It holds no input bytes.
-  struct Midway {
+  struct Midstate {
     uint64_t bytes = 0;               // a multiple of kMd5BlockBytes
     std::array<uint32_t, 4> words{};  // A to D of RFC 1321; they mean nothing without bytes
   };
 
   Md5();
-  explicit Md5(const Midway& from);
+  explicit Md5(const Midstate& from);
   ~Md5() override;
   void update(Bytes bytes) override;
   [[nodiscard]] std::string finish() override;
   // As far as the last whole block. Before finish().
-  [[nodiscard]] Midway midway() const noexcept;
+  [[nodiscard]] Midstate midstate() const noexcept;
 
   // What is still to be added to an MD5.
   struct Rest {

@@ -12,7 +12,7 @@ bool is_among(std::string_view name, std::initializer_list<std::string_view> nam
   return std::ranges::find(names, name) != names.end();
 }
 
-CallKind kind_of_call(const CallFacts& call) {
+CallKind kind_of_call(const CallInfo& call) {
   const http::RequestHead& head = call.request.head;
   const std::string_view name = call.operation;
   const auto has = [&head](std::string_view text) {
@@ -38,18 +38,18 @@ CallKind kind_of_call(const CallFacts& call) {
 
 }  // namespace
 
-std::string plain_name(std::string_view operation) {
+std::string normalized_name(std::string_view operation) {
   std::string out = ascii_lower(operation);
   std::erase(out, ' ');
   return out;
 }
 
-CallFacts facts_of_call(const front::Request& request) {
+CallInfo call_info_of(const front::Request& request) {
   const std::string_view resource = request.summary.resource;
   const size_t slash = std::min(resource.find('/'), resource.size());
-  CallFacts call{request, plain_name(request.summary.operation),
-                 std::string(resource.substr(0, slash)),
-                 std::string(resource.substr(std::min(slash + 1, resource.size())))};
+  CallInfo call{request, normalized_name(request.summary.operation),
+                std::string(resource.substr(0, slash)),
+                std::string(resource.substr(std::min(slash + 1, resource.size())))};
   call.kind = kind_of_call(call);
   return call;
 }

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 
 namespace strata::emulation {
 
@@ -15,17 +15,17 @@ enum class CallKind : uint8_t { kRead, kHead, kList, kWrite, kPart, kDelete, kMa
 inline constexpr std::array<std::string_view, 7> kCallKindNames = {
     "read", "head", "list", "write", "part", "delete", "manage"};
 
-struct CallFacts {
+struct CallInfo {
   const front::Request& request;
   std::string operation;  // see normalized_name()
   std::string bucket;     // or disk, or snapshot
   std::string key;
   CallKind kind = CallKind::kManage;
 };
-[[nodiscard]] CallFacts facts_of_call(const front::Request& request);
+[[nodiscard]] CallInfo call_info_of(const front::Request& request);
 
 // Converts to lower case and drops spaces, so that "Get Blob" equals "GetBlob".
-[[nodiscard]] std::string plain_name(std::string_view operation);
+[[nodiscard]] std::string normalized_name(std::string_view operation);
 
 [[nodiscard]] bool is_object_api(std::string_view api) noexcept;
 

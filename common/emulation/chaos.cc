@@ -3,25 +3,25 @@
 #include <nlohmann/json.hpp>
 
 #include "common/codec/json.h"
+#include "common/emulation/json_members.h"
 #include "common/emulation/routes.h"
-#include "common/emulation/settings.h"
 
 namespace strata::emulation {
 namespace {
 
-constexpr const char* kChaosDoor = "chaos";
-constexpr const char* kLatencyDoor = "chaos_latency";
+constexpr const char* kChaosSource = "chaos";
+constexpr const char* kLatencySource = "chaos_latency";
 constexpr const char* kApisOfAws = "s3,ec2,ebs,iam,sts";
 
-Faults::Choice of_door(std::string_view door) {
-  return [door](const Fault& fault) { return fault.origin.door == door; };
+Faults::Choice from_source_api(std::string_view source_api) {
+  return [source_api](const Fault& fault) { return fault.origin.source_api == source_api; };
 }
 
-nlohmann::json as_given(const Faults& faults, std::string_view door) {
+nlohmann::json as_given(const Faults& faults, std::string_view source_api) {
   nlohmann::json out = nlohmann::json::array();
   const std::shared_ptr<const FaultList> all = faults.list();
   for (const std::shared_ptr<Fault>& fault : *all) {
-    if (fault->origin.door != door) continue;
+    if (fault->origin.source_api != source_api) continue;
     out.push_back(codec::parse_json(fault->origin.text, codec::kJsonBytesMax).value());
   }
   return out;
@@ -45,7 +45,7 @@ Result<Faults::Draft> draft_of_chaos(Faults& faults, const nlohmann::json& given
   if (!here) rule.erase("operation");
   TRY_ASSIGN(FaultRule parsed, faults.parse(rule));
   if (service) parsed.api = *service;
-  return Faults::Draft{std::move(parsed), Origin{kChaosDoor, codec::dump_json(given)}};
+  return Faults::Draft{std::move(parsed), Origin{kChaosSource, codec::dump_json(given)}};
 }
 
 Status change_chaos_faults(Faults& faults, const RouteCall& call) {
@@ -58,13 +58,14 @@ Status change_chaos_faults(Faults& faults, const RouteCall& call) {
   }
   if (call.method == "DELETE") {
     faults.remove([&drafts](const Fault& fault) {
-      return fault.origin.door == kChaosDoor && std::ranges::any_of(drafts, [&](const auto& draft) {
-               return draft.second.text == fault.origin.text;
-             });
+      return fault.origin.source_api == kChaosSource &&
+             std::ranges::any_of(
+                 drafts, [&](const auto& draft) { return draft.second.text == fault.origin.text; });
     });
     return {};
   }
-  TRY(faults.add(std::move(drafts), call.method == "POST" ? of_door(kChaosDoor) : nullptr));
+  TRY(faults.add(std::move(drafts),
+                 call.method == "POST" ? from_source_api(kChaosSource) : nullptr));
   return {};
 }
 
@@ -76,26 +77,26 @@ Status change_chaos_latency(Faults& faults, const RouteCall& call) {
   if (ms > 0U) {
     TRY_ASSIGN(FaultRule rule,
                faults.parse({{"effect", "delay"}, {"api", kApisOfAws}, {"delay", *ms}}));
-    drafts.emplace_back(std::move(rule), Origin{kLatencyDoor, codec::dump_json(given)});
+    drafts.emplace_back(std::move(rule), Origin{kLatencySource, codec::dump_json(given)});
   }
-  TRY(faults.add(std::move(drafts), of_door(kLatencyDoor)));
+  TRY(faults.add(std::move(drafts), from_source_api(kLatencySource)));
   return {};
 }
 
 }  // namespace
 
-Result<nlohmann::json> answer_chaos(Emulator& emulator, const RouteCall& call) {
+Result<nlohmann::json> handle_chaos(Emulator& emulator, const RouteCall& call) {
   Faults& faults = emulator.faults;
   const bool reads = call.method == "GET";
   if (call.below == "effects" && (reads || call.method == "POST")) {
     if (!reads) TRY(change_chaos_latency(faults, call));
-    nlohmann::json effects = as_given(faults, kLatencyDoor);
+    nlohmann::json effects = as_given(faults, kLatencySource);
     return effects.empty() ? nlohmann::json{{"latency", 0}} : std::move(effects.front());
   }
   const bool changes = call.method == "POST" || call.method == "PATCH" || call.method == "DELETE";
   if (call.below != "faults" || !(reads || changes)) return call.unserved();
   if (changes) TRY(change_chaos_faults(faults, call));
-  return as_given(faults, kChaosDoor);
+  return as_given(faults, kChaosSource);
 }
 
 }  // namespace strata::emulation

@@ -131,19 +131,19 @@ bool is_called(const CloudError& row, std::string_view name) noexcept {
   return ascii_iequals(row.code, name) || ascii_iequals(row.meaning, name);
 }
 
-front::WireError in_words(const CloudError& row, int status) {
+front::ApiError to_api_error(const CloudError& row, int status) {
   return {status != 0 ? status : row.status, row.code,
           std::string(row.message.empty() ? kByRule : row.message),
           row.api == "gcs" && row.detail.empty() ? row.code : row.detail};
 }
 
-front::WireError of_status(std::string_view api, int status) {
+front::ApiError of_status(std::string_view api, int status) {
   const auto with = [api](int wanted) {
     return first_error(
         [=](const CloudError& row) { return row.api == api && row.status == wanted; });
   };
   const CloudError* const usual = with(status);
-  return in_words(usual != nullptr ? *usual : *with(status >= 500 ? 500 : 400), status);
+  return to_api_error(usual != nullptr ? *usual : *with(status >= 500 ? 500 : 400), status);
 }
 
 }  // namespace
@@ -158,22 +158,22 @@ std::string_view known_code(std::string_view name) noexcept {
   return ascii_iequals(row->meaning, name) ? row->meaning : row->code;
 }
 
-front::WireError error_for(std::string_view api, const NamedError& error) {
+front::ApiError error_for(std::string_view api, const NamedError& error) {
   api = wording_of(api);
   if (error.code.empty()) return of_status(api, error.status);
   const auto own = [api](std::string_view name) {
     return first_error(
         [=](const CloudError& row) { return row.api == api && is_called(row, name); });
   };
-  if (const CloudError* const row = own(error.code)) return in_words(*row, error.status);
+  if (const CloudError* const row = own(error.code)) return to_api_error(*row, error.status);
   const CloudError* const other =
       first_error([&](const CloudError& row) { return is_called(row, error.code); });
   const bool is_meaning = other != nullptr && other->meaning == error.code;
   if (other == nullptr || (error.status != 0 && !is_meaning)) {
-    return in_words({api, "", error.status, error.code}, 0);
+    return to_api_error({api, "", error.status, error.code}, 0);
   }
   const CloudError* const same = other->meaning.empty() ? nullptr : own(other->meaning);
-  if (same != nullptr) return in_words(*same, error.status);
+  if (same != nullptr) return to_api_error(*same, error.status);
   return of_status(api, error.status != 0 ? error.status : other->status);
 }
 

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "common/front/answer.h"
+#include "common/front/response.h"
 
 namespace strata::emulation {
 
@@ -19,6 +19,6 @@ inline constexpr NamedError kThrottled{"throttle"};
 [[nodiscard]] std::string_view known_code(std::string_view name) noexcept;
 
 // Another cloud's code, given without a status, is translated to this API's equivalent.
-[[nodiscard]] front::WireError error_for(std::string_view api, const NamedError& error);
+[[nodiscard]] front::ApiError error_for(std::string_view api, const NamedError& error);
 
 }  // namespace strata::emulation

@@ -6,16 +6,16 @@
 #include <nlohmann/json.hpp>
 
 #include "common/codec/json.h"
-#include "common/emulation/treatment.h"
+#include "common/emulation/fault_plan.h"
 
 namespace strata::emulation {
 
-std::unique_ptr<front::Treatment> Emulator::treat(http::Exchange& exchange, async::ByteSource& body,
-                                                  bool within) {
+std::unique_ptr<front::FaultPlan> Emulator::plan_for(http::Exchange& exchange,
+                                                     async::ByteSource& body, bool within) {
   const std::string* const test =
-      retry_tests_ ? exchange.request().fields.find(kRetryTestField) : nullptr;
+      retry_tests_ ? exchange.request().headers.find(kRetryTestHeader) : nullptr;
   if (!faults.any() && !profiles.any() && test == nullptr) return nullptr;
-  return make_treatment({faults, profiles, exchange, body, within, test});
+  return make_fault_plan({faults, profiles, exchange, body, within, test});
 }
 
 Status Emulator::choose_profiles(const std::vector<std::string>& choices,
@@ -32,7 +32,7 @@ Status Emulator::choose_profiles(const std::vector<std::string>& choices,
                             : profiles.use(choice.substr(0, equals), choice.substr(equals + 1));
     if (!used.ok()) return used.error().with_context("--object-profile");
   }
-  profiles.keep_as_start();
+  profiles.save_as_initial();
   return {};
 }
 

@@ -6,22 +6,22 @@
 
 #include "common/emulation/faults.h"
 #include "common/emulation/profiles.h"
-#include "common/front/rules.h"
+#include "common/front/fault_injector.h"
 
 namespace strata::emulation {
 
 // The header by which a request names one of Google's retry tests.
-inline constexpr std::string_view kRetryTestField = "x-retry-test-id";
+inline constexpr std::string_view kRetryTestHeader = "x-retry-test-id";
 
-class Emulator final : public front::Rules {
+class Emulator final : public front::FaultInjector {
  public:
   // retry_tests: whether requests may name one.
   Emulator(std::vector<ApiNames> apis, bool retry_tests)
       : profiles(apis), faults(std::move(apis)), retry_tests_(retry_tests) {}
 
-  [[nodiscard]] std::unique_ptr<front::Treatment> treat(http::Exchange& exchange,
-                                                        async::ByteSource& body,
-                                                        bool within) override;
+  [[nodiscard]] std::unique_ptr<front::FaultPlan> plan_for(http::Exchange& exchange,
+                                                           async::ByteSource& body,
+                                                           bool within) override;
 
   // Called at startup. choices: each "NAME" or "BUCKET=NAME"; definitions: JSON, or empty.
   [[nodiscard]] Status choose_profiles(const std::vector<std::string>& choices,

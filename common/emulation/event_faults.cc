@@ -12,8 +12,8 @@ constexpr Duration kOvertakePatience = std::chrono::seconds(1);
 
 }  // namespace
 
-EventFate fate_of_event(const Faults& faults, std::string_view bucket, std::string_view key) {
-  EventFate fate;
+EventFaults draw_event_faults(const Faults& faults, std::string_view bucket, std::string_view key) {
+  EventFaults fate;
   if (!faults.any()) return fate;
   bool delayed = false;
   const std::shared_ptr<const FaultList> list = faults.list();
@@ -22,7 +22,7 @@ EventFate fate_of_event(const Faults& faults, std::string_view bucket, std::stri
     if (rule.api != kEventsApi) continue;
     if (!rule.bucket.empty() && !access::glob_matches(rule.bucket, bucket)) continue;
     if (!rule.key.empty() && !access::glob_matches(rule.key, key)) continue;
-    const std::optional<uint64_t> hit = fault->dice.roll();
+    const std::optional<uint64_t> hit = fault->trigger.roll();
     if (!hit) continue;
     if (rule.effect == Effect::kDuplicate) {
       fate.twice = true;

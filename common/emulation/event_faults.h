@@ -12,14 +12,14 @@ class Faults;
 // The API name used by rules that target events.
 inline constexpr std::string_view kEventsApi = "events";
 
-struct EventFate {
+struct EventFaults {
   Duration held{};               // delay during which other events go first
   bool until_overtaken = false;  // the delay ends once another event has passed
   bool twice = false;
 };
 
 // Evaluates the trigger of every matching rule. Callable from any thread.
-[[nodiscard]] EventFate fate_of_event(const Faults& faults, std::string_view bucket,
-                                      std::string_view key);
+[[nodiscard]] EventFaults draw_event_faults(const Faults& faults, std::string_view bucket,
+                                            std::string_view key);
 
 }  // namespace strata::emulation

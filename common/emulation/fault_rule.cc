@@ -9,11 +9,11 @@
 #include <nlohmann/json.hpp>
 
 #include "common/access/pattern.h"
+#include "common/base/escape.h"
 #include "common/base/parse.h"
-#include "common/base/shown.h"
 #include "common/codec/text.h"
 #include "common/emulation/event_faults.h"
-#include "common/emulation/settings.h"
+#include "common/emulation/json_members.h"
 #include "common/front/journal.h"
 
 namespace strata::emulation {
@@ -62,7 +62,7 @@ bool pattern_takes(std::string_view pattern, std::string_view value) {
 // Takes the first off a list.
 std::string next_name(std::string_view& list) {
   const size_t end = std::min(list.find(','), list.size());
-  std::string name = plain_name(list.substr(0, end));
+  std::string name = normalized_name(list.substr(0, end));
   list.remove_prefix(std::min(end + 1, list.size()));
   return name;
 }
@@ -88,9 +88,9 @@ bool caller_matches(std::string_view pattern, const front::Request& request) {
 
 // The third part of a signature's "KEY/DATE/REGION/SERVICE/aws4_request".
 std::string signed_region(const http::RequestHead& head) {
-  const std::string_view field = head.fields.get("authorization");
+  const std::string_view header = head.headers.get("authorization");
   const std::string text =
-      field.empty() ? codec::uri_decode(head.query).value_or("") : std::string(field);
+      header.empty() ? codec::uri_decode(head.query).value_or("") : std::string(header);
   const std::string_view scope = std::string_view(text).substr(0, text.find("/aws4_request"));
   if (scope.size() == text.size()) return {};
   const std::string_view rest = scope.substr(0, scope.rfind('/'));
@@ -106,8 +106,8 @@ Result<Effect> read_effect(const nlohmann::json& given) {
     if (row.name == wanted) return static_cast<Effect>(names.size());
     names.push_back(row.name);
   }
-  return bad_setting(
-      fmt::format("there is no effect '{}'; there are {}", shown(wanted), fmt::join(names, ", ")));
+  return bad_setting(fmt::format("there is no effect '{}'; there are {}", escape_text(wanted),
+                                 fmt::join(names, ", ")));
 }
 
 Result<std::optional<NamedError>> read_error(const nlohmann::json& given, const KeepCode& keep) {
@@ -124,7 +124,7 @@ Result<std::optional<NamedError>> read_error(const nlohmann::json& given, const 
     return bad_setting(fmt::format(
         "the error '{}' is not known: give its status too, or use throttle, unavailable, internal, "
         "timeout, denied, expired, not-found, conflict, precondition or invalid",
-        shown(*code)));
+        escape_text(*code)));
   }
   TRY_ASSIGN(error.code, keep(*code));
   return std::optional(error);
@@ -138,7 +138,7 @@ Status read_settings(const nlohmann::json& given, const KeepCode& keep, FaultRul
     return bad_setting(fmt::format("the effect {} takes no '{}'", row.name, name));
   }
   TRY_ASSIGN(rule.error, read_error(given, keep));
-  const bool errs = row.settings.starts_with("error") && rule.effect != Effect::kLostAnswer;
+  const bool errs = row.settings.starts_with("error") && rule.effect != Effect::kLostResponse;
   if (errs && !rule.error) {
     rule.error = NamedError{rule.effect == Effect::kError ? "unavailable" : "internal"};
   }
@@ -179,8 +179,8 @@ Status check_reach(const FaultRule& rule, const std::vector<ApiNames>& apis) {
     const std::string name = next_name(list);
     const auto meant = [&name](std::string_view api) { return access::glob_matches(name, api); };
     if (std::ranges::any_of(known, meant)) continue;
-    return bad_setting(
-        fmt::format("there is no API '{}'; there are {}", shown(name), fmt::join(known, ", ")));
+    return bad_setting(fmt::format("there is no API '{}'; there are {}", escape_text(name),
+                                   fmt::join(known, ", ")));
   }
   for (std::string_view list = rule.operation.empty() ? "*" : std::string_view(rule.operation);
        !list.empty();) {
@@ -190,7 +190,7 @@ Status check_reach(const FaultRule& rule, const std::vector<ApiNames>& apis) {
     for (const ApiNames& one : apis) {
       if (!list_takes(rule.api, one.api)) continue;
       for (const std::string_view operation : one.operations) {
-        const std::string name = plain_name(operation);
+        const std::string name = normalized_name(operation);
         if (!access::glob_matches(pattern, name)) continue;
         exists = true;
         fits = fits || effect_fits(rule.effect, one.api, name);
@@ -201,7 +201,8 @@ Status check_reach(const FaultRule& rule, const std::vector<ApiNames>& apis) {
         exists
             ? fmt::format("the effect {} does not fit these operations", row_of(rule.effect).name)
             : fmt::format("there is no operation '{}' in {}; `strata fault operations` lists them",
-                          shown(pattern), rule.api.empty() ? "any API" : shown(rule.api)));
+                          escape_text(pattern),
+                          rule.api.empty() ? "any API" : escape_text(rule.api)));
   }
   return {};
 }
@@ -209,7 +210,7 @@ Status check_reach(const FaultRule& rule, const std::vector<ApiNames>& apis) {
 // A rule applies to events only if it says so; a delay for all APIs does not.
 Result<bool> settle_events(FaultRule& rule) {
   const bool only_events = rule.effect == Effect::kDuplicate || rule.effect == Effect::kReorder;
-  const bool named = plain_name(rule.api) == kEventsApi;
+  const bool named = normalized_name(rule.api) == kEventsApi;
   if (!only_events && !named) return false;
   if (!only_events && rule.effect != Effect::kDelay) {
     return bad_setting("the effects for events are duplicate, delay and reorder");
@@ -253,7 +254,7 @@ nlohmann::json rule_json(const FaultRule& rule) {
   if (rule.delay.p99_us != 0) out["p99"] = static_cast<double>(rule.delay.p99_us) / 1000;
   if (rule.bytes) out["bytes"] = *rule.bytes;
   if (rule.effect == Effect::kShortPage) out["entries"] = rule.entries;
-  const Odds usual;
+  const FaultOdds usual;
   if (rule.odds.per_million != usual.per_million || rule.effect == Effect::kPartial) {
     out["probability"] = rule.odds.per_million / 1e6;
   }
@@ -263,7 +264,7 @@ nlohmann::json rule_json(const FaultRule& rule) {
   return out;
 }
 
-bool rule_matches(const FaultRule& rule, const CallFacts& call, std::string_view key) {
+bool rule_matches(const FaultRule& rule, const CallInfo& call, std::string_view key) {
   const std::string_view api = call.request.summary.api;
   return list_takes(rule.api, api) && list_takes(rule.operation, call.operation) &&
          effect_fits(rule.effect, api, call.operation) && pattern_takes(rule.bucket, call.bucket) &&

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/chance.h"
+#include "common/base/fault_sampling.h"
 #include "common/emulation/call_kind.h"
 #include "common/emulation/cloud_errors.h"
 
@@ -27,7 +27,7 @@ enum class Effect : uint8_t {
   kPartial,
   kShortPage,
   kEmptyPage,
-  kLostAnswer,
+  kLostResponse,
   kDuplicate,  // these two are about events: event_faults.h
   kReorder,
 };
@@ -46,7 +46,7 @@ struct FaultRule {
   LatencySettings delay{};
   std::optional<uint64_t> bytes{};  // offset of the fault in the body
   size_t entries = 1;               // of a short page
-  Odds odds{};
+  FaultOdds odds{};
 };
 
 // The server's APIs, whose operations rules may name. The views have static storage.
@@ -65,7 +65,7 @@ using KeepCode = std::function<Result<std::string_view>(const std::string& code)
 [[nodiscard]] nlohmann::json rule_json(const FaultRule& rule);
 
 // Checks the patterns only. key: the request's key, or one key of a multi-key request.
-[[nodiscard]] bool rule_matches(const FaultRule& rule, const CallFacts& call, std::string_view key);
+[[nodiscard]] bool rule_matches(const FaultRule& rule, const CallInfo& call, std::string_view key);
 // Whether the effect applies to the operation; a short page needs a listing, for example. name: see
 // normalized_name().
 [[nodiscard]] bool effect_fits(Effect effect, std::string_view api, std::string_view name);

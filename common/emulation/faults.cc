@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "common/base/shown.h"
-#include "common/emulation/settings.h"
+#include "common/base/escape.h"
+#include "common/emulation/json_members.h"
 
 namespace strata::emulation {
 namespace {
@@ -84,9 +84,9 @@ std::shared_ptr<const FaultList> Faults::list() const {
 nlohmann::json fault_json(const Fault& fault) {
   nlohmann::json out = rule_json(fault.rule);
   out["id"] = fault.id;
-  out["matched"] = fault.dice.rolls();
-  out["hits"] = fault.dice.hits();
-  if (!fault.origin.door.empty()) out["origin"] = fault.origin.door;
+  out["matched"] = fault.trigger.rolls();
+  out["hits"] = fault.trigger.hits();
+  if (!fault.origin.source_api.empty()) out["origin"] = fault.origin.source_api;
   return out;
 }
 
@@ -99,7 +99,7 @@ std::string faults_text(const nlohmann::json& faults) {
       if (name == "id" || name == "effect" || name == "matched" || name == "hits") continue;
       const nlohmann::json& value = member.value();
       out += fmt::format(" {}={}{}", name,
-                         value.is_string() ? shown(value.get<std::string>()) : value.dump(),
+                         value.is_string() ? escape_text(value.get<std::string>()) : value.dump(),
                          name == "delay" || name == "p99" ? "ms" : "");
     }
     out += fmt::format("  (hit {} of {})\n", fault.value("hits", uint64_t{0}),

@@ -19,8 +19,8 @@ inline constexpr size_t kFaultsMax = 1000;
 
 // The origin of a rule that was created through another emulator's API.
 struct Origin {
-  std::string door{};  // "retry_test", "chaos", "chaos_latency"; empty: Strata's own
-  std::string text{};  // the rule in that API's syntax
+  std::string source_api{};  // "retry_test", "chaos", "chaos_latency"; empty: Strata's own
+  std::string text{};        // the rule in that API's syntax
   // Google's retry tests: the rule matches only requests that name the test, and the test's
   // instructions fire in order.
   std::string test{};
@@ -30,12 +30,15 @@ struct Origin {
 
 struct Fault {
   Fault(std::string number, FaultRule given, Origin from)
-      : id(std::move(number)), rule(std::move(given)), origin(std::move(from)), dice(rule.odds) {}
+      : id(std::move(number)),
+        rule(std::move(given)),
+        origin(std::move(from)),
+        trigger(rule.odds) {}
 
   const std::string id;
   const FaultRule rule;
   const Origin origin;
-  Dice dice;
+  FaultTrigger trigger;
   std::shared_ptr<const Fault> follows;  // must fire first; set before this fault is added
   std::atomic<bool> removed{false};
 };

@@ -7,10 +7,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/base/escape.h"
 #include "common/base/parse.h"
-#include "common/base/shown.h"
 #include "common/codec/json.h"
-#include "common/emulation/settings.h"
+#include "common/emulation/json_members.h"
 
 namespace strata::emulation {
 namespace {
@@ -21,13 +21,13 @@ constexpr size_t kLimitsMax = 16;
 constexpr std::string_view kScopeNames[] = {"account", "bucket", "prefix", "object"};
 
 Result<std::string> kind_or_operation(std::string_view given, const Operations& operations) {
-  std::string name = plain_name(given);
+  std::string name = normalized_name(given);
   if (std::ranges::find(kCallKindNames, name) != kCallKindNames.end() ||
       std::ranges::find(operations, name) != operations.end()) {
     return name;
   }
   return bad_setting(fmt::format("'{}' is no operation of an object API, and none of {}",
-                                 shown(given), fmt::join(kCallKindNames, ", ")));
+                                 escape_text(given), fmt::join(kCallKindNames, ", ")));
 }
 
 Result<LatencySettings> read_latency(const nlohmann::json& given) {
@@ -66,7 +66,7 @@ Result<RateLimit> read_limit(const nlohmann::json& given, const Operations& oper
 
 }  // namespace
 
-bool RateLimit::counts(const CallFacts& call) const {
+bool RateLimit::counts(const CallInfo& call) const {
   const std::string_view kind = kCallKindNames.at(static_cast<size_t>(call.kind));
   return of.empty() || std::ranges::any_of(of, [&](const std::string& name) {
            return name == kind || name == call.operation;

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "common/base/chance.h"
+#include "common/base/fault_sampling.h"
 #include "common/emulation/call_kind.h"
 
 namespace strata::emulation {
@@ -20,7 +20,7 @@ struct RateLimit {
   Duration interval{};            // between two requests, on average
   uint64_t burst = 1;             // requests allowed at once
 
-  [[nodiscard]] bool counts(const CallFacts& call) const;
+  [[nodiscard]] bool counts(const CallInfo& call) const;
 };
 
 struct Profile {

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "common/base/shown.h"
+#include "common/base/escape.h"
 #include "common/codec/json.h"
-#include "common/emulation/settings.h"
+#include "common/emulation/json_members.h"
 
 namespace strata::emulation {
 namespace {
@@ -29,10 +29,10 @@ bool is_plain_word(std::string_view name) noexcept {
 Profiles::Profiles(const std::vector<ApiNames>& apis) {
   for (const ApiNames& one : apis) {
     if (!is_object_api(one.api)) continue;
-    for (const std::string_view name : one.operations) operations_.push_back(plain_name(name));
+    for (const std::string_view name : one.operations) operations_.push_back(normalized_name(name));
   }
   define(codec::parse_json(built_in_profiles(), codec::kJsonBytesMax).value()).value();
-  keep_as_start();
+  save_as_initial();
 }
 
 Status Profiles::define(const nlohmann::json& given) {
@@ -43,7 +43,7 @@ Status Profiles::define(const nlohmann::json& given) {
     const std::string& name = member.key();
     if (!is_plain_word(name) || name == kNoProfile) {
       return bad_setting(
-          fmt::format("'{}' cannot name a profile: use a-z, 0-9 and -", shown(name)));
+          fmt::format("'{}' cannot name a profile: use a-z, 0-9 and -", escape_text(name)));
     }
     Result<Profile> profile = parse_profile(name, member.value(), operations_);
     if (!profile.ok()) return profile.error().with_context("profile " + name);
@@ -59,14 +59,14 @@ Status Profiles::define(const nlohmann::json& given) {
 
 Status Profiles::use(const std::string& bucket, const std::string& name) {
   if (bucket != kEveryBucket && !is_plain_word(bucket)) {
-    return bad_setting(fmt::format("'{}' is no name of a bucket", shown(bucket)));
+    return bad_setting(fmt::format("'{}' is no name of a bucket", escape_text(bucket)));
   }
   const MutexLock lock(mutex_);
   if (!name.empty() && name != kNoProfile && !now_.known.contains(name)) {
     std::string names;
     for (const auto& [known, profile] : now_.known) names += known + ", ";
     return bad_setting(
-        fmt::format("there is no profile '{}'; there are {}and none", shown(name), names));
+        fmt::format("there is no profile '{}'; there are {}and none", escape_text(name), names));
   }
   if (name.empty() || (name == kNoProfile && bucket == kEveryBucket)) {
     now_.in_use.erase(bucket);
@@ -80,7 +80,7 @@ Status Profiles::use(const std::string& bucket, const std::string& name) {
   return {};
 }
 
-void Profiles::keep_as_start() {
+void Profiles::save_as_initial() {
   const MutexLock lock(mutex_);
   start_ = now_;
 }

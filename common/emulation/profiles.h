@@ -30,7 +30,7 @@ class Profiles {
   // "none" is full speed; an empty name reverts the bucket to the default profile.
   [[nodiscard]] Status use(const std::string& bucket, const std::string& name);
   // Saves the current state as the one that reset() restores.
-  void keep_as_start();
+  void save_as_initial();
   void reset();
 
   [[nodiscard]] bool any() const noexcept { return any_.load(std::memory_order_acquire); }

@@ -11,7 +11,7 @@ constexpr size_t kScopesSweptAt = 4096;
 constexpr size_t kScopesMax = 100'000;
 
 // The name of the scope whose rate the call counts against.
-std::string_view scope_of(RateLimit::Scope per, const CallFacts& call) {
+std::string_view scope_of(RateLimit::Scope per, const CallInfo& call) {
   const std::string_view resource = call.request.summary.resource;
   switch (per) {
     case RateLimit::Scope::kAccount:
@@ -28,7 +28,7 @@ std::string_view scope_of(RateLimit::Scope per, const CallFacts& call) {
 
 }  // namespace
 
-bool RateLimits::admit(const Profile& profile, const CallFacts& call, SteadyTime now) {
+bool RateLimits::admit(const Profile& profile, const CallInfo& call, SteadyTime now) {
   const std::hash<std::string_view> hash;
   std::vector<std::pair<uint64_t, SteadyTime>> counted;
   uint64_t of_limit = hash(profile.name);

@@ -14,7 +14,7 @@ namespace strata::emulation {
 class RateLimits {
  public:
   // False if the call is over one of the limits; it then counts against none.
-  [[nodiscard]] bool admit(const Profile& profile, const CallFacts& call, SteadyTime now);
+  [[nodiscard]] bool admit(const Profile& profile, const CallInfo& call, SteadyTime now);
   void clear();
 
  private:

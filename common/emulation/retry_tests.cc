@@ -6,16 +6,16 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "common/base/escape.h"
 #include "common/base/parse.h"
 #include "common/base/random.h"
-#include "common/base/shown.h"
+#include "common/emulation/json_members.h"
 #include "common/emulation/routes.h"
-#include "common/emulation/settings.h"
 
 namespace strata::emulation {
 namespace {
 
-constexpr std::string_view kRetryDoor = "retry_test";
+constexpr std::string_view kRetrySource = "retry_test";
 
 // The operations that the testbench means by a method.
 std::string operations_of_method(const std::string& method) {
@@ -67,7 +67,7 @@ Result<nlohmann::json> rule_of_instruction(Origin& origin) {
   if (const auto n = numbers_in(text, "stall-for-#s-after-#K")) {
     return json{{"effect", "stall"}, {"delay", n->at(0) * 1000}, {"bytes", n->at(1) * kKiB}};
   }
-  return bad_setting(fmt::format("the instruction '{}' is not served", shown(text)));
+  return bad_setting(fmt::format("the instruction '{}' is not served", escape_text(text)));
 }
 
 Result<Faults::Draft> draft_of(Faults& faults, Origin origin) {
@@ -82,12 +82,12 @@ std::map<std::string, nlohmann::json> tests_of(const FaultList& faults) {
   std::map<std::string, nlohmann::json> tests;
   for (const std::shared_ptr<Fault>& fault : faults) {
     const Origin& origin = fault->origin;
-    if (origin.door != kRetryDoor) continue;
+    if (origin.source_api != kRetrySource) continue;
     nlohmann::json& test = tests[origin.test];
     if (test.is_null()) test = {{"id", origin.test}, {"transport", "HTTP"}, {"completed", true}};
     nlohmann::json& left = test["instructions"][origin.method];
     if (left.is_null()) left = nlohmann::json::array();
-    if (fault->dice.hits() > 0) continue;
+    if (fault->trigger.hits() > 0) continue;
     left.push_back(origin.text);
     test["completed"] = false;
   }
@@ -112,7 +112,7 @@ Result<nlohmann::json> add_retry_test(Faults& faults, const RouteCall& call) {
     for (const nlohmann::json& instruction : method.value()) {
       if (!instruction.is_string() || drafts.size() > kFaultsMax) return no_lists;
       TRY_ASSIGN(Faults::Draft draft,
-                 draft_of(faults, {std::string(kRetryDoor), instruction, id, method.key()}));
+                 draft_of(faults, {std::string(kRetrySource), instruction, id, method.key()}));
       drafts.push_back(std::move(draft));
     }
   }
@@ -123,12 +123,13 @@ Result<nlohmann::json> add_retry_test(Faults& faults, const RouteCall& call) {
 
 }  // namespace
 
-Result<nlohmann::json> answer_retry_test(Emulator& emulator, const RouteCall& call) {
+Result<nlohmann::json> handle_retry_test(Emulator& emulator, const RouteCall& call) {
   const std::string& id = call.below;
   if (id.empty() && call.method == "POST") return add_retry_test(emulator.faults, call);
   if (id.empty() || (call.method != "GET" && call.method != "DELETE")) return call.unserved();
   std::map<std::string, nlohmann::json> tests = tests_of(*emulator.faults.list());
-  if (!tests.contains(id)) return Error(Code::kNotFound, "there is no retry test " + shown(id));
+  if (!tests.contains(id))
+    return Error(Code::kNotFound, "there is no retry test " + escape_text(id));
   if (call.method == "GET") return std::move(tests[id]);
   emulator.faults.remove([&id](const Fault& fault) { return fault.origin.test == id; });
   return nlohmann::json("Deleted " + id);

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/base/escape.h"
 #include "common/base/log.h"
-#include "common/base/shown.h"
 #include "common/codec/json.h"
-#include "common/emulation/settings.h"
+#include "common/emulation/json_members.h"
 
 namespace strata::emulation {
 namespace {
@@ -34,7 +34,7 @@ json operations_json(const Faults& faults) {
   return out;
 }
 
-Result<json> answer_faults(Emulator& emulator, const RouteCall& call) {
+Result<json> handle_faults(Emulator& emulator, const RouteCall& call) {
   Faults& faults = emulator.faults;
   if (call.below == "operations" && call.method == "GET") return operations_json(faults);
   if (call.below.empty() && call.method == "POST") return add_fault(faults, call);
@@ -49,11 +49,11 @@ Result<json> answer_faults(Emulator& emulator, const RouteCall& call) {
   }
   if (call.method == "DELETE") faults.remove(meant);
   if (call.below.empty()) return json{{"faults", std::move(chosen)}};
-  if (chosen.empty()) return Error(Code::kNotFound, "there is no rule " + shown(call.below));
+  if (chosen.empty()) return Error(Code::kNotFound, "there is no rule " + escape_text(call.below));
   return std::move(chosen.front());
 }
 
-Result<json> answer_profiles(Emulator& emulator, const RouteCall& call) {
+Result<json> handle_profiles(Emulator& emulator, const RouteCall& call) {
   Profiles& profiles = emulator.profiles;
   if (call.method == "PUT" && !call.below.empty()) {
     TRY_ASSIGN(json given, call.json());
@@ -77,17 +77,17 @@ Result<json> RouteCall::json() const {
 }
 
 Error RouteCall::unserved() const {
-  return {Code::kUnsupported, fmt::format("{} is not served at this path", shown(method))};
+  return {Code::kUnsupported, fmt::format("{} is not served at this path", escape_text(method))};
 }
 
 std::vector<std::pair<std::string, front::ControlRoute>> emulation_routes(Emulator& emulator) {
   using Handler = Result<json> (*)(Emulator&, const RouteCall&);
   constexpr std::pair<std::string_view, Handler> kHandlers[] = {
-      {kFaultsPath, answer_faults},
-      {kProfilesPath, answer_profiles},
-      {"/v1/retry_test", answer_retry_test},
+      {kFaultsPath, handle_faults},
+      {kProfilesPath, handle_profiles},
+      {"/v1/retry_test", handle_retry_test},
       {"/v1/retry_tests", list_retry_tests},
-      {"/v1/chaos", answer_chaos}};
+      {"/v1/chaos", handle_chaos}};
   std::vector<std::pair<std::string, front::ControlRoute>> routes;
   for (const auto& row : kHandlers) {
     routes.emplace_back(
@@ -96,7 +96,7 @@ std::vector<std::pair<std::string, front::ControlRoute>> emulation_routes(Emulat
           const std::string below = path.substr(std::min(row.first.size() + 1, path.size()));
           const Result<json> out = row.second(emulator, {method, below, body});
           if (!out.ok()) return front::control_error(out.error());
-          return front::ControlAnswer{
+          return front::ControlResponse{
               200, out->is_string() ? out->get<std::string>() : codec::dump_json(*out)};
         });
   }

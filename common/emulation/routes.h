@@ -29,9 +29,9 @@ struct RouteCall {
   [[nodiscard]] Error unserved() const;
 };
 // retry_tests.cc: Google's; "/v1/retry_test" and "/v1/retry_tests".
-[[nodiscard]] Result<nlohmann::json> answer_retry_test(Emulator& emulator, const RouteCall& call);
+[[nodiscard]] Result<nlohmann::json> handle_retry_test(Emulator& emulator, const RouteCall& call);
 [[nodiscard]] Result<nlohmann::json> list_retry_tests(Emulator& emulator, const RouteCall& call);
 // chaos.cc: LocalStack's; "/v1/chaos".
-[[nodiscard]] Result<nlohmann::json> answer_chaos(Emulator& emulator, const RouteCall& call);
+[[nodiscard]] Result<nlohmann::json> handle_chaos(Emulator& emulator, const RouteCall& call);
 
 }  // namespace strata::emulation

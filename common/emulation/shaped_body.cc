@@ -16,18 +16,18 @@ constexpr uint64_t kPiecesPerSecond = 200;
 constexpr std::chrono::milliseconds kWaitMin{1};
 
 struct OwnedSource {
-  explicit OwnedSource(front::Answer& answer)
-      : text(std::exchange(answer.body, {})),
-        source(answer.stream ? std::move(answer.stream)
-                             : std::make_unique<async::MemorySource>(as_bytes(text))) {}
+  explicit OwnedSource(front::Response& response)
+      : text(std::exchange(response.body, {})),
+        source(response.stream ? std::move(response.stream)
+                               : std::make_unique<async::MemorySource>(as_bytes(text))) {}
   const std::string text;
   const std::unique_ptr<async::ByteSource> source;
 };
 
-class ShapedAnswer final : private OwnedSource, public ShapedBody {
+class ShapedResponse final : private OwnedSource, public ShapedBody {
  public:
-  ShapedAnswer(front::Answer& answer, http::Exchange& exchange)
-      : OwnedSource(answer), ShapedBody(*source, exchange) {}
+  ShapedResponse(front::Response& response, http::Exchange& exchange)
+      : OwnedSource(response), ShapedBody(*source, exchange) {}
 };
 
 }  // namespace
@@ -39,11 +39,11 @@ async::Task<bool> hold(http::Exchange& exchange, Duration length, bool for_peer)
   co_return whole;
 }
 
-ShapedBody& shape_answer(front::Answer& answer, http::Exchange& exchange) {
-  if (!answer.stream) answer.length = answer.body.size();
-  auto shaped = std::make_unique<ShapedAnswer>(answer, exchange);
+ShapedBody& shape_response(front::Response& response, http::Exchange& exchange) {
+  if (!response.stream) response.length = response.body.size();
+  auto shaped = std::make_unique<ShapedResponse>(response, exchange);
   ShapedBody& body = *shaped;
-  answer.stream = std::move(shaped);
+  response.stream = std::move(shaped);
   return body;
 }
 

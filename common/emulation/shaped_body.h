@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "common/async/byte_source.h"
-#include "common/front/answer.h"
+#include "common/front/response.h"
 #include "common/http/server.h"
 
 namespace strata::emulation {
@@ -50,7 +50,7 @@ class ShapedBody : public async::ByteSource {
 };
 
 // Wraps the response's body, buffered or streamed, in a ShapedBody. The exchange outlives it.
-[[nodiscard]] ShapedBody& shape_answer(front::Answer& answer, http::Exchange& exchange);
+[[nodiscard]] ShapedBody& shape_response(front::Response& response, http::Exchange& exchange);
 
 // Calls Exchange::pause() and adds the time to the summary.
 [[nodiscard]] async::Task<bool> hold(http::Exchange& exchange, Duration length,

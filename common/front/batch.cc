@@ -12,9 +12,9 @@
 namespace strata::front {
 namespace {
 
-constexpr size_t kFieldsOfCallMax = 100;
+constexpr size_t kHeadersOfCallMax = 100;
 constexpr uint64_t kBatchCopies = 3;  // of its bytes: as they come, as calls, and the responses
-constexpr std::string_view kAnswerBoundary = "batch_of_answers_7f3a9c51";
+constexpr std::string_view kResponseBoundary = "batch_of_answers_7f3a9c51";
 // Each call inherits these headers from the batch, overriding its own.
 constexpr std::string_view kOfConnection[] = {"host",    "origin",          "forwarded",
                                               "via",     "x-forwarded-for", "x-forwarded-proto",
@@ -63,30 +63,30 @@ Result<BatchCall> parse_call(std::string_view part) {
   for (std::string_view line = take_line(part); !line.empty(); line = take_line(part)) {
     const size_t colon = line.find(':');
     if (colon == std::string_view::npos || colon == 0) return bad_batch("a header is malformed");
-    if (call.head.fields.all().size() == kFieldsOfCallMax) {
+    if (call.head.headers.all().size() == kHeadersOfCallMax) {
       return bad_batch("a call has too many headers");
     }
     std::string name = ascii_lower(line.substr(0, colon));
     if (is_of_connection(name)) continue;
-    call.head.fields.add(std::move(name), std::string(trim(line.substr(colon + 1))));
+    call.head.headers.add(std::move(name), std::string(trim(line.substr(colon + 1))));
   }
   call.body = part;
   call.head.content_length = part.size();
   return call;
 }
 
-void inherit(const http::RequestHead& batch, const BatchForm& form, http::RequestHead& call) {
-  const bool borrows = form.of_google && call.fields.find("authorization") == nullptr;
-  for (const auto& [name, value] : batch.fields.all()) {
+void inherit(const http::RequestHead& batch, const BatchFormat& form, http::RequestHead& call) {
+  const bool borrows = form.google_style && call.headers.find("authorization") == nullptr;
+  for (const auto& [name, value] : batch.headers.all()) {
     if (is_of_connection(name) || (borrows && name == "authorization"))
-      call.fields.add(name, value);
+      call.headers.add(name, value);
   }
-  call.take_sender_of(batch);
+  call.copy_client_from(batch);
 }
 
-async::Task<Result<std::vector<BatchCall>>> read_calls(Request& batch, const BatchForm& form) {
+async::Task<Result<std::vector<BatchCall>>> read_calls(Request& batch, const BatchFormat& form) {
   CO_TRY_ASSIGN(const std::string boundary,
-                http::boundary_of(batch.head.fields.get("content-type"), "multipart/mixed"));
+                http::boundary_of(batch.head.headers.get("content-type"), "multipart/mixed"));
   http::MultipartReader parts(batch.body, boundary, http::MultipartScanner::Lines::kAsTheyBegin);
   std::vector<BatchCall> calls;
   for (size_t left = form.bytes_max;;) {
@@ -96,33 +96,35 @@ async::Task<Result<std::vector<BatchCall>>> read_calls(Request& batch, const Bat
     CO_TRY_ASSIGN(const std::string text, co_await parts.read_part(left));
     left -= text.size();
     CO_TRY_ASSIGN(BatchCall call, parse_call(text));
-    if (!form.fits(call.head)) co_return Error(Code::kInvalidArgument, std::string(form.what_fits));
-    call.id = parts.fields().get("content-id");
+    if (!form.fits(call.head))
+      co_return Error(Code::kInvalidArgument, std::string(form.misfit_message));
+    call.id = parts.headers().get("content-id");
     calls.push_back(std::move(call));
   }
   CO_TRY(co_await parts.read_end());
   co_return std::move(calls);
 }
 
-void append_answer(std::string& out, std::string id, const BatchForm& form, const Answer& answer) {
-  if (form.of_google && !id.empty()) id.insert(id.starts_with('<') ? 1 : 0, "response-");
-  out.append("--").append(kAnswerBoundary).append("\r\nContent-Type: application/http\r\n");
+void append_response(std::string& out, std::string id, const BatchFormat& form,
+                     const Response& response) {
+  if (form.google_style && !id.empty()) id.insert(id.starts_with('<') ? 1 : 0, "response-");
+  out.append("--").append(kResponseBoundary).append("\r\nContent-Type: application/http\r\n");
   if (!id.empty()) out.append("Content-ID: ").append(id).append("\r\n");
-  out += "\r\nHTTP/1.1 " + std::to_string(answer.head.status) + " ";
-  out.append(http::status_text(answer.head.status)).append("\r\n");
-  for (const auto& [name, value] : answer.head.fields.all()) {
+  out += "\r\nHTTP/1.1 " + std::to_string(response.head.status) + " ";
+  out.append(http::status_text(response.head.status)).append("\r\n");
+  for (const auto& [name, value] : response.head.headers.all()) {
     out.append(name).append(": ").append(value).append("\r\n");
   }
-  out += "Content-Length: " + std::to_string(answer.body.size()) + "\r\n\r\n";
-  out.append(answer.body).append("\r\n");
+  out += "Content-Length: " + std::to_string(response.body.size()) + "\r\n\r\n";
+  out.append(response.body).append("\r\n");
 }
 
 }  // namespace
 
-AnswerTask answer_batch(Request& batch, const BatchForm& form, MemoryAccount* memory,
-                        RefusalOfCall refusal) {
-  Answer out =
-      text_answer(form.status, "multipart/mixed; boundary=" + std::string(kAnswerBoundary), "");
+ResponseTask handle_batch(Request& batch, const BatchFormat& form, MemoryAccount* memory,
+                          CallFilter refusal) {
+  Response out =
+      text_response(form.status, "multipart/mixed; boundary=" + std::string(kResponseBoundary), "");
   const uint64_t stated =
       std::min<uint64_t>(batch.head.content_length.value_or(kMiB), form.bytes_max);
   CO_TRY_ASSIGN(out.memory, co_await async::take_memory(memory, stated * kBatchCopies));
@@ -130,19 +132,20 @@ AnswerTask answer_batch(Request& batch, const BatchForm& form, MemoryAccount* me
   for (BatchCall& one : calls) {
     BatchCall call = std::move(one);  // what it inherits is freed with it
     inherit(batch.head, form, call.head);
-    if (const std::optional<Answer> refused = refusal ? refusal(call.head) : std::nullopt) {
-      append_answer(out.body, call.id, form, *refused);
+    if (const std::optional<Response> refused = refusal ? refusal(call.head) : std::nullopt) {
+      append_response(out.body, call.id, form, *refused);
       continue;
     }
     async::MemorySource body(as_bytes(call.body));
     http::Summary summary;
     const SteadyTime began = std::chrono::steady_clock::now();
-    const Answer answer = co_await batch.pipeline.answer_within(batch, call.head, body, summary);
+    const Response response =
+        co_await batch.pipeline.handle_nested(batch, call.head, body, summary);
     batch.summary.parts.push_back({std::move(summary), call.head.method, call.head.path,
-                                   answer.head.status, std::chrono::steady_clock::now() - began});
-    append_answer(out.body, call.id, form, answer);
+                                   response.head.status, std::chrono::steady_clock::now() - began});
+    append_response(out.body, call.id, form, response);
   }
-  out.body.append("--").append(kAnswerBoundary).append("--\r\n");
+  out.body.append("--").append(kResponseBoundary).append("--\r\n");
   co_return std::move(out);
 }
 

@@ -7,29 +7,29 @@
 #include <string>
 #include <vector>
 
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 
 namespace strata::front {
 
 // An API's batch limits and conventions.
-struct BatchForm {
+struct BatchFormat {
   size_t calls_max = 0;
   size_t bytes_max = 0;
   int status = 200;
   // Calls without credentials inherit the batch's, and a response's id is its call's id with the
   // prefix "response-".
-  bool of_google = false;
+  bool google_style = false;
   bool (*fits)(const http::RequestHead& call) = nullptr;  // must reject nested batches
-  std::string_view what_fits;                             // error text when `fits` fails
+  std::string_view misfit_message;                        // error text when `fits` fails
 };
 
 // Returns the response for a call that must not run, or nullopt to let it run.
-using RefusalOfCall = std::function<std::optional<Answer>(const http::RequestHead& call)>;
+using CallFilter = std::function<std::optional<Response>(const http::RequestHead& call)>;
 
 // Runs each call through the pipeline as a separate request with its own record. A malformed batch
 // gives kInvalidArgument, and no call runs. memory: null for no limit. The arguments outlive the
 // task.
-[[nodiscard]] AnswerTask answer_batch(Request& batch, const BatchForm& form, MemoryAccount* memory,
-                                      RefusalOfCall refusal = {});
+[[nodiscard]] ResponseTask handle_batch(Request& batch, const BatchFormat& form,
+                                        MemoryAccount* memory, CallFilter refusal = {});
 
 }  // namespace strata::front

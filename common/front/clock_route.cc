@@ -42,7 +42,7 @@ Result<std::chrono::seconds> advance_in(const std::string& body) {
 ControlRoute clock_route(const io::MovableClock& clock,
                          std::function<Status(std::chrono::seconds)> advance) {
   return [&clock, advance = std::move(advance)](const std::string& method, const std::string& path,
-                                                const std::string& body) -> ControlAnswer {
+                                                const std::string& body) -> ControlResponse {
     if (!path.ends_with("/clock")) {
       return control_error(Error(Code::kNotFound, "there is nothing below the clock's path"));
     }

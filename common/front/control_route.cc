@@ -11,7 +11,7 @@ std::string control_error_body(std::string_view code, std::string_view message) 
   return codec::dump_json({{"error", {{"code", code}, {"message", message}}}});
 }
 
-ControlAnswer control_error(const Error& error) {
+ControlResponse control_error(const Error& error) {
   return {control_status(error.code), control_error_body(code_name(error.code), error.message)};
 }
 

@@ -9,16 +9,16 @@
 
 namespace strata::front {
 
-struct ControlAnswer {
+struct ControlResponse {
   int status = 200;
   std::string body;  // JSON
 };
-[[nodiscard]] ControlAnswer control_error(const Error& error);
+[[nodiscard]] ControlResponse control_error(const Error& error);
 
 // Handles all requests under one prefix. `path` is the full path without the query. Runs on a pool
 // thread and may block.
-using ControlRoute = std::function<ControlAnswer(const std::string& method, const std::string& path,
-                                                 const std::string& body)>;
+using ControlRoute = std::function<ControlResponse(
+    const std::string& method, const std::string& path, const std::string& body)>;
 
 // Maps an error code to the control API's HTTP status.
 [[nodiscard]] int control_status(Code code) noexcept;

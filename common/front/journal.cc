@@ -6,7 +6,7 @@
 #include <future>
 #include <thread>
 
-#include "common/http/under_way.h"
+#include "common/http/in_flight_request.h"
 
 namespace strata::front {
 namespace {
@@ -33,10 +33,10 @@ std::string_view at_most(std::string_view text, size_t bytes) noexcept {
 }
 
 // The ids of the requests on this loop that have begun their responses and are not recorded yet.
-std::vector<std::string> answering_on(async::EventLoop& loop) {
+std::vector<std::string> responding_on(async::EventLoop& loop) {
   const auto promise = std::make_shared<std::promise<std::vector<std::string>>>();
   auto future = promise->get_future();
-  loop.post([promise] { promise->set_value(http::UnderWay::answering(is_recorded)); });
+  loop.post([promise] { promise->set_value(http::InFlightRequest::responding(is_recorded)); });
   std::vector<std::string> ids = future.get();
   std::ranges::sort(ids);
   return ids;
@@ -45,7 +45,7 @@ std::vector<std::string> answering_on(async::EventLoop& loop) {
 }  // namespace
 
 std::string_view claimed_access_key(const http::RequestHead& head) noexcept {
-  const std::string_view header = head.fields.get("authorization");
+  const std::string_view header = head.headers.get("authorization");
   if (header.starts_with("AWS4-") || header.starts_with("GOOG4-")) {
     return after_mark(header, "Credential=", '/', ',');
   }
@@ -97,16 +97,16 @@ void Journal::add(const http::ExchangeRecord& record) noexcept {
   if (id - gone_ > kRecordsMax) ++gone_;
   while (gone_ + 1 < id && text_end_ - slots_[gone_ % kRecordsMax].text_at > kTextBytes) ++gone_;
   Slot& slot = id <= kRecordsMax ? slots_.emplace_back() : slots_[(id - 1) % kRecordsMax];
-  slot.facts = {.id = id,
-                .time_ms = duration_cast<std::chrono::milliseconds>(now).count(),
-                .api = summary.api,
-                .operation = summary.operation,
-                .error = summary.error,
-                .status = record.status,
-                .elapsed_us = duration_cast<std::chrono::microseconds>(record.elapsed).count(),
-                .held_us = duration_cast<std::chrono::microseconds>(summary.held).count(),
-                .bytes_in = record.request_bytes,
-                .bytes_out = record.response_bytes};
+  slot.info = {.id = id,
+               .time_ms = duration_cast<std::chrono::milliseconds>(now).count(),
+               .api = summary.api,
+               .operation = summary.operation,
+               .error = summary.error,
+               .status = record.status,
+               .elapsed_us = duration_cast<std::chrono::microseconds>(record.elapsed).count(),
+               .held_us = duration_cast<std::chrono::microseconds>(summary.held).count(),
+               .bytes_in = record.request_bytes,
+               .bytes_out = record.response_bytes};
   slot.text_at = text_at;
   char* to = text_.get() + text_at % kTextBytes;
   for (size_t i = 0; i < kTexts; ++i) {
@@ -119,7 +119,7 @@ void Journal::add(const http::ExchangeRecord& record) noexcept {
 
 JournalRecord Journal::unpack(const Slot& slot) const {
   JournalRecord out;
-  static_cast<RecordFacts&>(out) = slot.facts;
+  static_cast<RecordInfo&>(out) = slot.info;
   const std::array<std::string*, kTexts> texts = {&out.request_id, &out.method, &out.access_key,
                                                   &out.caller,     &out.peer,   &out.rule,
                                                   &out.path,       &out.bucket};
@@ -151,12 +151,12 @@ void Journal::settle() const {
   if (async::EventLoop::inside_any()) return;
   const Deadline end = Deadline::after(kSettleTimeMax);
   for (async::EventLoop* const loop : loops_) {
-    std::vector<std::string> awaited = answering_on(*loop);
+    std::vector<std::string> awaited = responding_on(*loop);
     // Each loop is asked once more at least, however much of the time the others took.
     for (bool in_time = true; in_time && !awaited.empty();) {
       in_time = !end.passed(std::chrono::steady_clock::now());
       std::this_thread::sleep_for(kSettleStep);
-      const std::vector<std::string> still = answering_on(*loop);
+      const std::vector<std::string> still = responding_on(*loop);
       std::erase_if(awaited,
                     [&](const std::string& id) { return !std::ranges::binary_search(still, id); });
     }

@@ -22,7 +22,7 @@
 namespace strata::front {
 
 // The fixed-size part of a record. The views have static storage.
-struct RecordFacts {
+struct RecordInfo {
   uint64_t id = 0;      // 1 for the server's first
   int64_t time_ms = 0;  // Unix time of the response
   std::string_view api;
@@ -35,7 +35,7 @@ struct RecordFacts {
   uint64_t bytes_out = 0;
 };
 
-struct JournalRecord : RecordFacts {
+struct JournalRecord : RecordInfo {
   std::string request_id;
   std::string method;
   std::string access_key;  // as the request claims; empty: none
@@ -94,7 +94,7 @@ class Journal {
  private:
   static constexpr size_t kTexts = 8;
   struct Slot {
-    RecordFacts facts;
+    RecordInfo info;
     uint64_t text_at = 0;  // logical offset; keeps growing when the ring wraps
     std::array<uint16_t, kTexts> sizes{};
   };

@@ -138,8 +138,8 @@ bool JournalQuery::matches(const JournalRecord& record) const {
   });
 }
 
-JournalFinds find_in(const Journal& journal, const JournalQuery& query) {
-  JournalFinds finds;
+JournalMatches find_in(const Journal& journal, const JournalQuery& query) {
+  JournalMatches finds;
   const uint64_t newest = journal.last_id();
   uint64_t last_told = 0;
   finds.last_id = std::min(query.after, newest);
@@ -159,7 +159,7 @@ JournalFinds find_in(const Journal& journal, const JournalQuery& query) {
   return finds;
 }
 
-std::string JournalFinds::to_json() const {
+std::string JournalMatches::to_json() const {
   return fmt::format(R"({{"requests":[{}],"count":{},"last_id":{},"lost":{}}})", records, count,
                      last_id, lost);
 }

@@ -32,7 +32,7 @@ struct JournalQuery {
   [[nodiscard]] bool matches(const JournalRecord& record) const;
 };
 
-struct JournalFinds {
+struct JournalMatches {
   std::string records;  // comma-separated JSON objects
   uint64_t count = 0;   // includes matches beyond the limit
   uint64_t lost = 0;
@@ -42,6 +42,6 @@ struct JournalFinds {
 };
 
 // Searches the current records. Locks the journal for only one page at a time.
-[[nodiscard]] JournalFinds find_in(const Journal& journal, const JournalQuery& query);
+[[nodiscard]] JournalMatches find_in(const Journal& journal, const JournalQuery& query);
 
 }  // namespace strata::front

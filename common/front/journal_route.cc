@@ -18,7 +18,7 @@ class JournalRoute {
   JournalRoute(Journal& journal, async::BlockingPool& pool, const std::atomic<bool>& stopping)
       : journal_(journal), pool_(pool), stopping_(stopping) {}
 
-  async::Task<ControlAnswer> answer(std::string method, std::string path, std::string body) {
+  async::Task<ControlResponse> handle(std::string method, std::string path, std::string body) {
     const bool is_find = path == std::string(kRequestsPath) + "/find";
     if (!is_find && path != kRequestsPath) {
       co_return control_error(Error(Code::kNotFound, "the journal has no " + path));
@@ -26,9 +26,9 @@ class JournalRoute {
     if (!is_find && method == "DELETE") {
       auto forget = [this] {
         journal_.clear();
-        return ControlAnswer{200, "{}"};
+        return ControlResponse{200, "{}"};
       };
-      ControlAnswer forgotten = co_await pool_.run(std::move(forget));
+      ControlResponse forgotten = co_await pool_.run(std::move(forget));
       co_return std::move(forgotten);
     }
     if (method != (is_find ? "POST" : "GET")) {
@@ -46,9 +46,9 @@ class JournalRoute {
     }
     auto look = [this, &query] {
       journal_.settle();
-      return ControlAnswer{200, find_in(journal_, *query).to_json()};
+      return ControlResponse{200, find_in(journal_, *query).to_json()};
     };
-    ControlAnswer found = co_await pool_.run(std::move(look));
+    ControlResponse found = co_await pool_.run(std::move(look));
     co_return std::move(found);
   }
 
@@ -60,7 +60,7 @@ class JournalRoute {
     for (uint64_t seen = 0;;) {
       if (journal_.last_id() > query.after) {
         auto count = [this, &query] { return find_in(journal_, query); };
-        const JournalFinds finds = co_await pool_.run(std::move(count));
+        const JournalMatches finds = co_await pool_.run(std::move(count));
         seen += finds.count;
         query.after = finds.last_id;
       }
@@ -81,11 +81,11 @@ class JournalRoute {
 
 }  // namespace
 
-WaitingRoute journal_route(Journal& journal, async::BlockingPool& pool,
-                           const std::atomic<bool>& stopping) {
+AsyncControlRoute journal_route(Journal& journal, async::BlockingPool& pool,
+                                const std::atomic<bool>& stopping) {
   return [route = std::make_shared<JournalRoute>(journal, pool, stopping)](
              std::string method, std::string path, std::string body) {
-    return route->answer(std::move(method), std::move(path), std::move(body));
+    return route->handle(std::move(method), std::move(path), std::move(body));
   };
 }
 

@@ -19,11 +19,11 @@ namespace strata::front {
 inline constexpr const char* kRequestsPath = "/v1/requests";
 
 // Like ControlRoute, but runs on the caller's loop, so it can wait without holding a thread.
-using WaitingRoute = std::function<async::Task<ControlAnswer>(std::string method, std::string path,
-                                                              std::string body)>;
+using AsyncControlRoute = std::function<async::Task<ControlResponse>(
+    std::string method, std::string path, std::string body)>;
 
 // The arguments outlive the route. Waiting requests return at once when `stopping` is set.
-[[nodiscard]] WaitingRoute journal_route(Journal& journal, async::BlockingPool& pool,
-                                         const std::atomic<bool>& stopping);
+[[nodiscard]] AsyncControlRoute journal_route(Journal& journal, async::BlockingPool& pool,
+                                              const std::atomic<bool>& stopping);
 
 }  // namespace strata::front

@@ -11,8 +11,8 @@
 #include <functional>
 #include <utility>
 
-#include "common/front/dialect.h"
-#include "common/front/rules.h"
+#include "common/front/fault_injector.h"
+#include "common/front/protocol.h"
 
 namespace strata::front {
 
@@ -23,24 +23,24 @@ using Admit = std::function<async::Task<Status>()>;
 class Pipeline final : public http::Handler {
  public:
   // The protocol and the fault injector (which may be null) outlive this.
-  explicit Pipeline(Dialect& dialect, Rules* rules = nullptr, Admit admit = {})
-      : dialect_(dialect), rules_(rules), admit_(std::move(admit)) {}
+  explicit Pipeline(Protocol& protocol, FaultInjector* rules = nullptr, Admit admit = {})
+      : protocol_(protocol), rules_(rules), admit_(std::move(admit)) {}
 
   [[nodiscard]] async::Task<void> handle(http::Exchange& exchange) override;
   [[nodiscard]] std::string refusal(int status, std::string_view why, std::string_view request_id,
-                                    http::Fields& fields) override;
+                                    http::Headers& headers) override;
 
   // Runs a nested request, made by a batch or by the console. It passes the same stages under the
   // outer request's id, but the response is returned instead of sent. The arguments outlive the
   // task.
-  [[nodiscard]] async::Task<Answer> answer_within(const Request& outer,
-                                                  const http::RequestHead& head,
-                                                  async::ByteSource& body,
-                                                  http::Summary& summary) const;
+  [[nodiscard]] async::Task<Response> handle_nested(const Request& outer,
+                                                    const http::RequestHead& head,
+                                                    async::ByteSource& body,
+                                                    http::Summary& summary) const;
 
  private:
-  Dialect& dialect_;
-  Rules* const rules_;
+  Protocol& protocol_;
+  FaultInjector* const rules_;
   const Admit admit_;
 };
 

@@ -71,10 +71,11 @@ void PortOffers::serve() {
     for (size_t i = 0; i < waits.size(); ++i) {
       if ((waits[i].revents & POLLHUP) != 0) return;
       if ((waits[i].revents & POLLIN) == 0) continue;
-      const UniqueFd asker(accept4(waits[i].fd, nullptr, nullptr, SOCK_CLOEXEC));
+      const UniqueFd claimant(accept4(waits[i].fd, nullptr, nullptr, SOCK_CLOEXEC));
       // Out of descriptors: back off, or the pending connection would wake this loop at once.
-      if (!asker.valid() && errno == EMFILE) (void)poll(nullptr, 0, kAskMs);
-      if (asker.valid() && is_of_same_user(asker.get()) && byte_comes(asker.get(), kAskMs)) {
+      if (!claimant.valid() && errno == EMFILE) (void)poll(nullptr, 0, kAskMs);
+      if (claimant.valid() && is_of_same_user(claimant.get()) &&
+          byte_comes(claimant.get(), kAskMs)) {
         offers_[i].second();
       }
     }

@@ -18,43 +18,43 @@ constexpr uint64_t kTracePage = 250;
 constexpr int64_t kTraceWaitMs = 2000;
 
 // The id of the newest record; the filters are checked on the way.
-Result<uint64_t> newest_id(nlohmann::json query, const TraceEnds& ends) {
+Result<uint64_t> newest_id(nlohmann::json query, const TraceCallbacks& callbacks) {
   query["after"] = UINT64_MAX;
-  TRY_ASSIGN(const nlohmann::json found, ends.find(codec::dump_json(query)));
+  TRY_ASSIGN(const nlohmann::json found, callbacks.find(codec::dump_json(query)));
   return codec::json_u64(found, "last_id");
 }
 
 }  // namespace
 
-Status follow_journal(const TraceWish& wish, const TraceEnds& ends) {
+Status follow_journal(const TraceOptions& options, const TraceCallbacks& callbacks) {
   using std::chrono::milliseconds;
   const Deadline end =
-      wish.timeout_ms ? Deadline::after(milliseconds(*wish.timeout_ms)) : Deadline::never();
-  nlohmann::json query = wish.filters;
-  TRY_ASSIGN(const uint64_t newest, newest_id(query, ends));
-  uint64_t after = std::min(wish.after.value_or(wish.kept ? 0 : newest), newest);
-  if (!wish.kept) ends.note(fmt::format("following the requests after id {}", after));
+      options.timeout_ms ? Deadline::after(milliseconds(*options.timeout_ms)) : Deadline::never();
+  nlohmann::json query = options.filters;
+  TRY_ASSIGN(const uint64_t newest, newest_id(query, callbacks));
+  uint64_t after = std::min(options.after.value_or(options.kept ? 0 : newest), newest);
+  if (!options.kept) callbacks.note(fmt::format("following the requests after id {}", after));
   uint64_t shown = 0;
-  for (bool more = true; more && (wish.count == 0 || shown < wish.count);) {
+  for (bool more = true; more && (options.count == 0 || shown < options.count);) {
     const auto left =
         std::chrono::ceil<milliseconds>(end.when() - std::chrono::steady_clock::now());
     query["after"] = after;
-    query["limit"] = wish.count == 0 ? kTracePage : std::min(kTracePage, wish.count - shown);
-    query["wait_ms"] = wish.kept ? 0 : std::clamp<int64_t>(left.count(), 0, kTraceWaitMs);
-    TRY_ASSIGN(const nlohmann::json found, ends.find(codec::dump_json(query)));
+    query["limit"] = options.count == 0 ? kTracePage : std::min(kTracePage, options.count - shown);
+    query["wait_ms"] = options.kept ? 0 : std::clamp<int64_t>(left.count(), 0, kTraceWaitMs);
+    TRY_ASSIGN(const nlohmann::json found, callbacks.find(codec::dump_json(query)));
     TRY_ASSIGN(after, codec::json_u64(found, "last_id"));
     TRY_ASSIGN(const uint64_t lost, codec::json_u64(found, "lost"));
     if (lost > 0)
-      ends.note(fmt::format("{} requests left the journal before they were read", lost));
+      callbacks.note(fmt::format("{} requests left the journal before they were read", lost));
     for (const nlohmann::json& record : found.value("requests", nlohmann::json::array())) {
-      ends.show(record);
+      callbacks.show(record);
       ++shown;
     }
     // Records that existed at the start are always read, however short the timeout.
-    more = after < newest || (!wish.kept && !end.passed(std::chrono::steady_clock::now()));
+    more = after < newest || (!options.kept && !end.passed(std::chrono::steady_clock::now()));
   }
-  if (shown >= wish.count) return {};
-  return Error(Code::kTimeout, fmt::format("only {} of {} requests came", shown, wish.count));
+  if (shown >= options.count) return {};
+  return Error(Code::kTimeout, fmt::format("only {} of {} requests came", shown, options.count));
 }
 
 std::string trace_line(const nlohmann::json& record) {

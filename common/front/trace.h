@@ -13,7 +13,7 @@
 
 namespace strata::front {
 
-struct TraceWish {
+struct TraceOptions {
   std::map<std::string, std::string> filters;  // by the names of the journal's route
   std::optional<uint64_t> after;               // absent: from now, or all stored records
   bool kept = false;                           // stored records only; do not wait
@@ -21,7 +21,7 @@ struct TraceWish {
   std::optional<uint64_t> timeout_ms;
 };
 
-struct TraceEnds {
+struct TraceCallbacks {
   // Posts the body to /v1/requests/find.
   std::function<Result<nlohmann::json>(const std::string& body)> find;
   std::function<void(const nlohmann::json& record)> show;
@@ -29,7 +29,7 @@ struct TraceEnds {
 };
 
 // kTimeout if it ends before `count` requests were shown.
-[[nodiscard]] Status follow_journal(const TraceWish& wish, const TraceEnds& ends);
+[[nodiscard]] Status follow_journal(const TraceOptions& options, const TraceCallbacks& callbacks);
 
 // Formats a record as one line of text, including the newline.
 [[nodiscard]] std::string trace_line(const nlohmann::json& record);

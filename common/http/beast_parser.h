@@ -22,7 +22,7 @@ class BeastParser : public boost::beast::http::basic_parser<kRequest> {
   using ErrorCode = boost::beast::error_code;
   using Field = boost::beast::http::field;
   using Text = boost::beast::string_view;
-  using Verb = boost::beast::http::verb;
+  using Method = boost::beast::http::verb;
 
   BeastParser() {
     this->eager(false);
@@ -36,7 +36,7 @@ class BeastParser : public boost::beast::http::basic_parser<kRequest> {
     return this->put(boost::asio::const_buffer(bytes.data(), bytes.size()), error);
   }
 
-  void on_request_impl(Verb /*verb*/, Text /*method*/, Text /*target*/, int /*version*/,
+  void on_request_impl(Method /*id*/, Text /*method*/, Text /*target*/, int /*version*/,
                        ErrorCode& /*error*/) override {}
   void on_response_impl(int /*status*/, Text /*reason*/, int /*version*/,
                         ErrorCode& /*error*/) override {}

@@ -164,18 +164,19 @@ async::Task<Result<size_t>> Channel::fill(Deadline deadline) {
   co_return got;
 }
 
-async::Task<Result<size_t>> Channel::fill_room(RoomToFill wanted, Bytes& piece, Deadline deadline) {
+async::Task<Result<size_t>> Channel::fill_external(ExternalBuffer wanted, Bytes& piece,
+                                                   Deadline deadline) {
   const PeerWait wait(*this);
   while (!encryption) {
-    const MutableBytes room = wanted.room->room();
-    if (room.empty()) break;
+    const MutableBytes lent = wanted.provider->next_buffer();
+    if (lent.empty()) break;
     // Receive only as much as stays in the CPU cache until all consumers have read it.
     const size_t bytes =
-        std::min<uint64_t>({room.size(), wanted.bytes_max, BlockPool::kBlockBytes});
-    if (std::optional<Result<size_t>> got = socket.receive_now(room.first(bytes))) {
+        std::min<uint64_t>({lent.size(), wanted.bytes_max, BlockPool::kBlockBytes});
+    if (std::optional<Result<size_t>> got = socket.receive_now(lent.first(bytes))) {
       if (got->ok()) {
         received += **got;
-        piece = room.first(**got);
+        piece = lent.first(**got);
       }
       co_return std::move(*got);
     }

@@ -26,8 +26,8 @@ struct Encryption {
 };
 
 // A source of caller-provided receive buffers, and the number of body bytes still expected.
-struct RoomToFill {
-  async::PieceRoom* room = nullptr;
+struct ExternalBuffer {
+  async::BufferProvider* provider = nullptr;
   uint64_t bytes_max = 0;
 };
 
@@ -61,8 +61,8 @@ struct Channel {
   // connection holds little memory.
   [[nodiscard]] async::Task<Result<size_t>> fill_large(Deadline deadline);
   // Receives into the provider's buffer if it has one; `piece` is then the data received there.
-  [[nodiscard]] async::Task<Result<size_t>> fill_room(RoomToFill wanted, Bytes& piece,
-                                                      Deadline deadline);
+  [[nodiscard]] async::Task<Result<size_t>> fill_external(ExternalBuffer wanted, Bytes& piece,
+                                                          Deadline deadline);
   // Shuts down the sending side. False if the connection is already gone.
   [[nodiscard]] async::Task<bool> end_sending(Deadline deadline);
   // Releases the buffer memory that an idle connection does not need.

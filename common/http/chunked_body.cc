@@ -117,17 +117,17 @@ class ChunkedDecoder::Parser final : public BeastParser<true> {
     }
     const bool complete = error != boost::beast::http::error::need_more;
     if (complete && error) return malformed("a chunk's size line or a trailer is malformed");
-    TRY(judge(complete ? bytes.substr(0, parsed) : bytes));
+    TRY(validate(complete ? bytes.substr(0, parsed) : bytes));
     fed_ = complete ? 0 : parsed;
     if (!complete) return size_t{0};
-    judged_ = 0;
+    validated_ = 0;
     last_ = false;
     follows_data_ = true;
     return parsed;
   }
 
   // Rejects input that Beast accepts, or would reject only once the line is complete.
-  [[nodiscard]] Status judge(std::string_view bytes) {
+  [[nodiscard]] Status validate(std::string_view bytes) {
     constexpr std::string_view kCrlf = "\r\n";
     if (follows_data_ && !kCrlf.starts_with(bytes.substr(0, kCrlf.size()))) {
       return malformed("a chunk is not followed by CRLF");
@@ -139,14 +139,14 @@ class ChunkedDecoder::Parser final : public BeastParser<true> {
     if (digits < line.size() && (digits == 0 || (line[digits] != ';' && line[digits] != '\r'))) {
       return malformed("a chunk size is not a hexadecimal number followed by CRLF");
     }
-    for (size_t end = bytes.find('\n', judged_); end != std::string_view::npos;
+    for (size_t end = bytes.find('\n', validated_); end != std::string_view::npos;
          end = bytes.find('\n', end + 1)) {
       if (end == 0 || bytes[end - 1] != '\r') return malformed("a line ends in LF without CR");
       if (end + 1 < bytes.size() && is_blank(bytes[end + 1])) {
         return malformed("a trailer is folded over lines");
       }
     }
-    judged_ = bytes.empty() ? 0 : bytes.size() - 1;  // what follows a last LF is still to come
+    validated_ = bytes.empty() ? 0 : bytes.size() - 1;  // what follows a last LF is still to come
     const size_t trailers = std::min(bytes.find('\n', begin), bytes.size());
     if (!last_ && trailers < bytes.size() &&
         !quotes_end(bytes.substr(begin + digits, trailers - begin - digits))) {
@@ -172,7 +172,7 @@ class ChunkedDecoder::Parser final : public BeastParser<true> {
       refuse(malformed("a chunk size is too large"), error);
     } else if (extension_bytes_ > kExtensionBytesMax) {
       refuse(too_long("the chunk extensions are too long"), error);
-    } else if (!text.empty() && !syntax::is_field_value(text)) {
+    } else if (!text.empty() && !syntax::is_header_value(text)) {
       refuse(malformed("a chunk extension has a control byte"), error);
     }
     left_ = size;
@@ -194,7 +194,7 @@ class ChunkedDecoder::Parser final : public BeastParser<true> {
   bool last_ = false;  // the size line of the last chunk has come
   std::string held_;   // a line of which the end has not come
   size_t fed_ = 0;  // bytes of the line that the parser is done with: newer ones take each trailer
-  size_t judged_ = 0;  // bytes of the line whose line ends were looked at
+  size_t validated_ = 0;  // bytes of the line whose line ends were looked at
   uint64_t extension_bytes_ = 0;
   size_t trailer_fields_ = 0;
   std::optional<Error> refusal_;

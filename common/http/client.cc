@@ -24,9 +24,10 @@ constexpr size_t kResponseHeadMax = 32 * kKiB;
 constexpr size_t kReceiveBytes = 64 * kKiB;
 
 // A blocking socket of which every wait ends at one deadline.
-class Line {
+class BlockingSocket {
  public:
-  Line(UniqueFd socket, Deadline deadline) : socket_(std::move(socket)), deadline_(deadline) {}
+  BlockingSocket(UniqueFd socket, Deadline deadline)
+      : socket_(std::move(socket)), deadline_(deadline) {}
 
   [[nodiscard]] Status send_all(std::string_view text) {
     while (!text.empty()) {
@@ -69,7 +70,7 @@ class Line {
 };
 
 // Receives a final head, passing over "100 Continue"; what follows it stays in `received`.
-Result<AnswerHead> receive_head(Line& line, std::string& received) {
+Result<ParsedResponseHead> receive_head(BlockingSocket& line, std::string& received) {
   for (;;) {
     const size_t end = received.find("\r\n\r\n");
     if (end == std::string::npos) {
@@ -80,13 +81,14 @@ Result<AnswerHead> receive_head(Line& line, std::string& received) {
       if (!more) return Error(Code::kClosed, "the server closed the connection without an answer");
       continue;
     }
-    TRY_ASSIGN(AnswerHead head, parse_answer_head(std::string_view(received).substr(0, end + 4)));
+    TRY_ASSIGN(ParsedResponseHead head,
+               parse_response_head(std::string_view(received).substr(0, end + 4)));
     received.erase(0, end + 4);
     if (head.status >= 200) return head;
   }
 }
 
-Result<std::string> receive_chunks(Line& line, std::string received, size_t bytes_max) {
+Result<std::string> receive_chunks(BlockingSocket& line, std::string received, size_t bytes_max) {
   ChunkedDecoder decoder;
   std::string body;
   for (;;) {
@@ -106,8 +108,8 @@ Result<std::string> receive_chunks(Line& line, std::string received, size_t byte
   }
 }
 
-Result<std::string> receive_body(Line& line, const AnswerHead& head, std::string received,
-                                 size_t bytes_max) {
+Result<std::string> receive_body(BlockingSocket& line, const ParsedResponseHead& head,
+                                 std::string received, size_t bytes_max) {
   if (head.chunked) return receive_chunks(line, std::move(received), bytes_max);
   if (head.length.value_or(0) > bytes_max) {
     return Error(Code::kTooLarge, "the server's answer is too large");
@@ -131,10 +133,10 @@ Result<ClientResponse> call_over(UniqueFd socket, const ClientCall& call) {
   if (!syntax::is_token(call.method) || !syntax::is_target(call.target)) {
     return Error(Code::kInvalidArgument, "the method or target of a request is malformed");
   }
-  Line line(std::move(socket), call.deadline);
+  BlockingSocket line(std::move(socket), call.deadline);
   std::string request = fmt::format("{} {} HTTP/1.1\r\n", call.method, call.target);
-  for (const auto& [name, value] : call.fields) {
-    if (!syntax::is_token(name) || !syntax::is_field_value(value)) {
+  for (const auto& [name, value] : call.headers) {
+    if (!syntax::is_token(name) || !syntax::is_header_value(value)) {
       return Error(Code::kInvalidArgument, "a field of a request is malformed");
     }
     request += fmt::format("{}: {}\r\n", name, value);
@@ -145,11 +147,11 @@ Result<ClientResponse> call_over(UniqueFd socket, const ClientCall& call) {
   // A server that refuses early may close before it has read everything: its response counts.
   if (!sent.ok() && sent.error().code != Code::kClosed) return sent.error();
   std::string received;
-  TRY_ASSIGN(const AnswerHead head, receive_head(line, received));
+  TRY_ASSIGN(const ParsedResponseHead head, receive_head(line, received));
   ClientResponse response;
   response.status = head.status;
   if (call.method == "HEAD" || head.status == 204 || head.status == 304) return response;
-  TRY_ASSIGN(response.body, receive_body(line, head, std::move(received), call.answer_bytes_max));
+  TRY_ASSIGN(response.body, receive_body(line, head, std::move(received), call.response_bytes_max));
   return response;
 }
 
@@ -159,7 +161,7 @@ Result<ClientResponse> request_over_unix(const std::string& socket_path, std::st
   TRY_ASSIGN(UniqueFd socket, async::connect_unix(socket_path));
   return call_over(std::move(socket), {.method = method,
                                        .target = target,
-                                       .fields = {{"Host", "localhost"}},
+                                       .headers = {{"Host", "localhost"}},
                                        .body = as_bytes(body),
                                        .deadline = Deadline::after(timeout)});
 }

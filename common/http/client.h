@@ -20,10 +20,10 @@ struct ClientCall {
   std::string_view method;
   std::string_view target;
   // Sent as given, and must include "host". Content-Length and Connection are added.
-  std::vector<std::pair<std::string, std::string>> fields;
+  std::vector<std::pair<std::string, std::string>> headers;
   Bytes body;
   Deadline deadline = Deadline::never();  // of the whole exchange
-  size_t answer_bytes_max = 64 * kMiB;    // of its body; kTooLarge beyond
+  size_t response_bytes_max = 64 * kMiB;  // of its body; kTooLarge beyond
 };
 
 // kInvalidArgument for a method, target or header that HTTP does not allow; kTimeout; kClosed if

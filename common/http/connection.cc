@@ -13,8 +13,8 @@
 
 #include "common/base/log.h"
 #include "common/base/parse.h"
+#include "common/http/in_flight_request.h"
 #include "common/http/request_exchange.h"
-#include "common/http/under_way.h"
 
 namespace strata::http {
 namespace {
@@ -92,11 +92,11 @@ Connection::~Connection() {
   shard_.common.connections.fetch_sub(1, std::memory_order_relaxed);
 }
 
-bool Connection::rests(SteadyTime now) const noexcept {
-  return now - began_ > shard_.common.limits.short_patience;
+bool Connection::idle_too_long(SteadyTime now) const noexcept {
+  return now - began_ > shard_.common.limits.stall_timeout;
 }
 
-bool Connection::stands_still(SteadyTime now) noexcept {
+bool Connection::is_stalled(SteadyTime now) noexcept {
   if (channel_.waits_since == SteadyTime()) return false;
   int unsent_bytes = 0;
   const bool known = ioctl(channel_.socket.fd(), SIOCOUTQ, &unsent_bytes) == 0;
@@ -104,7 +104,7 @@ bool Connection::stands_still(SteadyTime now) noexcept {
     channel_.waits_since = now;
     return false;
   }
-  return now - channel_.waits_since > shard_.common.limits.short_patience;
+  return now - channel_.waits_since > shard_.common.limits.stall_timeout;
 }
 
 void Connection::break_off() noexcept {
@@ -125,7 +125,7 @@ async::Task<bool> Connection::secure() {
   std::shared_ptr<const tls::Context> context = shard_.common.tls->get();
   const Status begun = co_await channel_.begin_tls(std::move(context), deadline);
   const bool in_clear = !begun.ok() && begun.error().reason == tls::kReasonNotTls;
-  if (begun.ok() || (in_clear && shard_.common.clear_too)) co_return true;
+  if (begun.ok() || (in_clear && shard_.common.allow_plaintext)) co_return true;
   log::debug("http.tls_refused", {{"peer", peer_}, {"error", begun.error().to_string()}});
   if (!in_clear) co_return false;
   // Reply in plaintext, so that a plain HTTP client can read the error.
@@ -141,18 +141,18 @@ async::Task<void> Connection::run() {
   if (!secured) co_return;
   bool again = true;
   while (again && !shard_.stopping) {
-    const Heard heard = co_await receive_head();
+    const HeadResult heard = co_await receive_head();
     if (broken_off_) co_return;
-    if (heard == Heard::kEnd) {
+    if (heard == HeadResult::kEnd) {
       if (channel_.encryption) say_close_notify(channel_);
       co_return;
     }
     idle_ = false;
-    if (heard == Heard::kRefused) {
+    if (heard == HeadResult::kRefused) {
       co_await refuse();
       again = false;
     } else {
-      again = co_await answer();
+      again = co_await serve_request();
     }
     idle_ = again;
     if (again) prepare_next();
@@ -163,12 +163,12 @@ async::Task<void> Connection::run() {
 void Connection::prepare_next() {
   channel_.shrink();
   if (scratch_.capacity() > kIdleTextMax) scratch_ = std::string();
-  if (head_.target.capacity() > kIdleTextMax || head_.fields.all().capacity() > 64) {
+  if (head_.target.capacity() > kIdleTextMax || head_.headers.all().capacity() > 64) {
     head_ = RequestHead();
   }
 }
 
-async::Task<Connection::Heard> Connection::receive_head() {
+async::Task<Connection::HeadResult> Connection::receive_head() {
   const ServerLimits& limits = shard_.common.limits;
   ReadBuffer& buffer = channel_.buffer;
   HeadScanner scanner(limits.head_bytes_max);
@@ -180,7 +180,7 @@ async::Task<Connection::Heard> Connection::receive_head() {
     const HeadScanner::State state = scanner.scan(as_text(buffer.bytes()));
     if (state == HeadScanner::State::kRefused) {
       refusal_ = scanner.refusal();
-      co_return Heard::kRefused;
+      co_return HeadResult::kRefused;
     }
     if (state == HeadScanner::State::kComplete) break;
     const bool first_bytes = buffer.empty();
@@ -188,38 +188,38 @@ async::Task<Connection::Heard> Connection::receive_head() {
     buffer.reserve(have == buffer.capacity() ? have + 1 : ReadBuffer::kIdleBytes);
     const Result<size_t> got = co_await channel_.fill(deadline);
     if (!got.ok()) {
-      if (got.error().code != Code::kTimeout || first_bytes) co_return Heard::kEnd;
+      if (got.error().code != Code::kTimeout || first_bytes) co_return HeadResult::kEnd;
       refusal_ = {408, "the head did not arrive in time"};
-      co_return Heard::kRefused;
+      co_return HeadResult::kRefused;
     }
-    if (*got == 0) co_return Heard::kEnd;
+    if (*got == 0) co_return HeadResult::kEnd;
     if (first_bytes) {
       began_ = std::chrono::steady_clock::now();
       deadline = Deadline::at(began_ + limits.head_timeout);
     }
   }
   const std::string_view head = as_text(buffer.bytes()).substr(0, scanner.head_size());
-  const std::optional<Refusal> refusal = parse_head(head, limits.fields_max, head_);
+  const std::optional<Refusal> refusal = parse_head(head, limits.headers_max, head_);
   if (refusal) {
     refusal_ = *refusal;
-    co_return Heard::kRefused;
+    co_return HeadResult::kRefused;
   }
-  note_sender(shard_.common.site, address_, channel_.encryption != nullptr, head_);
+  resolve_client(shard_.common.site, address_, channel_.encryption != nullptr, head_);
   buffer.consume(scanner.head_size());
-  co_return Heard::kHead;
+  co_return HeadResult::kHead;
 }
 
-async::Task<bool> Connection::answer() {
+async::Task<bool> Connection::serve_request() {
   shard_.thread.check();
   shard_.ids.next(request_id_);
   RequestExchange exchange(shard_, channel_, head_, request_id_, scratch_);
-  const UnderWay until_reported(exchange);
+  const InFlightRequest until_reported(exchange);
   co_await shard_.common.handler.handle(exchange);
   if (!exchange.responded() && !channel_.broken) {
     ResponseHead head;
     head.status = 500;
     std::string body = shard_.common.handler.refusal(500, "the request was not answered",
-                                                     request_id_, head.fields);
+                                                     request_id_, head.headers);
     const Status sent = co_await exchange.respond(std::move(head), std::move(body));
     static_cast<void>(sent);  // channel_.broken says it
   }
@@ -234,8 +234,8 @@ async::Task<void> Connection::refuse() {
   ResponseHead head;
   head.status = refusal_.status;
   const std::string body =
-      shard_.common.handler.refusal(refusal_.status, refusal_.why, request_id_, head.fields);
-  write_response_head(head, body.size(), ConnectionField::kClose, shard_.date.now(), scratch_);
+      shard_.common.handler.refusal(refusal_.status, refusal_.why, request_id_, head.headers);
+  write_response_head(head, body.size(), ConnectionHeader::kClose, shard_.date.now(), scratch_);
   const Status sent =
       co_await channel_.send(as_bytes(scratch_), as_bytes(body), shard_.common.limits.body_timeout);
   static_cast<void>(sent);  // channel_.broken says it
@@ -282,7 +282,7 @@ async::Task<void> serve_connection(Shard& shard, UniqueFd socket) {
   co_await connection.run();
 }
 
-async::Task<void> turn_away(Shard& shard, UniqueFd socket) {
+async::Task<void> reject_connection(Shard& shard, UniqueFd socket) {
   shard.thread.check();
   Channel channel(async::Socket(std::move(socket)), shard.blocks);
   std::string request_id;
@@ -290,15 +290,15 @@ async::Task<void> turn_away(Shard& shard, UniqueFd socket) {
   ResponseHead head;
   head.status = 503;
   const std::string body = shard.common.handler.refusal(
-      503, "the server has as many connections as it takes: retry later", request_id, head.fields);
+      503, "the server has as many connections as it takes: retry later", request_id, head.headers);
   std::string text;
-  write_response_head(head, body.size(), ConnectionField::kClose, shard.date.now(), text);
+  write_response_head(head, body.size(), ConnectionHeader::kClose, shard.date.now(), text);
   const Deadline end = Deadline::after(kLingerSilence);
   if (shard.common.tls != nullptr) {
     std::shared_ptr<const tls::Context> context = shard.common.tls->get();
     const Status begun = co_await channel.begin_tls(std::move(context), end);
     const bool in_clear = !begun.ok() && begun.error().reason == tls::kReasonNotTls;
-    if (!begun.ok() && !(in_clear && shard.common.clear_too)) co_return;
+    if (!begun.ok() && !(in_clear && shard.common.allow_plaintext)) co_return;
   }
   const Status sent = co_await channel.send(as_bytes(text), as_bytes(body), kLingerSilence);
   if (!sent.ok()) co_return;

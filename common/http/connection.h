@@ -27,22 +27,22 @@ class Connection {
   // Whether no request is in flight, so that closing loses nothing.
   [[nodiscard]] bool idle() const noexcept { return idle_; }
   // Whether the connection has waited limits.stall_timeout for a request to begin.
-  [[nodiscard]] bool rests(SteadyTime now) const noexcept;
+  [[nodiscard]] bool idle_too_long(SteadyTime now) const noexcept;
   // Whether a pending send or receive has made no progress for limits.stall_timeout. Call it
   // periodically: the client's reads are detected by comparing two calls.
-  [[nodiscard]] bool stands_still(SteadyTime now) noexcept;
+  [[nodiscard]] bool is_stalled(SteadyTime now) noexcept;
   // Makes every wait on the socket end soon.
   void break_off() noexcept;
   // Like break_off(), but also discards unsent data, which the kernel would keep for minutes.
   void abandon() noexcept;
 
  private:
-  enum class Heard { kHead, kRefused, kEnd };
+  enum class HeadResult { kHead, kRefused, kEnd };
   // Performs the TLS handshake, if configured. False if the connection is unusable.
   [[nodiscard]] async::Task<bool> secure();
-  [[nodiscard]] async::Task<Heard> receive_head();
+  [[nodiscard]] async::Task<HeadResult> receive_head();
   // Whether the connection can serve another request.
-  [[nodiscard]] async::Task<bool> answer();
+  [[nodiscard]] async::Task<bool> serve_request();
   [[nodiscard]] async::Task<void> refuse();
   // Drains input before closing. Otherwise the kernel resets a peer that is still sending, which
   // can destroy the last response in transit.
@@ -68,6 +68,6 @@ class Connection {
 [[nodiscard]] async::Task<void> serve_connection(Shard& shard, UniqueFd socket);
 
 // Sends 503 on a connection over the limit, and closes it.
-[[nodiscard]] async::Task<void> turn_away(Shard& shard, UniqueFd socket);
+[[nodiscard]] async::Task<void> reject_connection(Shard& shard, UniqueFd socket);
 
 }  // namespace strata::http

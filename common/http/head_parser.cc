@@ -19,7 +19,7 @@ constexpr uint64_t kContentLengthMax = std::numeric_limits<int64_t>::max();
 constexpr std::string_view kAbsolutePrefix = "http://";
 constexpr char kTlsHandshake = 0x16;
 // Enough for any client seen; more headers grow the list.
-constexpr size_t kUsualFields = 16;
+constexpr size_t kUsualHeaders = 16;
 constexpr std::string_view kExclusive = "Content-Length and Transfer-Encoding exclude each other";
 
 Refusal bad(std::string_view why) noexcept {
@@ -56,7 +56,7 @@ struct Control {
   bool expect_continue = false;
 };
 
-void note_connection(std::string_view list, Control& control) noexcept {
+void parse_connection_header(std::string_view list, Control& control) noexcept {
   while (!list.empty()) {
     const size_t comma = list.find(',');
     const std::string_view option = trim(list.substr(0, comma));
@@ -66,9 +66,9 @@ void note_connection(std::string_view list, Control& control) noexcept {
   }
 }
 
-Control gather(const Fields& fields) noexcept {
+Control gather(const Headers& headers) noexcept {
   Control control;
-  for (const auto& [lower_name, value] : fields.all()) {
+  for (const auto& [lower_name, value] : headers.all()) {
     const std::string_view name = lower_name;
     if (name == "host") {
       ++control.hosts;
@@ -80,7 +80,7 @@ Control gather(const Fields& fields) noexcept {
       ++control.encodings;
       control.encoding = value;
     } else if (name == "connection") {
-      note_connection(value, control);
+      parse_connection_header(value, control);
     } else if (name == "expect" && ascii_iequals(value, "100-continue")) {
       control.expect_continue = true;
     }
@@ -88,7 +88,7 @@ Control gather(const Fields& fields) noexcept {
   return control;
 }
 
-MaybeRefusal judge_host(const Control& control, std::string_view authority, int minor) noexcept {
+MaybeRefusal validate_host(const Control& control, std::string_view authority, int minor) noexcept {
   if (control.hosts > 1) return bad("the Host field is repeated");
   if (control.hosts == 0) {
     if (minor >= 1) return bad("the Host field is missing");
@@ -101,7 +101,7 @@ MaybeRefusal judge_host(const Control& control, std::string_view authority, int 
   return std::nullopt;
 }
 
-MaybeRefusal judge_framing(const Control& control, RequestHead& out) noexcept {
+MaybeRefusal validate_framing(const Control& control, RequestHead& out) noexcept {
   if (control.encodings > 0 && control.lengths > 0) {
     return bad(kExclusive);
   }
@@ -158,7 +158,7 @@ std::string_view explain(const boost::beast::error_code& error) noexcept {
 
 class RequestParser final : public BeastParser<true> {
  public:
-  RequestParser(size_t fields_max, RequestHead& out) : fields_max_(fields_max), out_(out) {}
+  RequestParser(size_t headers_max, RequestHead& out) : headers_max_(headers_max), out_(out) {}
 
   [[nodiscard]] MaybeRefusal parse(std::string_view head) {
     ErrorCode error;
@@ -173,7 +173,7 @@ class RequestParser final : public BeastParser<true> {
   [[nodiscard]] std::string_view authority() const noexcept { return authority_; }
 
  private:
-  void on_request_impl(Verb /*verb*/, Text method, Text target, int version,
+  void on_request_impl(Method /*id*/, Text method, Text target, int version,
                        ErrorCode& error) override {
     out_.method = to_std(method);
     out_.minor_version = version % 10;
@@ -181,7 +181,7 @@ class RequestParser final : public BeastParser<true> {
     if (refusal_) error = boost::beast::http::error::bad_target;
   }
   void on_field_impl(Field /*field*/, Text name, Text value, ErrorCode& error) override {
-    if (out_.fields.all().size() == fields_max_) {
+    if (out_.headers.all().size() == headers_max_) {
       refusal_ = Refusal{431, "the head has too many fields"};
       error = boost::beast::http::error::header_limit;
       return;
@@ -191,17 +191,17 @@ class RequestParser final : public BeastParser<true> {
       out_.spelled.emplace_back(to_std(name));
     }
     if (to_std(name) == "expect") out_.expect_in_lower_case = true;
-    out_.fields.add(std::move(lower), std::string(to_std(value)));
+    out_.headers.add(std::move(lower), std::string(to_std(value)));
   }
 
   // Whether the header that failed did so because the other one of the two stands before it.
   [[nodiscard]] bool excluded(const ErrorCode& error) const noexcept {
     using Failure = boost::beast::http::error;
-    return (error == Failure::bad_content_length && out_.fields.count("transfer-encoding") > 0) ||
-           (error == Failure::bad_transfer_encoding && out_.fields.count("content-length") > 0);
+    return (error == Failure::bad_content_length && out_.headers.count("transfer-encoding") > 0) ||
+           (error == Failure::bad_transfer_encoding && out_.headers.count("content-length") > 0);
   }
 
-  size_t fields_max_;
+  size_t headers_max_;
   RequestHead& out_;
   std::string_view authority_;
   MaybeRefusal refusal_;
@@ -217,7 +217,7 @@ std::optional<std::string> with_plain_connection(std::string_view head) {
     for (size_t at = lower.find(name); at != std::string::npos; at = lower.find(name, at)) {
       for (at += name.size(); at < plain.size() && plain[at] != '\r'; ++at) {
         const bool parts =
-            syntax::is_field_value_byte(plain[at]) && !syntax::is_token_byte(plain[at]);
+            syntax::is_header_value_byte(plain[at]) && !syntax::is_token_byte(plain[at]);
         if (parts) plain[at] = ',';
       }
     }
@@ -230,9 +230,9 @@ std::optional<std::string> with_plain_connection(std::string_view head) {
 void start_anew(RequestHead& head) {
   RequestHead fresh;
   fresh.keep_alive = false;
-  fresh.fields = std::move(head.fields);
-  fresh.fields.clear();
-  fresh.fields.reserve(kUsualFields);
+  fresh.headers = std::move(head.headers);
+  fresh.headers.clear();
+  fresh.headers.reserve(kUsualHeaders);
   for (const auto text : {&RequestHead::target, &RequestHead::path, &RequestHead::query}) {
     (fresh.*text).swap(head.*text);
     (fresh.*text).clear();
@@ -240,20 +240,20 @@ void start_anew(RequestHead& head) {
   head = std::move(fresh);
 }
 
-class AnswerParser final : public BeastParser<false> {
+class ResponseParser final : public BeastParser<false> {
  public:
-  [[nodiscard]] Result<AnswerHead> parse(std::string_view head) {
+  [[nodiscard]] Result<ParsedResponseHead> parse(std::string_view head) {
     ErrorCode error;
     feed(head, error);
-    if (error) return bad_answer(explain(error));
-    if (other_coding_) return bad_answer("its transfer coding is unknown");
+    if (error) return bad_response(explain(error));
+    if (other_coding_) return bad_response("its transfer coding is unknown");
     out_.chunked = this->chunked();
     if (const auto length = this->content_length()) out_.length = *length;
     return out_;
   }
 
  private:
-  static Error bad_answer(std::string_view why) {
+  static Error bad_response(std::string_view why) {
     return Error(Code::kInternal, fmt::format("the server's answer is not HTTP: {}", why));
   }
   void on_response_impl(int status, Text /*reason*/, int /*version*/,
@@ -265,7 +265,7 @@ class AnswerParser final : public BeastParser<false> {
     other_coding_ = other_coding_ || !ascii_iequals(to_std(value), "chunked");
   }
 
-  AnswerHead out_;
+  ParsedResponseHead out_;
   bool other_coding_ = false;
 };
 
@@ -314,18 +314,18 @@ HeadScanner::State HeadScanner::scan(std::string_view buffer) noexcept {
   return State::kMore;
 }
 
-std::optional<Refusal> parse_head(std::string_view head, size_t fields_max, RequestHead& out) {
+std::optional<Refusal> parse_head(std::string_view head, size_t headers_max, RequestHead& out) {
   start_anew(out);
   if (head.starts_with("\r\n")) head.remove_prefix(2);
-  RequestParser parser(fields_max, out);
+  RequestParser parser(headers_max, out);
   if (MaybeRefusal refusal = parser.parse(head)) {
     const std::optional<std::string> plain = with_plain_connection(head);
-    return plain ? parse_head(*plain, fields_max, out) : refusal;
+    return plain ? parse_head(*plain, headers_max, out) : refusal;
   }
-  const Control control = gather(out.fields);
+  const Control control = gather(out.headers);
   const std::string_view authority = parser.authority();
-  if (MaybeRefusal refusal = judge_host(control, authority, out.minor_version)) return refusal;
-  if (MaybeRefusal refusal = judge_framing(control, out)) return refusal;
+  if (MaybeRefusal refusal = validate_host(control, authority, out.minor_version)) return refusal;
+  if (MaybeRefusal refusal = validate_framing(control, out)) return refusal;
   if (out.minor_version >= 1) {
     out.expect_continue = control.expect_continue;
     out.keep_alive = !control.close;
@@ -335,8 +335,8 @@ std::optional<Refusal> parse_head(std::string_view head, size_t fields_max, Requ
   return std::nullopt;
 }
 
-Result<AnswerHead> parse_answer_head(std::string_view head) {
-  return AnswerParser().parse(head);
+Result<ParsedResponseHead> parse_response_head(std::string_view head) {
+  return ResponseParser().parse(head);
 }
 
 }  // namespace strata::http

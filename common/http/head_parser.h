@@ -59,19 +59,19 @@ class HeadScanner {
 // missing, repeated, empty or malformed Host, or one that differs from the authority of an absolute
 // target (400); Content-Length repeated (even identically), not plain digits, above 2^63-1, or
 // together with Transfer-Encoding (400); Transfer-Encoding repeated or in HTTP/1.0 (400) or other
-// than exactly "chunked" (501); more than fields_max headers (431); versions other than 1.0 and 1.1
-// (505). An Expect other than 100-continue is ignored. Targets are paths ("/...") or absolute http
-// URIs, whose path is taken; "*" and authority targets are refused (400).
-[[nodiscard]] std::optional<Refusal> parse_head(std::string_view head, size_t fields_max,
+// than exactly "chunked" (501); more than headers_max headers (431); versions other than 1.0
+// and 1.1 (505). An Expect other than 100-continue is ignored. Targets are paths ("/...") or
+// absolute http URIs, whose path is taken; "*" and authority targets are refused (400).
+[[nodiscard]] std::optional<Refusal> parse_head(std::string_view head, size_t headers_max,
                                                 RequestHead& out);
 
 // The status and body framing of a response, for clients.
-struct AnswerHead {
+struct ParsedResponseHead {
   int status = 0;
   std::optional<uint64_t> length;  // absent: chunked, or up to the end of the stream
   bool chunked = false;
 };
 // head: with its empty line.
-[[nodiscard]] Result<AnswerHead> parse_answer_head(std::string_view head);
+[[nodiscard]] Result<ParsedResponseHead> parse_response_head(std::string_view head);
 
 }  // namespace strata::http

@@ -58,30 +58,30 @@ constexpr std::pair<int, std::string_view> kStatusTexts[] = {
 
 }  // namespace
 
-void Fields::add(std::string name, std::string value) {
-  fields_.emplace_back(std::move(name), std::move(value));
+void Headers::add(std::string name, std::string value) {
+  headers_.emplace_back(std::move(name), std::move(value));
 }
 
-void Fields::set(std::string_view name, std::string value) {
-  std::erase_if(fields_, [name](const auto& field) { return field.first == name; });
-  fields_.emplace_back(std::string(name), std::move(value));
+void Headers::set(std::string_view name, std::string value) {
+  std::erase_if(headers_, [name](const auto& header) { return header.first == name; });
+  headers_.emplace_back(std::string(name), std::move(value));
 }
 
-const std::string* Fields::find(std::string_view name) const noexcept {
-  for (const auto& [field_name, value] : fields_) {
-    if (field_name == name) return &value;
+const std::string* Headers::find(std::string_view name) const noexcept {
+  for (const auto& [header_name, value] : headers_) {
+    if (header_name == name) return &value;
   }
   return nullptr;
 }
 
-std::string_view Fields::get(std::string_view name) const noexcept {
+std::string_view Headers::get(std::string_view name) const noexcept {
   const std::string* const value = find(name);
   return value == nullptr ? std::string_view() : std::string_view(*value);
 }
 
-size_t Fields::count(std::string_view name) const noexcept {
+size_t Headers::count(std::string_view name) const noexcept {
   size_t found = 0;
-  for (const auto& field : fields_) found += field.first == name ? 1 : 0;
+  for (const auto& header : headers_) found += header.first == name ? 1 : 0;
   return found;
 }
 
@@ -92,7 +92,7 @@ void RequestHead::set_target(std::string_view path_and_query) {
   target = path_and_query;
 }
 
-void RequestHead::take_sender_of(const RequestHead& outer) {
+void RequestHead::copy_client_from(const RequestHead& outer) {
   client = outer.client;
   secure = outer.secure;
   public_url = outer.public_url;

@@ -11,7 +11,7 @@
 namespace strata::http {
 
 // Header names in lower case; values without surrounding white space; in the order received.
-class Fields {
+class Headers {
  public:
   void add(std::string name, std::string value);       // the name in lower case
   void set(std::string_view name, std::string value);  // replaces every header of the name
@@ -20,13 +20,13 @@ class Fields {
   [[nodiscard]] std::string_view get(std::string_view name) const noexcept;  // "" if absent
   [[nodiscard]] size_t count(std::string_view name) const noexcept;
   [[nodiscard]] const std::vector<std::pair<std::string, std::string>>& all() const noexcept {
-    return fields_;
+    return headers_;
   }
-  void clear() noexcept { fields_.clear(); }
-  void reserve(size_t count) { fields_.reserve(count); }
+  void clear() noexcept { headers_.clear(); }
+  void reserve(size_t count) { headers_.reserve(count); }
 
  private:
-  std::vector<std::pair<std::string, std::string>> fields_;
+  std::vector<std::pair<std::string, std::string>> headers_;
 };
 
 struct RequestHead {
@@ -34,7 +34,7 @@ struct RequestHead {
   std::string target;  // as on the request line: path and query, still encoded
   std::string path;    // the target up to '?', still encoded
   std::string query;   // after '?', still encoded
-  Fields fields;
+  Headers headers;
   int minor_version = 1;  // HTTP/1.0 or HTTP/1.1
   bool keep_alive = true;
   std::optional<uint64_t> content_length;  // absent: no body, or chunked
@@ -51,12 +51,12 @@ struct RequestHead {
   // Sets path and query too.
   void set_target(std::string_view path_and_query);
   // Gives a nested request the outer request's client.
-  void take_sender_of(const RequestHead& outer);
+  void copy_client_from(const RequestHead& outer);
 };
 
 struct ResponseHead {
   int status = 200;
-  Fields fields;  // without Content-Length, Connection, Date: the server adds them
+  Headers headers;  // without Content-Length, Connection, Date: the server adds them
 };
 
 // "OK" for 200; "Unknown" for what RFC 9110 does not name.

@@ -45,8 +45,8 @@ std::optional<std::string> take_value(std::string_view& list) {
 
 }  // namespace
 
-std::optional<Fields> parse_typed_field(std::string_view value) {
-  Fields parameters;
+std::optional<Headers> parse_header_parameters(std::string_view value) {
+  Headers parameters;
   while (!value.empty()) {
     const size_t stop = std::min(value.find_first_of(";="), value.size());
     std::string name = ascii_lower(trim(value.substr(0, stop)));
@@ -61,7 +61,7 @@ std::optional<Fields> parse_typed_field(std::string_view value) {
 }
 
 Result<std::string> boundary_of(std::string_view content_type, std::string_view kind) {
-  const std::optional<Fields> type = parse_typed_field(content_type);
+  const std::optional<Headers> type = parse_header_parameters(content_type);
   if (!type || type->all().front().first != kind) {
     return Error(Code::kInvalidArgument, "The Content-Type is not " + std::string(kind) + ".");
   }
@@ -153,7 +153,7 @@ Result<MultipartScanner::Event> MultipartScanner::scan_delimiter(char byte) {
   if (++parts_ > kPartsMax) return Error(Code::kTooLarge, "The body has too many parts.");
   state_ = State::kHead;
   head_bytes_ = 0;
-  fields_.clear();
+  headers_.clear();
   return Event{};
 }
 
@@ -182,7 +182,7 @@ Result<MultipartScanner::Event> MultipartScanner::scan_head(char byte) {
 Status MultipartScanner::add_head_line(std::string_view line) {
   const size_t colon = line.find(':');
   if (colon == std::string_view::npos || !syntax::is_token(line.substr(0, colon)) ||
-      !syntax::is_field_value(line.substr(colon + 1))) {
+      !syntax::is_header_value(line.substr(colon + 1))) {
     return malformed_parts("a header line is malformed");
   }
   std::string name = ascii_lower(line.substr(0, colon));
@@ -191,7 +191,7 @@ Status MultipartScanner::add_head_line(std::string_view line) {
       !ascii_iequals(value, "8bit") && !ascii_iequals(value, "7bit")) {
     return malformed_parts("a part has a transfer encoding");
   }
-  fields_.add(std::move(name), std::string(value));
+  headers_.add(std::move(name), std::string(value));
   return {};
 }
 

@@ -21,7 +21,7 @@ inline constexpr size_t kBoundaryBytesMax = 70;
 // Parses "kind; name=value; ...", as in Content-Type and Content-Disposition. The kind becomes the
 // first name, without a value. Names are lower-cased. Nullopt for unterminated quotes or duplicate
 // names.
-[[nodiscard]] std::optional<Fields> parse_typed_field(std::string_view value);
+[[nodiscard]] std::optional<Headers> parse_header_parameters(std::string_view value);
 
 // The boundary that a Content-Type of this kind ("multipart/mixed") names: 1 to 70 of the
 // characters that RFC 2046 allows. kInvalidArgument for another type or a bad boundary.
@@ -38,7 +38,7 @@ class MultipartScanner {
 
   enum class EventType {
     kNeedMore,  // all of the input was used
-    kPart,      // a part begins: fields()
+    kPart,      // a part begins: headers()
     kData,      // bytes of it
     kPartEnd,
     kEnd,  // the last boundary: what follows belongs to no part
@@ -55,7 +55,7 @@ class MultipartScanner {
   // again.
   [[nodiscard]] Result<Event> next(Bytes& input);
   // The headers of the current part.
-  [[nodiscard]] const Fields& fields() const noexcept { return fields_; }
+  [[nodiscard]] const Headers& headers() const noexcept { return headers_; }
 
  private:
   enum class State { kData, kDelimiter, kHead, kEnd };
@@ -76,7 +76,7 @@ class MultipartScanner {
   size_t parts_ = 0;
   size_t head_bytes_ = 0;  // of the part's head, or of the preamble
   std::string line_;
-  Fields fields_;
+  Headers headers_;
 };
 
 inline constexpr std::string_view kPartTooLongReason = "part_too_long";
@@ -93,7 +93,7 @@ class MultipartReader {
 
   // Never kNeedMore: a body that ends before its last boundary is malformed.
   [[nodiscard]] async::Task<Result<MultipartScanner::Event>> next();
-  [[nodiscard]] const Fields& fields() const noexcept { return scanner_.fields(); }
+  [[nodiscard]] const Headers& headers() const noexcept { return scanner_.headers(); }
   // After kPart: all of its data. kTooLarge with kPartTooLongReason beyond so many bytes.
   [[nodiscard]] async::Task<Result<std::string>> read_part(size_t bytes_max);
   // After kEnd: reads the body to its end, where its checksums are verified.

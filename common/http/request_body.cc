@@ -40,27 +40,27 @@ async::Task<Status> RequestBody::send_continue() {
   co_return sent;
 }
 
-Deadline RequestBody::patience(SteadyTime now) const noexcept {
+Deadline RequestBody::receive_deadline(SteadyTime now) const noexcept {
   const std::chrono::milliseconds earned(waited_bytes_ * 1000 / limits_.body_bytes_per_second_min);
   return Deadline::at(now + std::min<Duration>(timeout_, limits_.body_grace + earned - waited_));
 }
 
-async::Task<Result<Bytes>> RequestBody::receive(async::PieceRoom* room) {
+async::Task<Result<Bytes>> RequestBody::receive(async::BufferProvider* provider) {
   // Large bodies in large pieces; a small one in what the connection holds anyway, or a little
   // more.
   const bool large = chunked_ || left_ > ReadBuffer::kLeanBytes;
   const SteadyTime began = std::chrono::steady_clock::now();
   Result<size_t> got = size_t{0};
   Bytes piece;
-  if (large && room != nullptr) {
-    const RoomToFill wanted{room, left_};
-    got = co_await channel_.fill_room(wanted, piece, patience(began));
+  if (large && provider != nullptr) {
+    const ExternalBuffer wanted{provider, left_};
+    got = co_await channel_.fill_external(wanted, piece, receive_deadline(began));
   } else if (large) {
-    got = co_await channel_.fill_large(patience(began));
+    got = co_await channel_.fill_large(receive_deadline(began));
   } else {
     const bool fits = left_ <= ReadBuffer::kIdleBytes;
     channel_.buffer.reserve(fits ? ReadBuffer::kIdleBytes : ReadBuffer::kLeanBytes);
-    got = co_await channel_.fill(patience(began));
+    got = co_await channel_.fill(receive_deadline(began));
   }
   if (!got.ok()) co_return std::move(got).error();
   waited_ += std::chrono::steady_clock::now() - began;
@@ -71,7 +71,7 @@ async::Task<Result<Bytes>> RequestBody::receive(async::PieceRoom* room) {
   co_return piece;
 }
 
-async::Task<Result<Bytes>> RequestBody::next_piece(async::PieceRoom* room) {
+async::Task<Result<Bytes>> RequestBody::next_piece(async::BufferProvider* provider) {
   release();
   if (failed_) co_return Error(Code::kClosed, "the body ended in an error before");
   if (done_) co_return Bytes();
@@ -87,14 +87,14 @@ async::Task<Result<Bytes>> RequestBody::next_piece(async::PieceRoom* room) {
     failed_ = !piece.ok();
     co_return piece;
   }
-  Result<Bytes> piece = co_await next_of_length(room);
+  Result<Bytes> piece = co_await next_of_length(provider);
   failed_ = !piece.ok();
   co_return piece;
 }
 
-async::Task<Result<Bytes>> RequestBody::next_of_length(async::PieceRoom* room) {
+async::Task<Result<Bytes>> RequestBody::next_of_length(async::BufferProvider* provider) {
   if (channel_.buffer.empty()) {
-    CO_TRY_ASSIGN(const Bytes elsewhere, co_await receive(room));
+    CO_TRY_ASSIGN(const Bytes elsewhere, co_await receive(provider));
     if (!elsewhere.empty()) {
       left_ -= elsewhere.size();
       done_ = left_ == 0;

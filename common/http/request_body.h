@@ -20,8 +20,8 @@ class RequestBody final : public async::ByteSource {
   RequestBody(Channel& channel, const RequestHead& head, const ServerLimits& limits) noexcept;
 
   [[nodiscard]] async::Task<Result<Bytes>> next() override { return next_piece(nullptr); }
-  [[nodiscard]] async::Task<Result<Bytes>> next_into(async::PieceRoom& room) override {
-    return next_piece(&room);
+  [[nodiscard]] async::Task<Result<Bytes>> next_into(async::BufferProvider& provider) override {
+    return next_piece(&provider);
   }
 
   // Suppresses "100 Continue" once the response has begun.
@@ -38,13 +38,13 @@ class RequestBody final : public async::ByteSource {
 
  private:
   // When the next receive must have ended.
-  [[nodiscard]] Deadline patience(SteadyTime now) const noexcept;
+  [[nodiscard]] Deadline receive_deadline(SteadyTime now) const noexcept;
   // provider: supplies a buffer for the piece; may be null.
-  [[nodiscard]] async::Task<Result<Bytes>> next_piece(async::PieceRoom* room);
+  [[nodiscard]] async::Task<Result<Bytes>> next_piece(async::BufferProvider* provider);
   // Receives into the channel's buffer, or into the provider's and then returns that piece.
-  [[nodiscard]] async::Task<Result<Bytes>> receive(async::PieceRoom* room);
+  [[nodiscard]] async::Task<Result<Bytes>> receive(async::BufferProvider* provider);
   [[nodiscard]] async::Task<Status> send_continue();
-  [[nodiscard]] async::Task<Result<Bytes>> next_of_length(async::PieceRoom* room);
+  [[nodiscard]] async::Task<Result<Bytes>> next_of_length(async::BufferProvider* provider);
   [[nodiscard]] async::Task<Result<Bytes>> next_of_chunks();
 
   Channel& channel_;

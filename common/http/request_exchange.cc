@@ -55,13 +55,13 @@ void RequestExchange::begin(const ResponseHead& head, std::optional<uint64_t> le
   status_ = head.status;
   closing_ = must_close() || (streaming_ && !chunked);
   body_.forbid_continue();
-  ConnectionField field = ConnectionField::kNone;
+  ConnectionHeader header = ConnectionHeader::kNone;
   if (closing_) {
-    field = ConnectionField::kClose;
+    header = ConnectionHeader::kClose;
   } else if (head_.minor_version == 0) {
-    field = ConnectionField::kKeepAlive;
+    header = ConnectionHeader::kKeepAlive;
   }
-  write_response_head(head, length, field, shard_.date.now(), scratch_, chunked);
+  write_response_head(head, length, header, shard_.date.now(), scratch_, chunked);
   // Without a body nothing triggers "100 Continue", but botocore then misreads the next response on
   // the connection.
   if (head_.expect_continue && !head_.chunked && head_.content_length.value_or(0) == 0) {
@@ -69,7 +69,7 @@ void RequestExchange::begin(const ResponseHead& head, std::optional<uint64_t> le
   }
 }
 
-void RequestExchange::take_back() noexcept {
+void RequestExchange::undo_begin() noexcept {
   responded_ = false;
   status_ = 0;
 }
@@ -78,7 +78,7 @@ Error RequestExchange::break_off(Error error) noexcept {
   if (sent_any_) {
     channel_.broken = true;
   } else {
-    take_back();
+    undo_begin();
   }
   return error;
 }

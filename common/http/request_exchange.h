@@ -44,7 +44,7 @@ class RequestExchange final : public Exchange {
   // Decides whether the connection stays open and writes the head into scratch_.
   void begin(const ResponseHead& head, std::optional<uint64_t> length, bool chunked = false);
   // Undoes a begin() that has sent nothing, so that the handler can send another response.
-  void take_back() noexcept;
+  void undo_begin() noexcept;
   [[nodiscard]] async::Task<Status> send(Bytes first, Bytes second);
   [[nodiscard]] async::Task<Result<async::PieceToSend>> next_piece(async::ByteSource& body,
                                                                    bool with_head);

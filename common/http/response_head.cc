@@ -14,11 +14,11 @@
 namespace strata::http {
 namespace {
 
-constexpr std::array<std::string_view, 4> kOwnFields = {"content-length", "transfer-encoding",
-                                                        "connection", "date"};
+constexpr std::array<std::string_view, 4> kOwnHeaders = {"content-length", "transfer-encoding",
+                                                         "connection", "date"};
 
-bool is_own_field(std::string_view name) noexcept {
-  for (const std::string_view own : kOwnFields) {
+bool is_own_header(std::string_view name) noexcept {
+  for (const std::string_view own : kOwnHeaders) {
     if (name.size() == own.size() && ascii_iequals(name, own)) return true;
   }
   return false;
@@ -30,7 +30,7 @@ constexpr size_t kOwnBytesMax = 160;
 // Writes into a preallocated buffer.
 class HeadWriter {
  public:
-  explicit HeadWriter(char* room) noexcept : end_(room) {}
+  explicit HeadWriter(char* buffer) noexcept : end_(buffer) {}
   [[nodiscard]] const char* end() const noexcept { return end_; }
 
   HeadWriter& text(std::string_view bytes) noexcept {
@@ -56,8 +56,8 @@ class HeadWriter {
     return *this;
   }
   HeadWriter& value(std::string_view bytes) noexcept {
-    if (syntax::is_field_value(bytes)) return text(bytes);
-    for (const char byte : bytes) *end_++ = syntax::is_field_value_byte(byte) ? byte : ' ';
+    if (syntax::is_header_value(bytes)) return text(bytes);
+    for (const char byte : bytes) *end_++ = syntax::is_header_value_byte(byte) ? byte : ' ';
     return *this;
   }
 
@@ -94,18 +94,18 @@ bool status_has_body(int status) noexcept {
 }
 
 void write_response_head(const ResponseHead& head, std::optional<uint64_t> length,
-                         ConnectionField connection, std::string_view date, std::string& out,
+                         ConnectionHeader connection, std::string_view date, std::string& out,
                          bool chunked) {
   CHECK(head.status >= 100 && head.status <= 999, "an HTTP status has three digits");
   const std::string_view reason = status_text(head.status);
-  size_t room = kOwnBytesMax + reason.size() + date.size();
-  for (const auto& [name, value] : head.fields.all()) room += name.size() + value.size() + 4;
-  out.resize(room);
+  size_t buffer = kOwnBytesMax + reason.size() + date.size();
+  for (const auto& [name, value] : head.headers.all()) buffer += name.size() + value.size() + 4;
+  out.resize(buffer);
   HeadWriter to(out.data());
   to.text("HTTP/1.1 ").number(head.status).text(" ").text(reason).text("\r\n");
   bool names_server = false;
-  for (const auto& [name, value] : head.fields.all()) {
-    if (is_own_field(name)) continue;
+  for (const auto& [name, value] : head.headers.all()) {
+    if (is_own_header(name)) continue;
     if (!syntax::is_token(name)) {
       log::warning("http.response_field_dropped", {{"why", "its name is not a token"}});
       continue;
@@ -117,11 +117,11 @@ void write_response_head(const ResponseHead& head, std::optional<uint64_t> lengt
   if (!names_server) to.text("Server: Strata\r\n");
   if (length) to.text("Content-Length: ").number(*length).text("\r\n");
   if (chunked) to.text("Transfer-Encoding: chunked\r\n");
-  if (connection == ConnectionField::kClose) to.text("Connection: close\r\n");
-  if (connection == ConnectionField::kKeepAlive) to.text("Connection: keep-alive\r\n");
+  if (connection == ConnectionHeader::kClose) to.text("Connection: close\r\n");
+  if (connection == ConnectionHeader::kKeepAlive) to.text("Connection: keep-alive\r\n");
   to.text("\r\n");
   const auto written = static_cast<size_t>(to.end() - out.data());
-  CHECK(written <= room);
+  CHECK(written <= buffer);
   out.resize(written);
 }
 

@@ -23,7 +23,7 @@ class DateText {
 };
 [[nodiscard]] std::string http_date(time_t seconds);
 
-enum class ConnectionField { kNone, kClose, kKeepAlive };
+enum class ConnectionHeader { kNone, kClose, kKeepAlive };
 
 // Whether a response of the status has content at all (RFC 9110 section 6.4.1).
 [[nodiscard]] bool status_has_body(int status) noexcept;
@@ -33,7 +33,7 @@ enum class ConnectionField { kNone, kClose, kKeepAlive };
 // a header whose name is no token is dropped and logged; control bytes in values become spaces.
 // length: the Content-Length, or absent for none; chunked: says that the body comes in chunks.
 void write_response_head(const ResponseHead& head, std::optional<uint64_t> length,
-                         ConnectionField connection, std::string_view date, std::string& out,
+                         ConnectionHeader connection, std::string_view date, std::string& out,
                          bool chunked = false);
 
 }  // namespace strata::http

@@ -15,7 +15,7 @@
 #include "common/base/random.h"
 #include "common/http/connection.h"
 #include "common/http/shard.h"
-#include "common/http/stall_watch.h"
+#include "common/http/stall_monitor.h"
 
 namespace strata::http {
 namespace {
@@ -23,7 +23,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // How many over-limit connections get a 503 at a time. Further ones are closed silently.
-constexpr uint64_t kTurnedAwayMax = 64;
+constexpr uint64_t kRejectionsMax = 64;
 // The pause after a failed accept, which mostly means that no descriptors are left.
 constexpr Duration kAcceptPause = 20ms;
 // A server with a connection limit this low is for operators, and has priority for file
@@ -57,9 +57,9 @@ class Countdown {
 
 // Signals the countdown when the task group is empty. The signal goes through the loop's queue, so
 // that the last task's frames are destroyed first.
-async::detail::Detached tell_when_empty(async::EventLoop& loop, async::Gate& gate,
+async::detail::Detached tell_when_empty(async::EventLoop& loop, async::TaskGroup& tasks,
                                         std::shared_ptr<Countdown> countdown) {
-  co_await gate.empty();
+  co_await tasks.empty();
   loop.post([countdown] { countdown->done(); });
 }
 
@@ -83,9 +83,9 @@ std::optional<async::Listener> ipv6_loopback_beside(const async::Listener& liste
 
 struct Server::Impl {
   Impl(std::vector<async::EventLoop*> loops, async::Listener listening, Handler& handler,
-       Observer* observer, ServerLimits limits, const tls::CurrentContext* tls, bool clear_too,
-       Site site)
-      : common{handler, observer, limits, tls, clear_too, std::move(site)},
+       Observer* observer, ServerLimits limits, const tls::CurrentContext* tls,
+       bool allow_plaintext, Site site)
+      : common{handler, observer, limits, tls, allow_plaintext, std::move(site)},
         listener(std::move(listening)),
         ipv6_listener(ipv6_loopback_beside(listener)) {
     common.ipv6_loopback_too = ipv6_listener.has_value();
@@ -95,13 +95,13 @@ struct Server::Impl {
     for (size_t i = 0; i < loops.size(); ++i) {
       shards.push_back(
           std::make_unique<Shard>(*loops[i], common, RequestIds(seed, i, loops.size())));
-      watches.push_back(std::make_unique<StallWatch>(*shards.back()));
+      monitors.push_back(std::make_unique<StallMonitor>(*shards.back()));
     }
   }
 
   [[nodiscard]] async::Task<void> accept_connections(async::Listener& from);
   [[nodiscard]] async::Task<UniqueFd> hold_back(UniqueFd socket);
-  [[nodiscard]] bool has_room_for(const UniqueFd& socket) const noexcept {
+  [[nodiscard]] bool has_descriptors_for(const UniqueFd& socket) const noexcept {
     const bool operators = common.limits.connections_max <= kOperatorsMax;
     return may_use(socket.get(),
                    operators ? DescriptorUse::kObjectFile : DescriptorUse::kConnection);
@@ -115,11 +115,11 @@ struct Server::Impl {
   async::Listener listener;
   std::optional<async::Listener> ipv6_listener;
   std::vector<std::unique_ptr<Shard>> shards;
-  std::vector<std::unique_ptr<StallWatch>> watches;  // one for each
+  std::vector<std::unique_ptr<StallMonitor>> monitors;  // one for each
   // The rest belongs to the first loop.
   ThreadChecker first_loop;
-  async::Gate accept_gate;
-  async::Gate turned_away;
+  async::TaskGroup accept_tasks;
+  async::TaskGroup turned_away;
   size_t next_shard GUARDED_BY(first_loop) = 0;
   bool scarce GUARDED_BY(first_loop) = false;  // the last connection had to wait for descriptors
   // These belong to the owner's thread.
@@ -135,7 +135,7 @@ async::Task<void> Server::Impl::accept_connections(async::Listener& from) {
     if (accepted.ok()) {
       failing = false;
       UniqueFd socket(static_cast<int>(*accepted));
-      if (has_room_for(socket)) {
+      if (has_descriptors_for(socket)) {
         scarce = false;
       } else {
         socket = co_await hold_back(std::move(socket));
@@ -160,19 +160,19 @@ async::Task<UniqueFd> Server::Impl::hold_back(UniqueFd socket) {
                  {{"limit", descriptors_max()},
                   {"note", "new connections wait for others to end; raise ulimit -n for more"}});
   }
-  while (!has_room_for(socket)) {
+  while (!has_descriptors_for(socket)) {
     if (common.stopping.load(std::memory_order_acquire)) break;
     report_descriptor_shortage();
     co_await async::sleep_until(Deadline::after(kAcceptPause));
-    socket = moved_down(std::move(socket));
+    socket = dup_to_lowest(std::move(socket));
   }
   co_return std::move(socket);
 }
 
 void Server::Impl::deal(UniqueFd socket) {
   if (common.connections.load(std::memory_order_relaxed) >= common.limits.connections_max) {
-    if (turned_away.inside() < kTurnedAwayMax) {
-      async::spawn(turned_away, turn_away(*shards.front(), std::move(socket)));
+    if (turned_away.active() < kRejectionsMax) {
+      async::spawn(turned_away, reject_connection(*shards.front(), std::move(socket)));
     }
     return;
   }
@@ -189,7 +189,7 @@ void Server::Impl::deal(UniqueFd socket) {
 
 void Server::Impl::adopt(Shard& shard, int fd) {
   UniqueFd socket(fd);
-  if (!async::spawn(shard.gate, serve_connection(shard, std::move(socket)))) {
+  if (!async::spawn(shard.tasks, serve_connection(shard, std::move(socket)))) {
     common.connections.fetch_sub(1, std::memory_order_relaxed);
   }
 }
@@ -197,21 +197,21 @@ void Server::Impl::adopt(Shard& shard, int fd) {
 void Server::Impl::stop_shard(size_t number, std::shared_ptr<Countdown> countdown) {
   Shard& shard = *shards[number];
   shard.thread.check();
-  watches[number]->stop();
+  monitors[number]->stop();
   shard.stopping = true;
-  shard.gate.close();
+  shard.tasks.close();
   // A shutdown ends receives through the ring, later: the set does not change under this loop.
   for (Connection* connection : shard.connections) {
     if (connection->idle()) connection->break_off();
   }
-  tell_when_empty(shard.loop, shard.gate, std::move(countdown));
+  tell_when_empty(shard.loop, shard.tasks, std::move(countdown));
 }
 
 Server::Server(std::vector<async::EventLoop*> loops, async::Listener listener, Handler& handler,
                Observer* observer, ServerLimits limits, const tls::CurrentContext* tls,
-               bool clear_too, Site site)
+               bool allow_plaintext, Site site)
     : impl_(std::make_unique<Impl>(std::move(loops), std::move(listener), handler, observer, limits,
-                                   tls, clear_too, std::move(site))) {}
+                                   tls, allow_plaintext, std::move(site))) {}
 
 Server::~Server() {
   CHECK(!impl_->started || impl_->stopped, "a started server is stopped before it dies");
@@ -226,12 +226,12 @@ void Server::start() {
   impl_->started = true;
   Impl* const impl = impl_.get();
   impl->shards.front()->loop.post([impl] {
-    async::spawn(impl->accept_gate, impl->accept_connections(impl->listener));
+    async::spawn(impl->accept_tasks, impl->accept_connections(impl->listener));
     if (!impl->ipv6_listener) return;
-    async::spawn(impl->accept_gate, impl->accept_connections(*impl->ipv6_listener));
+    async::spawn(impl->accept_tasks, impl->accept_connections(*impl->ipv6_listener));
   });
   for (size_t i = 0; i < impl->shards.size(); ++i) {
-    impl->shards[i]->loop.post([impl, i] { impl->watches[i]->start(); });
+    impl->shards[i]->loop.post([impl, i] { impl->monitors[i]->start(); });
   }
 }
 
@@ -246,9 +246,9 @@ void Server::stop(Deadline deadline) {
   async::EventLoop& first = impl.shards.front()->loop;
   auto accepting = std::make_shared<Countdown>(2);
   first.post([&impl, &first, accepting] {
-    impl.accept_gate.close();
+    impl.accept_tasks.close();
     impl.turned_away.close();
-    tell_when_empty(first, impl.accept_gate, accepting);
+    tell_when_empty(first, impl.accept_tasks, accepting);
     tell_when_empty(first, impl.turned_away, accepting);
   });
   const bool accepting_ended = accepting->wait(Deadline::never());

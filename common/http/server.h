@@ -98,7 +98,7 @@ class Handler {
   [[nodiscard]] virtual async::Task<void> handle(Exchange& exchange) = 0;
   // The body of the response to a request that did not parse or was refused before the handler.
   [[nodiscard]] virtual std::string refusal(int status, std::string_view why,
-                                            std::string_view request_id, Fields& fields) = 0;
+                                            std::string_view request_id, Headers& headers) = 0;
 };
 
 // Passed to the Observer after every exchange, and before that for each part of a batch. The
@@ -125,7 +125,7 @@ class Observer {
 
 struct ServerLimits {
   size_t head_bytes_max = size_t{32} * 1024;  // request line and headers
-  size_t fields_max = 200;
+  size_t headers_max = 200;
   size_t connections_max = 12'000;                  // further connections get 503
   std::chrono::milliseconds head_timeout{30'000};   // from the first byte of a head to its end
   std::chrono::milliseconds idle_timeout{120'000};  // between requests
@@ -136,7 +136,7 @@ struct ServerLimits {
   uint64_t body_bytes_per_second_min = 1024;
   std::chrono::milliseconds handshake_timeout{15'000};  // for the whole TLS handshake
   // How long a stalled client may hold resources that others wait for; see StallMonitor.
-  std::chrono::milliseconds short_patience{5'000};
+  std::chrono::milliseconds stall_timeout{5'000};
   MemoryAccount* memory = nullptr;  // charged for body buffers; null: no limit
 };
 
@@ -147,7 +147,7 @@ class Server {
   // required unless `allow_plaintext` is set.
   Server(std::vector<async::EventLoop*> loops, async::Listener listener, Handler& handler,
          Observer* observer, ServerLimits limits, const tls::CurrentContext* tls = nullptr,
-         bool clear_too = false, Site site = {});
+         bool allow_plaintext = false, Site site = {});
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;

@@ -9,7 +9,7 @@
 #include <unordered_set>
 
 #include "common/async/event_loop.h"
-#include "common/async/gate.h"
+#include "common/async/task_group.h"
 #include "common/base/thread_checker.h"
 #include "common/http/read_buffer.h"
 #include "common/http/response_head.h"
@@ -25,7 +25,7 @@ struct ServerCommon {
   Observer* observer;  // called on the connection's loop; may be null
   const ServerLimits limits;
   const tls::CurrentContext* tls = nullptr;  // null: without TLS
-  const bool clear_too = false;              // TLS is optional
+  const bool allow_plaintext = false;        // TLS is optional
   const Site site{};
   bool ipv6_loopback_too = false;  // a port of IPv4 is served on ::1 as well; set before the start
   std::atomic<size_t> connections{0};
@@ -54,7 +54,7 @@ struct Shard {
   ServerCommon& common;
   ThreadChecker thread;  // the loop's
   RequestIds ids GUARDED_BY(thread);
-  async::Gate gate;  // one task per connection
+  async::TaskGroup tasks;  // one task per connection
   BlockPool blocks GUARDED_BY(thread);
   DateText date GUARDED_BY(thread);
   std::unordered_set<Connection*> connections GUARDED_BY(thread);

@@ -13,9 +13,9 @@ constexpr std::string_view kSecureScheme = "https://";
 constexpr std::string_view kPlainScheme = "http://";
 
 // The items of all headers of the name, in order. Each proxy adds its own at the end.
-std::vector<std::string_view> forwarded_items(const Fields& fields, std::string_view wanted) {
+std::vector<std::string_view> forwarded_items(const Headers& headers, std::string_view wanted) {
   std::vector<std::string_view> items;
-  for (const auto& [name, value] : fields.all()) {
+  for (const auto& [name, value] : headers.all()) {
     if (name != wanted) continue;
     for (std::string_view rest = value; !rest.empty();) {
       const size_t comma = std::min(rest.find(','), rest.size());
@@ -62,17 +62,17 @@ Result<std::string> parse_public_url(std::string_view text) {
   return url;
 }
 
-void note_sender(const Site& site, std::string_view peer, bool tls, RequestHead& head) {
+void resolve_client(const Site& site, std::string_view peer, bool tls, RequestHead& head) {
   head.client = peer;
   head.secure = tls;
   head.public_url = site.url;
   if (!is_proxy(site, peer)) return;
   // Entries before the last non-proxy address come from the client and are not trusted.
-  std::vector<std::string_view> chain = forwarded_items(head.fields, "x-forwarded-for");
+  std::vector<std::string_view> chain = forwarded_items(head.headers, "x-forwarded-for");
   for (; !chain.empty() && is_proxy(site, head.client); chain.pop_back()) {
     head.client = forwarded_address(chain.back());
   }
-  const std::vector<std::string_view> schemes = forwarded_items(head.fields, "x-forwarded-proto");
+  const std::vector<std::string_view> schemes = forwarded_items(head.headers, "x-forwarded-proto");
   if (!schemes.empty()) {
     head.secure = ascii_iequals(schemes.back(), "https");
   } else if (!site.url.empty()) {
@@ -81,10 +81,10 @@ void note_sender(const Site& site, std::string_view peer, bool tls, RequestHead&
 }
 
 std::string address_of_request(const RequestHead& head, HostNames host_names) {
-  const std::string_view host = head.fields.get("host");
+  const std::string_view host = head.headers.get("host");
   const std::string_view url = head.public_url;
   if (url.empty()) {
-    const bool secure = head.secure || head.fields.get("x-forwarded-proto") == "https";
+    const bool secure = head.secure || head.headers.get("x-forwarded-proto") == "https";
     return std::string(secure ? kSecureScheme : kPlainScheme).append(host);
   }
   if (host_names == HostNames::kServer) return std::string(url);

@@ -25,7 +25,7 @@ struct Site {
 
 // Sets the head's client, secure and public_url. peer: the connection's address without its port;
 // tls: whether the connection has TLS. The site outlives the head.
-void note_sender(const Site& site, std::string_view peer, bool tls, RequestHead& head);
+void resolve_client(const Site& site, std::string_view peer, bool tls, RequestHead& head);
 
 // Whether Host names a bucket or an account, so that a link has to keep it.
 enum class HostNames : bool { kServer, kResource };

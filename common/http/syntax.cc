@@ -4,7 +4,7 @@
 #include <array>
 #include <cstdint>
 
-#include "common/base/byte_runs.h"
+#include "common/base/byte_scan.h"
 
 namespace strata::http::syntax {
 namespace {
@@ -49,10 +49,10 @@ bool is_token_byte(char byte) noexcept {
 bool is_token(std::string_view text) noexcept {
   return !text.empty() && all_of_class(text, kToken);
 }
-bool is_field_value_byte(char byte) noexcept {
+bool is_header_value_byte(char byte) noexcept {
   return (kClasses[static_cast<unsigned char>(byte)] & kValue) != 0;
 }
-bool is_field_value(std::string_view text) noexcept {
+bool is_header_value(std::string_view text) noexcept {
   return all_bytes(text, [](SixteenBytes bytes) {
     return ((bytes >= ' ') & (bytes != 0x7f)) | (bytes == '\t');
   });

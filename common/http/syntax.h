@@ -14,8 +14,8 @@ namespace strata::http::syntax {
 [[nodiscard]] bool is_token(std::string_view text) noexcept;
 
 // Visible ASCII, space, tab and bytes from 0x80: no CR, LF, NUL or other control. May be empty.
-[[nodiscard]] bool is_field_value(std::string_view text) noexcept;
-[[nodiscard]] bool is_field_value_byte(char byte) noexcept;
+[[nodiscard]] bool is_header_value(std::string_view text) noexcept;
+[[nodiscard]] bool is_header_value_byte(char byte) noexcept;
 
 // What RFC 3986 allows in a path and query, still encoded, and what browsers leave unencoded in a
 // query; no fragment. At least one byte.

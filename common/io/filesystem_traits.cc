@@ -63,7 +63,7 @@ bool is_in_memory(const std::string& folder) noexcept {
          is_of_memory(static_cast<uint32_t>(status.f_type));
 }
 
-std::vector<std::string> missing_promises(const std::string& folder) {
+std::vector<std::string> durability_warnings(const std::string& folder) {
   std::vector<std::string> out;
   const UniqueFd fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!fd.valid()) return out;

@@ -18,6 +18,6 @@ namespace strata::io {
 
 // One warning, with advice, for each durability guarantee that the folder's filesystem cannot give;
 // usually empty. The folder must exist.
-[[nodiscard]] std::vector<std::string> missing_promises(const std::string& folder);
+[[nodiscard]] std::vector<std::string> durability_warnings(const std::string& folder);
 
 }  // namespace strata::io

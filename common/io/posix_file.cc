@@ -35,7 +35,7 @@ class PosixFile final : public File {
     TRY(check_file_range(offset, out.size(), path_));
     size_t done = 0;
     while (done < out.size()) {
-      const ssize_t got = uninterrupted([&] {
+      const ssize_t got = retry_on_eintr([&] {
         return ::pread(fd_.get(), out.data() + done, out.size() - done,
                        static_cast<off_t>(offset + done));
       });
@@ -54,7 +54,7 @@ class PosixFile final : public File {
     size_t done = 0;
     while (done < out.size()) {
       const iovec part{out.data() + done, out.size() - done};
-      const ssize_t got = uninterrupted([&] {
+      const ssize_t got = retry_on_eintr([&] {
         return ::preadv2(fd_.get(), &part, 1, static_cast<off_t>(offset + done), RWF_NOWAIT);
       });
       if (got < 0 && errno == EOPNOTSUPP) return read_if_resident(offset, out);
@@ -81,15 +81,15 @@ class PosixFile final : public File {
   }
 
   Status sync_data() override {
-    return done_or_error(uninterrupted([&] { return ::fdatasync(fd_.get()); }), "flush", path_);
+    return done_or_error(retry_on_eintr([&] { return ::fdatasync(fd_.get()); }), "flush", path_);
   }
   Status sync() override {
-    return done_or_error(uninterrupted([&] { return ::fsync(fd_.get()); }), "flush", path_);
+    return done_or_error(retry_on_eintr([&] { return ::fsync(fd_.get()); }), "flush", path_);
   }
   Status truncate(uint64_t size_bytes) override {
     TRY(check_file_range(size_bytes, 0, path_));
     const auto call = [&] { return ::ftruncate(fd_.get(), static_cast<off_t>(size_bytes)); };
-    return done_or_error(uninterrupted(call), "resize", path_);
+    return done_or_error(retry_on_eintr(call), "resize", path_);
   }
   Status allocate(uint64_t offset, uint64_t length) override {
     TRY(check_file_range(offset, length, path_));
@@ -97,7 +97,7 @@ class PosixFile final : public File {
     const auto call = [&] {
       return ::fallocate(fd_.get(), 0, static_cast<off_t>(offset), static_cast<off_t>(length));
     };
-    if (uninterrupted(call) == 0) return {};
+    if (retry_on_eintr(call) == 0) return {};
     if (!is_unsupported(errno)) return path_error(errno, "reserve space for", path_);
     // A filesystem that reserves nothing may be full later, and then says so.
     TRY_ASSIGN(const uint64_t there, size());
@@ -135,7 +135,7 @@ class PosixFile final : public File {
     TRY(check_file_range(offset, data.size(), path_));
     while (!data.empty()) {
       const iovec part{const_cast<std::byte*>(data.data()), data.size()};
-      const ssize_t put = uninterrupted(
+      const ssize_t put = retry_on_eintr(
           [&] { return ::pwritev2(fd_.get(), &part, 1, static_cast<off_t>(offset), flags); });
       if (put < 0 && errno == EINVAL && direct_ && make_indirect()) continue;
       if (put < 0 && error_number != nullptr) *error_number = errno;
@@ -158,7 +158,7 @@ bool reads_directly(int fd, uint64_t size_bytes) {
   constexpr size_t kBlock = 4096;
   alignas(kBlock) std::array<std::byte, kBlock> nothing;
   const auto past_end = static_cast<off_t>(round_up(size_bytes, kBlock));
-  return uninterrupted([&] { return ::pread(fd, nothing.data(), kBlock, past_end); }) >= 0 ||
+  return retry_on_eintr([&] { return ::pread(fd, nothing.data(), kBlock, past_end); }) >= 0 ||
          errno != EINVAL;
 }
 

@@ -13,7 +13,7 @@ namespace strata::io::posix {
 
 // Calls until the call was not interrupted by a signal.
 template <typename Call>
-auto uninterrupted(Call call) {
+auto retry_on_eintr(Call call) {
   auto result = call();
   while (result < 0 && errno == EINTR) result = call();
   return result;

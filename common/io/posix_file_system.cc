@@ -22,7 +22,7 @@ namespace {
 using posix::done_or_error;
 using posix::is_unsupported;
 using posix::path_error;
-using posix::uninterrupted;
+using posix::retry_on_eintr;
 
 constexpr mode_t kFileMode = 0600;
 constexpr mode_t kDirectoryMode = 0700;
@@ -59,7 +59,7 @@ struct PosixFileSystem::Location {
 
   [[nodiscard]] int folder() const noexcept { return pinned ? pinned->get() : AT_FDCWD; }
   [[nodiscard]] UniqueFd open(int flags) const {
-    return UniqueFd(uninterrupted(
+    return UniqueFd(retry_on_eintr(
         [&] { return ::openat(folder(), name.c_str(), flags | O_CLOEXEC, kFileMode); }));
   }
 };
@@ -175,8 +175,8 @@ Status PosixFileSystem::sync_directory(const std::string& path) {
   TRY_ASSIGN(const Location at, locate(path));
   const UniqueFd fd = at.open(O_RDONLY | O_DIRECTORY);
   if (!fd.valid()) return path_error(errno, "open the folder", path);
-  const int flushed = uninterrupted([&] { return ::fsync(fd.get()); });
-  // A filesystem that cannot flush folders: missing_promises has said so.
+  const int flushed = retry_on_eintr([&] { return ::fsync(fd.get()); });
+  // A filesystem that cannot flush folders: durability_warnings has said so.
   if (flushed != 0 && (errno == EINVAL || is_unsupported(errno))) return {};
   Status done = done_or_error(flushed, "flush the folder", path);
   // Callers try again after kBusy, and a flush that follows a failed one proves nothing.
@@ -188,7 +188,7 @@ Result<std::unique_ptr<FileLock>> PosixFileSystem::lock(const std::string& path)
   TRY_ASSIGN(const Location at, locate(path));
   UniqueFd fd = at.open(O_RDWR | O_CREAT);
   if (!fd.valid()) return path_error(errno, "open", path);
-  if (uninterrupted([&] { return ::flock(fd.get(), LOCK_EX | LOCK_NB); }) != 0) {
+  if (retry_on_eintr([&] { return ::flock(fd.get(), LOCK_EX | LOCK_NB); }) != 0) {
     if (is_unsupported(errno) || errno == ENOLCK) {
       if (lock_otherwise(fd.get(), path).ok()) {
         return std::unique_ptr<FileLock>(std::make_unique<PosixLock>(std::move(fd)));
@@ -215,7 +215,7 @@ Result<Space> PosixFileSystem::space(const std::string& path) {
   const auto ask = [&] {
     return on_pinned ? ::fstatvfs(at.folder(), &status) : ::statvfs(path.c_str(), &status);
   };
-  if (uninterrupted(ask) != 0) return path_error(errno, "examine", path);
+  if (retry_on_eintr(ask) != 0) return path_error(errno, "examine", path);
   Space space;
   space.capacity_bytes = static_cast<uint64_t>(status.f_blocks) * status.f_frsize;
   space.available_bytes = static_cast<uint64_t>(status.f_bavail) * status.f_frsize;

@@ -97,14 +97,14 @@ struct SpaceShare::Account {
   // Near the limit, the decision is made only on a fresh reading of the free space.
   [[nodiscard]] Status admit(uint64_t bytes) REQUIRES(mutex) {
     look();
-    if (bytes + reserve() / kPromisedDivisor > room()) read_space();
+    if (bytes + reserve() / kPromisedDivisor > usable_bytes()) read_space();
     return check(bytes);
   }
-  [[nodiscard]] uint64_t room() const REQUIRES(mutex) {
+  [[nodiscard]] uint64_t usable_bytes() const REQUIRES(mutex) {
     return less(space.available_bytes, kept() + pending() + claimed);
   }
   [[nodiscard]] Status check(uint64_t bytes) const REQUIRES(mutex) {
-    if (bytes <= room() && space.available_files >= kReserveFiles) return {};
+    if (bytes <= usable_bytes() && space.available_files >= kReserveFiles) return {};
     if (space.available_files < kReserveFiles) {
       return Error(Code::kNoSpace, "the filesystem has no room for more files; delete some");
     }
@@ -112,7 +112,7 @@ struct SpaceShare::Account {
         Code::kNoSpace,
         fmt::format("the disk is full ({} bytes free, of which {} are kept for deletes and "
                     "for what is being written); delete something or add space",
-                    space.available_bytes, less(space.available_bytes, room())));
+                    space.available_bytes, less(space.available_bytes, usable_bytes())));
   }
 };
 
@@ -170,7 +170,7 @@ bool SpaceShare::is_full() {
          account_->space.available_files < kReserveFiles;
 }
 
-void SpaceShare::set_lacking(uint64_t bytes) {
+void SpaceShare::set_shortfall(uint64_t bytes) {
   const MutexLock lock(account_->mutex);
   uint64_t& mine = account_->users.at(number_).lacking;
   account_->lacking = account_->lacking - mine + bytes;
@@ -198,12 +198,13 @@ bool SpaceShare::may_grow() noexcept {
   if (!account_->mutex.try_lock()) return account_->growth.load(std::memory_order_relaxed);
   const MutexLock lock(account_->mutex, std::adopt_lock);
   account_->ask(now);
-  const uint64_t room = less(account_->space.available_bytes, account_->kept() + account_->held);
-  const auto lasts = std::chrono::nanoseconds(room / (kFillingRateMax / 1'000'000'000));
+  const uint64_t usable_bytes =
+      less(account_->space.available_bytes, account_->kept() + account_->held);
+  const auto lasts = std::chrono::nanoseconds(usable_bytes / (kFillingRateMax / 1'000'000'000));
   const SteadyTime until = now + std::clamp<Duration>(std::chrono::duration_cast<Duration>(lasts),
                                                       kGrowthLookMin, kGrowthLookMax);
   // Without a drive nothing is kept, and the filesystem itself says when it is full.
-  account_->growth.store(room > 0 || account_->drives == 0, std::memory_order_relaxed);
+  account_->growth.store(usable_bytes > 0 || account_->drives == 0, std::memory_order_relaxed);
   account_->growth_until.store(ticks(until), std::memory_order_relaxed);
   return account_->growth.load(std::memory_order_relaxed);
 }

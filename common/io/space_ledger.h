@@ -64,7 +64,7 @@ class SpaceShare {
   // Whether new data is refused now.
   [[nodiscard]] bool is_full();
   // Sets how many bytes this user's own reserve is short. They have priority over new data.
-  void set_lacking(uint64_t bytes);
+  void set_shortfall(uint64_t bytes);
   // How much of its shortfall this user may allocate now. If free space does not suffice for all
   // users, each is left about equally short.
   [[nodiscard]] uint64_t refill_bytes_max(uint64_t free_bytes);

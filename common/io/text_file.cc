@@ -1,7 +1,7 @@
 // Reads a text or secret file and normalizes its encoding.
 #include "common/io/text_file.h"
 
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 
 namespace strata::io {
 

@@ -7,8 +7,8 @@
 #include <deque>
 #include <utility>
 
-#include "common/ring/file_lanes.h"
-#include "common/ring/streams.h"
+#include "common/ring/file_queues.h"
+#include "common/ring/stream_poller.h"
 
 namespace strata::ring {
 namespace {
@@ -38,10 +38,10 @@ class EpollRing final : public Ring {
                    uint64_t offset) noexcept override;
   void write_vector(Operation& op, int fd, const iovec* parts, uint32_t count, uint64_t offset,
                     int rw_flags) noexcept override;
-  void read_registered(Operation& op, int fd, BufferPlace into, uint64_t bytes,
+  void read_registered(Operation& op, int fd, RegisteredAddress into, uint64_t bytes,
                        uint64_t offset) noexcept override;
-  void write_registered(Operation& op, int fd, BufferPlace from, uint64_t bytes, uint64_t offset,
-                        int rw_flags) noexcept override;
+  void write_registered(Operation& op, int fd, RegisteredAddress from, uint64_t bytes,
+                        uint64_t offset, int rw_flags) noexcept override;
   void sync(Operation& op, int fd, bool data_only) noexcept override;
   void allocate(Operation& op, int fd, int mode, uint64_t offset,
                 uint64_t length) noexcept override;
@@ -51,10 +51,10 @@ class EpollRing final : public Ring {
   void unregister_buffer(const std::byte* memory) noexcept override;
   [[nodiscard]] Status register_file(int fd) noexcept override { return files_.register_file(fd); }
   void unregister_file(int fd) noexcept override { files_.unregister_file(fd); }
-  [[nodiscard]] Result<uint32_t> make_room_for_drivers(uint32_t count) noexcept override;
+  [[nodiscard]] Result<uint32_t> reserve_driver_buffers(uint32_t count) noexcept override;
   void submit() noexcept override;
   [[nodiscard]] Status run_once(Deadline until) noexcept override;
-  void wake() noexcept override { inbox_.bell.ring(); }
+  void wake() noexcept override { completions_.notifier.notify(); }
 
  private:
   void command(Operation& op, int fd, uint32_t number, Bytes bytes,
@@ -65,19 +65,19 @@ class EpollRing final : public Ring {
   void complete_ended() noexcept REQUIRES(thread_);
 
   bool running_ = false;
-  Inbox inbox_;
+  CompletionQueue completions_;
   using JobBlock = std::array<Job, kJobsPerBlock>;
   std::deque<JobBlock> jobs_;  // enough for all that were ever under way at a time
   Job* free_ = nullptr;        // by `next`
   JobList queued_;
   JobList ended_;
-  Streams streams_{inbox_.bell, ended_};
-  FileLanes files_{inbox_, ended_};
+  StreamPoller streams_{completions_.notifier, ended_};
+  FileQueues files_{completions_, ended_};
   std::array<MutableBytes, kBuffersMax> buffers_{};
 };
 
 Status EpollRing::open() {
-  TRY(inbox_.bell.open());
+  TRY(completions_.notifier.open());
   make_jobs();
   return streams_.open();
 }
@@ -85,7 +85,7 @@ Status EpollRing::open() {
 EpollRing::~EpollRing() {
   for (JobBlock& block : jobs_) {
     for (Job& job : block) {
-      if (job.op != nullptr && job.place == Job::Place::kAtPool) (void)files_.take_back(job);
+      if (job.op != nullptr && job.stage == Job::Stage::kAtPool) (void)files_.withdraw(job);
     }
   }
 }
@@ -161,13 +161,13 @@ void EpollRing::write_vector(Operation& op, int fd, const iovec* parts, uint32_t
 }
 
 // This engine has no driver buffers, so registered addresses are plain pointers.
-void EpollRing::read_registered(Operation& op, int fd, BufferPlace into, uint64_t bytes,
+void EpollRing::read_registered(Operation& op, int fd, RegisteredAddress into, uint64_t bytes,
                                 uint64_t offset) noexcept {
   // NOLINTNEXTLINE(performance-no-int-to-ptr): the address is one
   read(op, fd, {reinterpret_cast<std::byte*>(into.address), bytes}, offset);
 }
 
-void EpollRing::write_registered(Operation& op, int fd, BufferPlace from, uint64_t bytes,
+void EpollRing::write_registered(Operation& op, int fd, RegisteredAddress from, uint64_t bytes,
                                  uint64_t offset, int rw_flags) noexcept {
   // NOLINTNEXTLINE(performance-no-int-to-ptr): the address is one
   write(op, fd, {reinterpret_cast<const std::byte*>(from.address), bytes}, offset, rw_flags);
@@ -199,25 +199,25 @@ void EpollRing::command(Operation& op, int /*fd*/, uint32_t /*number*/, Bytes /*
 void EpollRing::cancel(Operation& target) noexcept {
   if (target.started == nullptr) return;
   Job& job = *static_cast<Job*>(target.started);
-  switch (job.place) {
-    case Job::Place::kQueued:
+  switch (job.stage) {
+    case Job::Stage::kQueued:
       queued_.remove(job);
       break;
-    case Job::Place::kAtStream:
-      streams_.take_back(job);
+    case Job::Stage::kAtStream:
+      streams_.withdraw(job);
       break;
-    case Job::Place::kAtPool:
+    case Job::Stage::kAtPool:
       // A job that a thread has started cannot be cancelled.
-      if (!files_.take_back(job)) return;
+      if (!files_.withdraw(job)) return;
       break;
-    case Job::Place::kAtKernel:
-    case Job::Place::kEnded:
+    case Job::Stage::kAtKernel:
+    case Job::Stage::kEnded:
       return;
   }
   job.end(-ECANCELED, ended_);
 }
 
-Result<uint32_t> EpollRing::make_room_for_drivers(uint32_t /*count*/) noexcept {
+Result<uint32_t> EpollRing::reserve_driver_buffers(uint32_t /*count*/) noexcept {
   return Error(Code::kUnsupported, "drivers put buffers into an io_uring only");
 }
 
@@ -254,7 +254,7 @@ void EpollRing::begin_queued() noexcept {
         streams_.begin(*job);
     }
   }
-  files_.hand_over();
+  files_.dispatch();
 }
 
 void EpollRing::complete_ended() noexcept {

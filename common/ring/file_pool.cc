@@ -19,14 +19,14 @@ constexpr std::chrono::seconds kIdleTime{10};
 
 // The job may be freed once it is queued, and the queue once `outstanding` drops to zero.
 void hand_back(Job& job) noexcept {
-  Inbox& inbox = *job.inbox;
-  Job* newest = inbox.newest.load(std::memory_order_relaxed);
+  CompletionQueue& completions = *job.completions;
+  Job* newest = completions.newest.load(std::memory_order_relaxed);
   do {
     job.next = newest;
-  } while (!inbox.newest.compare_exchange_weak(newest, &job, std::memory_order_release,
-                                               std::memory_order_relaxed));
-  inbox.bell.ring();
-  inbox.away.fetch_sub(1, std::memory_order_release);
+  } while (!completions.newest.compare_exchange_weak(newest, &job, std::memory_order_release,
+                                                     std::memory_order_relaxed));
+  completions.notifier.notify();
+  completions.outstanding.fetch_sub(1, std::memory_order_release);
 }
 
 }  // namespace
@@ -105,7 +105,7 @@ void FilePool::add(JobList& jobs, uint32_t count) noexcept {
   }
 }
 
-bool FilePool::take_back(Job& job) noexcept {
+bool FilePool::withdraw(Job& job) noexcept {
   const MutexLock lock(state_->mutex);
   if (job.begun) return false;
   state_->jobs.remove(job);

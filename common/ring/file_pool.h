@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "common/ring/job.h"
+#include "common/ring/epoll_job.h"
 
 namespace strata::ring {
 
@@ -29,7 +29,7 @@ class FilePool {
   // Runs each job and pushes it onto its completion queue. `count` is the length of the list.
   void add(JobList& jobs, uint32_t count) noexcept;
   // True: the job has not begun and is the caller's again.
-  [[nodiscard]] bool take_back(Job& job) noexcept;
+  [[nodiscard]] bool withdraw(Job& job) noexcept;
 
  private:
   struct State;

@@ -35,7 +35,7 @@ bool KernelAio::open() noexcept {
 }
 
 bool KernelAio::add(Job& job) noexcept {
-  if (under_way_ + count_ == kJobsMax || !open()) return false;
+  if (in_flight_ + count_ == kJobsMax || !open()) return false;
   iocb& block = blocks_[count_];
   block = iocb{};
   block.aio_data = reinterpret_cast<uint64_t>(&job);
@@ -47,7 +47,7 @@ bool KernelAio::add(Job& job) noexcept {
   const int flags = job.call == Job::Call::kWrite ? job.flags : 0;
   block.aio_rw_flags = flags | RWF_NOWAIT;
   block.aio_flags = IOCB_FLAG_RESFD;
-  block.aio_resfd = static_cast<uint32_t>(bell_.fd());
+  block.aio_resfd = static_cast<uint32_t>(notifier_.fd());
   pointers_[count_] = &block;
   jobs_[count_] = &job;
   ++count_;
@@ -59,7 +59,7 @@ void KernelAio::submit(JobList& refused) noexcept {
     const long taken = ::syscall(SYS_io_submit, context_, count_ - at, pointers_.data() + at);
     if (taken > 0) {
       at += static_cast<uint32_t>(taken);
-      under_way_ += static_cast<uint32_t>(taken);
+      in_flight_ += static_cast<uint32_t>(taken);
       continue;
     }
     // It stops at one that it refuses, and tells the error when that is the first.
@@ -79,12 +79,12 @@ bool KernelAio::has_events() const noexcept {
 
 void KernelAio::collect(JobList& done) noexcept {
   std::array<io_event, kEventsAtATime> events;
-  while (under_way_ > 0 && has_events()) {
+  while (in_flight_ > 0 && has_events()) {
     timespec no_time{};
     const long count =
         ::syscall(SYS_io_getevents, context_, 0L, kEventsAtATime, events.data(), &no_time);
     if (count <= 0) return;
-    under_way_ -= static_cast<uint32_t>(count);
+    in_flight_ -= static_cast<uint32_t>(count);
     for (long i = 0; i < count; ++i) {
       const io_event& event = events[static_cast<size_t>(i)];
       // NOLINTNEXTLINE(performance-no-int-to-ptr): given as one

@@ -10,7 +10,7 @@
 #include <array>
 #include <cstdint>
 
-#include "common/ring/job.h"
+#include "common/ring/epoll_job.h"
 
 namespace strata::ring {
 
@@ -20,7 +20,7 @@ class KernelAio {
   static constexpr uint32_t kJobsMax = 256;
 
   // `notifier` is signalled when a job completes.
-  explicit KernelAio(Bell& bell) : bell_(bell) {}
+  explicit KernelAio(Notifier& notifier) : notifier_(notifier) {}
   // Waits for in-flight jobs.
   ~KernelAio();
   KernelAio(const KernelAio&) = delete;
@@ -37,10 +37,10 @@ class KernelAio {
   [[nodiscard]] bool open() noexcept;
   [[nodiscard]] bool has_events() const noexcept;
 
-  Bell& bell_;
+  Notifier& notifier_;
   aio_context_t context_ = 0;
   bool failed_ = false;     // there is no context to be had
-  uint32_t under_way_ = 0;  // submitted and not collected
+  uint32_t in_flight_ = 0;  // submitted and not collected
   uint32_t count_ = 0;      // of the next three
   std::array<iocb, kJobsMax> blocks_;
   std::array<iocb*, kJobsMax> pointers_;

@@ -35,7 +35,7 @@ struct Operation {
 
 // A location in a registered buffer: the buffer's index and an address in it. In a buffer that a
 // driver registered, addresses begin at 0.
-struct BufferPlace {
+struct RegisteredAddress {
   uint32_t index = 0;
   uint64_t address = 0;
 };
@@ -71,9 +71,9 @@ class Ring {
   virtual void write_vector(Operation& op, int fd, const iovec* parts, uint32_t count,
                             uint64_t offset, int rw_flags = 0) noexcept = 0;
   // Reads and writes with registered buffers.
-  virtual void read_registered(Operation& op, int fd, BufferPlace into, uint64_t bytes,
+  virtual void read_registered(Operation& op, int fd, RegisteredAddress into, uint64_t bytes,
                                uint64_t offset) noexcept = 0;
-  virtual void write_registered(Operation& op, int fd, BufferPlace from, uint64_t bytes,
+  virtual void write_registered(Operation& op, int fd, RegisteredAddress from, uint64_t bytes,
                                 uint64_t offset, int rw_flags = 0) noexcept = 0;
   virtual void sync(Operation& op, int fd, bool data_only) noexcept = 0;
   virtual void allocate(Operation& op, int fd, int mode, uint64_t offset,
@@ -97,7 +97,7 @@ class Ring {
   static constexpr uint32_t kFilesMax = 64;
   // Reserves `count` slots of the buffer table for a driver and returns the first index. Call once,
   // on the ring's thread, before any buffer is registered.
-  [[nodiscard]] virtual Result<uint32_t> make_room_for_drivers(uint32_t count) noexcept = 0;
+  [[nodiscard]] virtual Result<uint32_t> reserve_driver_buffers(uint32_t count) noexcept = 0;
 
   // Fires once, in a turn of run_once after `due`; setting it again moves it. May be called from
   // inside a fire. No system call. Clearing one that is not set does nothing.

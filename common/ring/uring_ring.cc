@@ -74,10 +74,10 @@ class UringRing final : public Ring {
                    uint64_t offset) noexcept override;
   void write_vector(Operation& op, int fd, const iovec* parts, uint32_t count, uint64_t offset,
                     int rw_flags) noexcept override;
-  void read_registered(Operation& op, int fd, BufferPlace into, uint64_t bytes,
+  void read_registered(Operation& op, int fd, RegisteredAddress into, uint64_t bytes,
                        uint64_t offset) noexcept override;
-  void write_registered(Operation& op, int fd, BufferPlace from, uint64_t bytes, uint64_t offset,
-                        int rw_flags) noexcept override;
+  void write_registered(Operation& op, int fd, RegisteredAddress from, uint64_t bytes,
+                        uint64_t offset, int rw_flags) noexcept override;
   void sync(Operation& op, int fd, bool data_only) noexcept override;
   void allocate(Operation& op, int fd, int mode, uint64_t offset,
                 uint64_t length) noexcept override;
@@ -87,7 +87,7 @@ class UringRing final : public Ring {
   void unregister_buffer(const std::byte* memory) noexcept override;
   [[nodiscard]] Status register_file(int fd) noexcept override;
   void unregister_file(int fd) noexcept override;
-  [[nodiscard]] Result<uint32_t> make_room_for_drivers(uint32_t count) noexcept override;
+  [[nodiscard]] Result<uint32_t> reserve_driver_buffers(uint32_t count) noexcept override;
   void submit() noexcept override;
   [[nodiscard]] Status run_once(Deadline until) noexcept override;
   void wake() noexcept override;
@@ -237,7 +237,7 @@ void UringRing::write(Operation& op, int fd, Bytes from, uint64_t offset, int rw
   io_uring_sqe_set_data(entry, &op);
 }
 
-void UringRing::read_registered(Operation& op, int fd, BufferPlace into, uint64_t bytes,
+void UringRing::read_registered(Operation& op, int fd, RegisteredAddress into, uint64_t bytes,
                                 uint64_t offset) noexcept {
   io_uring_sqe* entry = next_entry(op);
   io_uring_prep_rw(IORING_OP_READ_FIXED, entry, fd, nullptr, transfer_length(bytes), offset);
@@ -247,7 +247,7 @@ void UringRing::read_registered(Operation& op, int fd, BufferPlace into, uint64_
   io_uring_sqe_set_data(entry, &op);
 }
 
-void UringRing::write_registered(Operation& op, int fd, BufferPlace from, uint64_t bytes,
+void UringRing::write_registered(Operation& op, int fd, RegisteredAddress from, uint64_t bytes,
                                  uint64_t offset, int rw_flags) noexcept {
   io_uring_sqe* entry = next_entry(op);
   io_uring_prep_rw(IORING_OP_WRITE_FIXED, entry, fd, nullptr, transfer_length(bytes), offset);
@@ -313,7 +313,7 @@ void UringRing::cancel(Operation& target) noexcept {
   io_uring_sqe_set_data64(entry, kNobody);
 }
 
-Result<uint32_t> UringRing::make_room_for_drivers(uint32_t count) noexcept {
+Result<uint32_t> UringRing::reserve_driver_buffers(uint32_t count) noexcept {
   CHECK(!buffers_ready_ && count <= UINT16_MAX - kBuffersMax);
   const int made = io_uring_register_buffers_sparse(&uring_, kBuffersMax + count);
   if (made < 0) return errno_error(-made, "registering a table of buffers");
@@ -323,7 +323,7 @@ Result<uint32_t> UringRing::make_room_for_drivers(uint32_t count) noexcept {
 
 Status UringRing::register_buffer(MutableBytes memory) noexcept {
   if (!buffers_ready_) {
-    TRY(make_room_for_drivers(0));
+    TRY(reserve_driver_buffers(0));
   }
   const auto slot = std::find_if(buffers_.begin(), buffers_.end(),
                                  [](const MutableBytes& one) { return one.empty(); });

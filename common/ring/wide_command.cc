@@ -55,14 +55,14 @@ Result<int32_t> wide_command(int fd, uint32_t number, Bytes bytes) noexcept {
     sent = io_uring_submit(&owned.uring);
   } while (sent == -EINTR || sent == -EAGAIN || sent == -EBUSY);
   if (sent < 0) return errno_error(-sent, "sending a command to a driver");
-  io_uring_cqe* answer = nullptr;
+  io_uring_cqe* cqe = nullptr;
   int waited = 0;
   do {
-    waited = io_uring_wait_cqe(&owned.uring, &answer);
+    waited = io_uring_wait_cqe(&owned.uring, &cqe);
   } while (waited == -EINTR);
   if (waited < 0) return errno_error(-waited, "waiting for a driver's answer");
-  const int32_t result = answer->res;
-  io_uring_cqe_seen(&owned.uring, answer);
+  const int32_t result = cqe->res;
+  io_uring_cqe_seen(&owned.uring, cqe);
   return result;
 }
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/base/byte_runs.h"
+#include "common/base/byte_scan.h"
 #include "common/base/parse.h"
 #include "common/codec/text.h"
 #include "common/sigv4/authorization.h"
@@ -130,8 +130,8 @@ Status append_header(std::string& out, HeaderList headers, const std::string& na
   bool found = false;
   out += name;
   out += ':';
-  for (const auto& [field, value] : headers) {
-    if (field != name) continue;
+  for (const auto& [header, value] : headers) {
+    if (header != name) continue;
     if (found) out += ',';
     append_header_value(out, value);
     found = true;
@@ -194,10 +194,10 @@ Status check_headers_signed(HeaderList headers, NameList signed_headers, IsIgnor
         "There were headers present in the request which were not signed: " + std::string(name));
   };
   TRY(check("host"));
-  for (const auto& field : headers) {
-    if (!field.first.starts_with("x-amz-")) continue;
-    const Status is_signed = check(field.first);
-    if (!is_signed.ok() && (ignored == nullptr || !ignored(field.first))) return is_signed;
+  for (const auto& header : headers) {
+    if (!header.first.starts_with("x-amz-")) continue;
+    const Status is_signed = check(header.first);
+    if (!is_signed.ok() && (ignored == nullptr || !ignored(header.first))) return is_signed;
   }
   return {};
 }

@@ -15,7 +15,7 @@
 
 namespace strata::sigv4 {
 
-// Header fields with lower-case names in the order received, as common/http's Fields::all() gives.
+// Header fields with lower-case names in the order received, as common/http's Headers::all() gives.
 using HeaderList = std::span<const std::pair<std::string, std::string>>;
 using NameList = std::span<const std::string>;
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/byte_runs.h"
+#include "common/base/byte_scan.h"
 
 namespace strata::sigv4 {
 

@@ -41,8 +41,8 @@ std::string string_to_sign(std::string_view amz_date, const Scope& scope,
   return joined({kAlgorithm, "\n", amz_date, "\n", scope.to_string(), "\n", hash});
 }
 
-bool ReadyKey::has_signed(std::string_view amz_date, const Scope& scope,
-                          std::string_view canonical_request, std::string_view signature) const {
+bool PreparedKey::has_signed(std::string_view amz_date, const Scope& scope,
+                             std::string_view canonical_request, std::string_view signature) const {
   const std::string text = string_to_sign(amz_date, scope, canonical_request);
   return signatures_equal(codec::to_hex(hmac.sign(as_bytes(text))), signature);
 }
@@ -63,8 +63,8 @@ SigningKeyCache::~SigningKeyCache() {
   while (!entries_.empty()) drop(entries_.begin());
 }
 
-ReadyKey SigningKeyCache::get(std::string_view access_key, std::string_view secret,
-                              const Scope& scope) {
+PreparedKey SigningKeyCache::get(std::string_view access_key, std::string_view secret,
+                                 const Scope& scope) {
   const auto fits = [&](const Entry& entry) {
     return entry.access_key == access_key && entry.scope == scope &&
            digest::equal_constant_time(entry.secret, secret);
@@ -81,7 +81,7 @@ ReadyKey SigningKeyCache::get(std::string_view access_key, std::string_view secr
     return entries_.front().ready;
   }
   lock.unlock();
-  const ReadyKey ready(derive_signing_key(secret, scope));
+  const PreparedKey ready(derive_signing_key(secret, scope));
   lock.lock();
   found = by_name_.find(name);
   if (found != by_name_.end()) drop(found->second);  // of another secret, or a faster thread's

@@ -32,8 +32,8 @@ using SigningKey = std::array<std::byte, 32>;
 [[nodiscard]] bool signatures_equal(std::string_view expected, std::string_view given) noexcept;
 
 // A key that is ready to sign many requests.
-struct ReadyKey {
-  explicit ReadyKey(const SigningKey& derived) noexcept : key(derived), hmac(derived) {}
+struct PreparedKey {
+  explicit PreparedKey(const SigningKey& derived) noexcept : key(derived), hmac(derived) {}
   // Whether the signature is sign(key, string_to_sign(...)) of these; as signatures_equal.
   [[nodiscard]] bool has_signed(std::string_view amz_date, const Scope& scope,
                                 std::string_view canonical_request,
@@ -54,8 +54,8 @@ class SigningKeyCache {
   SigningKeyCache(const SigningKeyCache&) = delete;
   SigningKeyCache& operator=(const SigningKeyCache&) = delete;
 
-  [[nodiscard]] ReadyKey get(std::string_view access_key, std::string_view secret,
-                             const Scope& scope);
+  [[nodiscard]] PreparedKey get(std::string_view access_key, std::string_view secret,
+                                const Scope& scope);
   // Drops every key of this access key: call it when a user is deleted or its secret changes.
   void forget(std::string_view access_key);
   [[nodiscard]] size_t size() const;
@@ -66,7 +66,7 @@ class SigningKeyCache {
     std::string access_key;
     Scope scope;
     std::string secret;  // to notice that it changed
-    ReadyKey ready;
+    PreparedKey ready;
   };
   using Entries = std::list<Entry>;
   void drop(Entries::iterator entry) REQUIRES(mutex_);

@@ -18,44 +18,44 @@ namespace {
 constexpr size_t kIdleOutputBytes = 1024;
 
 // What OpenSSL reads from and writes to: views and a string of the session's.
-struct Wire {
+struct BioBuffers {
   Bytes input;
   std::string output;
   size_t output_begin = 0;  // before it: sent already
 };
 
-int read_wire(BIO* bio, char* into, size_t bytes, size_t* done) {
-  auto& wire = *static_cast<Wire*>(BIO_get_data(bio));
+int bio_read(BIO* bio, char* into, size_t bytes, size_t* done) {
+  auto& buffers = *static_cast<BioBuffers*>(BIO_get_data(bio));
   BIO_clear_retry_flags(bio);
-  if (wire.input.empty()) {
+  if (buffers.input.empty()) {
     BIO_set_retry_read(bio);
     return 0;
   }
-  *done = std::min(bytes, wire.input.size());
-  std::memcpy(into, wire.input.data(), *done);
-  wire.input = wire.input.subspan(*done);
+  *done = std::min(bytes, buffers.input.size());
+  std::memcpy(into, buffers.input.data(), *done);
+  buffers.input = buffers.input.subspan(*done);
   return 1;
 }
 
-int write_wire(BIO* bio, const char* from, size_t bytes, size_t* done) {
-  auto& wire = *static_cast<Wire*>(BIO_get_data(bio));
+int bio_write(BIO* bio, const char* from, size_t bytes, size_t* done) {
+  auto& buffers = *static_cast<BioBuffers*>(BIO_get_data(bio));
   BIO_clear_retry_flags(bio);
-  wire.output.append(from, bytes);
+  buffers.output.append(from, bytes);
   *done = bytes;
   return 1;
 }
 
-long control_wire(BIO* /*bio*/, int command, long /*number*/, void* /*pointer*/) {
+long bio_control(BIO* /*bio*/, int command, long /*number*/, void* /*pointer*/) {
   return command == BIO_CTRL_FLUSH ? 1 : 0;
 }
 
-const BIO_METHOD* wire_method() {
+const BIO_METHOD* bio_method() {
   static const BIO_METHOD* const method = [] {
     BIO_METHOD* made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "strata session");
     CHECK(made != nullptr, "out of memory");
-    BIO_meth_set_read_ex(made, &read_wire);
-    BIO_meth_set_write_ex(made, &write_wire);
-    BIO_meth_set_ctrl(made, &control_wire);
+    BIO_meth_set_read_ex(made, &bio_read);
+    BIO_meth_set_write_ex(made, &bio_write);
+    BIO_meth_set_ctrl(made, &bio_control);
     return made;
   }();
   return method;
@@ -68,7 +68,7 @@ constexpr std::byte kHandshakeRecord{22};
 
 struct Session::Impl {
   std::shared_ptr<const Context> context;
-  Wire wire;
+  BioBuffers buffers;
   SessionHandle ssl;
   uint64_t handshake_bytes = 0;
   bool broken = false;  // an error was reported: OpenSSL must not be called again
@@ -81,9 +81,9 @@ Session::Session(std::shared_ptr<const Context> context) : impl_(std::make_uniqu
   impl_->ssl.reset(SSL_new(state.handle.get()));
   SSL* const ssl = impl_->ssl.get();
   CHECK(ssl != nullptr, "out of memory");
-  BIO* const bio = BIO_new(wire_method());
+  BIO* const bio = BIO_new(bio_method());
   CHECK(bio != nullptr, "out of memory");
-  BIO_set_data(bio, &impl_->wire);
+  BIO_set_data(bio, &impl_->buffers);
   BIO_set_init(bio, 1);
   SSL_set_bio(ssl, bio, bio);
   if (state.is_server) {
@@ -118,11 +118,11 @@ Status Session::handshake(Bytes& input) {
     return Error(Code::kInvalidArgument, kReasonNotTls, "the peer does not speak TLS");
   }
   ERR_clear_error();
-  impl.wire.input = input;
+  impl.buffers.input = input;
   const int outcome = SSL_do_handshake(impl.ssl.get());
-  impl.handshake_bytes += input.size() - impl.wire.input.size();
-  input = impl.wire.input;
-  impl.wire.input = {};
+  impl.handshake_bytes += input.size() - impl.buffers.input.size();
+  input = impl.buffers.input;
+  impl.buffers.input = {};
   if (outcome == 1) {
     established_ = true;
     return {};
@@ -143,7 +143,7 @@ Result<size_t> Session::read(Bytes& input, MutableBytes into) {
   if (impl.broken) return Error(Code::kClosed, "the TLS session has failed before");
   if (ended_) return size_t{0};
   ERR_clear_error();
-  impl.wire.input = input;
+  impl.buffers.input = input;
   size_t total = 0;
   int outcome = 1;
   while (total < into.size() && outcome == 1) {
@@ -152,8 +152,8 @@ Result<size_t> Session::read(Bytes& input, MutableBytes into) {
     if (outcome == 1) total += got;
   }
   const int why = outcome == 1 ? SSL_ERROR_NONE : SSL_get_error(impl.ssl.get(), outcome);
-  input = impl.wire.input;
-  impl.wire.input = {};
+  input = impl.buffers.input;
+  impl.buffers.input = {};
   if (why == SSL_ERROR_ZERO_RETURN) {
     ended_ = true;
   } else if (why != SSL_ERROR_NONE && why != SSL_ERROR_WANT_READ) {
@@ -187,21 +187,21 @@ void Session::close() {
 }
 
 Bytes Session::output() const noexcept {
-  return as_bytes(std::string_view(impl_->wire.output).substr(impl_->wire.output_begin));
+  return as_bytes(std::string_view(impl_->buffers.output).substr(impl_->buffers.output_begin));
 }
 
 void Session::consume(size_t sent) noexcept {
-  Wire& wire = impl_->wire;
-  CHECK(sent <= wire.output.size() - wire.output_begin);
-  wire.output_begin += sent;
-  if (wire.output_begin < wire.output.size()) return;
-  wire.output.clear();
-  wire.output_begin = 0;
+  BioBuffers& buffers = impl_->buffers;
+  CHECK(sent <= buffers.output.size() - buffers.output_begin);
+  buffers.output_begin += sent;
+  if (buffers.output_begin < buffers.output.size()) return;
+  buffers.output.clear();
+  buffers.output_begin = 0;
 }
 
 void Session::shrink() {
-  if (output().empty() && impl_->wire.output.capacity() > kIdleOutputBytes) {
-    impl_->wire.output = std::string();
+  if (output().empty() && impl_->buffers.output.capacity() > kIdleOutputBytes) {
+    impl_->buffers.output = std::string();
   }
 }
 

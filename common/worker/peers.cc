@@ -36,8 +36,8 @@ class Peers::Held final : public PeerLock {
   const std::string name_;
 };
 
-Result<std::unique_ptr<PeerLock>> Peers::lock(const std::string& name, Duration patience) {
-  const Deadline end = Deadline::after(shared() ? std::max(patience, kLockGrace) : patience);
+Result<std::unique_ptr<PeerLock>> Peers::lock(const std::string& name, Duration timeout) {
+  const Deadline end = Deadline::after(shared() ? std::max(timeout, kLockGrace) : timeout);
   {
     UniqueLock lock(mutex_);
     const auto is_free = [&]() REQUIRES(mutex_) { return !names_.contains(name); };

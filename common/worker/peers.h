@@ -21,7 +21,7 @@
 namespace strata::worker {
 
 // Long enough to outlast the lock of a killed server, and less than the minute that clients wait.
-inline constexpr std::chrono::seconds kLockPatience{45};
+inline constexpr std::chrono::seconds kLockTimeout{45};
 // The reason of the kBusy error for a lock that is already held.
 inline constexpr std::string_view kLockTaken = "lock_taken";
 
@@ -52,7 +52,7 @@ class Peers {
   // Excludes every other thread of every server. kBusy with kLockTaken on timeout. This outlives
   // the lock.
   [[nodiscard]] Result<std::unique_ptr<PeerLock>> lock(const std::string& name,
-                                                       Duration patience = kLockPatience);
+                                                       Duration timeout = kLockTimeout);
   // Whether any live server, including this one, holds the lock. A concurrent query by another
   // server can cause a rare false positive.
   [[nodiscard]] Result<bool> is_locked(const std::string& name);
@@ -60,8 +60,8 @@ class Peers {
   // The handler runs when another server calls the topic, and may block. It also runs with an empty
   // text when calls may have been missed. Passing an empty function unsubscribes, and returns once
   // the handler is no longer running.
-  using Answer = std::function<void(const std::string& text)>;
-  virtual void answer(const std::string& /*topic*/, Answer /*answer*/) {}
+  using TopicHandler = std::function<void(const std::string& text)>;
+  virtual void subscribe(const std::string& /*topic*/, TopicHandler /*handler*/) {}
   // Returns when every other server has replied. An unresponsive server is waited for and then
   // fenced, so use this for changes only, never for reads.
   [[nodiscard]] virtual Status call(const std::string& /*topic*/, const std::string& /*text*/) {

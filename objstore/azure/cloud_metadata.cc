@@ -20,24 +20,24 @@ bool is_host(std::string_view text) {
 
 }  // namespace
 
-bool asks_for_cloud_metadata(const http::RequestHead& head) noexcept {
+bool is_cloud_metadata_request(const http::RequestHead& head) noexcept {
   return head.method == "GET" && head.path == "/metadata/endpoints";
 }
 
-front::Answer cloud_metadata(const http::RequestHead& head) {
+front::Response cloud_metadata(const http::RequestHead& head) {
   std::string address = http::address_of_request(head);
   const std::string host = address.substr(address.find("://") + 3);
-  if (!is_host(host)) return front::empty_answer(400);
+  if (!is_host(host)) return front::empty_response(400);
   address += '/';
-  front::Answer answer = front::empty_answer(200);
-  answer.head.fields.add("content-type", "application/json");
-  answer.body = R"({"name": "AzureCloud", "resourceManager": ")" + address +
-                R"(", "microsoftGraphResourceId": ")" + address +
-                R"(", "authentication": {"loginEndpoint": ")" + address + R"(", "audiences": [")" +
-                address +
-                R"("], "tenant": "common", "identityProvider": "AAD"}, "suffixes": {"storage": ")" +
-                host + "\"}}";
-  return answer;
+  front::Response response = front::empty_response(200);
+  response.head.headers.add("content-type", "application/json");
+  response.body =
+      R"({"name": "AzureCloud", "resourceManager": ")" + address +
+      R"(", "microsoftGraphResourceId": ")" + address +
+      R"(", "authentication": {"loginEndpoint": ")" + address + R"(", "audiences": [")" + address +
+      R"("], "tenant": "common", "identityProvider": "AAD"}, "suffixes": {"storage": ")" + host +
+      "\"}}";
+  return response;
 }
 
 }  // namespace strata::azure

@@ -4,15 +4,15 @@
 // Pure functions, safe from any thread.
 #pragma once
 
-#include "common/front/answer.h"
+#include "common/front/response.h"
 #include "common/http/message.h"
 
 namespace strata::azure {
 
-[[nodiscard]] bool asks_for_cloud_metadata(const http::RequestHead& head) noexcept;
+[[nodiscard]] bool is_cloud_metadata_request(const http::RequestHead& head) noexcept;
 
 // Describes a cloud whose storage accounts are ACCOUNT.blob.HOST, with the request's HOST. The
 // endpoints of other services are listed only because clients require them.
-[[nodiscard]] front::Answer cloud_metadata(const http::RequestHead& head);
+[[nodiscard]] front::Response cloud_metadata(const http::RequestHead& head);
 
 }  // namespace strata::azure

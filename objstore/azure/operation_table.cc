@@ -3,7 +3,7 @@
 
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/request/errors.h"
-#include "objstore/wire/object_steps.h"
+#include "objstore/wire/object_handler.h"
 
 namespace strata::azure {
 
@@ -17,7 +17,7 @@ using enum Trait;
 constexpr OperationInfo kOperations[] = {
     // The Data Lake API, on the same addresses.
     {"Filesystem List", kService, "GET", "", "", "?resource=account", list_filesystems, "s3:ListAllMyBuckets", "l"},
-    {"Filesystem Create", kContainer, "PUT", "", "", "?resource=filesystem", create_container, "s3:CreateBucket", "cw", kMakesContainer},
+    {"Filesystem Create", kContainer, "PUT", "", "", "?resource=filesystem", create_container, "s3:CreateBucket", "cw", kCreatesContainer},
     {"Filesystem Get Properties", kContainer, "HEAD", "", "", "?resource=filesystem", get_filesystem_properties, "s3:ListBucket", "r"},
     {"Filesystem Set Properties", kContainer, "PATCH", "", "", "?resource=filesystem", set_filesystem_properties, "s3:PutBucketTagging", "w"},
     {"Filesystem Delete", kContainer, "DELETE", "", "", "?resource=filesystem", delete_container, "s3:DeleteBucket", "d"},
@@ -39,7 +39,7 @@ constexpr OperationInfo kOperations[] = {
     {"Get User Delegation Key", kService, "POST", "service", "userdelegationkey", "", get_user_delegation_key, "s3:ListAllMyBuckets", ""},
     {"Find Blobs by Tags", kService, "GET", "", "blobs", "", find_blobs_by_tags, "s3:ListAllMyBuckets", "f"},
     // Of a container.
-    {"Create Container", kContainer, "PUT", "container", "", "", create_container, "s3:CreateBucket", "cw", kMakesContainer},
+    {"Create Container", kContainer, "PUT", "container", "", "", create_container, "s3:CreateBucket", "cw", kCreatesContainer},
     {"Get Container Properties", kContainer, "GET", "container", "", "", get_container_properties, "s3:ListBucket", "r"},
     {"Get Container Properties", kContainer, "HEAD", "container", "", "", get_container_properties, "s3:ListBucket", "r"},
     {"Get Container Metadata", kContainer, "GET", "container", "metadata", "", get_container_properties, "s3:ListBucket", "r"},
@@ -52,7 +52,7 @@ constexpr OperationInfo kOperations[] = {
     {"Delete Container", kContainer, "DELETE", "container", "", "", delete_container, "s3:DeleteBucket", "d"},
     {"Restore Container", kContainer, "PUT", "container", "undelete", "", nullptr, "s3:CreateBucket", "w"},
     {"Rename Container", kContainer, "PUT", "container", "rename", "", nullptr, "s3:CreateBucket", "w"},
-    {"List Blobs", kContainer, "GET", "container", "list", "", list_blobs, "s3:ListBucket", "l", kAsksWhenRead},
+    {"List Blobs", kContainer, "GET", "container", "list", "", list_blobs, "s3:ListBucket", "l", kAuthorizesItself},
     {"Find Blobs by Tags", kContainer, "GET", "container", "blobs", "", find_blobs_by_tags, "s3:ListBucket", "f"},
     // Of a blob.
     {"Get Blob", kBlob, "GET", "", "", "", get_blob, "s3:GetObject", "r", kOfVersion},
@@ -66,7 +66,7 @@ constexpr OperationInfo kOperations[] = {
     {"Set Blob Properties", kBlob, "PUT", "", "properties", "", set_blob_properties, "s3:PutObject", "w"},
     {"Set Blob Metadata", kBlob, "PUT", "", "metadata", "", set_blob_metadata, "s3:PutObject", "w"},
     {"Get Blob Tags", kBlob, "GET", "", "tags", "", get_blob_tags, "s3:GetObjectTagging", "t", kOfVersion},
-    {"Set Blob Tags", kBlob, "PUT", "", "tags", "", set_blob_tags, "s3:PutObjectTagging", "t", kAsksWhenRead},
+    {"Set Blob Tags", kBlob, "PUT", "", "tags", "", set_blob_tags, "s3:PutObjectTagging", "t", kAuthorizesItself},
     {"Set Blob Tier", kBlob, "PUT", "", "tier", "", set_blob_tier, "s3:PutObject", "w", kOfVersion},
     {"Lease Blob", kBlob, "PUT", "", "lease", "", lease_blob, "s3:PutObject", "wd"},
     {"Snapshot Blob", kBlob, "PUT", "", "snapshot", "", snapshot_blob, "s3:PutObject", "wc"},
@@ -96,7 +96,7 @@ constexpr std::string_view kWithSource = "|Put Blob From URL|Copy Blob|Put Block
 constexpr std::string_view kLeases = "|Lease Blob|Lease Container|Path Lease|";
 constexpr std::string_view kByDates = "|Delete Container|Set Container Metadata|Set Container ACL|Lease Container|Filesystem Delete|Filesystem Set Properties|";
 
-constexpr wire::Guarded kGuarded[] = {
+constexpr wire::GuardedHeader kGuarded[] = {
     {"x-ms-deny-encryption-scope-override"},
     {"x-ms-encryption-context"},
     {"x-ms-immutable-storage-with-versioning-enabled"},
@@ -117,9 +117,9 @@ constexpr wire::Guarded kGuarded[] = {
     {"x-ms-blob-condition-", "|Append Block|Append Block From URL|Seal Append Blob|"},
 };
 // Blob preconditions, for operations that have no blob to evaluate them on.
-constexpr wire::Guarded kOfBlobs[] = {{"if-match"}, {"if-unmodified-since", kByDates}, {"x-ms-if-tags"}};
+constexpr wire::GuardedHeader kOfBlobs[] = {{"if-match"}, {"if-unmodified-since", kByDates}, {"x-ms-if-tags"}};
 // With a read these only save a transfer, and browsers send them unasked.
-constexpr wire::Guarded kOfBlobChanges[] = {{"if-none-match", "|Create Container|Filesystem Create|"}, {"if-modified-since", kByDates}};
+constexpr wire::GuardedHeader kOfBlobChanges[] = {{"if-none-match", "|Create Container|Filesystem Create|"}, {"if-modified-since", kByDates}};
 // clang-format on
 
 // These write bytes that no key of a customer encrypts.
@@ -128,17 +128,17 @@ bool drops_customer_key(const OperationInfo& row) {
          row.comp == "page" || (row.comp == "blocklist" && !row.reads());
 }
 
-std::string_view first_dropped(const OperationInfo& row, const http::Fields& fields) {
+std::string_view first_dropped(const OperationInfo& row, const http::Headers& headers) {
   for (const std::string_view name : {"x-ms-encryption-scope", "x-ms-default-encryption-scope"}) {
-    const std::string_view scope = fields.get(name);
+    const std::string_view scope = headers.get(name);
     if (!scope.empty() && scope != "$account-encryption-key") return name;
   }
   constexpr std::string_view kKey = "x-ms-encryption-key";
-  if (drops_customer_key(row) && fields.find(kKey) != nullptr) return kKey;
-  std::string_view name = wire::dropped_field(kGuarded, fields, row.name);
+  if (drops_customer_key(row) && headers.find(kKey) != nullptr) return kKey;
+  std::string_view name = wire::ignored_header(kGuarded, headers, row.name);
   if (row.level == kBlob && row.comp != "undelete") return name;
-  if (name.empty()) name = wire::dropped_field(kOfBlobs, fields, row.name);
-  if (name.empty() && !row.reads()) name = wire::dropped_field(kOfBlobChanges, fields, row.name);
+  if (name.empty()) name = wire::ignored_header(kOfBlobs, headers, row.name);
+  if (name.empty() && !row.reads()) name = wire::ignored_header(kOfBlobChanges, headers, row.name);
   return name;
 }
 
@@ -148,8 +148,8 @@ std::span<const OperationInfo> operations() noexcept {
   return kOperations;
 }
 
-Status check_nothing_dropped(const OperationInfo& row, const http::Fields& fields) {
-  const std::string_view name = first_dropped(row, fields);
+Status check_nothing_dropped(const OperationInfo& row, const http::Headers& headers) {
+  const std::string_view name = first_dropped(row, headers);
   if (name.empty()) return {};
   return not_supported(std::string(row.name) + " with the header " + std::string(name));
 }

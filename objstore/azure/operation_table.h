@@ -11,6 +11,6 @@ namespace strata::azure {
 [[nodiscard]] std::span<const OperationInfo> operations() noexcept;
 
 // FeatureNotSupported for a condition or protective setting that the operation would not apply.
-[[nodiscard]] Status check_nothing_dropped(const OperationInfo& row, const http::Fields& fields);
+[[nodiscard]] Status check_nothing_dropped(const OperationInfo& row, const http::Headers& headers);
 
 }  // namespace strata::azure

@@ -17,7 +17,7 @@ Level level_of(const Target& target) noexcept {
 }
 
 // "a+b": both headers.
-bool is_selected(std::string_view selector, const http::Fields& fields,
+bool is_selected(std::string_view selector, const http::Headers& headers,
                  const front::Parameters& query) {
   if (selector.starts_with('?')) {
     const size_t equals = std::min(selector.find('='), selector.size());
@@ -27,7 +27,7 @@ bool is_selected(std::string_view selector, const http::Fields& fields,
   }
   while (!selector.empty()) {
     const size_t end = std::min(selector.find('+'), selector.size());
-    if (fields.find(selector.substr(0, end)) == nullptr) return false;
+    if (headers.find(selector.substr(0, end)) == nullptr) return false;
     selector.remove_prefix(std::min(end + 1, selector.size()));
   }
   return true;
@@ -49,7 +49,7 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const front::P
     if (row.restype != restype || !ascii_iequals(row.comp, comp)) continue;
     if (row.level != level && row.trait != Trait::kAnyLevel) continue;
     known = true;
-    if (row.method != head.method || !is_selected(row.selector, head.fields, query)) continue;
+    if (row.method != head.method || !is_selected(row.selector, head.headers, query)) continue;
     if (level != Level::kBlob || !row.of_data_lake()) return &row;
     // Signature and authorization must cover the same path that is acted on.
     target.blob = clean_path(target.blob);
@@ -57,7 +57,7 @@ Result<const OperationInfo*> route(const http::RequestHead& head, const front::P
     if (row.reads()) return route(head, query, target);
     return refuse(row.method == "PUT" ? code::kPathExists : code::kInvalidUri);
   }
-  if (known) return refuse(code::kUnsupportedVerb);
+  if (known) return refuse(code::kUnsupportedMethod);
   return bad_parameter(comp.empty() ? "restype" : "comp");
 }
 

@@ -10,8 +10,8 @@
 #include "common/digest/checksum.h"
 #include "objstore/cluster/blob_writer.h"
 #include "objstore/cluster/data_pool.h"
-#include "objstore/cluster/entries.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/omap_entries.h"
+#include "objstore/cluster/rados_ops.h"
 
 namespace strata::cluster {
 namespace {
@@ -39,19 +39,20 @@ class OwnedSource final : public async::ByteSource {
 };
 
 async::Task<Result<std::string>> read_small(Core& core, uint64_t placement, replica::BlobRef blob) {
-  if (std::optional<std::string> near = core.near.take(blob.id)) co_return std::move(*near);
+  if (std::optional<std::string> cached = core.small_bodies.take(blob.id))
+    co_return std::move(*cached);
   const std::string name = body_name(placement, blob.id);
   for (int look = 0; look < kLooksMax; ++look) {
     const std::shared_ptr<const ShardList> list = core.shards.list();
     const Shard& shard = list->of(placement);
     ReadOp op(*core.pool);
     op.read_named({name});
-    const int answer = co_await op.run(shard.object());
-    if (answer == kAnswerAbsent) {
-      CO_TRY(co_await core.shards.look_again(list, shard));
+    const int rc = co_await op.run(shard.object());
+    if (rc == kErrNotFound) {
+      CO_TRY(co_await core.shards.refresh(list, shard));
       continue;
     }
-    if (answer < 0) co_return cluster_error(answer, "reading a body");
+    if (rc < 0) co_return cluster_error(rc, "reading a body");
     if (op.named.empty()) co_return damaged(core, blob.id);
     const Result<Value> value = open_value(name, op.named.front().value);
     if (!value.ok() || value->bytes.size() != blob.size_bytes) co_return damaged(core, blob.id);
@@ -83,10 +84,10 @@ Status check_piece(Core& core, const replica::BlobId& blob, const Piece& piece,
   for (uint64_t at = 0; at < piece.length; at += kBlockBytes) {
     const Bytes block =
         Bytes(piece.buffer.bytes()).subspan(at, std::min(kBlockBytes, piece.length - at));
-    const uint64_t place = piece.offset + at;
+    const uint64_t position = piece.offset + at;
     const auto stated =
-        load_little<uint64_t>(table.data() + place / kBlockBytes * sizeof(uint64_t));
-    if (digest::xxh3(block, seed + place) != stated) return damaged(core, blob);
+        load_little<uint64_t>(table.data() + position / kBlockBytes * sizeof(uint64_t));
+    if (digest::xxh3(block, seed + position) != stated) return damaged(core, blob);
   }
   return {};
 }
@@ -100,11 +101,11 @@ async::detail::Detached read_piece(Core& core, std::shared_ptr<ceph::PoolConnect
     op.kept(how_kept(blob));
     op.read_bytes(piece->offset, piece->buffer.bytes().first(piece->length));
     op.read_attributes();
-    const int answer = co_await op.run(object);
-    if (answer == kAnswerAbsent) {
+    const int rc = co_await op.run(object);
+    if (rc == kErrNotFound) {
       outcome = damaged(core, blob);
-    } else if (answer < 0) {
-      outcome = cluster_error(answer, "reading a body");
+    } else if (rc < 0) {
+      outcome = cluster_error(rc, "reading a body");
     } else {
       outcome = check_piece(core, blob, *piece, object, op);
     }
@@ -204,7 +205,7 @@ async::Task<Result<std::unique_ptr<async::ByteSource>>> read_body(Core& core, ui
         std::make_unique<OwnedSource>(std::move(bytes), offset, length));
   }
   const std::shared_ptr<ceph::PoolConnection> connection = core.pool->now();
-  CO_TRY(co_await reach_body(core, connection, blob.id));
+  CO_TRY(co_await open_body_pool(core, connection, blob.id));
   auto source = std::make_unique<StripeSource>(core, connection, blob, offset, length);
   CO_TRY(co_await source->fill());
   co_return std::unique_ptr<async::ByteSource>(std::move(source));

@@ -7,12 +7,12 @@
 #include "common/async/take_memory.h"
 #include "common/base/log.h"
 #include "common/digest/checksum.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/rados_ops.h"
 
 namespace strata::cluster {
 namespace {
 
-constexpr size_t kStripesUnderWay = 3;
+constexpr size_t kStripesInFlight = 3;
 
 }  // namespace
 
@@ -30,7 +30,8 @@ std::string block_sums(std::string_view object, Bytes stripe) {
 
 // The objects of a large blob. Dropping the last reference removes them, unless they are kept.
 struct BodyWriter::Body {
-  Body(Core& owner, const replica::BlobId& id, ceph::Kept how) : core(owner), blob(id), kept(how) {}
+  Body(Core& owner, const replica::BlobId& id, ceph::ObjectKind how)
+      : core(owner), blob(id), kept(how) {}
   Body(const Body&) = delete;
   Body& operator=(const Body&) = delete;
   ~Body() {
@@ -51,7 +52,7 @@ struct BodyWriter::Body {
 
   Core& core;
   const replica::BlobId blob;
-  const ceph::Kept kept;
+  const ceph::ObjectKind kept;
   uint64_t stripes = 0;
   bool stays = false;
   bool owned = false;
@@ -66,7 +67,7 @@ struct BodyWriter::Stripe {
 
 BodyWriter::BodyWriter(Core& core, std::shared_ptr<ceph::PoolConnection> connection,
                        uint64_t placement, const replica::BlobId& blob,
-                       std::optional<uint64_t> expected_bytes, ceph::Kept kept)
+                       std::optional<uint64_t> expected_bytes, ceph::ObjectKind kept)
     : core_(core),
       connection_(std::move(connection)),
       placement_(placement),
@@ -83,7 +84,7 @@ void BodyWriter::keep(bool sure) {
 }
 
 // As much as is expected, or a whole stripe once it looks like one.
-async::Task<Status> BodyWriter::make_room(size_t bytes) {
+async::Task<Status> BodyWriter::reserve_buffer(size_t bytes) {
   const size_t needed = buffer_.size() + bytes;
   if (needed <= buffer_.capacity()) co_return Status();
   uint64_t wanted = needed <= kSmallBytesMax ? kSmallBytesMax : kStripeBytes;
@@ -101,7 +102,7 @@ async::Task<Status> BodyWriter::append(Bytes bytes) {
   while (!bytes.empty()) {
     if (buffer_.size() == kStripeBytes) CO_TRY(co_await cut());
     const size_t count = std::min<size_t>(bytes.size(), kStripeBytes - buffer_.size());
-    CO_TRY(co_await make_room(count));
+    CO_TRY(co_await reserve_buffer(count));
     buffer_.insert(buffer_.end(), bytes.begin(), bytes.begin() + static_cast<ptrdiff_t>(count));
     ref_.size_bytes += count;
     bytes = bytes.subspan(count);
@@ -114,28 +115,28 @@ async::detail::Detached BodyWriter::write_stripe(std::shared_ptr<ceph::PoolConne
                                                  std::shared_ptr<Stripe> stripe, uint64_t number) {
   replica::Background& background = body->core.background;
   std::string object = stripe_object(body->blob, number);
-  int answer = 0;
+  int rc = 0;
   {
     WriteOp op(std::move(connection));
     op.kept(body->kept);
     op.write(stripe->bytes);
     op.set_attribute(kSumsAttribute, block_sums(object, stripe->bytes));
-    answer = co_await op.run(std::move(object));
+    rc = co_await op.run(std::move(object));
   }
-  stripe->written.set(answer);
+  stripe->written.set(rc);
   stripe.reset();
   body.reset();
   background.leave();
 }
 
 async::Task<Status> BodyWriter::cut() {
-  if (under_way_.size() == kStripesUnderWay) CO_TRY(co_await await_first());
+  if (in_flight_.size() == kStripesInFlight) CO_TRY(co_await await_first());
   const auto stripe = std::make_shared<Stripe>();
   stripe->bytes = std::exchange(buffer_, ByteVector());
   stripe->memory = std::exchange(memory_, MemoryLease());
-  under_way_.push_back(stripe);
-  if (witness_) {
-    witness_->show(stripe->bytes, [stripe] { stripe->seen.set(true); });
+  in_flight_.push_back(stripe);
+  if (observer_) {
+    observer_->observe(stripe->bytes, [stripe] { stripe->seen.set(true); });
   } else {
     stripe->seen.set(true);
   }
@@ -146,14 +147,14 @@ async::Task<Status> BodyWriter::cut() {
 }
 
 async::Task<Status> BodyWriter::await_first() {
-  const std::shared_ptr<Stripe> first = std::move(under_way_.front());
-  under_way_.pop_front();
+  const std::shared_ptr<Stripe> first = std::move(in_flight_.front());
+  in_flight_.pop_front();
   auto& written = first->written;
   auto& seen = first->seen;
-  const int answer = co_await written;
+  const int rc = co_await written;
   (void)co_await seen;
-  if (answer >= 0) co_return Status();
-  Error failed = cluster_error(answer, "writing a body");
+  if (rc >= 0) co_return Status();
+  Error failed = cluster_error(rc, "writing a body");
   if (failed.code == Code::kNoSpace) core_.full = true;
   co_return std::move(failed);
 }
@@ -161,14 +162,14 @@ async::Task<Status> BodyWriter::await_first() {
 async::Task<Result<replica::BlobRef>> BodyWriter::finish() {
   if (ref_.size_bytes <= kSmallBytesMax) {
     ref_.in_index = true;
-    if (witness_) {
+    if (observer_) {
       async::Completion<bool> seen;
-      witness_->show(buffer_, [&seen] { seen.set(true); });
+      observer_->observe(buffer_, [&seen] { seen.set(true); });
       (void)co_await seen;
     }
   } else {
     CO_TRY(co_await cut());
-    while (!under_way_.empty()) CO_TRY(co_await await_first());
+    while (!in_flight_.empty()) CO_TRY(co_await await_first());
   }
   finished_ = true;
   co_return ref_;

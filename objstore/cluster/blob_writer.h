@@ -21,11 +21,12 @@ inline constexpr const char* kSumsAttribute = "sums";
 class BodyWriter final : public replica::BlobWriter {
  public:
   BodyWriter(Core& core, std::shared_ptr<ceph::PoolConnection> connection, uint64_t placement,
-             const replica::BlobId& blob, std::optional<uint64_t> expected_bytes, ceph::Kept kept);
+             const replica::BlobId& blob, std::optional<uint64_t> expected_bytes,
+             ceph::ObjectKind kept);
   ~BodyWriter() override;
 
-  void set_witness(std::shared_ptr<replica::BlobWitness> witness) override {
-    witness_ = std::move(witness);
+  void set_observer(std::shared_ptr<replica::BlobObserver> observer) override {
+    observer_ = std::move(observer);
   }
   [[nodiscard]] async::Task<Status> append(Bytes bytes) override;
   [[nodiscard]] async::Task<Result<replica::BlobRef>> finish() override;
@@ -49,7 +50,7 @@ class BodyWriter final : public replica::BlobWriter {
   static async::detail::Detached write_stripe(std::shared_ptr<ceph::PoolConnection> connection,
                                               std::shared_ptr<Body> body,
                                               std::shared_ptr<Stripe> stripe, uint64_t number);
-  [[nodiscard]] async::Task<Status> make_room(size_t bytes);
+  [[nodiscard]] async::Task<Status> reserve_buffer(size_t bytes);
   [[nodiscard]] async::Task<Status> cut();
   [[nodiscard]] async::Task<Status> await_first();
 
@@ -58,10 +59,10 @@ class BodyWriter final : public replica::BlobWriter {
   const uint64_t placement_;
   const std::optional<uint64_t> expected_bytes_;
   std::shared_ptr<Body> body_;
-  std::shared_ptr<replica::BlobWitness> witness_;
+  std::shared_ptr<replica::BlobObserver> observer_;
   ByteVector buffer_;  // of the stripe that is being filled
   MemoryLease memory_;
-  std::deque<std::shared_ptr<Stripe>> under_way_;
+  std::deque<std::shared_ptr<Stripe>> in_flight_;
   replica::BlobRef ref_;
   bool finished_ = false;
 };

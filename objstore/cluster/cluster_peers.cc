@@ -17,10 +17,10 @@ class LeaseAsLock final : public worker::PeerLock {
   const std::unique_ptr<replica::Lease> lease_;
 };
 
-async::Task<void> answer_blocking(async::BlockingPool& pool, worker::Peers::Answer answer,
-                                  std::string text) {
-  const auto work = [&answer, &text] {
-    answer(text);
+async::Task<void> run_blocking_handler(async::BlockingPool& pool,
+                                       worker::Peers::TopicHandler handler, std::string text) {
+  const auto work = [&handler, &text] {
+    handler(text);
     return Status();
   };
   (void)co_await pool.run(work);
@@ -28,14 +28,14 @@ async::Task<void> answer_blocking(async::BlockingPool& pool, worker::Peers::Answ
 
 class ClusterPeers final : public worker::Peers {
  public:
-  ClusterPeers(replica::Gateways& others, async::LoopThreads& loops)
+  ClusterPeers(replica::Coordinator& others, async::LoopThreads& loops)
       : others_(others), loops_(loops) {}
 
   [[nodiscard]] bool shared() const noexcept override { return true; }
-  void answer(const std::string& topic, Answer answer) override {
-    if (!answer) return others_.answer(topic, nullptr);
-    others_.answer(topic, [this, answer = std::move(answer)](std::string text) {
-      return answer_blocking(answering_, answer, std::move(text));
+  void subscribe(const std::string& topic, TopicHandler handler) override {
+    if (!handler) return others_.subscribe(topic, nullptr);
+    others_.subscribe(topic, [this, handler = std::move(handler)](std::string text) {
+      return run_blocking_handler(handler_pool_, handler, std::move(text));
     });
   }
   Status call(const std::string& topic, const std::string& text) override {
@@ -53,15 +53,15 @@ class ClusterPeers final : public worker::Peers {
     return std::move(lease).error();
   }
 
-  replica::Gateways& others_;
+  replica::Coordinator& others_;
   async::LoopThreads& loops_;
   // A dedicated pool: all threads of any other may be waiting for peers' responses.
-  async::BlockingPool answering_{"peers", 2};
+  async::BlockingPool handler_pool_{"peers", 2};
 };
 
 }  // namespace
 
-std::unique_ptr<worker::Peers> make_peers(replica::Gateways* others, async::LoopThreads& loops) {
+std::unique_ptr<worker::Peers> make_peers(replica::Coordinator* others, async::LoopThreads& loops) {
   if (others == nullptr) return std::make_unique<worker::Peers>();
   return std::make_unique<ClusterPeers>(*others, loops);
 }

@@ -11,7 +11,7 @@ namespace strata::cluster {
 
 // others: null for a store that no other process uses. It and the loops outlive the result, whose
 // handlers must be removed before it is destroyed.
-[[nodiscard]] std::unique_ptr<worker::Peers> make_peers(replica::Gateways* others,
+[[nodiscard]] std::unique_ptr<worker::Peers> make_peers(replica::Coordinator* others,
                                                         async::LoopThreads& loops);
 
 }  // namespace strata::cluster

@@ -8,15 +8,15 @@
 #include "common/ceph/health.h"
 #include "objstore/cluster/blob_reader.h"
 #include "objstore/cluster/blob_writer.h"
-#include "objstore/cluster/cluster_status.h"
 #include "objstore/cluster/core.h"
 #include "objstore/cluster/data_pool.h"
-#include "objstore/cluster/entries.h"
 #include "objstore/cluster/merged_rows.h"
-#include "objstore/cluster/neighbourhood.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/omap_entries.h"
+#include "objstore/cluster/peer_queries.h"
+#include "objstore/cluster/rados_ops.h"
 #include "objstore/cluster/reclaimer.h"
-#include "objstore/cluster/shard_growth.h"
+#include "objstore/cluster/shard_splitter.h"
+#include "objstore/cluster/status_monitor.h"
 #include "objstore/replica/move_placement.h"
 
 namespace strata::cluster {
@@ -25,7 +25,7 @@ namespace {
 using async::Task;
 
 // How long a request waits for a shard that is being split.
-constexpr Duration kDivisionPatience = std::chrono::seconds(60);
+constexpr Duration kSplitTimeout = std::chrono::seconds(60);
 
 Status check_mutation(const replica::Mutation& mutation) {
   if (mutation.puts.size() + mutation.deletes.size() > replica::kMutationRowsMax) {
@@ -56,12 +56,12 @@ class CommitOp {
       : op_(std::move(connection)),
         placement_(placement),
         sequence_(sequence),
-        notes_changes_(shard.state.starts_with(kDividing)) {
+        logs_changes_(shard.state.starts_with(kSplitting)) {
     op_.require_object();
     op_.require_attribute(kStateAttribute, shard.state);
   }
 
-  void add(const replica::Mutation& mutation, uint64_t gateway) {
+  void add(const replica::Mutation& mutation, uint64_t peer) {
     for (const replica::Mutation::Seen& seen : mutation.seen) {
       const std::string name = row_name(seen.key);
       op_.require_entry(name, seen.row ? seal_value(name, {placement_, seen.row->sequence.value(),
@@ -82,8 +82,8 @@ class CommitOp {
     for (const replica::BlobRef& blob : mutation.drops) {
       set(blob_name(kDroppedKind, blob.id), std::to_string(blob.in_index ? 0 : blob.size_bytes));
     }
-    if (notes_changes_) {
-      std::string name = fmt::format("{}{:016x}{:016x}", kChangeKind, gateway, sequence_);
+    if (logs_changes_) {
+      std::string name = fmt::format("{}{:016x}{:016x}", kChangeKind, peer, sequence_);
       op_.set(std::move(name), changes_);
     }
   }
@@ -103,13 +103,13 @@ class CommitOp {
     op_.erase(std::move(name));
   }
   void note(const std::string& name) {
-    if (notes_changes_) append_name(changes_, name);
+    if (logs_changes_) append_name(changes_, name);
   }
 
   WriteOp op_;
   const uint64_t placement_;
   const uint64_t sequence_;
-  const bool notes_changes_;
+  const bool logs_changes_;
   std::string changes_;
   uint64_t entries_ = 0;
 };
@@ -119,11 +119,11 @@ class CommitOp {
 ClusterStore::ClusterStore(ClusterStoreOptions options, std::unique_ptr<Core> core)
     : options_(std::move(options)),
       core_(std::move(core)),
-      neighbours_(std::make_unique<Neighbourhood>(*core_)),
-      status_(std::make_unique<StatusWatch>(*core_, options_.volume_pool)),
+      peer_queries_(std::make_unique<CephPeerQueries>(*core_)),
+      status_(std::make_unique<StatusMonitor>(*core_, options_.volume_pool)),
       reclaimer_(std::make_unique<Reclaimer>(*core_)),
-      growth_(std::make_unique<ShardGrowth>(*core_, options_.shard_entries_max)) {
-  answer_for_data_pool(core_->line);
+      splitter_(std::make_unique<ShardSplitter>(*core_, options_.shard_entries_max)) {
+  announce_data_pool_support(core_->coordinator);
 }
 
 Result<std::unique_ptr<ClusterStore>> ClusterStore::open(ClusterStoreOptions options,
@@ -138,8 +138,8 @@ Result<std::unique_ptr<ClusterStore>> ClusterStore::open(ClusterStoreOptions opt
       std::make_unique<Core>(std::move(pool), blocking, std::move(thread), clock, options.memory);
   TRY(core->run(core->shards.open()));
   std::unique_ptr<ClusterStore> store(new ClusterStore(std::move(options), std::move(core)));
-  TRY(store->core_->line.join());
-  TRY(settle_data_pool(*store->core_, store->options_.data_pool));
+  TRY(store->core_->coordinator.join());
+  TRY(configure_data_pool(*store->core_, store->options_.data_pool));
   TRY(store->status_->start());
   return store;
 }
@@ -148,20 +148,20 @@ ClusterStore::~ClusterStore() {
   status_->stop();
   core_->background.drain();
   // If the cluster does not respond, a peer cleans up after this server.
-  if (core_->line.number() != 0 && core_->pool->now()->answers) {
+  if (core_->coordinator.number() != 0 && core_->pool->now()->responsive) {
     core_->run_later([this] { return core_->names.close(); });
     core_->background.drain();
   }
-  core_->line.leave();
+  core_->coordinator.leave();
   core_->background.drain();
 }
 
-replica::Gateways* ClusterStore::gateways() noexcept {
-  return &core_->line;
+replica::Coordinator* ClusterStore::coordinator() noexcept {
+  return &core_->coordinator;
 }
 
 Task<Status> ClusterStore::admit() {
-  return core_->line.admit();
+  return core_->coordinator.admit();
 }
 
 replica::Sequence ClusterStore::next_stamp() {
@@ -175,7 +175,7 @@ Task<Result<std::optional<replica::Row>>> ClusterStore::get(std::string placemen
   const uint64_t hash = hash_of(placement);
   const std::string name = row_name(key);
   const std::string bodies = bodies_of(hash);
-  const Deadline end = Deadline::after(kDivisionPatience);
+  const Deadline end = Deadline::after(kSplitTimeout);
   while (!end.passed(std::chrono::steady_clock::now())) {
     const std::shared_ptr<const ShardList> list = core_->shards.list();
     const Shard& shard = list->of(hash);
@@ -183,12 +183,12 @@ Task<Result<std::optional<replica::Row>>> ClusterStore::get(std::string placemen
     op.read_named({name});
     // Prefetch the small blob, which the reader of a row usually wants next.
     op.read_after(bodies, bodies, 1);
-    const int answer = co_await op.run(shard.object());
-    if (answer == kAnswerAbsent) {
-      CO_TRY(co_await core_->shards.look_again(list, shard));
+    const int rc = co_await op.run(shard.object());
+    if (rc == kErrNotFound) {
+      CO_TRY(co_await core_->shards.refresh(list, shard));
       continue;
     }
-    if (answer < 0) co_return cluster_error(answer, "reading a row");
+    if (rc < 0) co_return cluster_error(rc, "reading a row");
     if (op.named.empty()) co_return Found();
     const Result<Value> value = open_value(name, op.named.front().value);
     if (!value.ok()) {
@@ -198,7 +198,7 @@ Task<Result<std::optional<replica::Row>>> ClusterStore::get(std::string placemen
     for (const Entry& body : op.after) {
       const std::optional<replica::BlobId> blob = blob_of(body.name);
       const Result<Value> bytes = open_value(body.name, body.value);
-      if (blob && bytes.ok()) core_->near.put(*blob, std::string(bytes->bytes));
+      if (blob && bytes.ok()) core_->small_bodies.put(*blob, std::string(bytes->bytes));
     }
     co_return Found(replica::Row{std::move(key), std::string(value->bytes),
                                  replica::Sequence(value->sequence)});
@@ -211,14 +211,14 @@ Task<Result<std::vector<replica::Row>>> ClusterStore::scan(replica::ScanRequest 
     co_return Error(Code::kInvalidArgument, "that many rows cannot be asked for at once");
   }
   CO_TRY(core_->check_serves());
-  const Deadline end = Deadline::after(kDivisionPatience);
+  const Deadline end = Deadline::after(kSplitTimeout);
   while (!end.passed(std::chrono::steady_clock::now())) {
     const std::shared_ptr<const ShardList> list = core_->shards.list();
     MergedRows merged(*core_, *list, request);
     Result<std::vector<replica::Row>> rows = co_await merged.read();
     const Shard* const gone = merged.gone();
     if (gone == nullptr) co_return std::move(rows);
-    CO_TRY(co_await core_->shards.look_again(list, *gone));
+    CO_TRY(co_await core_->shards.refresh(list, *gone));
   }
   co_return Error(Code::kBusy, "a shard is being divided for too long; try again");
 }
@@ -230,7 +230,7 @@ Task<Result<std::unique_ptr<replica::BlobWriter>>> ClusterStore::create_blob(
   const bool own =
       !options_.own_placements.empty() && placement.starts_with(options_.own_placements);
   const bool forced = own && placement == options_.forced_placement;
-  if (core_->full && !(small && own) && !forced) co_return no_room_error();
+  if (core_->full && !(small && own) && !forced) co_return no_space_error();
   // Before the name, which is only good together with the connection that it was made for.
   std::shared_ptr<ceph::PoolConnection> connection = core_->pool->now();
   replica::BlobId blob;
@@ -239,11 +239,11 @@ Task<Result<std::unique_ptr<replica::BlobWriter>>> ClusterStore::create_blob(
   } else {
     CO_TRY_ASSIGN(blob, co_await core_->names.next());
     if (core_->has_data_pool && !forced) blob = for_data_pool(blob);
-    CO_TRY(co_await reach_body(*core_, connection, blob));
+    CO_TRY(co_await open_body_pool(*core_, connection, blob));
   }
   co_return std::unique_ptr<replica::BlobWriter>(std::make_unique<BodyWriter>(
       *core_, std::move(connection), hash_of(placement), blob, expected_bytes,
-      forced ? ceph::Kept::kAsRecord : how_kept(blob)));
+      forced ? ceph::ObjectKind::kRecord : how_kept(blob)));
 }
 
 Task<Result<std::unique_ptr<async::ByteSource>>> ClusterStore::read_blob(std::string placement,
@@ -254,8 +254,8 @@ Task<Result<std::unique_ptr<async::ByteSource>>> ClusterStore::read_blob(std::st
 }
 
 Task<Result<replica::Sequence>> ClusterStore::commit(replica::Mutation mutation) {
-  const replica::CommitCount::During during(commits_);
-  if (mutation.placement != replica::kMovePlacement) CO_TRY(check_takes_changes());
+  const replica::CommitCount::Guard during(commits_);
+  if (mutation.placement != replica::kMovePlacement) CO_TRY(check_accepts_changes());
   CO_TRY(check_mutation(mutation));
   CO_TRY(core_->check_serves());
   const uint64_t hash = hash_of(mutation.placement);
@@ -265,31 +265,31 @@ Task<Result<replica::Sequence>> ClusterStore::commit(replica::Mutation mutation)
     CHECK(body.finished() && body.placement() == hash,
           "a commit owns finished blobs of its own placement");
     // Others may have removed what was written before this process was fenced.
-    if (body.connection() != connection) co_return cluster_error(kAnswerCutOff, {});
+    if (body.connection() != connection) co_return cluster_error(kErrBlocklisted, {});
   }
-  const Deadline end = Deadline::after(kDivisionPatience);
+  const Deadline end = Deadline::after(kSplitTimeout);
   while (!end.passed(std::chrono::steady_clock::now())) {
     const std::shared_ptr<const ShardList> list = core_->shards.list();
     const Shard& shard = list->of(hash);
     const uint64_t sequence = core_->next_sequence();
     CommitOp commit(connection, shard, hash, sequence);
-    commit.add(mutation, core_->line.number());
-    const int answer = co_await commit.operation().run(shard.object());
-    if (answer >= 0) {
+    commit.add(mutation, core_->coordinator.number());
+    const int rc = co_await commit.operation().run(shard.object());
+    if (rc >= 0) {
       for (const std::shared_ptr<replica::BlobWriter>& writer : mutation.adopts) {
         body_of(writer).keep(true);
       }
       shard.written->fetch_add(commit.entries(), std::memory_order_relaxed);
       co_return replica::Sequence(sequence);
     }
-    if (answer != kAnswerAbsent && answer != kAnswerOther) {
+    if (rc != kErrNotFound && rc != kErrCompareFailed) {
       // It may have happened all the same.
       for (const std::shared_ptr<replica::BlobWriter>& writer : mutation.adopts) {
         body_of(writer).keep(false);
       }
-      co_return cluster_error(answer, "committing a change");
+      co_return cluster_error(rc, "committing a change");
     }
-    CO_TRY_ASSIGN(const bool moved, co_await core_->shards.look_again(list, shard));
+    CO_TRY_ASSIGN(const bool moved, co_await core_->shards.refresh(list, shard));
     if (!moved) {
       co_return Error(Code::kBusy, replica::kReasonRaced,
                       "another server has changed the same key; try again");
@@ -321,7 +321,7 @@ replica::StoreStatus ClusterStore::status() const {
 }
 
 std::vector<worker::Job> ClusterStore::workers() {
-  return {{reclaimer_.get(), 0}, {growth_.get(), 0}};
+  return {{reclaimer_.get(), 0}, {splitter_.get(), 0}};
 }
 
 }  // namespace strata::cluster

@@ -15,17 +15,17 @@
 #include "common/base/memory_account.h"
 #include "common/io/clock.h"
 #include "common/worker/worker.h"
+#include "objstore/replica/absence_hint.h"
 #include "objstore/replica/commit_count.h"
-#include "objstore/replica/guesses.h"
-#include "objstore/replica/neighbours.h"
+#include "objstore/replica/peer_queries.h"
 #include "objstore/replica/store.h"
 
 namespace strata::cluster {
 
 struct Core;
 class Reclaimer;
-class ShardGrowth;
-class StatusWatch;
+class ShardSplitter;
+class StatusMonitor;
 
 struct ClusterStoreOptions {
   std::string pool;
@@ -42,7 +42,7 @@ struct ClusterStoreOptions {
   uint64_t shard_entries_max = 60'000;
 };
 
-class ClusterStore final : public replica::Store, public replica::Guesses {
+class ClusterStore final : public replica::Store, public replica::AbsenceHint {
  public:
   // Joins the servers of the pool, or is the first. Connects as ceph::Cluster does. The blocking
   // pool and the clock outlive it.
@@ -51,7 +51,7 @@ class ClusterStore final : public replica::Store, public replica::Guesses {
                                                                   const io::Clock& clock);
   ~ClusterStore() override;
 
-  [[nodiscard]] replica::Gateways* gateways() noexcept override;
+  [[nodiscard]] replica::Coordinator* coordinator() noexcept override;
   [[nodiscard]] replica::Sequence next_stamp() override;
   [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> get(std::string placement,
                                                                      std::string key) override;
@@ -68,10 +68,10 @@ class ClusterStore final : public replica::Store, public replica::Guesses {
   [[nodiscard]] bool probably_new() noexcept override;
   void learn(bool was_new) noexcept override;
 
-  [[nodiscard]] replica::Neighbours& neighbours() noexcept { return *neighbours_; }
+  [[nodiscard]] replica::PeerQueries& peer_queries() noexcept { return *peer_queries_; }
   // Call before checking a request against cached state: see CephCoordinator::admit.
   [[nodiscard]] async::Task<Status> admit();
-  [[nodiscard]] bool commits_under_way() const noexcept { return commits_.any(); }
+  [[nodiscard]] bool commits_in_flight() const noexcept { return commits_.any(); }
   // The background jobs, for the caller to schedule. They live as long as this.
   [[nodiscard]] std::vector<worker::Job> workers();
 
@@ -79,12 +79,12 @@ class ClusterStore final : public replica::Store, public replica::Guesses {
   ClusterStore(ClusterStoreOptions options, std::unique_ptr<Core> core);
   const ClusterStoreOptions options_;
   std::unique_ptr<Core> core_;
-  std::unique_ptr<replica::Neighbours> neighbours_;
+  std::unique_ptr<replica::PeerQueries> peer_queries_;
   std::atomic<int> new_keys_{0};  // rises with rows that were new, falls with others
   std::atomic<uint32_t> asked_{0};
-  std::unique_ptr<StatusWatch> status_;
+  std::unique_ptr<StatusMonitor> status_;
   std::unique_ptr<Reclaimer> reclaimer_;
-  std::unique_ptr<ShardGrowth> growth_;
+  std::unique_ptr<ShardSplitter> splitter_;
   replica::CommitCount commits_;
 };
 

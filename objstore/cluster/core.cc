@@ -7,7 +7,7 @@
 #include "common/ceph/data_pool.h"
 #include "common/codec/text.h"
 #include "objstore/cluster/data_pool.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/rados_ops.h"
 
 namespace strata::cluster {
 namespace {
@@ -32,8 +32,8 @@ async::Task<int> remove_stripe(std::shared_ptr<ceph::PoolConnection> connection,
   WriteOp op(std::move(connection));
   op.kept(how_kept(blob));
   op.remove_object();
-  const int answer = co_await op.run(std::move(object));
-  co_return answer;
+  const int rc = co_await op.run(std::move(object));
+  co_return rc;
 }
 
 }  // namespace
@@ -48,9 +48,10 @@ Core::Core(std::unique_ptr<ceph::Pool> the_pool, async::BlockingPool& blocking_p
       shards(*pool),
       blocking(blocking_pool),
       background(blocking_pool),
-      line({*pool, blocking_pool, thread->loop(), background,
-            [this] { return open_pool(pool->name()); }, [this] { return run(names.open()); }}),
-      names(*pool, line) {}
+      coordinator({*pool, blocking_pool, thread->loop(), background,
+                   [this] { return open_pool(pool->name()); },
+                   [this] { return run(names.open()); }}),
+      names(*pool, coordinator) {}
 
 Result<std::unique_ptr<ceph::Pool>> open_pool(const std::string& name) {
   TRY_ASSIGN(const std::shared_ptr<ceph::Cluster> cluster, ceph::Cluster::connect(kPatience));
@@ -58,8 +59,8 @@ Result<std::unique_ptr<ceph::Pool>> open_pool(const std::string& name) {
 }
 
 Status Core::check_serves() const {
-  if (line.serves() || &async::EventLoop::current() == &thread->loop()) return {};
-  return cluster_error(kAnswerCutOff, {});
+  if (coordinator.serves() || &async::EventLoop::current() == &thread->loop()) return {};
+  return cluster_error(kErrBlocklisted, {});
 }
 
 void Core::run_later(std::function<async::Task<void>()> task) {
@@ -78,18 +79,18 @@ std::string stripe_object(const replica::BlobId& blob, uint64_t number) {
 async::Task<Result<uint64_t>> remove_stripes(Core& core, replica::BlobId blob, uint64_t first,
                                              uint64_t last) {
   const std::shared_ptr<ceph::PoolConnection> connection = core.pool->now();
-  CO_TRY(co_await reach_body(core, connection, blob));
+  CO_TRY(co_await open_body_pool(core, connection, blob));
   uint64_t removed = 0;
   for (; first < last; first += kRemovedAtOnce) {
     std::vector<async::Task<int>> removals;
     for (uint64_t i = first; i < std::min(last, first + kRemovedAtOnce); ++i) {
       removals.push_back(remove_stripe(connection, blob, i));
     }
-    const std::vector<int> answers = co_await async::when_all(std::move(removals));
-    for (const int answer : answers) {
-      if (answer >= 0) ++removed;
-      if (answer < 0 && answer != kAnswerAbsent) {
-        co_return cluster_error(answer, "removing a body");
+    const std::vector<int> results = co_await async::when_all(std::move(removals));
+    for (const int rc : results) {
+      if (rc >= 0) ++removed;
+      if (rc < 0 && rc != kErrNotFound) {
+        co_return cluster_error(rc, "removing a body");
       }
     }
   }

@@ -17,9 +17,9 @@
 #include "common/base/mutex.h"
 #include "common/ceph/cluster.h"
 #include "common/io/clock.h"
-#include "objstore/cluster/blob_names.h"
-#include "objstore/cluster/gateways.h"
-#include "objstore/cluster/readers.h"
+#include "objstore/cluster/blob_id_allocator.h"
+#include "objstore/cluster/ceph_coordinator.h"
+#include "objstore/cluster/read_tracker.h"
 #include "objstore/cluster/shards.h"
 #include "objstore/replica/background.h"
 #include "objstore/replica/store.h"
@@ -34,7 +34,7 @@ inline constexpr uint64_t kBlockBytes = 64 * kKiB;  // has a checksum of its own
 inline constexpr uint64_t kPieceBytes = kMiB;       // is read at once
 
 // Caches small blobs that were fetched with their rows, for the read that usually follows.
-class NearBodies {
+class SmallBodyCache {
  public:
   void put(const replica::BlobId& blob, std::string bytes) {
     const MutexLock lock(mutex_);
@@ -67,7 +67,7 @@ struct Core {
        std::unique_ptr<async::LoopThread> the_thread, const io::Clock& the_clock,
        MemoryAccount* account);
 
-  // kClosed while this process is fenced (Line::serves).
+  // kClosed while this process is fenced (CephCoordinator::serves).
   [[nodiscard]] Status check_serves() const;
 
   // Strictly increasing on this server, and based on the wall clock so that peers' values are
@@ -95,16 +95,16 @@ struct Core {
   MemoryAccount* const memory;  // or null
   std::atomic<uint64_t> last_sequence{0};
   Shards shards;
-  Readers readers;
-  NearBodies near;
+  ReadTracker readers;
+  SmallBodyCache small_bodies;
   BufferPool pieces{kPieceBytes, 16};
   std::atomic<uint64_t> corrupt_found{0};
   std::atomic<bool> full{false};  // the cluster takes no new data into the pool or its data pool
   std::atomic<bool> has_data_pool{false};  // as far as this server knows
   async::BlockingPool& blocking;
   replica::Background background;
-  Line line;
-  BlobNames names;
+  CephCoordinator coordinator;
+  BlobIdAllocator names;
 };
 
 // Over a connection of its own, with the cluster's own files.

@@ -7,7 +7,7 @@
 #include <cerrno>
 
 #include "common/ceph/data_pool.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/rados_ops.h"
 
 namespace strata::cluster {
 namespace {
@@ -22,16 +22,17 @@ constexpr int kMarkTriesMax = 10;
 // An older server would take bodies in the data pool for lost.
 async::Task<Status> check_all_know_data_pools(Core& core) {
   std::string topic = kDataPoolTopic;
-  CO_TRY_ASSIGN(const auto answers, co_await core.line.ask(std::move(topic), std::string()));
+  CO_TRY_ASSIGN(const auto responses,
+                co_await core.coordinator.ask(std::move(topic), std::string()));
   const auto knows = [](const auto& one) { return one.second == kKnowsDataPools; };
-  if (std::ranges::all_of(answers, knows)) co_return Status();
+  if (std::ranges::all_of(responses, knows)) co_return Status();
   co_return Error(Code::kConflict,
                   "a server of this pool is of a version without data pools: upgrade all servers "
                   "first, and add --data-pool then");
 }
 
 // With this version of the list of shards no older server starts.
-async::Task<Status> keep_older_gateways_out(Core& core) {
+async::Task<Status> exclude_older_peers(Core& core) {
   Status published;
   for (int tries = 0; tries < kMarkTriesMax; ++tries) {
     CO_TRY(co_await core.shards.open());
@@ -46,29 +47,29 @@ async::Task<Status> keep_older_gateways_out(Core& core) {
 async::Task<Status> record_data_pool(Core& core, std::string name) {
   // Finds out whether this user may write there.
   WriteOp trial(*core.pool);
-  trial.kept(ceph::Kept::kAsDataElsewhere);
+  trial.kept(ceph::ObjectKind::kDataInDataPool);
   trial.remove_object();
   const int tried = co_await trial.run(stripe_object(replica::BlobId(), 0));
-  if (tried < 0 && tried != kAnswerAbsent) {
+  if (tried < 0 && tried != kErrNotFound) {
     co_return cluster_error(tried, "writing to the data pool " + name);
   }
   CO_TRY(co_await check_all_know_data_pools(core));
-  CO_TRY(co_await keep_older_gateways_out(core));
+  CO_TRY(co_await exclude_older_peers(core));
   // For one that started in between.
   CO_TRY(co_await check_all_know_data_pools(core));
   WriteOp op(*core.pool);
   op.create(true);
   op.set_attribute(ceph::kDataPoolAttribute, name);
-  const int answer = co_await op.run(ceph::kDataPoolObject);
+  const int rc = co_await op.run(ceph::kDataPoolObject);
   // A peer may have won the race: the caller compares.
-  if (answer < 0 && answer != -EEXIST) co_return cluster_error(answer, "recording the data pool");
+  if (rc < 0 && rc != -EEXIST) co_return cluster_error(rc, "recording the data pool");
   co_return Status();
 }
 
 }  // namespace
 
-ceph::Kept how_kept(const replica::BlobId& blob) noexcept {
-  return blob == for_data_pool(blob) ? ceph::Kept::kAsDataElsewhere : ceph::Kept::kAsData;
+ceph::ObjectKind how_kept(const replica::BlobId& blob) noexcept {
+  return blob == for_data_pool(blob) ? ceph::ObjectKind::kDataInDataPool : ceph::ObjectKind::kData;
 }
 
 replica::BlobId for_data_pool(replica::BlobId blob) noexcept {
@@ -76,11 +77,12 @@ replica::BlobId for_data_pool(replica::BlobId blob) noexcept {
   return blob;
 }
 
-void answer_for_data_pool(Line& line) {
-  line.reply(kDataPoolTopic, [](const std::string&) { return std::string(kKnowsDataPools); });
+void announce_data_pool_support(CephCoordinator& coordinator) {
+  coordinator.reply(kDataPoolTopic,
+                    [](const std::string&) { return std::string(kKnowsDataPools); });
 }
 
-Status settle_data_pool(Core& core, const std::string& wanted) {
+Status configure_data_pool(Core& core, const std::string& wanted) {
   const std::shared_ptr<ceph::PoolConnection> connection = core.pool->now();
   TRY_ASSIGN(std::string recorded, find_data_pool(core, *connection));
   if (recorded.empty() && !wanted.empty()) {
@@ -109,13 +111,13 @@ Result<std::string> find_data_pool(Core& core, ceph::PoolConnection& connection)
   return name;
 }
 
-async::Task<Status> reach_body(Core& core, std::shared_ptr<ceph::PoolConnection> connection,
-                               replica::BlobId blob) {
-  if (how_kept(blob) == ceph::Kept::kAsData || connection->data_handle != nullptr)
+async::Task<Status> open_body_pool(Core& core, std::shared_ptr<ceph::PoolConnection> connection,
+                                   replica::BlobId blob) {
+  if (how_kept(blob) == ceph::ObjectKind::kData || connection->data_handle != nullptr)
     co_return Status();
   const auto find = [&core, &connection] { return find_data_pool(core, *connection); };
   CO_TRY_ASSIGN(const std::string name, co_await core.blocking.run(find));
-  if (name.empty()) co_return cluster_error(kAnswerAbsent, "looking for the data pool");
+  if (name.empty()) co_return cluster_error(kErrNotFound, "looking for the data pool");
   co_return Status();
 }
 

@@ -15,7 +15,7 @@ namespace strata::cluster {
 class LeasedWorker final : public worker::Worker {
  public:
   // All outlive this.
-  LeasedWorker(worker::Worker& worker, replica::Gateways& others, async::LoopThreads& loops)
+  LeasedWorker(worker::Worker& worker, replica::Coordinator& others, async::LoopThreads& loops)
       : worker_(worker), others_(others), loops_(loops) {}
   [[nodiscard]] std::string_view name() const noexcept override { return worker_.name(); }
   [[nodiscard]] std::string_view purpose() const noexcept override { return worker_.purpose(); }
@@ -25,7 +25,7 @@ class LeasedWorker final : public worker::Worker {
 
  private:
   worker::Worker& worker_;
-  replica::Gateways& others_;
+  replica::Coordinator& others_;
   async::LoopThreads& loops_;
   std::unique_ptr<replica::Lease> lease_;  // while a pass is in progress
   std::atomic<bool> elsewhere_{false};

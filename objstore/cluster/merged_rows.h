@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "objstore/cluster/core.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/rados_ops.h"
 
 namespace strata::cluster {
 
@@ -19,16 +19,16 @@ class MergedRows {
 
  private:
   // Of one shard: rows that have been read and not given out yet.
-  struct Lane {
+  struct ShardCursor {
     const Shard* shard = nullptr;
     std::vector<Entry> entries;
     size_t at = 0;
     std::string after;  // where the next read begins
     bool more = true;
-    int answer = 0;
+    int rc = 0;
     [[nodiscard]] bool empty() const noexcept { return at == entries.size(); }
   };
-  [[nodiscard]] async::Task<int> fill(Lane& lane);
+  [[nodiscard]] async::Task<int> fill(ShardCursor& cursor);
   // Refills the empty cursors, without which the next row is unknown.
   [[nodiscard]] async::Task<Status> fill_empty();
 
@@ -38,9 +38,9 @@ class MergedRows {
   const std::string to_;     // empty: no end
   const std::string start_;  // what all wanted names begin with
   size_t rows_at_once_;
-  std::vector<Lane> lanes_;
-  std::vector<Lane*> empty_;
-  std::vector<Lane*> ready_;  // a heap, the cursor with the least name first
+  std::vector<ShardCursor> cursors_;
+  std::vector<ShardCursor*> empty_;
+  std::vector<ShardCursor*> ready_;  // a heap, the cursor with the least name first
   const Shard* gone_ = nullptr;
 };
 

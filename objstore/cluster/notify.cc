@@ -6,7 +6,7 @@
 
 #include "common/async/completion.h"
 #include "common/async/event_loop.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/rados_ops.h"
 
 namespace strata::cluster {
 namespace {
@@ -23,8 +23,8 @@ struct Notice {
   std::atomic<bool> settled{false};
   async::Completion<int> done;
 
-  void settle(int answer) {
-    if (!settled.exchange(true)) done.set(answer);
+  void settle(int rc) {
+    if (!settled.exchange(true)) done.set(rc);
   }
 };
 
@@ -32,10 +32,10 @@ void noticed(rados_completion_t completion, void* argument) {
   const std::unique_ptr<std::shared_ptr<Notice>> held(
       static_cast<std::shared_ptr<Notice>*>(argument));
   Notice& notice = **held;
-  const int answer = notice.connection->api.aio_get_return_value(completion);
+  const int rc = notice.connection->api.aio_get_return_value(completion);
   notice.connection->api.aio_release(completion);
   if (!notice.settled.exchange(true)) {
-    notice.done.set(answer);
+    notice.done.set(rc);
     return;
   }
   notice.connection->api.buffer_free(notice.raw);
@@ -61,7 +61,7 @@ class GivesUp final : public async::Timer {
 
 async::Task<Result<Replies>> notify(std::shared_ptr<ceph::PoolConnection> connection,
                                     std::string object, std::string message,
-                                    NotifyPatience patience) {
+                                    NotifyTimeouts timeouts) {
   const auto notice = std::make_shared<Notice>();
   notice->connection = std::move(connection);
   notice->object = std::move(object);
@@ -69,26 +69,26 @@ async::Task<Result<Replies>> notify(std::shared_ptr<ceph::PoolConnection> connec
   const ceph::RadosFunctions& api = notice->connection->api;
   auto held = std::make_unique<std::shared_ptr<Notice>>(notice);
   rados_completion_t completion = nullptr;
-  int answer = api.aio_create_completion2(held.get(), &noticed, &completion);
-  if (answer < 0) co_return cluster_error(answer, "calling the gateways");
-  answer = api.aio_notify(notice->connection->handle, notice->object.c_str(), completion,
-                          notice->message.data(), static_cast<int>(notice->message.size()),
-                          patience.watchers.count(), &notice->raw, &notice->bytes);
-  if (answer < 0) {
+  int rc = api.aio_create_completion2(held.get(), &noticed, &completion);
+  if (rc < 0) co_return cluster_error(rc, "calling the gateways");
+  rc = api.aio_notify(notice->connection->handle, notice->object.c_str(), completion,
+                      notice->message.data(), static_cast<int>(notice->message.size()),
+                      timeouts.watchers.count(), &notice->raw, &notice->bytes);
+  if (rc < 0) {
     api.aio_release(completion);
-    co_return cluster_error(answer, "calling the gateways");
+    co_return cluster_error(rc, "calling the gateways");
   }
   [[maybe_unused]] const auto* const given = held.release();  // to the library
   {
-    const GivesUp timer(notice, patience.cluster);
+    const GivesUp timer(notice, timeouts.cluster);
     auto& done = notice->done;
-    answer = co_await done;
+    rc = co_await done;
   }
-  if (answer == kGaveUp) {
+  if (rc == kGaveUp) {
     co_return Error(Code::kBusy, "the Ceph cluster does not answer: see `ceph status`");
   }
   // Some watchers were silent: they are in the list.
-  if (answer < 0 && answer != -ETIMEDOUT) co_return cluster_error(answer, "calling the gateways");
+  if (rc < 0 && rc != -ETIMEDOUT) co_return cluster_error(rc, "calling the gateways");
   Result<Replies> replies = notice->raw == nullptr ? Result<Replies>(Replies())
                                                    : parse_replies({notice->raw, notice->bytes});
   api.buffer_free(notice->raw);

@@ -7,13 +7,14 @@
 
 #include "common/async/task.h"
 #include "common/ceph/cluster.h"
-#include "common/ceph/silences.h"
-#include "objstore/cluster/replies.h"
+#include "common/ceph/failure_detector.h"
+#include "objstore/cluster/notify_replies.h"
 
 namespace strata::cluster {
 
-struct NotifyPatience {
-  std::chrono::milliseconds watchers{ceph::Silences::kQuestionMax};  // Ceph counts whole seconds
+struct NotifyTimeouts {
+  std::chrono::milliseconds watchers{
+      ceph::FailureDetector::kProbeTimeout};  // Ceph counts whole seconds
   std::chrono::milliseconds cluster{50'000};
 };
 
@@ -21,6 +22,6 @@ struct NotifyPatience {
 // respond.
 [[nodiscard]] async::Task<Result<Replies>> notify(std::shared_ptr<ceph::PoolConnection> connection,
                                                   std::string object, std::string message,
-                                                  NotifyPatience patience = {});
+                                                  NotifyTimeouts timeouts = {});
 
 }  // namespace strata::cluster

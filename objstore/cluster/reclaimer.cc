@@ -8,8 +8,8 @@
 #include "common/base/log.h"
 #include "common/base/parse.h"
 #include "objstore/cluster/data_pool.h"
-#include "objstore/cluster/entries.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/omap_entries.h"
+#include "objstore/cluster/rados_ops.h"
 
 namespace strata::cluster {
 namespace {
@@ -37,11 +37,11 @@ std::optional<uint64_t> shard_after(const ShardList& list, const Shard& shard) n
 }
 
 // The ids that a server may have made of these numbers.
-std::vector<replica::BlobId> blobs_named(uint64_t gateway, uint64_t first, uint64_t last,
+std::vector<replica::BlobId> blobs_named(uint64_t peer, uint64_t first, uint64_t last,
                                          bool has_data_pool) {
   std::vector<replica::BlobId> blobs;
   for (uint64_t count = first; count < last; ++count) {
-    blobs.push_back(make_blob_id(gateway, count));
+    blobs.push_back(make_blob_id(peer, count));
     if (has_data_pool) blobs.push_back(for_data_pool(blobs.back()));
   }
   return blobs;
@@ -59,10 +59,10 @@ async::Task<Status> remove_unowned(Core& core, replica::BlobId blob) {
 }  // namespace
 
 Reclaimer::Reclaimer(Core& core) : core_(core) {
-  core_.line.reply(kMomentTopic,
-                   [this](const std::string&) { return std::to_string(core_.readers.mark()); });
-  core_.line.reply(kLeftTopic, [this](const std::string& question) {
-    return core_.readers.answer(question, core_.line.number());
+  core_.coordinator.reply(
+      kMomentTopic, [this](const std::string&) { return std::to_string(core_.readers.mark()); });
+  core_.coordinator.reply(kLeftTopic, [this](const std::string& question) {
+    return core_.readers.respond(question, core_.coordinator.number());
   });
 }
 
@@ -85,7 +85,8 @@ async::Task<Status> Reclaimer::work() {
   if (!lease_ || !lease_->held()) {
     lease_.reset();
     std::string name = "reclaim";
-    Result<std::unique_ptr<replica::Lease>> lease = co_await core_.line.lease(std::move(name));
+    Result<std::unique_ptr<replica::Lease>> lease =
+        co_await core_.coordinator.lease(std::move(name));
     elsewhere_ = !lease.ok() && lease.error().code == Code::kBusy;
     if (elsewhere_) {
       next_.wait = kOtherReclaims;
@@ -96,7 +97,7 @@ async::Task<Status> Reclaimer::work() {
     dropped_.clear();
   }
   const SteadyTime now = std::chrono::steady_clock::now();
-  if (hurry_.exchange(false) || now - looked_for_dead_ >= kDeadEvery) {
+  if (woken_.exchange(false) || now - looked_for_dead_ >= kDeadEvery) {
     looked_for_dead_ = now;
     CO_TRY(co_await find_dead());
   }
@@ -109,11 +110,11 @@ async::Task<Status> Reclaimer::work() {
     }
   }
   // Also after a step that failed half-way, or in which this server did not hear its own question.
-  if (!moments_.contains(core_.line.number())) {
+  if (!moments_.contains(core_.coordinator.number())) {
     std::string topic = kMomentTopic;
-    CO_TRY_ASSIGN(moments_, co_await core_.line.ask(std::move(topic), std::string()));
+    CO_TRY_ASSIGN(moments_, co_await core_.coordinator.ask(std::move(topic), std::string()));
   }
-  CO_TRY_ASSIGN(const bool known, co_await spare_what_is_read());
+  CO_TRY_ASSIGN(const bool known, co_await exclude_pinned());
   if (!known) {
     next_.wait = kPollEvery;
     co_return Status();
@@ -132,12 +133,12 @@ async::Task<Status> Reclaimer::find_dropped() {
     const Shard& shard = list->of(*next_hash_);
     ReadOp op(*core_.pool);
     op.read_after(std::max(start, after_), start, kDroppedAtOnce);
-    const int answer = co_await op.run(shard.object());
-    if (answer == kAnswerAbsent) {
+    const int rc = co_await op.run(shard.object());
+    if (rc == kErrNotFound) {
       // It was split: the next pass has its halves.
-      CO_TRY(co_await core_.shards.look_again(list, shard));
-    } else if (answer < 0) {
-      co_return cluster_error(answer, "looking for dropped bodies");
+      CO_TRY(co_await core_.shards.refresh(list, shard));
+    } else if (rc < 0) {
+      co_return cluster_error(rc, "looking for dropped bodies");
     }
     for (const Entry& entry : op.after) {
       const std::optional<replica::BlobId> blob = blob_of(entry.name);
@@ -154,18 +155,19 @@ async::Task<Status> Reclaimer::find_dropped() {
   co_return Status();
 }
 
-async::Task<Result<bool>> Reclaimer::spare_what_is_read() {
+async::Task<Result<bool>> Reclaimer::exclude_pinned() {
   BlobSet blobs;
   for (const Dropped& dropped : dropped_) blobs.insert(dropped.blob);
   std::string topic = kLeftTopic;
-  std::string text = Readers::question(moments_, blobs);
-  CO_TRY_ASSIGN(const auto answers, co_await core_.line.ask(std::move(topic), std::move(text)));
-  const uint64_t own = core_.line.number();
-  if (!moments_.contains(own) || !answers.contains(own)) co_return false;
+  std::string text = ReadTracker::question(moments_, blobs);
+  CO_TRY_ASSIGN(const auto responses,
+                co_await core_.coordinator.ask(std::move(topic), std::move(text)));
+  const uint64_t own = core_.coordinator.number();
+  if (!moments_.contains(own) || !responses.contains(own)) co_return false;
   // One that is gone reads nothing any more: it has left, or was fenced.
   BlobSet read;
-  for (const auto& [gateway, answer] : answers) {
-    std::optional<BlobSet> needed = Readers::needed(answer);
+  for (const auto& [peer, response] : responses) {
+    std::optional<BlobSet> needed = ReadTracker::needed(response);
     if (!needed) co_return false;
     read.merge(*needed);
   }
@@ -186,11 +188,11 @@ async::Task<Status> Reclaimer::remove_one(const Dropped& dropped) {
     op.erase(small ? body_name(dropped.placement, dropped.blob)
                    : blob_name(kOwnedKind, dropped.blob));
     op.erase(blob_name(kDroppedKind, dropped.blob));
-    const int answer = co_await op.run(shard.object());
-    if (answer >= 0) break;
-    if (answer == kAnswerOther) co_return Status();  // found again later
-    if (answer != kAnswerAbsent) co_return cluster_error(answer, "removing a dropped body");
-    CO_TRY(co_await core_.shards.look_again(list, shard));
+    const int rc = co_await op.run(shard.object());
+    if (rc >= 0) break;
+    if (rc == kErrCompareFailed) co_return Status();  // found again later
+    if (rc != kErrNotFound) co_return cluster_error(rc, "removing a dropped body");
+    CO_TRY(co_await core_.shards.refresh(list, shard));
   }
   ++removed_;
   co_return Status();
@@ -213,30 +215,29 @@ async::Task<Status> Reclaimer::remove_dropped() {
 async::Task<Status> Reclaimer::find_dead() {
   ReadOp op(*core_.pool);
   op.read_after(std::string(), std::string(), kNamesAtOnce);
-  const int answer = co_await op.run(Line::kObject);
-  if (answer < 0) co_return cluster_error(answer, "looking for dead gateways");
+  const int rc = co_await op.run(CephCoordinator::kObject);
+  if (rc < 0) co_return cluster_error(rc, "looking for dead gateways");
   if (op.after.size() < 2) co_return Status();
   // Ask after reading the registrations, so that new peers respond too. Silent ones are fenced.
   std::string topic = kMomentTopic;
-  CO_TRY_ASSIGN(const auto alive, co_await core_.line.ask(std::move(topic), std::string()));
+  CO_TRY_ASSIGN(const auto alive, co_await core_.coordinator.ask(std::move(topic), std::string()));
   for (const Entry& entry : op.after) {
-    const uint64_t gateway = gateway_of(entry.name);
+    const uint64_t peer = peer_of(entry.name);
     // This one is silent too while its watch is lost, but it is not fenced and goes on writing.
-    if (gateway == 0 || gateway == core_.line.number() || alive.contains(gateway)) continue;
+    if (peer == 0 || peer == core_.coordinator.number() || alive.contains(peer)) continue;
     CO_TRY_ASSIGN(Registration left, parse_registration(entry.value));
-    CO_TRY(co_await clean_after(gateway, std::move(left)));
+    CO_TRY(co_await clean_after(peer, std::move(left)));
   }
   co_return Status();
 }
 
-async::Task<Status> Reclaimer::clean_after(uint64_t gateway, Registration left) {
+async::Task<Status> Reclaimer::clean_after(uint64_t peer, Registration left) {
   // The dead one may have known of a data pool before this one.
   const auto find = [this] { return find_data_pool(core_, *core_.pool->now()); };
   CO_TRY_ASSIGN(const std::string data_pool, co_await core_.blocking.run(find));
   for (uint64_t first = left.first_blob; first < left.last_blob; first += kNamesAtOnce) {
     const uint64_t last = std::min(left.last_blob, first + kNamesAtOnce);
-    const std::vector<replica::BlobId> blobs =
-        blobs_named(gateway, first, last, !data_pool.empty());
+    const std::vector<replica::BlobId> blobs = blobs_named(peer, first, last, !data_pool.empty());
     std::vector<std::string> names;
     names.reserve(blobs.size());
     for (const replica::BlobId& blob : blobs) names.push_back(blob_name(kOwnedKind, blob));
@@ -245,10 +246,10 @@ async::Task<Status> Reclaimer::clean_after(uint64_t gateway, Registration left) 
     for (const Shard& shard : list->shards) {
       ReadOp op(*core_.pool);
       op.read_named(names);
-      const int answer = co_await op.run(shard.object());
+      const int rc = co_await op.run(shard.object());
       // It is being split: another time.
-      if (answer == kAnswerAbsent) co_return Status();
-      if (answer < 0) co_return cluster_error(answer, "looking for a dead gateway's bodies");
+      if (rc == kErrNotFound) co_return Status();
+      if (rc < 0) co_return cluster_error(rc, "looking for a dead gateway's bodies");
       for (const Entry& entry : op.named) owned.insert(entry.name);
     }
     std::vector<async::Task<Status>> removals;
@@ -260,10 +261,10 @@ async::Task<Status> Reclaimer::clean_after(uint64_t gateway, Registration left) 
     for (const Status& one : removed) CO_TRY(one);
   }
   WriteOp op(*core_.pool);
-  op.erase(registration_name(gateway));
-  const int answer = co_await op.run(Line::kObject);
-  if (answer < 0) co_return cluster_error(answer, "forgetting a dead gateway");
-  log::info("cluster.cleaned", {{"gateway", gateway}});
+  op.erase(registration_name(peer));
+  const int rc = co_await op.run(CephCoordinator::kObject);
+  if (rc < 0) co_return cluster_error(rc, "forgetting a dead gateway");
+  log::info("cluster.cleaned", {{"gateway", peer}});
   co_return Status();
 }
 

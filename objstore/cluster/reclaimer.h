@@ -3,7 +3,7 @@
 //
 // One server at a time does it. It goes through the shards, some dropped bodies at a time. For
 // these it asks all servers to mark a moment, and removes those that no read from before its moment
-// needs (readers.h). The others are left for the next pass.
+// needs (read_tracker.h). The others are left for the next pass.
 #pragma once
 
 #include <atomic>
@@ -28,7 +28,7 @@ class Reclaimer final : public worker::Worker {
            "behind";
   }
   [[nodiscard]] Result<worker::Step> step() override;
-  void begin() override { hurry_ = true; }
+  void begin() override { woken_ = true; }
   [[nodiscard]] worker::Progress progress() const override;
 
  private:
@@ -40,11 +40,11 @@ class Reclaimer final : public worker::Worker {
   [[nodiscard]] async::Task<Status> work();
   [[nodiscard]] async::Task<Status> find_dropped();
   // Takes the bodies that are still read out of dropped_. False: it may be any of them.
-  [[nodiscard]] async::Task<Result<bool>> spare_what_is_read();
+  [[nodiscard]] async::Task<Result<bool>> exclude_pinned();
   [[nodiscard]] async::Task<Status> remove_dropped();
   [[nodiscard]] async::Task<Status> remove_one(const Dropped& dropped);
   [[nodiscard]] async::Task<Status> find_dead();
-  [[nodiscard]] async::Task<Status> clean_after(uint64_t gateway, Registration left);
+  [[nodiscard]] async::Task<Status> clean_after(uint64_t peer, Registration left);
 
   Core& core_;
   std::unique_ptr<replica::Lease> lease_;
@@ -55,7 +55,7 @@ class Reclaimer final : public worker::Worker {
   std::map<uint64_t, std::string> moments_;
   SteadyTime looked_for_dead_{};
   worker::Step next_;
-  std::atomic<bool> hurry_{false};
+  std::atomic<bool> woken_{false};
   std::atomic<uint64_t> removed_{0};
   std::atomic<bool> elsewhere_{false};
   std::atomic<int64_t> finished_ms_{0};

@@ -9,8 +9,8 @@
 
 #include "common/async/event_loop.h"
 #include "common/base/parse.h"
-#include "objstore/cluster/gateways.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/ceph_coordinator.h"
+#include "objstore/cluster/rados_ops.h"
 
 namespace strata::cluster {
 namespace {
@@ -21,7 +21,7 @@ constexpr std::string_view kListHead = "strata shards 1\n";
 constexpr std::string_view kListHeadWithDataPool = "strata shards 2\n";
 constexpr std::string_view kNoShardList = "no_shard_list";
 constexpr size_t kListBytesMax = 8 * kMiB;
-constexpr Duration kDividingPause = std::chrono::milliseconds(3);
+constexpr Duration kSplittingPause = std::chrono::milliseconds(3);
 // A shard that stays closed for longer counts as abandoned.
 constexpr Duration kClosedMax = std::chrono::seconds(10);
 
@@ -94,16 +94,16 @@ uint64_t middle_of(const ShardList& list, const Shard& shard) noexcept {
 
 ShardList with_halves(const ShardList& list, uint64_t id) {
   ShardList next = list;
-  const auto place = std::ranges::find(next.shards, id, &Shard::id);
-  if (place == next.shards.end() || place->lower == 0) return next;
+  const auto found = std::ranges::find(next.shards, id, &Shard::id);
+  if (found == next.shards.end() || found->lower == 0) return next;
   Shard upper;
-  upper.id = place->upper;
-  upper.first = middle_of(list, *place);
+  upper.id = found->upper;
+  upper.first = middle_of(list, *found);
   Shard lower;
-  lower.id = place->lower;
-  lower.first = place->first;
-  *place = std::move(lower);
-  next.shards.insert(std::next(place), std::move(upper));
+  lower.id = found->lower;
+  lower.first = found->first;
+  *found = std::move(lower);
+  next.shards.insert(std::next(found), std::move(upper));
   return next;
 }
 
@@ -163,12 +163,12 @@ async::Task<Result<ShardList>> Shards::read() const {
   while (true) {
     ReadOp op(pool_);
     op.read_bytes(0, std::as_writable_bytes(std::span(text)));
-    const int answer = co_await op.run(kListObject);
-    if (answer == kAnswerAbsent) {
+    const int rc = co_await op.run(kListObject);
+    if (rc == kErrNotFound) {
       co_return Error(Code::kIo, kNoShardList,
                       "the Ceph pool, or its object 'shards', is gone: restore it");
     }
-    if (answer < 0) co_return cluster_error(answer, "reading the list of shards");
+    if (rc < 0) co_return cluster_error(rc, "reading the list of shards");
     if (op.bytes < text.size() || text.size() >= kListBytesMax) {
       co_return parse_shards(std::string_view(text).substr(0, op.bytes));
     }
@@ -180,27 +180,26 @@ async::Task<Status> Shards::open() {
   // The first server makes this object after the list: a pool that has it is not new.
   ReadOp probe(pool_);
   probe.read_attributes();
-  const int used = co_await probe.run(Line::kObject);
-  if (used < 0 && used != kAnswerAbsent) co_return cluster_error(used, "looking at the pool");
+  const int used = co_await probe.run(CephCoordinator::kObject);
+  if (used < 0 && used != kErrNotFound) co_return cluster_error(used, "looking at the pool");
   Result<ShardList> list = co_await read();
-  if (used == kAnswerAbsent && !list.ok() && list.error().reason == kNoShardList) {
+  if (used == kErrNotFound && !list.ok() && list.error().reason == kNoShardList) {
     const ShardList first = first_list();
     for (const Shard& shard : first.shards) {
       WriteOp make(pool_);
       make.create(false);
       make.set_attribute(kStateAttribute, kOpen);
-      const int answer = co_await make.run(shard.object());
-      if (answer < 0) co_return cluster_error(answer, "making a shard");
+      const int rc = co_await make.run(shard.object());
+      if (rc < 0) co_return cluster_error(rc, "making a shard");
     }
     WriteOp make(pool_);
     make.create(true);
     const std::string text = render_shards(first);
     make.write(as_bytes(text));
     make.set_attribute(kEditionAttribute, std::to_string(first.edition));
-    const int answer = co_await make.run(kListObject);
+    const int rc = co_await make.run(kListObject);
     // A peer may have won the race: it made the same shards.
-    if (answer < 0 && answer != -EEXIST)
-      co_return cluster_error(answer, "making the list of shards");
+    if (rc < 0 && rc != -EEXIST) co_return cluster_error(rc, "making the list of shards");
     list = co_await read();
   }
   if (!list.ok()) co_return std::move(list).error();
@@ -208,15 +207,14 @@ async::Task<Status> Shards::open() {
   co_return Status();
 }
 
-async::Task<Result<bool>> Shards::look_again(std::shared_ptr<const ShardList> then,
-                                             const Shard& shard) {
+async::Task<Result<bool>> Shards::refresh(std::shared_ptr<const ShardList> then,
+                                          const Shard& shard) {
   if (list() != then) co_return true;
   ReadOp op(pool_);
   op.read_attributes();
-  const int answer = co_await op.run(shard.object());
-  if (answer < 0 && answer != kAnswerAbsent) co_return cluster_error(answer, "looking at a shard");
-  const std::string state =
-      answer == kAnswerAbsent ? std::string() : op.attributes[kStateAttribute];
+  const int rc = co_await op.run(shard.object());
+  if (rc < 0 && rc != kErrNotFound) co_return cluster_error(rc, "looking at a shard");
+  const std::string state = rc == kErrNotFound ? std::string() : op.attributes[kStateAttribute];
   if (state == shard.state) co_return false;
   CO_TRY_ASSIGN(ShardList fresh, co_await read());
   if (fresh.edition > then->edition) {
@@ -224,7 +222,7 @@ async::Task<Result<bool>> Shards::look_again(std::shared_ptr<const ShardList> th
     co_return true;
   }
   if (state.empty() || state.starts_with(kClosed)) {
-    CO_TRY(co_await wait_for_division(std::move(fresh), shard.id, state));
+    CO_TRY(co_await wait_for_split(std::move(fresh), shard.id, state));
     co_return true;
   }
   const auto own = std::ranges::find(fresh.shards, shard.id, &Shard::id);
@@ -234,12 +232,12 @@ async::Task<Result<bool>> Shards::look_again(std::shared_ptr<const ShardList> th
 }
 
 // An empty state: the shard is gone, and its halves are complete.
-async::Task<Status> Shards::wait_for_division(ShardList list, uint64_t id, std::string state) {
-  co_await async::sleep_until(Deadline::after(kDividingPause));
+async::Task<Status> Shards::wait_for_split(ShardList list, uint64_t id, std::string state) {
+  co_await async::sleep_until(Deadline::after(kSplittingPause));
   if (state.empty()) {
     const auto gone = std::ranges::find(list.shards, id, &Shard::id);
     if (gone != list.shards.end() && gone->lower == 0) {
-      co_return cluster_error(kAnswerAbsent, "reading " + gone->object());
+      co_return cluster_error(kErrNotFound, "reading " + gone->object());
     }
     Status published = co_await publish(with_halves(list, id));
     if (!published.ok() && published.error().code == Code::kConflict) co_return Status();
@@ -255,14 +253,14 @@ async::Task<Status> Shards::wait_for_division(ShardList list, uint64_t id, std::
     if (now - closed_since_ < kClosedMax) co_return Status();
   }
   // The splitting server will notice, and the split starts over.
-  const std::string going_on = std::string(kDividing) + state.substr(kClosed.size());
+  const std::string going_on = std::string(kSplitting) + state.substr(kClosed.size());
   WriteOp op(pool_);
   op.require_object();
   op.require_attribute(kStateAttribute, state);
   op.set_attribute(kStateAttribute, going_on);
-  const int answer = co_await op.run(shard_object(id));
-  if (answer < 0 && answer != kAnswerAbsent && answer != kAnswerOther) {
-    co_return cluster_error(answer, "opening a shard again");
+  const int rc = co_await op.run(shard_object(id));
+  if (rc < 0 && rc != kErrNotFound && rc != kErrCompareFailed) {
+    co_return cluster_error(rc, "opening a shard again");
   }
   co_return Status();
 }
@@ -275,11 +273,11 @@ async::Task<Status> Shards::publish(ShardList next) {
   const std::string text = render_shards(next);
   op.write(as_bytes(text));
   op.set_attribute(kEditionAttribute, std::to_string(next.edition));
-  const int answer = co_await op.run(kListObject);
-  if (answer == kAnswerOther) {
+  const int rc = co_await op.run(kListObject);
+  if (rc == kErrCompareFailed) {
     co_return Error(Code::kConflict, "another gateway has changed the list of shards");
   }
-  if (answer < 0) co_return cluster_error(answer, "changing the list of shards");
+  if (rc < 0) co_return cluster_error(rc, "changing the list of shards");
   show(std::move(next));
   co_return Status();
 }

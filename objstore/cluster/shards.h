@@ -30,8 +30,8 @@ inline constexpr size_t kShardsMax = 65536;
 // finds another state and changes nothing.
 inline constexpr const char* kStateAttribute = "state";
 inline constexpr std::string_view kOpen = "open";
-inline constexpr std::string_view kDividing = "dividing ";  // commits also log what they change
-inline constexpr std::string_view kClosed = "closed ";      // for the moment before it is removed
+inline constexpr std::string_view kSplitting = "dividing ";  // commits also log what they change
+inline constexpr std::string_view kClosed = "closed ";       // for the moment before it is removed
 
 struct Shard {
   uint64_t id = 0;
@@ -75,15 +75,14 @@ class Shards {
   // Call when a shard of the list `then` is missing or in an unexpected state. Reloads the list,
   // waits briefly for a split in progress, and ends a dead server's split. False if nothing
   // changed.
-  [[nodiscard]] async::Task<Result<bool>> look_again(std::shared_ptr<const ShardList> then,
-                                                     const Shard& shard);
+  [[nodiscard]] async::Task<Result<bool>> refresh(std::shared_ptr<const ShardList> then,
+                                                  const Shard& shard);
   // Replaces the list, if it still is the edition before. kConflict if not.
   [[nodiscard]] async::Task<Status> publish(ShardList next);
 
  private:
   [[nodiscard]] async::Task<Result<ShardList>> read() const;
-  [[nodiscard]] async::Task<Status> wait_for_division(ShardList list, uint64_t id,
-                                                      std::string state);
+  [[nodiscard]] async::Task<Status> wait_for_split(ShardList list, uint64_t id, std::string state);
   void show(ShardList list);
   const ceph::Pool& pool_;
   mutable Mutex mutex_;

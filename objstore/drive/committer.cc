@@ -15,12 +15,12 @@ constexpr std::string_view kGoneEnd = "c";  // behind every key of kGone
 constexpr Duration kFreeWait = std::chrono::milliseconds(100);
 }  // namespace
 
-Committer::Committer(Wiring wiring)
-    : wiring_(std::move(wiring)), log_start_(wiring_.log_start), batch_(wiring_.index.batch()) {}
+Committer::Committer(Deps deps)
+    : deps_(std::move(deps)), log_start_(deps_.log_start), batch_(deps_.index.batch()) {}
 
 Status Committer::start() {
   TRY_ASSIGN(thread_, start_thread("writing a drive", [this] { work(); }));
-  wiring_.index.release_writer();  // nobody can have given the thread work yet
+  deps_.index.release_writer();  // nobody can have given the thread work yet
   return {};
 }
 
@@ -58,29 +58,29 @@ Status Committer::stop_by(Deadline deadline) {
 }
 
 Status Committer::remember_gone(bool on) {
-  Batch batch = wiring_.index.batch();
+  Batch batch = deps_.index.batch();
   batch.remove_range(Table::kGone, {}, kGoneEnd);
-  TRY(wiring_.index.write(batch, false));
+  TRY(deps_.index.write(batch, false));
   remembers_gone_ = on;
   return {};
 }
 
 Status Committer::set_log_start(uint64_t sequence) {
-  Batch batch = wiring_.index.batch();
-  batch.put(Table::kMeta, kLogStartName, encode_number(wiring_.seed, kLogStartName, sequence));
-  TRY(wiring_.index.write(batch, true));
+  Batch batch = deps_.index.batch();
+  batch.put(Table::kMeta, kLogStartName, encode_number(deps_.seed, kLogStartName, sequence));
+  TRY(deps_.index.write(batch, true));
   log_start_ = sequence;
   return {};
 }
 
 Status Committer::flush_ended(Deadline deadline) {
-  if (wiring_.durability == Durability::kStrict) return {};
+  if (deps_.durability == Durability::kStrict) return {};
   // Shared: after a wait that was given up the task may still run.
   const auto outcome = std::make_shared<std::promise<Status>>();
   std::future<Status> done = outcome->get_future();
   const bool queued = run([this, outcome](Index&) {
     flush_unflushed();
-    outcome->set_value(wiring_.health());
+    outcome->set_value(deps_.health());
   });
   if (!queued) return Error(Code::kBusy, "too much waits for the drive's writing thread");
   if (done.wait_until(deadline.when()) != std::future_status::ready) {
@@ -94,7 +94,7 @@ bool Committer::lags() const {
   return changes_.size() >= kQueuedChangesMax / 4 || queued_bytes_ >= kQueuedBytesMax / 4;
 }
 
-bool Committer::has_room(size_t weight) const {
+bool Committer::has_capacity(size_t weight) const {
   const MutexLock lock(mutex_);
   return changes_.size() < kQueuedChangesMax &&
          (changes_.empty() || uncounted_bytes_ + weight <= kQueuedBytesMax);
@@ -145,8 +145,8 @@ void Committer::end_group(const Status& status, bool synced) {
   }
   batch_.clear();
   group_.clear();
-  for (const auto& pending : group) pending->ended(wiring_.drive_tag, status);
-  if (wiring_.durability == Durability::kStrict) return;
+  for (const auto& pending : group) pending->ended(deps_.drive_tag, status);
+  if (deps_.durability == Durability::kStrict) return;
   {
     const MutexLock lock(mutex_);
     if (unflushed_.empty()) unflushed_since_ = std::chrono::steady_clock::now();
@@ -161,11 +161,11 @@ void Committer::flush_unflushed() {
     const MutexLock lock(mutex_);
     if (unflushed_.empty()) return;
   }
-  if (wiring_.health().ok()) {
-    Batch nothing = wiring_.index.batch();
-    const Status flushed = wiring_.index.write(nothing, true);
+  if (deps_.health().ok()) {
+    Batch nothing = deps_.index.batch();
+    const Status flushed = deps_.index.write(nothing, true);
     ++groups_;
-    if (!flushed.ok()) wiring_.failed(flushed.error());
+    if (!flushed.ok()) deps_.failed(flushed.error());
   }
   end_unflushed();
 }
@@ -177,18 +177,18 @@ void Committer::end_unflushed() {
     group = std::exchange(unflushed_, Group());
     unflushed_bytes_ = 0;
   }
-  for (const auto& pending : group) pending->flushed(wiring_.drive_tag);
+  for (const auto& pending : group) pending->flushed(deps_.drive_tag);
 }
 
-bool Committer::stuck(Duration answer_max) const {
+bool Committer::stuck(Duration timeout) const {
   const MutexLock lock(mutex_);
   const auto is_overdue = [&](SteadyTime since) {
-    return since != SteadyTime() && std::chrono::steady_clock::now() - since > answer_max;
+    return since != SteadyTime() && std::chrono::steady_clock::now() - since > timeout;
   };
   return is_overdue(busy_since_) || is_overdue(noting_since_);
 }
 
-void Committer::tell_overdue() {
+void Committer::notify_overdue() {
   Group waiting;
   {
     const MutexLock lock(mutex_);
@@ -214,9 +214,9 @@ void Committer::abandon(const Error& error) {
     changes_.clear();
     queued_bytes_ = uncounted_bytes_ = 0;
   }
-  for (const auto& pending : group) pending->ended(wiring_.drive_tag, error);
-  if (wiring_.durability == Durability::kStrict) return;
-  for (const auto& pending : group) pending->flushed(wiring_.drive_tag);
+  for (const auto& pending : group) pending->ended(deps_.drive_tag, error);
+  if (deps_.durability == Durability::kStrict) return;
+  for (const auto& pending : group) pending->flushed(deps_.drive_tag);
   end_unflushed();
 }
 

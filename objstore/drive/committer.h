@@ -52,7 +52,7 @@ inline constexpr std::string_view kLogStartName = "log_start";
 
 class Committer {
  public:
-  struct Wiring {
+  struct Deps {
     Index& index;
     RecordSeed seed;
     size_t drive_tag;
@@ -66,7 +66,7 @@ class Committer {
     std::function<void(uint64_t)> freed;
     size_t group_bytes_max = kGroupBytesMax;
   };
-  explicit Committer(Wiring wiring);
+  explicit Committer(Deps deps);
   // Starts its thread, and takes the role of the index's writer from the calling one: before
   // anything else is asked of it. kBusy when the system has no thread.
   [[nodiscard]] Status start();
@@ -77,7 +77,7 @@ class Committer {
   Committer& operator=(const Committer&) = delete;
 
   // Whether a change of this uncounted weight fits into the queue now.
-  [[nodiscard]] bool has_room(size_t weight) const;
+  [[nodiscard]] bool has_capacity(size_t weight) const;
   void submit(std::shared_ptr<PendingChange> change);
   // Removes the records of dropped blobs, and the bytes of small ones: with the next group, before
   // the next task, or in a moment. If that is lost, the next start does it again.
@@ -106,13 +106,13 @@ class Committer {
   [[nodiscard]] Status stop_by(Deadline deadline);
 
   // Whether one write or flush has been in progress for longer than this.
-  [[nodiscard]] bool stuck(Duration answer_max) const;
+  [[nodiscard]] bool stuck(Duration timeout) const;
   // Ends every change that waits for a write that does not come back, the ones in it too: with this
   // error, on the calling thread. The drive is out of service by then. While it stays stuck, call
   // it again for what has come since.
   void abandon(const Error& error);
   // Tells every change that waits here that it is overdue.
-  void tell_overdue();
+  void notify_overdue();
   // How much the changes weigh that wait here.
   [[nodiscard]] size_t waiting_weight() const;
 
@@ -150,7 +150,7 @@ class Committer {
   // Whether what waits for a flush has waited enough.
   [[nodiscard]] bool flush_is_due() const REQUIRES(mutex_);
 
-  Wiring wiring_;
+  Deps deps_;
   std::atomic<uint64_t> log_start_;
   std::atomic<uint64_t> groups_{0};
   std::atomic<uint64_t> last_sequence_{0};

@@ -16,8 +16,7 @@ std::string gone_blob(const Id128& id) {
 namespace {
 
 // The change's rows, blobs and log entry; with_gone: and what it removes, in kGone.
-void add_change(Batch& batch, const Committer::Wiring& drive, const Change& change,
-                bool with_gone) {
+void add_change(Batch& batch, const Committer::Deps& drive, const Change& change, bool with_gone) {
   const RecordSeed seed = drive.seed;
   const auto record_of = [&](const BlobName& blob) {
     return encode_blob(seed, blob.id,
@@ -59,7 +58,7 @@ void Committer::fill_batch() {
   }
   trim_to_ = 0;
   for (const auto& pending : group_) {
-    add_change(batch_, wiring_, pending->change(), remembers_gone_);
+    add_change(batch_, deps_, pending->change(), remembers_gone_);
     trim_to_ = std::max(trim_to_, pending->change().trim_to);
   }
   if (trim_to_ < log_start_ + kTrimStride) {
@@ -67,20 +66,20 @@ void Committer::fill_batch() {
     return;
   }
   batch_.remove_range(Table::kLog, encode_log_key(0), encode_log_key(trim_to_ + 1));
-  batch_.put(Table::kMeta, kLogStartName, encode_number(wiring_.seed, kLogStartName, trim_to_));
+  batch_.put(Table::kMeta, kLogStartName, encode_number(deps_.seed, kLogStartName, trim_to_));
 }
 
 Status Committer::note_outcome(Status written, bool synced) {
   if (synced) ++groups_;
   if (!written.ok()) {
-    wiring_.failed(written.error());
+    deps_.failed(written.error());
     return written;
   }
   if (!group_.empty()) last_sequence_ = group_.back()->change().sequence;
   if (trim_to_ > 0) log_start_ = trim_to_;
   uint64_t bytes = 0;
   for (const BlobName& blob : freeing_) bytes += blob.in_index ? blob.size_bytes : 0;
-  if (bytes > 0) wiring_.freed(bytes);
+  if (bytes > 0) deps_.freed(bytes);
   return written;
 }
 

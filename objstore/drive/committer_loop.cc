@@ -21,24 +21,24 @@ void Committer::use_loop(async::EventLoop& loop, async::BlockingPool& pool) {
 }
 
 bool Committer::suits_loop() const {
-  if (loop_ == nullptr || wiring_.durability != Durability::kStrict || stopping_) return false;
+  if (loop_ == nullptr || deps_.durability != Durability::kStrict || stopping_) return false;
   if (changes_.empty() || !tasks_.empty() || to_free_.size() >= kFreedPromptly) return false;
   // The log entry names everything a second time.
   const size_t bytes = queued_bytes_ + queued_bytes_ / 4 + to_free_.size() * kFreeingBytes;
   return changes_.size() <= kLoopChangesMax && bytes <= kLoopBytesMax &&
-         wiring_.index.can_stage(bytes);
+         deps_.index.can_stage(bytes);
 }
 
 // While writer_ is kLoop the committer does not end; after that this must not touch it.
 async::detail::Detached Committer::work_on_loop() {
-  wiring_.index.take_writer();
+  deps_.index.take_writer();
   for (bool wrote = false;; wrote = true) {
     async::BlockingPool* pool = nullptr;
     {
       const MutexLock lock(mutex_);
       if (wrote) note_flushed_soon();
       if (!suits_loop()) {
-        wiring_.index.release_writer();
+        deps_.index.release_writer();
         writer_ = Writer::kNobody;
         busy_since_ = SteadyTime();
         if (has_work()) available_.notify_one();
@@ -48,18 +48,18 @@ async::detail::Detached Committer::work_on_loop() {
       pool = pool_;
     }
     Result<bool> done = false;
-    const Status health = wiring_.health();
+    const Status health = deps_.health();
     if (health.ok()) {
       fill_batch();
-      if (const std::optional<Index::Staged> staged = wiring_.index.stage(batch_)) {
+      if (const std::optional<Index::Staged> staged = deps_.index.stage(batch_)) {
         const Status outcome = co_await async::write_file_at(*pool, *staged->file, staged->offset,
                                                              staged->bytes, async::Stable::kYes);
-        done = wiring_.index.staged_was_written(batch_, outcome);
+        done = deps_.index.staged_was_written(batch_, outcome);
       }
     }
     if (health.ok() && done.ok() && !*done) {
       const MutexLock lock(mutex_);
-      wiring_.index.release_writer();
+      deps_.index.release_writer();
       writer_ = Writer::kHandedToThread;
       available_.notify_one();
       co_return;

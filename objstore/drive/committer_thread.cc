@@ -33,7 +33,7 @@ void Committer::take_group() {
   while (!changes_.empty() && group_.size() < kGroupChangesMax) {
     const Change& change = changes_.front()->change();
     const size_t weight = change.weight();
-    if (!group_.empty() && bytes + weight > wiring_.group_bytes_max) break;
+    if (!group_.empty() && bytes + weight > deps_.group_bytes_max) break;
     bytes += weight;
     uncounted_bytes_ -= change.uncounted_weight();
     group_.push_back(std::move(changes_.front()));
@@ -103,17 +103,17 @@ bool Committer::note_flushed() {
   noting_since_ = std::chrono::steady_clock::now();
   {
     const MutexUnlock unlock(mutex_);
-    const Status noted = wiring_.health().ok() ? wiring_.index.note_flushed() : Status();
-    if (!noted.ok()) wiring_.failed(noted.error());
+    const Status noted = deps_.health().ok() ? deps_.index.note_flushed() : Status();
+    if (!noted.ok()) deps_.failed(noted.error());
   }
   noting_since_ = SteadyTime();
   return true;
 }
 
 void Committer::finish_handed_group() {
-  wiring_.index.take_writer();
-  end_group(note_outcome(wiring_.index.write(batch_, true), true), true);
-  wiring_.index.release_writer();
+  deps_.index.take_writer();
+  end_group(note_outcome(deps_.index.write(batch_, true), true), true);
+  deps_.index.release_writer();
 }
 
 bool Committer::take_turn() {
@@ -127,23 +127,23 @@ bool Committer::take_turn() {
     tasks_.pop_front();
   }
   const MutexUnlock unlock(mutex_);
-  wiring_.index.take_writer();
+  deps_.index.take_writer();
   if (!group_.empty() || !freeing_.empty()) {
     const auto is_marker = [](const auto& pending) { return pending->change().marker; };
     const bool synced = flush || std::ranges::any_of(group_, is_marker) ||
-                        (wiring_.durability == Durability::kStrict && !group_.empty());
-    Status status = wiring_.health();
+                        (deps_.durability == Durability::kStrict && !group_.empty());
+    Status status = deps_.health();
     if (status.ok()) {
       fill_batch();
-      status = note_outcome(wiring_.index.write(batch_, synced), synced);
+      status = note_outcome(deps_.index.write(batch_, synced), synced);
     }
     end_group(status, synced);
   } else if (flush) {
     flush_unflushed();
   }
-  if (task) task(wiring_.index);
+  if (task) task(deps_.index);
   task = nullptr;
-  wiring_.index.release_writer();
+  deps_.index.release_writer();
   return true;
 }
 

@@ -17,7 +17,7 @@ constexpr Duration kWriterPollInterval = std::chrono::milliseconds(100);
 
 }  // namespace
 
-std::string unanswered(Duration waited) {
+std::string timeout_reason(Duration waited) {
   return fmt::format("it did not answer within {} ms",
                      std::chrono::duration_cast<std::chrono::milliseconds>(waited).count());
 }
@@ -44,7 +44,7 @@ Result<std::unique_ptr<Drive>> Drive::open(Setup setup) {
   std::unique_ptr<Drive> drive(new Drive(setup));
   const Status opened = drive->finish_open(setup);
   if (opened.ok()) return drive;
-  if (drive->space_) drive->note_index_damage(opened.error());
+  if (drive->space_) drive->mark_index_damaged(opened.error());
   return opened.error().with_context("drive " + drive->path());
 }
 
@@ -78,15 +78,15 @@ Status Drive::finish_open(const Setup& setup) {
   TRY_ASSIGN(const uint64_t log_start, repair_log_start());
   if (const auto at = records().position(); at.ok()) sequence_at_open_ = at->sequence;
   committer_ = std::make_unique<Committer>(
-      Committer::Wiring{.index = *index_,
-                        .seed = seed_,
-                        .drive_tag = setup.tag,
-                        .log_start = log_start,
-                        .durability = setup.durability,
-                        .health = [this] { return health_.check(); },
-                        .failed = failed,
-                        .freed = [this](uint64_t bytes) { reclaimer_->dropped(bytes); },
-                        .group_bytes_max = space_->scaled(kGroupBytesMax)});
+      Committer::Deps{.index = *index_,
+                      .seed = seed_,
+                      .drive_tag = setup.tag,
+                      .log_start = log_start,
+                      .durability = setup.durability,
+                      .health = [this] { return health_.check(); },
+                      .failed = failed,
+                      .freed = [this](uint64_t bytes) { reclaimer_->dropped(bytes); },
+                      .group_bytes_max = space_->scaled(kGroupBytesMax)});
   TRY(committer_->start());
   return start_reclaimer();
 }
@@ -104,7 +104,7 @@ void Drive::begin_background_work() {
   reclaimer_->begin();
 }
 
-void Drive::note_index_damage(const Error& error) {
+void Drive::mark_index_damaged(const Error& error) {
   if (error.reason != kReasonIndexDamaged || damage_noted_.exchange(true)) return;
   // Tables are also missing when the whole folder is gone, which is no damage.
   if (folder_.is_gone()) {
@@ -237,18 +237,18 @@ Status Drive::start_reclaimer() {
     health_.look_for_folder();
     if (!in_service()) return;
     log::warning("drive.reclaim", {{"path", path()}, {"error", error.message}});
-    note_index_damage(error);
+    mark_index_damaged(error);
   };
   reclaimer_ = std::make_unique<Reclaimer>(
-      Reclaimer::Wiring{.collector = {.index = *index_,
-                                      .capacity_bytes = space_->usage().capacity_bytes,
-                                      .room = [this] { return space_->maintenance_bytes(); },
-                                      .usable = usable,
-                                      .as_writer = as_writer,
-                                      .check_value = small_record_check(seed_),
-                                      .damaged = failed},
-                        .short_of_space = short_of_space,
-                        .failed = failed});
+      Reclaimer::Deps{.collector = {.index = *index_,
+                                    .capacity_bytes = space_->usage().capacity_bytes,
+                                    .usable_bytes = [this] { return space_->maintenance_bytes(); },
+                                    .usable = usable,
+                                    .as_writer = as_writer,
+                                    .check_value = small_record_check(seed_),
+                                    .damaged = failed},
+                      .short_of_space = short_of_space,
+                      .failed = failed});
   return reclaimer_->start();
 }
 
@@ -257,7 +257,7 @@ Status Drive::start_reclaimer() {
 bool Drive::free_files(const std::vector<BlobName>& blobs) {
   const auto is_file = [](const BlobName& blob) { return !blob.in_index; };
   if (std::ranges::none_of(blobs, is_file)) return true;
-  if (!committer_->flush_ended(Deadline::after(kDriveAnswerMax)).ok()) return false;
+  if (!committer_->flush_ended(Deadline::after(kDriveTimeout)).ok()) return false;
   for (const BlobName& blob : blobs) {
     if (is_file(blob)) blobs_.remove(blob.id);
   }
@@ -286,7 +286,7 @@ Status Drive::free_leftovers() {
   // The rest is only space, and no reason to keep the drive closed.
   Status walked = cursor.status();
   if (!walked.ok() && walked.error().reason != kReasonIndexDamaged) return walked;
-  if (!walked.ok()) note_index_damage(walked.error());
+  if (!walked.ok()) mark_index_damaged(walked.error());
   return batch.empty() ? Status() : write_now(batch);
 }
 

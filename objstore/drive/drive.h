@@ -34,9 +34,9 @@
 namespace strata::drive {
 
 // How long a drive may take to respond before it is taken out of service.
-inline constexpr Duration kDriveAnswerMax = std::chrono::seconds(30);
+inline constexpr Duration kDriveTimeout = std::chrono::seconds(30);
 // The reason to give DriveHealth::take_out then.
-[[nodiscard]] std::string unanswered(Duration waited);
+[[nodiscard]] std::string timeout_reason(Duration waited);
 
 class Drive {
  public:
@@ -110,7 +110,7 @@ class Drive {
   [[nodiscard]] Result<IndexFileCheck> check_index_file(const IndexFile& file) const;
   // For an error with kReasonIndexDamaged: leaves a file on the drive, once, so that the next start
   // rebuilds the index from the other drives. Other errors are ignored.
-  void note_index_damage(const Error& error);
+  void mark_index_damaged(const Error& error);
   // Reads a little from the medium, past the page cache.
   [[nodiscard]] Status probe() const;
 
@@ -123,7 +123,7 @@ class Drive {
   [[nodiscard]] Status write_identity_file(Write write) {
     // In a folder that was emptied, an identity would pass for a drive that holds nothing.
     if (folder_.is_gone()) return health_.wait_for_folder();
-    return space_->reserve().with_room(ReserveFile::Use::kFile, kIdentityBytesMax, write);
+    return space_->reserve().with_space(ReserveFile::Use::kFile, kIdentityBytesMax, write);
   }
   [[nodiscard]] Result<uint64_t> repair_log_start();
   void note_damage_at_open();

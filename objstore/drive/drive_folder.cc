@@ -36,7 +36,7 @@ bool is_index_good(io::FileSystem& files, const std::string& index_path) {
 }
 }  // namespace
 
-Result<DriveFolder> look_at_folder(io::FileSystem& unpinned, const std::string& path) {
+Result<DriveFolder> lock_folder(io::FileSystem& unpinned, const std::string& path) {
   TRY(io::create_directories(unpinned, path));
   auto pinned = unpinned.pin(path);
   if (!pinned.ok()) return pinned.error().with_context("drive " + path);

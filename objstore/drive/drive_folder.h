@@ -34,16 +34,16 @@ struct DriveFolder {
 // Makes the folder if it is missing and locks it. kConflict if another process has it open;
 // kUnsupported or kCorrupt for an identity that this program must not touch; kInvalidArgument with
 // kReasonForeignFolder for a folder with other things in it.
-[[nodiscard]] Result<DriveFolder> look_at_folder(io::FileSystem& unpinned, const std::string& path);
+[[nodiscard]] Result<DriveFolder> lock_folder(io::FileSystem& unpinned, const std::string& path);
 inline constexpr std::string_view kReasonForeignFolder = "foreign_folder";
 // kCorrupt with kReasonIndexDamaged if the drive has been in use and has no index. A new, empty one
 // would make everything read as absent, and every blob file would be swept.
 [[nodiscard]] Status check_index_is_there(io::FileSystem& files, const std::string& path);
-// Whether the index is missing, or was found damaged (Drive::note_index_damage).
+// Whether the index is missing, or was found damaged (Drive::mark_index_damaged).
 [[nodiscard]] bool is_index_damaged(io::FileSystem& files, const std::string& path);
 // For a drive whose folder is locked: corrects single flipped bits in the index's files
 // (flipped_bits.h) and returns how many. If all of them are good then, the mark of
-// Drive::note_index_damage goes.
+// Drive::mark_index_damaged goes.
 [[nodiscard]] Result<size_t> repair_index(io::FileSystem& files, const std::string& path);
 // Moves the index away, so that the drive opens as one that holds nothing. For a drive whose folder
 // is locked, and that others can fill.

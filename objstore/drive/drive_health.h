@@ -22,7 +22,7 @@ class DriveHealth {
   // The drive has failed: it stays out until an operator returns it.
   void take_out(const std::string& reason) { leave(reason, false); }
   // The drive has lost nothing that was flushed, but cannot be used now. It is opened again
-  // automatically when it can be (usable.h, ReturnWatch).
+  // automatically when it can be (usable.h, ReturnMonitor).
   void let_wait(const std::string& reason) { leave(reason, true); }
   [[nodiscard]] bool waits() const noexcept { return waits_.load(); }
 

@@ -28,7 +28,7 @@ uint64_t held_bytes(const std::string& path, uint64_t capacity_bytes) {
 DriveSpace::DriveSpace(Deps deps, std::unique_ptr<io::SpaceShare> share,
                        uint64_t reserve_file_bytes_max)
     : deps_(std::move(deps)), share_(std::move(share)) {
-  reserve_ = std::make_unique<ReserveFile>(ReserveFile::Wiring{
+  reserve_ = std::make_unique<ReserveFile>(ReserveFile::Deps{
       .files = deps_.folder.files(),
       .path = io::join_path(path(), kReserveFileName),
       .bytes = std::min(reserve_file_bytes_max, held_bytes(path(), usage().capacity_bytes)),

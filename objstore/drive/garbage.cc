@@ -21,14 +21,14 @@ uint64_t deleted_part(const TableUsage& table, uint64_t bytes) {
   return bytes / (table.records - table.deletions) * table.deletions;
 }
 
-Error no_room_to_merge() {
+Error no_space_to_merge() {
   return Error(Code::kNoSpace, "there is no room to rewrite files of the index");
 }
 
 }  // namespace
 
 Tolerance GarbageCollector::tolerance(Urgency urgency) const {
-  const Scale scale{wiring_.capacity_bytes};
+  const Scale scale{deps_.capacity_bytes};
   if (urgency == Urgency::kBusy)
     return {.urgency = urgency, .divisor = 3, .bytes_min = scale(32 * kMiB)};
   if (urgency == Urgency::kIdle) return {.urgency = urgency, .divisor = 8, .bytes_min = kMiB};
@@ -39,7 +39,7 @@ Result<std::array<TableUsage, kFamilies>> GarbageCollector::survey() const {
   std::array<TableUsage, kFamilies> tables;
   for (size_t i = 0; i < kFamilies; ++i) {
     if (damaged_[i]) continue;
-    TRY_ASSIGN(tables[i], wiring_.index.usage(static_cast<Table>(i)));
+    TRY_ASSIGN(tables[i], deps_.index.usage(static_cast<Table>(i)));
   }
   return tables;
 }
@@ -49,7 +49,7 @@ uint64_t GarbageCollector::garbage_of_values(const TableUsage& data) {
   const bool first = std::exchange(first_look_, false);
   if (data.deletions == 0) return 0;
   uint64_t live = 0;
-  for (const ValueFile& file : wiring_.index.value_files()) live += file.live_bytes;
+  for (const ValueFile& file : deps_.index.value_files()) live += file.live_bytes;
   if (first) {
     // The sizes of what was dropped before the start are not known. This guess has the table merged
     // if the garbage may be as large as the table.
@@ -61,13 +61,13 @@ uint64_t GarbageCollector::garbage_of_values(const TableUsage& data) {
 
 bool GarbageCollector::can_merge(const TableUsage& table) const {
   const uint64_t stays = table.bytes - deleted_part(table, table.bytes);
-  return std::min(stays, merge_bytes_max(Scale{wiring_.capacity_bytes})) < wiring_.room();
+  return std::min(stays, merge_bytes_max(Scale{deps_.capacity_bytes})) < deps_.usable_bytes();
 }
 
 Status GarbageCollector::merge_table(Table table) {
-  TRY(wiring_.usable());
+  TRY(deps_.usable());
   const uint64_t dropped_before = dropped_bytes_;
-  Status merged = wiring_.index.merge(table, {}, {});
+  Status merged = deps_.index.merge(table, {}, {});
   if (merged.ok() && table == Table::kData) dropped_bytes_ -= dropped_before;
   if (!merged.ok() && merged.error().code == Code::kCorrupt) {
     damaged_[static_cast<size_t>(table)] = true;
@@ -96,9 +96,9 @@ Result<bool> GarbageCollector::merge_tables(Tolerance tolerated) {
   bool merged = false;
   for (const auto& [garbage, i] : worth) {
     const Status done =
-        can_merge(tables[i]) ? merge_table(static_cast<Table>(i)) : no_room_to_merge();
+        can_merge(tables[i]) ? merge_table(static_cast<Table>(i)) : no_space_to_merge();
     if (!done.ok() && done.error().code == Code::kNoSpace) {
-      lacked_room_ = true;
+      lacked_space_ = true;
       continue;
     }
     TRY(done);
@@ -121,8 +121,8 @@ Result<bool> GarbageCollector::finish(Tolerance tolerated) {
 }
 
 Status GarbageCollector::checkpoint_and_merge(uint64_t table_bytes_max) {
-  TRY(wiring_.usable());
-  TRY(wiring_.index.checkpoint());
+  TRY(deps_.usable());
+  TRY(deps_.index.checkpoint());
   TRY_ASSIGN(const auto tables, survey());
   for (size_t i = 0; i < kFamilies; ++i) {
     if (tables[i].records == 0 || tables[i].bytes > table_bytes_max) continue;
@@ -135,8 +135,8 @@ Result<bool> GarbageCollector::step(Urgency urgency) {
   const Tolerance tolerated = tolerance(urgency);
   // Segments first: those without a live value make space for all else.
   const Result<uint64_t> cleaned = cleaner_.step(tolerated);
-  lacked_room_ = !cleaned.ok() && cleaned.error().code == Code::kNoSpace;
-  if (!cleaned.ok() && !lacked_room_) {
+  lacked_space_ = !cleaned.ok() && cleaned.error().code == Code::kNoSpace;
+  if (!cleaned.ok() && !lacked_space_) {
     // Damage to the locations keeps every segment, but not the garbage of the other tables.
     if (cleaned.error().code == Code::kCorrupt) (void)merge_tables(tolerated);
     return cleaned.error();
@@ -149,19 +149,19 @@ Result<bool> GarbageCollector::step(Urgency urgency) {
     TRY_ASSIGN(const bool finished, finish(tolerated));
     if (finished) return true;
   }
-  if (lacked_room_) return no_room_to_merge();
+  if (lacked_space_) return no_space_to_merge();
   return false;
 }
 
 Status GarbageCollector::merge_rows(std::string_view from, std::string_view to) {
-  TRY(wiring_.usable());
-  TRY_ASSIGN(const TableUsage rows, wiring_.index.usage(Table::kRows));
-  if (!can_merge(rows)) return no_room_to_merge();
-  return wiring_.index.merge(Table::kRows, from, to);
+  TRY(deps_.usable());
+  TRY_ASSIGN(const TableUsage rows, deps_.index.usage(Table::kRows));
+  if (!can_merge(rows)) return no_space_to_merge();
+  return deps_.index.merge(Table::kRows, from, to);
 }
 
 Status GarbageCollector::squeeze() {
-  return checkpoint_and_merge(wiring_.room() / 2);
+  return checkpoint_and_merge(deps_.usable_bytes() / 2);
 }
 
 }  // namespace strata::drive

@@ -18,8 +18,8 @@ namespace strata::drive {
 
 class GarbageCollector {
  public:
-  using Wiring = CleaningWiring;
-  explicit GarbageCollector(Wiring wiring) : wiring_(std::move(wiring)) {}
+  using Deps = CleanerDeps;
+  explicit GarbageCollector(Deps deps) : deps_(std::move(deps)) {}
 
   // Small blobs of so many bytes were removed. Without this they count as of the mean size.
   void dropped(uint64_t bytes) noexcept {
@@ -43,11 +43,11 @@ class GarbageCollector {
   [[nodiscard]] Result<bool> finish(Tolerance tolerated);
   [[nodiscard]] Status checkpoint_and_merge(uint64_t table_bytes_max);
 
-  const Wiring wiring_;
-  SegmentCleaner cleaner_{wiring_};
+  const Deps deps_;
+  SegmentCleaner cleaner_{deps_};
   std::atomic<uint64_t> dropped_bytes_{0};  // since the table of small blobs was merged
   bool first_look_ = true;
-  bool lacked_room_ = false;               // in this step
+  bool lacked_space_ = false;              // in this step
   uint64_t freed_bytes_ = 0;               // since the last checkpoint
   std::array<bool, kFamilies> damaged_{};  // tables that cannot be merged
 };

@@ -22,9 +22,9 @@ namespace {
 constexpr double kMetadataShare = 0.6;
 constexpr int kCacheShardBits = 4;
 
-Error in_segment(const Error& error, const Place& place) {
+Error in_segment(const Error& error, const ValueLocation& location) {
   if (error.code != Code::kNotFound) return error;
-  return Error(Code::kCorrupt, "the segment " + segment_name(place.at.segment) + " is missing");
+  return Error(Code::kCorrupt, "the segment " + segment_name(location.at.segment) + " is missing");
 }
 
 }  // namespace
@@ -37,7 +37,7 @@ IndexCache::IndexCache(size_t bytes, size_t write_bytes)
     : impl_(std::make_unique<Impl>(
           Impl{rocksdb::NewLRUCache(bytes / 2, kCacheShardBits, false, kMetadataShare),
                std::make_shared<RecordCache>(bytes / 2), write_bytes})) {
-  bring_fast_crc32c();
+  link_fast_crc32c();
 }
 IndexCache::~IndexCache() = default;
 
@@ -46,7 +46,7 @@ uint64_t new_cache_space() {
   return next.fetch_add(kFamilies);
 }
 
-void count_nothing() {
+void disable_perf_counters() {
   rocksdb::SetPerfLevel(rocksdb::PerfLevel::kDisable);
 }
 
@@ -54,7 +54,7 @@ Index::Index(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Index::~Index() = default;
 
 Result<Index::Found> Index::Impl::look_up(Table which, std::string_view key, Tier tier) const {
-  count_nothing();
+  disable_perf_counters();
   const rocksdb::ReadOptions options;
   Found found;
   if (table(which) == nullptr) return found;
@@ -101,7 +101,7 @@ Result<std::optional<Index::Value>> Index::Impl::find(std::string_view key, Tier
                                                       bool& blocked) const {
   Value value;
   for (bool asked_old = !may_be_old(key);;) {
-    TRY_ASSIGN(Found found, look_up_cached(Table::kPlaces, key, tier));
+    TRY_ASSIGN(Found found, look_up_cached(Table::kLocations, key, tier));
     if (found.state == Found::State::kAbsent) {
       if (std::exchange(asked_old, true)) return std::optional<Value>();
       TRY_ASSIGN(found, look_up(Table::kData, key, tier));
@@ -112,20 +112,20 @@ Result<std::optional<Index::Value>> Index::Impl::find(std::string_view key, Tier
     }
     blocked = found.state == Found::State::kWouldBlock;
     if (blocked) break;
-    TRY_ASSIGN(const Place place, decode_place(found.value));
-    const bool again = std::exchange(value.place_, place) == place;
+    TRY_ASSIGN(const ValueLocation location, decode_location(found.value));
+    const bool again = std::exchange(value.location_, location) == location;
     value.index_ = shared_from_this();
     if (tier == Tier::kMemory) {
-      value.file_ = segments.opened(place.at.segment);
+      value.file_ = segments.opened(location.at.segment);
       blocked = value.file_ == nullptr;
       break;
     }
-    auto file = with_descriptor([&] { return segments.open(place.at.segment); });
+    auto file = with_descriptor([&] { return segments.open(location.at.segment); });
     if (file.ok()) {
       value.file_ = std::move(file).value();
       break;
     }
-    if (again || file.error().code != Code::kNotFound) return in_segment(file.error(), place);
+    if (again || file.error().code != Code::kNotFound) return in_segment(file.error(), location);
   }
   return blocked ? std::nullopt : std::optional(std::move(value));
 }
@@ -167,7 +167,7 @@ Index::Value::Rest Index::Value::read_from_memory(uint64_t offset, MutableBytes 
     std::ranges::copy(as_bytes(bytes_).subspan(offset, out.size()), out.begin());
     return {};
   }
-  const SegmentPoint at{place_.at.segment, static_cast<uint32_t>(place_.at.offset + offset)};
+  const SegmentPoint at{location_.at.segment, static_cast<uint32_t>(location_.at.offset + offset)};
   const size_t left = index_->writer ? index_->writer->read_end(at, out) : out.size();
   return {.file = file_, .offset = at.offset, .out = out.first(left)};
 }
@@ -183,7 +183,7 @@ Result<bool> Index::Value::read(uint64_t offset, MutableBytes out, Tier tier) co
   }
   if (!got || *got == rest.out.size()) return got.has_value();
   return Error(Code::kCorrupt,
-               "the segment " + segment_name(place_.at.segment) + " ends too early");
+               "the segment " + segment_name(location_.at.segment) + " ends too early");
 }
 
 uint64_t Index::estimated_keys(Table table) const {

@@ -27,10 +27,10 @@ namespace strata::drive {
 // kMeta: numbers by name. kRows: rows. kData: small blobs. kBlobs: owned blobs. kDropped: blobs
 // that no row names any more and whose bytes are still there. kLog: recent changes. kGone: what was
 // deleted while the drive is being filled.
-enum class Table { kMeta, kRows, kData, kBlobs, kDropped, kLog, kGone, kPlaces };
+enum class Table { kMeta, kRows, kData, kBlobs, kDropped, kLog, kGone, kLocations };
 inline constexpr size_t kTables = 7;
-// RocksDB's tables. kPlaces, the locations of kData's values, is for usage() and merge() only. To
-// these two kData is what format 1 wrote: values that RocksDB holds.
+// RocksDB's tables. kLocations, the locations of kData's values, is for usage() and merge() only.
+// To these two kData is what format 1 wrote: values that RocksDB holds.
 inline constexpr size_t kFamilies = 8;
 
 // The table's name in the index, and in docs/internals/drive-format.md.
@@ -306,7 +306,7 @@ class Index {
 
 class Index::Value {
  public:
-  [[nodiscard]] uint64_t size() const noexcept { return file_ ? place_.bytes : bytes_.size(); }
+  [[nodiscard]] uint64_t size() const noexcept { return file_ ? location_.bytes : bytes_.size(); }
   // The range lies inside the value. False with Tier::kMemory: it would need disk I/O.
   [[nodiscard]] Result<bool> read(uint64_t offset, MutableBytes out, Tier tier) const;
   // For a reader that asks the device by itself: copies the end of the range if that is in memory,
@@ -322,7 +322,7 @@ class Index::Value {
   friend class Index;
   std::shared_ptr<const Impl> index_;
   std::shared_ptr<io::File> file_;  // null: it is in bytes_
-  Place place_;
+  ValueLocation location_;
   std::string bytes_;
 };
 

@@ -22,20 +22,20 @@ Result<std::vector<SegmentUsage>> Index::segments() const {
     found[number] = {.number = number, .bytes = file.size_bytes};
   }
   found[newest.segment] = {.number = newest.segment, .complete = false, .bytes = newest.offset};
-  Cursor places = cursor(Table::kPlaces, Keep::kNoCache);
-  for (places.seek(std::string_view("\0", 1)); places.valid(); places.next()) {
+  Cursor locations = cursor(Table::kLocations, Keep::kNoCache);
+  for (locations.seek(std::string_view("\0", 1)); locations.valid(); locations.next()) {
     if (impl_->reclaim_ends) return index_is_closing();
-    TRY_ASSIGN(const Place place, decode_place(places.value()));
-    if (place.at.segment > newest.segment) continue;
-    SegmentUsage& usage = found[place.at.segment];
-    usage.number = place.at.segment;
-    if (usage.values++ == 0) usage.first_key = places.key();
-    usage.last_key = places.key();
-    usage.value_bytes += place.bytes;
-    const uint64_t end = uint64_t{place.at.offset} + place.bytes;
+    TRY_ASSIGN(const ValueLocation location, decode_location(locations.value()));
+    if (location.at.segment > newest.segment) continue;
+    SegmentUsage& usage = found[location.at.segment];
+    usage.number = location.at.segment;
+    if (usage.values++ == 0) usage.first_key = locations.key();
+    usage.last_key = locations.key();
+    usage.value_bytes += location.bytes;
+    const uint64_t end = uint64_t{location.at.offset} + location.bytes;
     if (usage.complete && end > usage.bytes) usage.lost_values = true;
   }
-  TRY(places.status());
+  TRY(locations.status());
   std::vector<SegmentUsage> all;
   all.reserve(found.size());
   for (auto& [number, usage] : found) all.push_back(std::move(usage));

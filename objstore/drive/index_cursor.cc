@@ -39,12 +39,13 @@ struct Cursor::Impl {
   void choose() {
     current = records.get();
     if (hides_empty_key && records->Valid() && records->key().empty()) records->Next();
-    if (!places) return;
-    if (places->Valid() && places->key().empty()) places->Next();  // the point to replay from
+    if (!locations) return;
+    if (locations->Valid() && locations->key().empty())
+      locations->Next();  // the point to replay from
     if (!records->status().ok()) return;
-    if (!places->status().ok() || !records->Valid() ||
-        (places->Valid() && places->key().compare(records->key()) <= 0)) {
-      current = places.get();
+    if (!locations->status().ok() || !records->Valid() ||
+        (locations->Valid() && locations->key().compare(records->key()) <= 0)) {
+      current = locations.get();
     }
   }
 
@@ -63,21 +64,21 @@ struct Cursor::Impl {
     }
     if (!current->status().ok()) return;
     records->Seek(rest_from);
-    if (places) places->Seek(rest_from);
+    if (locations) locations->Seek(rest_from);
     choose();
     ended_early = valid();
   }
 
-  Result<std::string_view> value_at_place() {
+  Result<std::string_view> value_at_location() {
     if (!medium) return looked_up();
-    TRY_ASSIGN(const Place place, decode_place(places->value().ToStringView()));
-    const auto bytes = medium->read(place.at, place.bytes);
+    TRY_ASSIGN(const ValueLocation location, decode_location(locations->value().ToStringView()));
+    const auto bytes = medium->read(location.at, location.bytes);
     if (!bytes.ok() && bytes.error().code != Code::kNotFound) return bytes.error();
-    if (bytes.ok() && bytes->size() == place.bytes) return as_text(*bytes);
+    if (bytes.ok() && bytes->size() == location.bytes) return as_text(*bytes);
     return looked_up();  // it has been moved since the walk began, or this says what is wrong
   }
   Result<std::string_view> looked_up() {
-    TRY_ASSIGN(Index::Found found, owner->get_value(places->key().ToStringView(), Tier::kDisk));
+    TRY_ASSIGN(Index::Found found, owner->get_value(locations->key().ToStringView(), Tier::kDisk));
     if (found.state != Index::Found::State::kFound) {
       return Error(Code::kNotFound, "the small blob has been removed");
     }
@@ -97,7 +98,7 @@ struct Cursor::Impl {
   std::unique_ptr<rocksdb::Iterator> records;  // null when the index has been closed
   rocksdb::Iterator* current = nullptr;
   // Of kData only.
-  std::unique_ptr<rocksdb::Iterator> places;
+  std::unique_ptr<rocksdb::Iterator> locations;
   std::optional<MediumReader> medium;
   std::string value;
 };
@@ -112,13 +113,13 @@ void Cursor::seek(std::string_view from) {
   impl_->ended_early = false;
   if (impl_->is_full_walk) impl_->rest_from = std::string(from);
   impl_->records->Seek(from);
-  if (impl_->places) impl_->places->Seek(from);
+  if (impl_->locations) impl_->locations->Seek(from);
   impl_->choose();
   impl_->prove_end();
 }
 
 void Cursor::seek_last() {
-  CHECK(!impl_->places, "kData is walked from the front");
+  CHECK(!impl_->locations, "kData is walked from the front");
   if (!impl_->records) return;
   impl_->records->SeekToLast();
   impl_->choose();
@@ -149,12 +150,12 @@ std::string_view Cursor::key() const {
 }
 
 Result<std::string_view> Cursor::read_value() const {
-  if (impl_->current == impl_->places.get()) return impl_->value_at_place();
+  if (impl_->current == impl_->locations.get()) return impl_->value_at_location();
   return impl_->current->value().ToStringView();
 }
 
 std::string_view Cursor::value() const {
-  if (!impl_->places) return impl_->current->value().ToStringView();
+  if (!impl_->locations) return impl_->current->value().ToStringView();
   const Result<std::string_view> value = read_value();
   return value.ok() ? *value : std::string_view();
 }
@@ -194,7 +195,7 @@ Cursor Index::cursor(Table table, Keep keep, std::string_view end) const {
   // In this order, because values move from the first to the second.
   impl->records = impl_->iterator(table, options);
   if (table == Table::kData) {
-    impl->places = impl_->iterator(Table::kPlaces, options);
+    impl->locations = impl_->iterator(Table::kLocations, options);
     if (keep == Keep::kNoCache) impl->medium.emplace(impl_->segments);
   }
   impl->current = impl->records.get();

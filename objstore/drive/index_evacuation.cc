@@ -37,7 +37,7 @@ class Index::Evacuation {
  private:
   struct Live {
     std::string key;
-    Place place;
+    ValueLocation location;
   };
   struct Copied {
     Live original;
@@ -53,22 +53,22 @@ class Index::Evacuation {
   // Adds the value if its location is in this segment.
   Status add_if_here(std::string_view key, std::string_view stored, std::vector<Live>& live) const {
     if (impl_.reclaim_ends) return index_is_closing();
-    TRY_ASSIGN(const Place place, decode_place(stored));
-    if (place.at.segment == segment_.number) live.push_back({std::string(key), place});
+    TRY_ASSIGN(const ValueLocation location, decode_location(stored));
+    if (location.at.segment == segment_.number) live.push_back({std::string(key), location});
     return {};
   }
   Status look_up(std::string_view key, std::vector<Live>& live) const {
-    TRY_ASSIGN(const Found found, impl_.look_up(Table::kPlaces, key, Tier::kDisk));
+    TRY_ASSIGN(const Found found, impl_.look_up(Table::kLocations, key, Tier::kDisk));
     return found.state == Found::State::kFound ? add_if_here(key, found.value, live) : Status();
   }
 
   // Of a value in one of the segment's records.
-  Status find_place(const Live& one, std::vector<Live>& live) {
+  Status find_location(const Live& one, std::vector<Live>& live) {
     if (impl_.reclaim_ends) return index_is_closing();
-    TRY_ASSIGN(const Found found, impl_.look_up(Table::kPlaces, one.key, Tier::kDisk));
+    TRY_ASSIGN(const Found found, impl_.look_up(Table::kLocations, one.key, Tier::kDisk));
     if (found.state != Found::State::kFound) return {};
-    TRY_ASSIGN(const Place now, decode_place(found.value));
-    if (now == one.place) live.push_back(one);
+    TRY_ASSIGN(const ValueLocation now, decode_location(found.value));
+    if (now == one.location) live.push_back(one);
     if (now.at.segment != segment_.number && check_) copied_.push_back({one, {one.key, now}});
     return {};
   }
@@ -79,7 +79,7 @@ class Index::Evacuation {
     const auto each = [&](std::string_view operations, SegmentPoint values) {
       while (const std::optional<Operation> one = take_operation(operations)) {
         if (one->kind != Operation::Kind::kValue) continue;
-        looked_up = find_place({std::string(one->key), {values, one->value_bytes}}, live);
+        looked_up = find_location({std::string(one->key), {values, one->value_bytes}}, live);
         if (!looked_up.ok()) break;
         values.offset += one->value_bytes;
       }
@@ -94,11 +94,11 @@ class Index::Evacuation {
   [[nodiscard]] Result<std::vector<Live>> live_by_walk() const {
     std::vector<Live> live;
     if (segment_.values == 0) return live;
-    Cursor places = index_.cursor(Table::kPlaces, Keep::kNoCache, segment_.last_key + '\0');
-    for (places.seek(segment_.first_key); places.valid(); places.next()) {
-      TRY(add_if_here(places.key(), places.value(), live));
+    Cursor locations = index_.cursor(Table::kLocations, Keep::kNoCache, segment_.last_key + '\0');
+    for (locations.seek(segment_.first_key); locations.valid(); locations.next()) {
+      TRY(add_if_here(locations.key(), locations.value(), live));
     }
-    TRY(places.status());
+    TRY(locations.status());
     return live;
   }
 
@@ -113,7 +113,7 @@ class Index::Evacuation {
   // An earlier attempt may have ended before it had read its copies back.
   Status renew_bad_copies() {
     for (const Copied& one : copied_) {
-      Mover::Moved moved{.key = one.copy.key, .place = one.copy.place, .value = {}};
+      Mover::Moved moved{.key = one.copy.key, .location = one.copy.location, .value = {}};
       Status read = read_medium(one.copy, moved.value);
       if (read.ok()) continue;
       if (read.error().code == Code::kBusy) return read;
@@ -128,7 +128,7 @@ class Index::Evacuation {
   Status move(const std::vector<Live>& live) {
     Status all_good;
     for (const Live& one : live) {
-      Mover::Moved moved{.key = one.key, .place = one.place, .value = {}};
+      Mover::Moved moved{.key = one.key, .location = one.location, .value = {}};
       Status read = read_cached(one, moved.value);
       moved.cached = read.ok();
       if (!read.ok()) read = read_medium(one, moved.value);
@@ -143,18 +143,19 @@ class Index::Evacuation {
 
   Status read_cached(const Live& one, std::string& value) const {
     TRY_ASSIGN(const std::shared_ptr<io::File> file, impl_.segments.open(segment_.number));
-    value.resize(one.place.bytes);
+    value.resize(one.location.bytes);
     TRY_ASSIGN(const std::optional<size_t> got,
-               file->read_cached(one.place.at.offset, std::as_writable_bytes(std::span(value))));
-    if (got != one.place.bytes) return Error(Code::kNotFound, "it is not in the page cache");
+               file->read_cached(one.location.at.offset, std::as_writable_bytes(std::span(value))));
+    if (got != one.location.bytes) return Error(Code::kNotFound, "it is not in the page cache");
     return check_ ? check_(one.key, value) : Status();
   }
 
   Status read_medium(const Live& one, std::string& value) {
-    TRY_ASSIGN(const Bytes bytes, medium_.read(one.place.at, one.place.bytes));
+    TRY_ASSIGN(const Bytes bytes, medium_.read(one.location.at, one.location.bytes));
     value = as_text(bytes);
     Status good = check_ ? check_(one.key, value) : Status();
-    if (value.size() < one.place.bytes) good = Error(Code::kCorrupt, "the segment ends too early");
+    if (value.size() < one.location.bytes)
+      good = Error(Code::kCorrupt, "the segment ends too early");
     if (!good.ok()) medium_.forget();
     return good;
   }

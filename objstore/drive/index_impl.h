@@ -29,7 +29,7 @@
 namespace strata::drive {
 
 // Turns off RocksDB's per-thread performance counters, which cost a twentieth of its time.
-void count_nothing();
+void disable_perf_counters();
 
 // Returns an unused range of RecordCache key spaces, with one for each table.
 [[nodiscard]] uint64_t new_cache_space();
@@ -78,7 +78,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
     std::atomic<uint64_t> overhead_bytes{0};
   } counted;
   std::unique_ptr<rocksdb::DB> database;
-  // Under its empty key kMeta has the ReplayPoint. kPlaces has a point there too, in the same
+  // Under its empty key kMeta has the ReplayPoint. kLocations has a point there too, in the same
   // segment or an earlier one: the one that older programs read and write.
   std::array<rocksdb::ColumnFamilyHandle*, kFamilies> tables{};
   // The highest key of the values that format 1 wrote; absent if there are none.
@@ -94,7 +94,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
     Table table;
     std::string_view key;
     std::optional<std::string_view> row{};
-    std::optional<EncodedPlace> place{};
+    std::optional<EncodedLocation> location{};
   };
   std::vector<Touched> touched;    // by the operations that were translated last
   rocksdb::WriteBatch writes;      // its memory is used again
@@ -142,7 +142,7 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
                                            bool lenient);
   // index.cc. What RocksDB holds under the key.
   [[nodiscard]] Result<Found> look_up(Table which, std::string_view key, Tier tier) const;
-  // The same through the cache, of kRows and kPlaces. Tier::kDisk, by which records are also
+  // The same through the cache, of kRows and kLocations. Tier::kDisk, by which records are also
   // compared and repaired, always asks RocksDB.
   [[nodiscard]] Result<Found> look_up_cached(Table which, std::string_view key, Tier tier) const;
   [[nodiscard]] RecordCache::Key cache_key(Table which, std::string_view key) const {
@@ -164,14 +164,14 @@ struct Index::Impl : std::enable_shared_from_this<Index::Impl> {
   [[nodiscard]] Result<SegmentPoint> replay_into_tables(const std::optional<ReplayPoint>& point,
                                                         const std::optional<LogHead>& found,
                                                         uint64_t& replayed_bytes);
-  [[nodiscard]] Result<bool> has_room_for_tables(uint64_t bytes) const;
+  [[nodiscard]] Result<bool> has_space_for_tables(uint64_t bytes) const;
   // index_write.cc. Returns where the record ends.
   [[nodiscard]] Result<SegmentPoint> translate(std::string_view operations, SegmentPoint values,
                                                rocksdb::WriteBatchBase& into);
   // Adds the point to `writes`, and gives them to RocksDB.
   [[nodiscard]] rocksdb::Status write_tables(const ReplayPoint& point, bool may_block);
   // keep: what was put is likely to be read from this drive.
-  void tell_cache(bool keep);
+  void update_cache(bool keep);
   [[nodiscard]] Status append(Batch::Impl& batch);
   // Makes a batch visible that is in the segment. False, unless may_block: not now.
   [[nodiscard]] Result<bool> apply(Batch::Impl& batch, bool may_block);

@@ -41,9 +41,9 @@ Status Index::Mover::finish() {
     TRY(as_writer_([index = index_, values] { return write(*index, *values); }));
     MediumReader medium(index_->segments);
     std::erase_if(*values, [&](const Moved& one) {
-      const Place place = one.place.value_or(Place());
+      const ValueLocation location = one.location.value_or(ValueLocation());
       const Result<Bytes> copy =
-          with_descriptor([&] { return medium.read(place.at, place.bytes); });
+          with_descriptor([&] { return medium.read(location.at, location.bytes); });
       return copy.ok() && as_text(*copy) == one.value;
     });
   }
@@ -65,17 +65,17 @@ Status Index::Mover::write(Impl& index, Values& values) {
   TRY(index.reported(index.write(*batch.impl_, true)));
   CHECK(index.touched.size() == values.size(), "each value has got a place");
   for (size_t i = 0; i < values.size(); ++i) {
-    const EncodedPlace place = index.touched[i].place.value_or(EncodedPlace());
-    TRY_ASSIGN(values[i].place, decode_place(as_text(Bytes(place))));
+    const EncodedLocation location = index.touched[i].location.value_or(EncodedLocation());
+    TRY_ASSIGN(values[i].location, decode_location(as_text(Bytes(location))));
   }
   return {};
 }
 
 Result<bool> Index::Mover::is_still_there(const Impl& index, const Moved& one) {
-  const Table table = one.place ? Table::kPlaces : Table::kData;
+  const Table table = one.location ? Table::kLocations : Table::kData;
   TRY_ASSIGN(const Found now, index.look_up(table, one.key, Tier::kDisk));
   if (now.state != Found::State::kFound) return false;
-  return !one.place || now.value == as_text(Bytes(encode_place(*one.place)));
+  return !one.location || now.value == as_text(Bytes(encode_location(*one.location)));
 }
 
 }  // namespace strata::drive

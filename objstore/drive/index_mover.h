@@ -25,8 +25,8 @@ class Index::Mover {
 
   struct Moved {
     std::string key;
-    std::optional<Place> place;  // where it is; absent: format 1 wrote it
-    std::string value;           // verified
+    std::optional<ValueLocation> location;  // where it is; absent: format 1 wrote it
+    std::string value;                      // verified
     bool cached = false;
   };
   // A value that has been removed or replaced meanwhile is left alone.

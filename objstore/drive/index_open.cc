@@ -9,9 +9,9 @@
 #include "objstore/drive/index_impl.h"
 #include "objstore/drive/log_check.h"
 #include "objstore/drive/manifest_check.h"
-#include "objstore/drive/open_room.h"
 #include "objstore/drive/record_format.h"
 #include "objstore/drive/rocksdb_env.h"
+#include "objstore/drive/startup_space.h"
 
 namespace strata::drive {
 
@@ -99,7 +99,7 @@ Status Index::Impl::open_tables_to_read(const std::shared_ptr<rocksdb::Cache>& c
   for (size_t i = 0; i < numbers.size(); ++i) tables[numbers[i]] = handles[i];
   // What the log of format 1 held is in no segment, so no replay would miss it. The manifest names
   // its tables before the locations, and the locations before there is a segment or a head.
-  if ((found || !segments_before.empty()) && !lenient && table(Table::kPlaces) == nullptr) {
+  if ((found || !segments_before.empty()) && !lenient && table(Table::kLocations) == nullptr) {
     return Error(Code::kCorrupt, kReasonIndexDamaged,
                  "the manifest in " + path + " has lost its end: it is older than the segments");
   }
@@ -136,7 +136,7 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
   rocksdb::DBOptions options =
       database_options(impl->env.get(), path, scale, impl->merges, std::move(failed));
   if (reserve != nullptr) {
-    TRY_ASSIGN(const bool scarce, make_room_to_open(files, path, *reserve));
+    TRY_ASSIGN(const bool scarce, free_space_to_open(files, path, *reserve));
     // What the logs of format 1 hold stays in memory and in them, instead of being written out at
     // once.
     options.avoid_flush_during_recovery = scarce;
@@ -159,7 +159,7 @@ Result<std::unique_ptr<Index>> Index::open(io::FileSystem& files, const std::str
   impl->last_old_key = last_key_of(*impl->iterator(Table::kData, rocksdb::ReadOptions()));
   TRY(impl->replay(head));
   // The index works without it, and the next opening tries again.
-  if (reserve == nullptr || !reserve->is_scarce()) (void)reserve_room_to_open(files, path);
+  if (reserve == nullptr || !reserve->is_scarce()) (void)reserve_space_to_open(files, path);
   return std::unique_ptr<Index>(new Index(std::move(impl)));
 }
 
@@ -171,7 +171,7 @@ Result<std::unique_ptr<Index>> Index::open_to_read(io::FileSystem& files, const 
   // All tables at once if they fit: one that is open stays readable when a server merges it away.
   TRY(impl->open_tables_to_read(cache.impl_->cache, head, all_tables_fit(files, path), false));
   impl->last_old_key = last_key_of(*impl->iterator(Table::kData, rocksdb::ReadOptions()));
-  if (impl->table(Table::kPlaces) != nullptr) TRY(impl->replay_into_overlay(head));
+  if (impl->table(Table::kLocations) != nullptr) TRY(impl->replay_into_overlay(head));
   return std::unique_ptr<Index>(new Index(std::move(impl)));
 }
 

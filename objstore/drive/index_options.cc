@@ -195,7 +195,7 @@ rocksdb::ColumnFamilyOptions table_options(size_t table, Scale scale,
   pin_format(blocks);
   blocks.block_cache = cache;
   const bool values =
-      table == static_cast<size_t>(Table::kData) || table == static_cast<size_t>(Table::kPlaces);
+      table == static_cast<size_t>(Table::kData) || table == static_cast<size_t>(Table::kLocations);
   if (values || table == static_cast<size_t>(Table::kRows)) {
     options.memtable_prefix_bloom_size_ratio = kNewestFilterShare;
     options.memtable_whole_key_filtering = true;

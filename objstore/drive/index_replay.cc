@@ -64,16 +64,16 @@ Result<std::optional<ReplayPoint>> Index::Impl::stored_point(rocksdb::ReadTier t
   };
   // In this order, because a writer may store a later point in both meanwhile.
   TRY_ASSIGN(const std::string exact, read(Table::kMeta));
-  TRY_ASSIGN(const std::string older, read(Table::kPlaces));
+  TRY_ASSIGN(const std::string older, read(Table::kLocations));
   if (exact.empty() && older.empty()) return std::optional<ReplayPoint>();
   const std::optional<ReplayPoint> point = decode_replay_point(exact);
-  const Result<Place> place = decode_place(older);
-  if (!place.ok() || (!point && !exact.empty())) {
+  const Result<ValueLocation> location = decode_location(older);
+  if (!location.ok() || (!point && !exact.empty())) {
     return Error(Code::kCorrupt, kReasonIndexDamaged,
                  "the tables in " + path + " disagree on the records that they hold");
   }
-  if (point && point->from >= place->at) return point;
-  return std::optional(ReplayPoint{.from = place->at, .through = place->at});
+  if (point && point->from >= location->at) return point;
+  return std::optional(ReplayPoint{.from = location->at, .through = location->at});
 }
 
 Status Index::Impl::check_replay_is_possible(const std::optional<LogHead>& found) const {
@@ -111,7 +111,7 @@ Result<SegmentPoint> Index::Impl::replay_into_tables(const std::optional<ReplayP
 }
 
 Status Index::Impl::replay(const std::optional<LogHead>& found) {
-  count_nothing();
+  disable_perf_counters();
   TRY_ASSIGN(const std::optional<ReplayPoint> point, stored_point(rocksdb::kReadAllTier));
   TRY_ASSIGN(const Found noted_before, look_up(Table::kMeta, "", Tier::kDisk));
   if (!found && noted_before.state == Found::State::kFound) {
@@ -131,7 +131,7 @@ Status Index::Impl::replay(const std::optional<LogHead>& found) {
   rocksdb::Status written = write_tables({.from = end, .through = end}, true);
   // Then the next start need not replay this again, and an index that has lost its segments is not
   // taken for a new one. On a full disk that waits.
-  TRY_ASSIGN(const bool fits, has_room_for_tables(2 * replayed_bytes));
+  TRY_ASSIGN(const bool fits, has_space_for_tables(2 * replayed_bytes));
   const bool scarce = reserve != nullptr && reserve->is_scarce();
   if (written.ok() && (cut || (fits && !scarce))) written = flush_tables(true);
   if (!written.ok()) return to_error(written, "writing the index");
@@ -140,7 +140,7 @@ Status Index::Impl::replay(const std::optional<LogHead>& found) {
   return head.open(segments.files(), path, reserve, {.flushed = end});
 }
 
-Result<bool> Index::Impl::has_room_for_tables(uint64_t bytes) const {
+Result<bool> Index::Impl::has_space_for_tables(uint64_t bytes) const {
   TRY_ASSIGN(const io::Space space, segments.files().space(path));
   return space.available_bytes + (reserve == nullptr ? 0 : reserve->bytes_left()) >= bytes + kMiB;
 }

@@ -106,15 +106,15 @@ Result<SegmentPoint> Index::Impl::translate(std::string_view operations, Segment
     const auto which = static_cast<Table>(one->table);
     if (which == Table::kData) {
       if (one->key.empty()) continue;  // that is where the point to replay from is kept
-      touched.push_back({Table::kPlaces, one->key});
+      touched.push_back({Table::kLocations, one->key});
       if (one->kind == Operation::Kind::kValue) {
-        const EncodedPlace place = encode_place({.at = values, .bytes = one->value_bytes});
-        must_fit(into.Put(table(Table::kPlaces), one->key, as_text(Bytes(place))));
-        touched.back().place = place;
+        const EncodedLocation location = encode_location({.at = values, .bytes = one->value_bytes});
+        must_fit(into.Put(table(Table::kLocations), one->key, as_text(Bytes(location))));
+        touched.back().location = location;
         values.offset += one->value_bytes;
         ++counted.values_put;
       } else {
-        must_fit(into.Delete(table(Table::kPlaces), one->key));
+        must_fit(into.Delete(table(Table::kLocations), one->key));
         ++counted.values_removed;
       }
       if (may_be_old(one->key)) must_fit(into.Delete(table(which), one->key));
@@ -144,8 +144,8 @@ Result<SegmentPoint> Index::Impl::translate(std::string_view operations, Segment
 rocksdb::Status Index::Impl::write_tables(const ReplayPoint& point, bool may_block) {
   must_fit(writes.Put(table(Table::kMeta), "", as_text(Bytes(encode_replay_point(point)))));
   if (point.from.segment != replay_from.segment) {
-    const EncodedPlace older = encode_place({.at = point.from});
-    must_fit(writes.Put(table(Table::kPlaces), "", as_text(Bytes(older))));
+    const EncodedLocation older = encode_location({.at = point.from});
+    must_fit(writes.Put(table(Table::kLocations), "", as_text(Bytes(older))));
   }
   rocksdb::Status written = database->Write(without_log(may_block), &writes);
   if (written.ok()) replay_from = point.from;
@@ -161,12 +161,12 @@ rocksdb::Status Index::Impl::flush_tables(bool wait) const {
 }
 
 // Until this has returned, readers may get what was there before: the write has not ended.
-void Index::Impl::tell_cache(bool keep) {
+void Index::Impl::update_cache(bool keep) {
   if (keep) has_cached = true;
   if (!has_cached) return;
   for (const Touched& one : touched) {
     std::optional<std::string_view> value = one.row;
-    if (one.place) value = as_text(Bytes(*one.place));
+    if (one.location) value = as_text(Bytes(*one.location));
     records->changed(cache_key(one.table, one.key), keep ? value : std::nullopt);
   }
 }
@@ -178,7 +178,7 @@ Status Index::Impl::append(Batch::Impl& batch) {
 }
 
 Result<bool> Index::Impl::apply(Batch::Impl& batch, bool may_block) {
-  count_nothing();
+  disable_perf_counters();
   SegmentPoint values = *batch.appended_at;
   values.offset += static_cast<uint32_t>(kRecordHeaderBytes + batch.operations.size());
   writes.Clear();
@@ -192,7 +192,7 @@ Result<bool> Index::Impl::apply(Batch::Impl& batch, bool may_block) {
   const rocksdb::Status written = write_tables({.from = from, .through = end}, may_block);
   if (!may_block && written.IsIncomplete()) return false;
   if (!written.ok()) return to_error(written, "writing the index");
-  tell_cache(batch.prefetch);
+  update_cache(batch.prefetch);
   batch.appended_at.reset();
   counted.records += written_records;
   counted.overhead_bytes += record_bytes(batch.operations.size(), 0);
@@ -262,7 +262,7 @@ void Index::seal() {
   uint64_t in_memory = 0;
   impl_->database->GetAggregatedIntProperty(rocksdb::DB::Properties::kCurSizeAllMemTables,
                                             &in_memory);
-  const Result<bool> fits = impl_->has_room_for_tables(in_memory);
+  const Result<bool> fits = impl_->has_space_for_tables(in_memory);
   const SegmentPoint end = impl_->writer->flushed();
   const bool closed =
       fits.ok() && *fits && impl_->replay_from == end && impl_->flush_tables(true).ok();

@@ -39,7 +39,7 @@ void describe_meta(RecordSeed seed, std::string_view name, std::string_view reco
     out.add_number("value", *number);
     return;
   }
-  const auto note = decode_note(seed, name, record);
+  const auto note = decode_meta_record(seed, name, record);
   if (note.ok()) {
     out.what = "note";
     for (const uint64_t number : note->numbers) out.add_number("number", number);

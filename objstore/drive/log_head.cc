@@ -57,7 +57,7 @@ Status LogHeadFile::open(io::FileSystem& files, const std::string& index_path, R
   noted_ = head;
   Status written = reserve == nullptr
                        ? write()
-                       : reserve->with_room(ReserveFile::Use::kFile, kSegmentBlockBytes, write);
+                       : reserve->with_space(ReserveFile::Use::kFile, kSegmentBlockBytes, write);
   if (written.ok() || written.error().code != Code::kNoSpace) return written;
   // An old one may still say that the index is closed.
   close();

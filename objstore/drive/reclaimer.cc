@@ -19,7 +19,7 @@ constexpr int kRestsPerMerge = 9;
 // The same for garbage on a busy drive, up to a limit.
 constexpr int kRestsPerStep = 3;
 constexpr Duration kRestMax = std::chrono::seconds(3);
-constexpr Duration kGarbageLookEvery = std::chrono::milliseconds(500);
+constexpr Duration kGarbagePollInterval = std::chrono::milliseconds(500);
 // After each failure in a row the wait is one look longer, up to so many.
 constexpr int kLooksSkippedMax = 20;
 // A drive that wrote no more records between two looks counts as idle: a few requests.
@@ -32,7 +32,7 @@ Reclaimer::~Reclaimer() {
     const MutexLock lock(mutex_);
     stopping_ = true;
   }
-  wiring_.collector.index.stop_reclaiming();
+  deps_.collector.index.stop_reclaiming();
   asked_changed_.notify_all();
   if (thread_.joinable()) thread_.join();
 }
@@ -77,36 +77,36 @@ void Reclaimer::report(const Status& done) const {
   if (done.ok()) return;
   const Code code = done.error().code;
   if (code == Code::kClosed || code == Code::kNoSpace || code == Code::kBusy) return;
-  wiring_.failed(done.error());
+  deps_.failed(done.error());
 }
 
 Duration Reclaimer::look() {
-  report(wiring_.collector.index.suspend_failing_merges());
-  const Index::Activity now = wiring_.collector.index.activity();
+  report(deps_.collector.index.suspend_failing_merges());
+  const Index::Activity now = deps_.collector.index.activity();
   const bool busy = now.records - std::exchange(records_seen_, now.records) > kIdleRecordsMax;
   Urgency urgency = busy ? Urgency::kBusy : Urgency::kIdle;
-  if (wiring_.short_of_space()) urgency = Urgency::kShortOfSpace;
+  if (deps_.short_of_space()) urgency = Urgency::kShortOfSpace;
   if (settled_ && settled_->first == now.removals && settled_->second >= urgency) {
-    return kGarbageLookEvery;
+    return kGarbagePollInterval;
   }
   const SteadyTime began = std::chrono::steady_clock::now();
   const Result<bool> worked = collector_.step(urgency);
   if (!worked.ok()) {
     report(worked.error());
     failures_ = std::min(failures_ + 1, kLooksSkippedMax);
-    return failures_ * kGarbageLookEvery;
+    return failures_ * kGarbagePollInterval;
   }
   failures_ = 0;
   if (!*worked) {
     settled_.emplace(now.removals, urgency);
-    return kGarbageLookEvery;
+    return kGarbagePollInterval;
   }
   const Duration took = std::chrono::steady_clock::now() - began;
   if (urgency == Urgency::kBusy)
-    return std::clamp(kRestsPerStep * took, kGarbageLookEvery, kRestMax);
+    return std::clamp(kRestsPerStep * took, kGarbagePollInterval, kRestMax);
   // While deletes go on, what would be copied now may be garbage in a moment.
-  const bool deleting = wiring_.collector.index.activity().removals != now.removals;
-  return deleting ? kGarbageLookEvery : Duration();
+  const bool deleting = deps_.collector.index.activity().removals != now.removals;
+  return deleting ? kGarbagePollInterval : Duration();
 }
 
 void Reclaimer::work() {
@@ -118,7 +118,7 @@ void Reclaimer::work() {
   }
   const auto now = [] { return std::chrono::steady_clock::now(); };
   SteadyTime may_merge = now();
-  SteadyTime next_look = now() + kGarbageLookEvery;
+  SteadyTime next_look = now() + kGarbagePollInterval;
   const auto merge_is_due = [&]() REQUIRES(mutex_) { return to_merge_ && now() >= may_merge; };
   for (;;) {
     bool squeeze = false;

@@ -33,12 +33,12 @@ inline constexpr uint64_t kDeletedAtOnceMin = 1'000;
 
 class Reclaimer {
  public:
-  struct Wiring {
-    GarbageCollector::Wiring collector;
+  struct Deps {
+    GarbageCollector::Deps collector;
     std::function<bool()> short_of_space;
     std::function<void(const Error&)> failed;  // on the reclaimer's thread
   };
-  explicit Reclaimer(Wiring wiring) : wiring_(std::move(wiring)), collector_(wiring_.collector) {}
+  explicit Reclaimer(Deps deps) : deps_(std::move(deps)), collector_(deps_.collector) {}
   ~Reclaimer();
   Reclaimer(const Reclaimer&) = delete;
   Reclaimer& operator=(const Reclaimer&) = delete;
@@ -65,7 +65,7 @@ class Reclaimer {
   [[nodiscard]] Duration look() REQUIRES(own_thread_);
   void report(const Status& done) const;
 
-  Wiring wiring_;
+  Deps deps_;
   GarbageCollector collector_;
   ThreadChecker own_thread_;
   // The index's records at the last look, and its removals and the urgency when last there was

@@ -101,15 +101,15 @@ void RecordCache::keep(Shard& shard, const Key& key, std::string_view value) {
     shard.slots_used = 0;
     for (const Bucket& bucket : before) {
       for (const Slot& one : bucket) {
-        if (is_live(shard, one)) place(shard, one);
+        if (is_live(shard, one)) insert_slot(shard, one);
       }
     }
   }
-  place(shard, slot);
+  insert_slot(shard, slot);
 }
 
 // It takes the slot of the same hash, else that of the oldest record.
-void RecordCache::place(Shard& shard, Slot slot) {
+void RecordCache::insert_slot(Shard& shard, Slot slot) {
   Bucket& bucket = shard.buckets[slot.hash & (shard.buckets.size() - 1)];
   auto* taken = std::ranges::find(bucket, slot.hash, &Slot::hash);
   if (taken == bucket.end()) taken = std::ranges::min_element(bucket, {}, &Slot::at);

@@ -72,7 +72,7 @@ class RecordCache {
   [[nodiscard]] bool is_live(const Shard& shard, const Slot& slot) const noexcept
       REQUIRES(shard.mutex);
   void keep(Shard& shard, const Key& key, std::string_view value) REQUIRES(shard.mutex);
-  static void place(Shard& shard, Slot slot) REQUIRES(shard.mutex);
+  static void insert_slot(Shard& shard, Slot slot) REQUIRES(shard.mutex);
 
   const uint64_t ring_bytes_;
   const uint64_t buckets_max_;

@@ -10,7 +10,14 @@ namespace strata::drive {
 namespace {
 
 // The kind goes into the checksum, so that a record of one table is no record of another.
-enum class Kind : uint8_t { kRow = 1, kSmall = 2, kBlob = 3, kLog = 4, kNumber = 5, kNote = 6 };
+enum class Kind : uint8_t {
+  kRow = 1,
+  kSmall = 2,
+  kBlob = 3,
+  kLog = 4,
+  kNumber = 5,
+  kMetaRecord = 6
+};
 
 void append_u64(std::string& out, uint64_t value) {
   std::array<std::byte, 8> raw;
@@ -47,9 +54,9 @@ std::string seal(RecordSeed seed, Kind kind, std::string_view key, std::string_v
 }
 
 // Takes fields off the front of a record, never past its end.
-class Taker {
+class RecordParser {
  public:
-  explicit Taker(std::string_view left) : left_(left) {}
+  explicit RecordParser(std::string_view left) : left_(left) {}
   [[nodiscard]] bool good() const noexcept { return good_; }
   [[nodiscard]] bool at_end() const noexcept { return good_ && left_.empty(); }
   uint64_t u64() {
@@ -117,7 +124,7 @@ std::string encode_row_header(RecordSeed seed, std::string_view key, uint64_t se
 }
 
 Result<RowRecord> decode_row(RecordSeed seed, std::string_view key, std::string_view record) {
-  Taker take(record);
+  RecordParser take(record);
   const uint64_t stored = take.u64();
   RowRecord row;
   row.sequence = take.u64();
@@ -149,7 +156,7 @@ std::string encode_blob(RecordSeed seed, const Id128& id, const BlobRecord& blob
 
 Result<BlobRecord> decode_blob(RecordSeed seed, const Id128& id, std::string_view record) {
   TRY_ASSIGN(const std::string_view content, unseal(seed, Kind::kBlob, "blob", id.key(), record));
-  Taker take(content);
+  RecordParser take(content);
   BlobRecord blob;
   blob.size_bytes = take.u64();
   blob.sequence = take.u64();
@@ -192,7 +199,7 @@ std::string encode_log(RecordSeed seed, const LogRecord& entry) {
 Result<LogRecord> decode_log(RecordSeed seed, uint64_t sequence, std::string_view record) {
   TRY_ASSIGN(const std::string_view content,
              unseal(seed, Kind::kLog, "log", encode_log_key(sequence), record));
-  Taker take(content);
+  RecordParser take(content);
   LogRecord entry;
   entry.sequence = sequence;
   entry.agreed = take.u64();
@@ -236,26 +243,27 @@ std::string encode_number(RecordSeed seed, std::string_view name, uint64_t numbe
 
 Result<uint64_t> decode_number(RecordSeed seed, std::string_view name, std::string_view record) {
   TRY_ASSIGN(const std::string_view content, unseal(seed, Kind::kNumber, name, name, record));
-  Taker take(content);
+  RecordParser take(content);
   const uint64_t number = take.u64();
   if (!take.at_end()) return corrupt(name, "wrong length");
   return number;
 }
 
-std::string encode_note(RecordSeed seed, std::string_view name, const Note& note) {
-  CHECK(note.numbers.size() <= kNoteNumbersMax);
+std::string encode_meta_record(RecordSeed seed, std::string_view name, const MetaRecord& note) {
+  CHECK(note.numbers.size() <= kMetaNumbersMax);
   std::string content;
   append_u32(content, static_cast<uint32_t>(note.numbers.size()));
   for (const uint64_t number : note.numbers) append_u64(content, number);
   content.append(note.text);
-  return seal(seed, Kind::kNote, name, content);
+  return seal(seed, Kind::kMetaRecord, name, content);
 }
 
-Result<Note> decode_note(RecordSeed seed, std::string_view name, std::string_view record) {
-  TRY_ASSIGN(const std::string_view content, unseal(seed, Kind::kNote, "note", name, record));
-  Taker take(content);
-  const uint32_t count = take.count(kNoteNumbersMax, 8);
-  Note note;
+Result<MetaRecord> decode_meta_record(RecordSeed seed, std::string_view name,
+                                      std::string_view record) {
+  TRY_ASSIGN(const std::string_view content, unseal(seed, Kind::kMetaRecord, "note", name, record));
+  RecordParser take(content);
+  const uint32_t count = take.count(kMetaNumbersMax, 8);
+  MetaRecord note;
   for (uint32_t i = 0; i < count && take.good(); ++i) note.numbers.push_back(take.u64());
   if (!take.good()) return corrupt("note", "wrong length");
   note.text = std::string(content.substr(4 + size_t{count} * 8));

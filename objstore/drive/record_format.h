@@ -75,13 +75,14 @@ struct LogRecord {
                                              std::string_view record);
 
 // Numbers and a text kept under a name: a worker's persistent state.
-struct Note {
-  std::vector<uint64_t> numbers;  // at most kNoteNumbersMax
+struct MetaRecord {
+  std::vector<uint64_t> numbers;  // at most kMetaNumbersMax
   std::string text;
 };
-inline constexpr uint32_t kNoteNumbersMax = 64;
-[[nodiscard]] std::string encode_note(RecordSeed seed, std::string_view name, const Note& note);
-[[nodiscard]] Result<Note> decode_note(RecordSeed seed, std::string_view name,
-                                       std::string_view record);
+inline constexpr uint32_t kMetaNumbersMax = 64;
+[[nodiscard]] std::string encode_meta_record(RecordSeed seed, std::string_view name,
+                                             const MetaRecord& note);
+[[nodiscard]] Result<MetaRecord> decode_meta_record(RecordSeed seed, std::string_view name,
+                                                    std::string_view record);
 
 }  // namespace strata::drive

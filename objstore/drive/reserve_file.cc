@@ -9,7 +9,7 @@
 #include "common/base/log.h"
 #include "common/base/thread.h"
 #include "objstore/drive/identity.h"
-#include "objstore/drive/open_room.h"
+#include "objstore/drive/startup_space.h"
 
 namespace strata::drive {
 
@@ -21,7 +21,7 @@ constexpr uint64_t kPieceDivisor = 32;
 // What is allocated at a time: a write that needs space waits no longer than for that.
 constexpr uint64_t kAllocatedBytesMax = 8 * kMiB;
 constexpr uint64_t kDiskBlockBytes = 4 * kKiB;
-constexpr Duration kWaitForRoom = std::chrono::milliseconds(20);
+constexpr Duration kWaitForSpace = std::chrono::milliseconds(20);
 // A write that waits says so at least this often.
 constexpr Duration kStillWaiting = std::chrono::seconds(1);
 constexpr Duration kAllocateEvery = std::chrono::milliseconds(100);
@@ -33,8 +33,8 @@ constexpr Duration kAskEvery = std::chrono::seconds(1);
 
 }  // namespace
 
-ReserveFile::ReserveFile(Wiring wiring) : wiring_(std::move(wiring)) {
-  const auto there = wiring_.files.info(wiring_.path);
+ReserveFile::ReserveFile(Deps deps) : deps_(std::move(deps)) {
+  const auto there = deps_.files.info(deps_.path);
   // One that was copied without its blocks holds nothing.
   if (there.ok()) set_left(std::min(there->size_bytes, there->allocated_bytes));
   if (!there.ok()) set_left(0);
@@ -48,7 +48,7 @@ void ReserveFile::begin() {
   const MutexLock lock(mutex_);
   waits_ = true;
   // An opening that had to save space has left all in the logs that it found there.
-  if (scarce_.exchange(false)) logged_ = wiring_.bytes;
+  if (scarce_.exchange(false)) logged_ = deps_.bytes;
 }
 
 void ReserveFile::hold() {
@@ -66,7 +66,7 @@ void ReserveFile::end() {
     const MutexLock lock(mutex_);
     waits_ = false;
     stopping_ = true;
-    wiring_.share.set_lacking(0);
+    deps_.share.set_shortfall(0);
     thread = std::move(thread_);
   }
   changed_.notify_all();
@@ -82,19 +82,19 @@ void ReserveFile::refill() {
 uint64_t ReserveFile::kept_from(Use use) const noexcept {
   if (use == Use::kLog || use == Use::kFile) return 0;
   if (use == Use::kTable) return most_ / 8;
-  return reclaims_ > 0 ? most_ / 2 : wiring_.bytes;
+  return reclaims_ > 0 ? most_ / 2 : deps_.bytes;
 }
 
 bool ReserveFile::may_allocate_ahead(uint64_t bytes) const {
-  return is_whole() && wiring_.share.hold(bytes).ok();
+  return is_whole() && deps_.share.hold(bytes).ok();
 }
 
-bool ReserveFile::make_room(Use use, uint64_t bytes) {
+bool ReserveFile::make_space(Use use, uint64_t bytes) {
   UniqueLock lock(mutex_);
   // While the drive is opened nobody else needs what is kept.
   const uint64_t kept = waits_ || use == Use::kMerge ? kept_from(use) : 0;
   const uint64_t piece =
-      std::max({round_up(bytes, kPieceBytesMin), kPieceBytesMin, wiring_.bytes / kPieceDivisor});
+      std::max({round_up(bytes, kPieceBytesMin), kPieceBytesMin, deps_.bytes / kPieceDivisor});
   const uint64_t before = left_;
   if (before > kept && give_up(std::min(piece, before - kept))) {
     if (use == Use::kLog) logged_ += before - left_;
@@ -104,11 +104,11 @@ bool ReserveFile::make_room(Use use, uint64_t bytes) {
   }
   if (use == Use::kMerge || use == Use::kFile || !waits_) return false;
   if (!std::exchange(told_, true)) {
-    log::warning("drive.no_room", {{"path", wiring_.path},
+    log::warning("drive.no_room", {{"path", deps_.path},
                                    {"advice", "delete something or add space: it then goes on"}});
   }
   waited_at_ = std::chrono::steady_clock::now().time_since_epoch().count();
-  changed_.wait_for(lock, kWaitForRoom);
+  changed_.wait_for(lock, kWaitForSpace);
   return waits_;
 }
 
@@ -118,7 +118,7 @@ bool ReserveFile::is_waited_for() const noexcept {
 }
 
 bool ReserveFile::give_up(uint64_t bytes) {
-  const auto file = wiring_.files.open(wiring_.path, {.write = true});
+  const auto file = deps_.files.open(deps_.path, {.write = true});
   if (!file.ok() || !(*file)->truncate(left_ - bytes).ok()) {
     set_left(0);  // whatever it is, it is of no use
     return false;
@@ -129,28 +129,27 @@ bool ReserveFile::give_up(uint64_t bytes) {
 
 void ReserveFile::set_left(uint64_t bytes) {
   left_ = bytes;
-  most_ = std::max(most_.load(), std::min(bytes, wiring_.bytes));
+  most_ = std::max(most_.load(), std::min(bytes, deps_.bytes));
   if (stopping_) return;
-  wiring_.share.set_lacking(wiring_.bytes - std::min(wiring_.bytes, bytes));
+  deps_.share.set_shortfall(deps_.bytes - std::min(deps_.bytes, bytes));
 }
 
 bool ReserveFile::should_ask() const noexcept {
-  if (logged_ >= wiring_.bytes / kLoggedDivisor && logged_ > 0) return true;
+  if (logged_ >= deps_.bytes / kLoggedDivisor && logged_ > 0) return true;
   return is_waited_for() && std::chrono::steady_clock::now() - asked_at_ >= kAskEvery;
 }
 
 // Creates no file in a folder that was emptied. The folder can be emptied right after the check, so
 // only a file that is really missing is opened with `create`.
 Result<std::unique_ptr<io::File>> ReserveFile::open_or_create() const {
-  auto file = wiring_.files.open(wiring_.path, {.write = true});
+  auto file = deps_.files.open(deps_.path, {.write = true});
   if (file.ok() || file.error().code != Code::kNotFound) return file;
   TRY(check_folder());
-  return wiring_.files.open(wiring_.path, {.write = true, .create = true});
+  return deps_.files.open(deps_.path, {.write = true, .create = true});
 }
 
 Status ReserveFile::check_folder() const {
-  const auto identity =
-      wiring_.files.info(io::join_path(io::parent_path(wiring_.path), kIdentityName));
+  const auto identity = deps_.files.info(io::join_path(io::parent_path(deps_.path), kIdentityName));
   if (!identity.ok()) return identity.error();
   return {};
 }
@@ -158,13 +157,13 @@ Status ReserveFile::check_folder() const {
 // Half of what is free at most: what frees space needs some too. And only its part, because a
 // delete needs space on every drive of the filesystem.
 bool ReserveFile::allocate_some() {
-  const auto free = wiring_.files.space(io::parent_path(wiring_.path));
+  const auto free = deps_.files.space(io::parent_path(deps_.path));
   if (!free.ok() || !check_folder().ok()) return false;
   // One piece for deletes goes first: tables would take what is left free.
   const bool first = left_ < kPieceBytesMin;
   const uint64_t usable =
       free->available_bytes - std::min(free->available_bytes, first ? 0 : kLeftFreeBytes);
-  const uint64_t bytes = std::min({wiring_.share.refill_bytes_max(usable),
+  const uint64_t bytes = std::min({deps_.share.refill_bytes_max(usable),
                                    first ? kPieceBytesMin - left_ : kAllocatedBytesMax,
                                    round_down(usable / 2, kDiskBlockBytes)});
   if (bytes == 0) return false;
@@ -193,7 +192,7 @@ void ReserveFile::start_thread() {
   if (thread_.joinable()) thread_.join();  // it has nothing more to do
   auto thread = strata::start_thread("keeping room for an index", [this] { work(); });
   if (!thread.ok()) {
-    log::warning("drive.reserve", {{"path", wiring_.path}, {"error", thread.error().message}});
+    log::warning("drive.reserve", {{"path", deps_.path}, {"error", thread.error().message}});
     return;  // the next write that needs space tries again
   }
   working_ = true;
@@ -209,7 +208,7 @@ void ReserveFile::work() {
       logged_ = 0;
       asked_at_ = std::chrono::steady_clock::now();
       lock.unlock();
-      wiring_.lacking();
+      deps_.lacking();
       lock.lock();
     }
     // Whoever needs space goes first.

@@ -8,8 +8,8 @@
 // store starts or the drive is closed: nobody can delete anything then.
 //
 // What was used is allocated again, in the background, as soon as there is space; it goes before
-// new data (io::SpaceShare::set_lacking). Until then the index is asked to make space itself: what
-// it writes out of memory lets old logs go, and merging clears away what was deleted.
+// new data (io::SpaceShare::set_shortfall). Until then the index is asked to make space itself:
+// what it writes out of memory lets old logs go, and merging clears away what was deleted.
 //
 // Thread rule: any thread.
 #pragma once
@@ -44,7 +44,7 @@ class ReserveFile {
   // MergeToReclaim.
   enum class Use : uint8_t { kLog, kTable, kFile, kMerge };
 
-  struct Wiring {
+  struct Deps {
     io::FileSystem& files;
     std::string path;       // of the file
     uint64_t bytes = 0;     // how large it is to be
@@ -54,7 +54,7 @@ class ReserveFile {
     std::function<void()> lacking;
   };
   // Uses what an earlier run left of the file.
-  explicit ReserveFile(Wiring wiring);
+  explicit ReserveFile(Deps deps);
   ~ReserveFile();
   ReserveFile(const ReserveFile&) = delete;
   ReserveFile& operator=(const ReserveFile&) = delete;
@@ -75,9 +75,9 @@ class ReserveFile {
   // It is called again after a failure, so it must do the same thing again. bytes: about what it
   // allocates.
   template <typename Write>
-  [[nodiscard]] Status with_room(Use use, uint64_t bytes, Write write) {
+  [[nodiscard]] Status with_space(Use use, uint64_t bytes, Write write) {
     Status done = write();
-    while (!done.ok() && done.error().code == Code::kNoSpace && make_room(use, bytes)) {
+    while (!done.ok() && done.error().code == Code::kNoSpace && make_space(use, bytes)) {
       done = write();
     }
     return done;
@@ -85,7 +85,7 @@ class ReserveFile {
 
   // What is left of it.
   [[nodiscard]] uint64_t bytes_left() const noexcept { return left_.load(); }
-  [[nodiscard]] bool is_whole() const noexcept { return left_.load() >= wiring_.bytes; }
+  [[nodiscard]] bool is_whole() const noexcept { return left_.load() >= deps_.bytes; }
   // The most that it has had since the drive was opened. On a disk that was full by then, that is
   // all there is to divide.
   [[nodiscard]] uint64_t bytes_at_most() const noexcept { return most_.load(); }
@@ -116,7 +116,7 @@ class ReserveFile {
 
  private:
   // Gives up a piece, or waits a moment. False: there is no use in another try.
-  [[nodiscard]] bool make_room(Use use, uint64_t bytes);
+  [[nodiscard]] bool make_space(Use use, uint64_t bytes);
   [[nodiscard]] uint64_t kept_from(Use use) const noexcept;
   [[nodiscard]] bool give_up(uint64_t bytes) REQUIRES(mutex_);
   [[nodiscard]] Result<std::unique_ptr<io::File>> open_or_create() const;
@@ -130,7 +130,7 @@ class ReserveFile {
   void start_thread() REQUIRES(mutex_);
   void work();
 
-  const Wiring wiring_;
+  const Deps deps_;
   std::atomic<uint64_t> left_{0};      // changed with mutex_ held
   std::atomic<int64_t> waited_at_{0};  // when a write last found no space: ticks of the clock
   std::atomic<uint64_t> reclaims_{0};

@@ -21,6 +21,6 @@ uint32_t Extend(uint32_t init_crc, const char* data, size_t n) {
 
 namespace strata::drive {
 
-void bring_fast_crc32c() noexcept {}
+void link_fast_crc32c() noexcept {}
 
 }  // namespace strata::drive

@@ -11,6 +11,6 @@
 namespace strata::drive {
 
 // Call it when opening an index, so that the linker keeps the replacement.
-void bring_fast_crc32c() noexcept;
+void link_fast_crc32c() noexcept;
 
 }  // namespace strata::drive

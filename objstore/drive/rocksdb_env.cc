@@ -11,7 +11,7 @@
 #include "objstore/drive/index.h"
 #include "objstore/drive/manifest_check.h"
 #include "objstore/drive/reserve_file.h"
-#include "objstore/drive/rocksdb_no_rest.h"
+#include "objstore/drive/rocksdb_no_backoff.h"
 #include "objstore/drive/rocksdb_options_file.h"
 #include "objstore/drive/rocksdb_properties.h"
 
@@ -113,7 +113,7 @@ class WritableFile final : public rocksdb::FSWritableFile {
     flushed_ = false;
     const auto write = [&] { return file_->write_at(size_, bytes_of(data)); };
     const Status written =
-        reserve_ == nullptr ? write() : reserve_->with_room(use_of_room(), data.size(), write);
+        reserve_ == nullptr ? write() : reserve_->with_space(reserve_use(), data.size(), write);
     if (written.ok()) size_ += data.size();
     return to_io_status(written);
   }
@@ -145,7 +145,7 @@ class WritableFile final : public rocksdb::FSWritableFile {
  private:
   // RocksDB gives what it merges a lower priority than what it must write out, but while writes
   // stall it gives both that of a user.
-  [[nodiscard]] ReserveFile::Use use_of_room() {
+  [[nodiscard]] ReserveFile::Use reserve_use() {
     const rocksdb::Env::IOPriority priority = GetIOPriority();
     const bool must = priority == rocksdb::Env::IO_HIGH || priority == rocksdb::Env::IO_TOTAL ||
                       (priority == rocksdb::Env::IO_USER && thread_flushes);
@@ -208,19 +208,19 @@ class HeldLock final : public rocksdb::FileLock {
 std::atomic<int> open_indexes{0};
 std::atomic<int> opens_awaiting_descriptor{0};
 
-class SeamFileSystem final : public rocksdb::FileSystem {
+class FileSystemAdapter final : public rocksdb::FileSystem {
  public:
-  SeamFileSystem(io::FileSystem& files, ReserveFile* reserve,
-                 std::function<Status()> before_manifest, TornRecord torn)
+  FileSystemAdapter(io::FileSystem& files, ReserveFile* reserve,
+                    std::function<Status()> before_manifest, TornRecord torn)
       : files_(files),
         reserve_(reserve),
         before_manifest_(std::move(before_manifest)),
         torn_(torn) {
     ++open_indexes;
   }
-  ~SeamFileSystem() override { --open_indexes; }
-  SeamFileSystem(const SeamFileSystem&) = delete;
-  SeamFileSystem& operator=(const SeamFileSystem&) = delete;
+  ~FileSystemAdapter() override { --open_indexes; }
+  FileSystemAdapter(const FileSystemAdapter&) = delete;
+  FileSystemAdapter& operator=(const FileSystemAdapter&) = delete;
   [[nodiscard]] const char* Name() const override { return "strata"; }
 
   IOStatus NewSequentialFile(const std::string& path, const FileOptions&,
@@ -314,7 +314,7 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   }
   IOStatus RenameFile(const std::string& from, const std::string& to, const IOOptions&,
                       IODebugContext*) override {
-    return to_io_status(with_room([&] { return files_.rename(from, to); }));
+    return to_io_status(with_space([&] { return files_.rename(from, to); }));
   }
   IOStatus LinkFile(const std::string& from, const std::string& to, const IOOptions&,
                     IODebugContext*) override {
@@ -383,13 +383,13 @@ class SeamFileSystem final : public rocksdb::FileSystem {
   }
   // For changes of a folder, which may need a block more.
   template <typename Change>
-  Status with_room(Change change) {
+  Status with_space(Change change) {
     if (reserve_ == nullptr) return change();
-    return reserve_->with_room(ReserveFile::Use::kTable, kSegmentBlockBytes, change);
+    return reserve_->with_space(ReserveFile::Use::kTable, kSegmentBlockBytes, change);
   }
   Status make_file(const std::string& path, io::OpenOptions options,
                    std::unique_ptr<io::File>& file) {
-    return with_room([&]() -> Status {
+    return with_space([&]() -> Status {
       TRY_ASSIGN(file, open_patiently(path, options));
       return {};
     });
@@ -447,8 +447,8 @@ std::unique_ptr<rocksdb::Env> make_rocksdb_env(io::FileSystem& files, ReserveFil
                                                std::function<Status()> before_manifest,
                                                TornRecord torn) {
   auto env = rocksdb::NewCompositeEnv(std::make_shared<WithoutOptionsFile>(
-      std::make_shared<SeamFileSystem>(files, reserve, std::move(before_manifest), torn)));
-  return std::make_unique<WithoutRestAfterFailure>(std::move(env));
+      std::make_shared<FileSystemAdapter>(files, reserve, std::move(before_manifest), torn)));
+  return std::make_unique<NoBackoffEnv>(std::move(env));
 }
 
 }  // namespace strata::drive

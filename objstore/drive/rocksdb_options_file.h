@@ -32,16 +32,16 @@ class WithoutOptionsFile final : public rocksdb::FileSystemWrapper {
   rocksdb::IOStatus NewSequentialFile(const std::string& path, const rocksdb::FileOptions& options,
                                       std::unique_ptr<rocksdb::FSSequentialFile>* file,
                                       rocksdb::IODebugContext* debug) override {
-    return place_of(path).NewSequentialFile(path, options, file, debug);
+    return file_system_for(path).NewSequentialFile(path, options, file, debug);
   }
   rocksdb::IOStatus GetFileSize(const std::string& path, const rocksdb::IOOptions& options,
                                 uint64_t* size, rocksdb::IODebugContext* debug) override {
-    return place_of(path).GetFileSize(path, options, size, debug);
+    return file_system_for(path).GetFileSize(path, options, size, debug);
   }
   rocksdb::IOStatus RenameFile(const std::string& from, const std::string& to,
                                const rocksdb::IOOptions& options,
                                rocksdb::IODebugContext* debug) override {
-    return place_of(from).RenameFile(from, to, options, debug);
+    return file_system_for(from).RenameFile(from, to, options, debug);
   }
 
  private:
@@ -49,7 +49,7 @@ class WithoutOptionsFile final : public rocksdb::FileSystemWrapper {
     return path.substr(path.rfind('/') + 1).starts_with("OPTIONS-");
   }
   // Those that an earlier release wrote are on the disk, and an opening asks for their size.
-  [[nodiscard]] rocksdb::FileSystem& place_of(const std::string& path) const {
+  [[nodiscard]] rocksdb::FileSystem& file_system_for(const std::string& path) const {
     const bool in_memory = is_options_file(path) && memory_->FileExists(path).ok();
     return in_memory ? *memory_->GetFileSystem() : *target();
   }

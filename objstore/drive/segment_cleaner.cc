@@ -30,7 +30,7 @@ uint64_t beyond(uint64_t bytes, uint64_t allowed) {
 
 Result<bool> SegmentCleaner::is_survey_due(Tolerance tolerated) const {
   if (!surveyed_at_) return true;
-  const Index::Activity now = wiring_.index.activity();
+  const Index::Activity now = deps_.index.activity();
   uint64_t values = 0;
   uint64_t value_bytes = 0;
   for (const SegmentUsage& segment : segments_) {
@@ -48,14 +48,14 @@ Result<bool> SegmentCleaner::is_survey_due(Tolerance tolerated) const {
   uint64_t known = 0;
   for (const Candidate& file : candidates(tolerated)) known += file.garbage_bytes;
   if (died + known < tolerated.bytes_min) return false;
-  TRY_ASSIGN(const TableUsage places, wiring_.index.usage(Table::kPlaces));
-  return died * tolerated.divisor >= places.bytes;
+  TRY_ASSIGN(const TableUsage locations, deps_.index.usage(Table::kLocations));
+  return died * tolerated.divisor >= locations.bytes;
 }
 
 Status SegmentCleaner::survey() {
-  const Index::Activity at = wiring_.index.activity();
+  const Index::Activity at = deps_.index.activity();
   const uint64_t dropped_before = dropped_bytes_;
-  TRY_ASSIGN(std::vector<SegmentUsage> now, wiring_.index.segments());
+  TRY_ASSIGN(std::vector<SegmentUsage> now, deps_.index.segments());
   for (const SegmentUsage& segment : now) {
     const auto before =
         std::ranges::lower_bound(segments_, segment.number, {}, &SegmentUsage::number);
@@ -63,8 +63,8 @@ Status SegmentCleaner::survey() {
       attempts_.erase(segment_name(segment.number));
     }
     if (segment.lost_values && reported_.insert(segment.number).second) {
-      wiring_.damaged(Error(Code::kCorrupt, "the segment " + segment_name(segment.number) +
-                                                " is missing or cut short, with live blobs"));
+      deps_.damaged(Error(Code::kCorrupt, "the segment " + segment_name(segment.number) +
+                                              " is missing or cut short, with live blobs"));
     }
   }
   segments_ = std::move(now);
@@ -91,7 +91,7 @@ std::vector<SegmentCleaner::Candidate> SegmentCleaner::candidates(Tolerance tole
     if (!segment.complete && garbage < kNewestGarbageBytesMin) continue;
     consider(segment.value_bytes, garbage, segment.bytes, segment_name(segment.number), &segment);
   }
-  for (const ValueFile& file : wiring_.index.value_files()) {
+  for (const ValueFile& file : deps_.index.value_files()) {
     consider(file.live_bytes, file.garbage_bytes, file.live_bytes + file.garbage_bytes, file.name,
              nullptr);
   }
@@ -102,11 +102,11 @@ std::vector<SegmentCleaner::Candidate> SegmentCleaner::candidates(Tolerance tole
 }
 
 Status SegmentCleaner::empty(const Candidate& file) {
-  TRY(wiring_.usable());
-  const Index& index = wiring_.index;
+  TRY(deps_.usable());
+  const Index& index = deps_.index;
   Status done = file.segment
-                    ? index.remove_segment(*file.segment, wiring_.as_writer, wiring_.check_value)
-                    : index.empty_value_file(file.name, wiring_.as_writer, wiring_.check_value);
+                    ? index.remove_segment(*file.segment, deps_.as_writer, deps_.check_value)
+                    : index.empty_value_file(file.name, deps_.as_writer, deps_.check_value);
   if (done.ok() && file.segment) {
     std::erase_if(segments_,
                   [&](const SegmentUsage& one) { return one.number == file.segment->number; });
@@ -118,8 +118,8 @@ Status SegmentCleaner::empty(const Candidate& file) {
   }
   // A file that cannot be read keeps nobody from the others.
   ++attempts_[file.name];
-  if (!done.ok()) wiring_.damaged(done.error());
-  return wiring_.usable();
+  if (!done.ok()) deps_.damaged(done.error());
+  return deps_.usable();
 }
 
 Result<uint64_t> SegmentCleaner::step(Tolerance tolerated) {
@@ -135,7 +135,7 @@ Result<uint64_t> SegmentCleaner::step(Tolerance tolerated) {
   const Candidate* newest = nullptr;
   for (const Candidate& file : files) {
     if (moved >= kMovedBytesMax) break;
-    if (file.live_bytes > wiring_.room()) continue;
+    if (file.live_bytes > deps_.usable_bytes()) continue;
     if (file.segment && !file.segment->complete) {
       newest = &file;
       continue;
@@ -154,7 +154,7 @@ Result<uint64_t> SegmentCleaner::step(Tolerance tolerated) {
 
 // It may have got more values since it was surveyed.
 Result<bool> SegmentCleaner::empty_newest(uint32_t number, Tolerance tolerated) {
-  TRY(wiring_.usable());
+  TRY(deps_.usable());
   TRY(survey());
   const auto candidate = [&]() -> std::optional<Candidate> {
     for (Candidate& file : candidates(tolerated)) {
@@ -164,12 +164,12 @@ Result<bool> SegmentCleaner::empty_newest(uint32_t number, Tolerance tolerated) 
   };
   std::optional<Candidate> file = candidate();
   if (file && !file->segment->complete) {
-    TRY(wiring_.index.end_segment(wiring_.as_writer));
+    TRY(deps_.index.end_segment(deps_.as_writer));
     TRY(survey());
     file = candidate();
   }
   if (!file) return true;
-  if (!file->segment->complete || file->live_bytes > wiring_.room()) return false;
+  if (!file->segment->complete || file->live_bytes > deps_.usable_bytes()) return false;
   TRY(empty(*file));
   return true;
 }

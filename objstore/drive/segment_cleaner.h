@@ -28,11 +28,11 @@ struct Tolerance {
   uint64_t bytes_min;  // and when all garbage of its kind is this much
 };
 
-struct CleaningWiring {
-  const Index& index;              // outlives this
-  uint64_t capacity_bytes = 0;     // of the drive's filesystem
-  std::function<uint64_t()> room;  // bytes that a rewrite may take meanwhile
-  std::function<Status()> usable;  // asked before anything is written
+struct CleanerDeps {
+  const Index& index;                      // outlives this
+  uint64_t capacity_bytes = 0;             // of the drive's filesystem
+  std::function<uint64_t()> usable_bytes;  // bytes that a rewrite may take meanwhile
+  std::function<Status()> usable;          // asked before anything is written
   Index::AsWriter as_writer;
   Index::ValueCheck check_value{};
   // Is told of damage that does not end a step.
@@ -42,7 +42,7 @@ struct CleaningWiring {
 class SegmentCleaner {
  public:
   // deps: outlives this.
-  explicit SegmentCleaner(const CleaningWiring& wiring) : wiring_(wiring) {}
+  explicit SegmentCleaner(const CleanerDeps& deps) : deps_(deps) {}
 
   // Small blobs of so many bytes were removed. Without this they count as of the mean size.
   void dropped(uint64_t bytes) noexcept { dropped_bytes_ += bytes; }
@@ -65,7 +65,7 @@ class SegmentCleaner {
   // False: there is no space for it.
   [[nodiscard]] Result<bool> empty_newest(uint32_t number, Tolerance tolerated);
 
-  const CleaningWiring& wiring_;
+  const CleanerDeps& deps_;
   std::atomic<uint64_t> dropped_bytes_{0};  // since the survey
   std::optional<Index::Activity> surveyed_at_;
   std::vector<SegmentUsage> segments_;   // as surveyed: no more than that is live in complete ones

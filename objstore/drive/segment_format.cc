@@ -56,21 +56,22 @@ bool take_text(std::string_view& from, std::string_view& text) {
 
 }  // namespace
 
-EncodedPlace encode_place(const Place& place) {
-  EncodedPlace encoded;
-  store_little(encoded.data(), place.at.segment);
-  store_little(encoded.data() + 4, place.at.offset);
-  store_little(encoded.data() + 8, place.bytes);
+EncodedLocation encode_location(const ValueLocation& location) {
+  EncodedLocation encoded;
+  store_little(encoded.data(), location.at.segment);
+  store_little(encoded.data() + 4, location.at.offset);
+  store_little(encoded.data() + 8, location.bytes);
   return encoded;
 }
 
-Result<Place> decode_place(std::string_view encoded) {
+Result<ValueLocation> decode_location(std::string_view encoded) {
   const std::byte* const bytes = as_bytes(encoded).data();
-  if (encoded.size() != sizeof(EncodedPlace) || load_little<uint32_t>(bytes + 8) > kValueBytesMax) {
+  if (encoded.size() != sizeof(EncodedLocation) ||
+      load_little<uint32_t>(bytes + 8) > kValueBytesMax) {
     return Error(Code::kCorrupt, "the place of a small blob has a wrong length");
   }
-  return Place{.at = {load_little<uint32_t>(bytes), load_little<uint32_t>(bytes + 4)},
-               .bytes = load_little<uint32_t>(bytes + 8)};
+  return ValueLocation{.at = {load_little<uint32_t>(bytes), load_little<uint32_t>(bytes + 4)},
+                       .bytes = load_little<uint32_t>(bytes + 8)};
 }
 
 EncodedReplayPoint encode_replay_point(const ReplayPoint& point) {

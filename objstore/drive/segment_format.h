@@ -33,14 +33,14 @@ struct SegmentPoint {
 inline constexpr uint32_t kValueBytesMax = 16 * kMiB;
 
 // Where a value of kData lies.
-struct Place {
+struct ValueLocation {
   SegmentPoint at;
   uint32_t bytes = 0;
-  friend bool operator==(const Place&, const Place&) = default;
+  friend bool operator==(const ValueLocation&, const ValueLocation&) = default;
 };
-using EncodedPlace = std::array<std::byte, 12>;
-[[nodiscard]] EncodedPlace encode_place(const Place& place);
-[[nodiscard]] Result<Place> decode_place(std::string_view encoded);
+using EncodedLocation = std::array<std::byte, 12>;
+[[nodiscard]] EncodedLocation encode_location(const ValueLocation& location);
+[[nodiscard]] Result<ValueLocation> decode_location(std::string_view encoded);
 
 // What the tables say of the records that they were made from.
 struct ReplayPoint {

@@ -53,7 +53,7 @@ Status read_twice(io::File& file, uint64_t offset, size_t bytes, MutableBytes bl
   return Error(Code::kIo, "the last block of the newest segment reads differently each time");
 }
 
-bool may_pass(const Error& error) {
+bool is_transient(const Error& error) {
   return error.code == Code::kNoSpace || error.code == Code::kBusy;
 }
 
@@ -91,8 +91,9 @@ Result<std::shared_ptr<io::File>> SegmentWriter::open(uint32_t number) {
                                             {.write = true, .create = true, .direct = true}));
     return {};
   };
-  TRY(reserve_ == nullptr ? make()
-                          : reserve_->with_room(ReserveFile::Use::kFile, kSegmentBlockBytes, make));
+  TRY(reserve_ == nullptr
+          ? make()
+          : reserve_->with_space(ReserveFile::Use::kFile, kSegmentBlockBytes, make));
   TRY(segments_.files().sync_directory(segments_.folder()));
   return file;
 }
@@ -146,7 +147,7 @@ Result<SegmentPoint> SegmentWriter::append(const Record& record) {
   }
   recent_bytes_ += bytes;
   ++recent_records_;
-  if (own_end() + bytes > own_base() + buffer_bytes_) make_room_in_buffer();
+  if (own_end() + bytes > own_base() + buffer_bytes_) make_buffer_space();
   if (own_end() + bytes > prepared_) TRY(prepare(bytes));
   const SegmentPoint at = newest();
   TRY(add(record, false));
@@ -177,7 +178,7 @@ Status SegmentWriter::copy(Bytes bytes) {
     if (own_end() == own_base() + buffer_bytes_) {
       const bool prefetch = prefetch_;
       TRY(write_blocks(false));
-      make_room_in_buffer();
+      make_buffer_space();
       prefetch_ = prefetch;
     }
     const uint64_t fits = std::min<uint64_t>(bytes.size(), own_base() + buffer_bytes_ - own_end());
@@ -190,7 +191,7 @@ Status SegmentWriter::copy(Bytes bytes) {
 }
 
 // All that the buffer holds has been written. Its whole blocks never change again.
-void SegmentWriter::make_room_in_buffer() {
+void SegmentWriter::make_buffer_space() {
   const uint64_t kept_from = blocks_down(own_end());
   if (std::exchange(prefetch_, false)) segments_.prefetch(own_number(), own_base(), kept_from);
   const MutexLock lock(mutex_);
@@ -224,7 +225,7 @@ Status SegmentWriter::prepare(uint64_t bytes) {
       return checked(own_file()->sync_data());
     }
   }
-  return done.ok() || may_pass(done.error()) ? Status() : checked(done);
+  return done.ok() || is_transient(done.error()) ? Status() : checked(done);
 }
 
 bool SegmentWriter::takes_at_once(uint64_t bytes) const {
@@ -285,7 +286,7 @@ Status SegmentWriter::write_blocks(bool stable) {
                   : blocks.file->write_at(blocks.offset, blocks.bytes);
   };
   TRY(checked(reserve_ == nullptr ? write()
-                                  : reserve_->with_room(ReserveFile::Use::kLog, wanted, write)));
+                                  : reserve_->with_space(ReserveFile::Use::kLog, wanted, write)));
   handed_ = own_end();
   return {};
 }
@@ -308,7 +309,7 @@ Status SegmentWriter::end_segment() {
   check_thread();
   TRY(write_out(true));
   auto next = open(own_number() + 1);
-  if (!next.ok()) return may_pass(next.error()) ? Status() : checked(next.error());
+  if (!next.ok()) return is_transient(next.error()) ? Status() : checked(next.error());
   TRY(add({}, true));
   TRY(write_out(true));
   // Space behind the records is only wasted if this fails or is lost.

@@ -89,7 +89,7 @@ class SegmentWriter {
   [[nodiscard]] Status add(const Record& record, bool last) REQUIRES(holder_);
   [[nodiscard]] Status copy(Bytes bytes) REQUIRES(holder_);
   [[nodiscard]] Status prepare(uint64_t bytes) REQUIRES(holder_);
-  void make_room_in_buffer() REQUIRES(holder_);
+  void make_buffer_space() REQUIRES(holder_);
   [[nodiscard]] Status write_blocks(bool stable) REQUIRES(holder_);
   void note_written(bool stable) REQUIRES(holder_);
   [[nodiscard]] Status checked(Status outcome);

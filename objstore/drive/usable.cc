@@ -29,7 +29,7 @@ Status check_usable(io::FileSystem& files, const std::string& path) {
   return Error(Code::kIo, fmt::format("{} does not hold what was just written to it", trial));
 }
 
-bool may_pass(const Error& error, io::FileSystem& files, const std::string& path) {
+bool is_transient(const Error& error, io::FileSystem& files, const std::string& path) {
   constexpr std::array kPassing = {Code::kPermissionDenied, Code::kNotFound, Code::kAlreadyExists,
                                    Code::kInvalidArgument,  Code::kNoSpace,  Code::kBusy};
   if (std::ranges::find(kPassing, error.code) != kPassing.end()) return true;

@@ -1,7 +1,7 @@
 // Tests whether a drive's folder is usable, and tells transient errors from a failed drive.
 // Transient are a read-only filesystem, missing permission, a file where the folder should be, a
 // full disk, and a lack of file descriptors. Such a drive waits, and rejoins when it is usable
-// (objstore/replica/members/return_watch.h).
+// (objstore/replica/members/return_monitor.h).
 //
 // Thread rule: any thread, one that may block.
 #pragma once
@@ -19,6 +19,6 @@ namespace strata::drive {
 
 // Whether an error from opening this drive can clear without an operator's decision. A device error
 // qualifies unless a test write also fails with kIo.
-[[nodiscard]] bool may_pass(const Error& error, io::FileSystem& files, const std::string& path);
+[[nodiscard]] bool is_transient(const Error& error, io::FileSystem& files, const std::string& path);
 
 }  // namespace strata::drive

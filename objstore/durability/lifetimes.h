@@ -31,9 +31,9 @@ class Lifetime {
 };
 
 // Repeatable numbers from a seed; the same on every machine, unlike the standard distributions.
-class Dice {
+class Rng {
  public:
-  explicit Dice(uint64_t seed) : engine_(seed) {}
+  explicit Rng(uint64_t seed) : engine_(seed) {}
   [[nodiscard]] double uniform() {  // in (0, 1)
     return (static_cast<double>(engine_() >> 11) + 0.5) * 0x1p-53;
   }

@@ -59,14 +59,14 @@ Status MonteCarloOptions::check() const {
 
 MonteCarlo simulate(const Model& model, const MonteCarloOptions& options) {
   MonteCarlo out;
-  Dice dice(options.seed);
+  Rng rng(options.seed);
   {
-    ObjectTrial trial(model, options, dice);
+    ObjectTrial trial(model, options, rng);
     Tally tally;
     for (uint64_t i = 0; i < options.trials; ++i) tally.add(trial.run());
     out.object_loss = tally.estimate(model.machine_afr);
   }
-  SystemTrial trial(model, options, dice);
+  SystemTrial trial(model, options, rng);
   Tally tally;
   for (uint64_t i = 0; i < options.trials; ++i) tally.add(trial.run());
   out.any_loss = tally.estimate(model.machine_afr);

@@ -89,7 +89,7 @@ std::string years_text(double years) {
   return std::isinf(years) ? "never" : fmt::format("{:.2g} years", years);
 }
 
-std::string repair_words(const Model& model) {
+std::string repair_text(const Model& model) {
   return model.repair == durability::Repair::kReplace
              ? "one new drive is filled"
              : fmt::format("spread over the {} drives left", model.drives - 1);
@@ -109,10 +109,10 @@ nlohmann::json estimate_json(double closed, const Estimate& estimate, double mtt
 
 }  // namespace
 
-Result<DurabilityQuestion> parse_durability(const DurabilityArguments& arguments) {
-  DurabilityQuestion question;
-  Model& model = question.model;
-  durability::MonteCarloOptions& simulation = question.simulation;
+Result<DurabilityInput> parse_durability(const DurabilityArguments& arguments) {
+  DurabilityInput input;
+  Model& model = input.model;
+  durability::MonteCarloOptions& simulation = input.simulation;
   PARSE_OPTION(model.drives, "drives", whole_number(arguments.drives, durability::kModelDrivesMax));
   PARSE_OPTION(model.replicas, "replicas",
                whole_number(arguments.replicas, durability::kModelReplicasMax));
@@ -138,28 +138,28 @@ Result<DurabilityQuestion> parse_durability(const DurabilityArguments& arguments
   PARSE_OPTION(simulation.seed, "seed", whole_number(arguments.seed, UINT64_MAX));
   TRY(model.check());
   TRY(simulation.check());
-  return question;
+  return input;
 }
 
-DurabilityAnswer answer_durability(const DurabilityQuestion& question) {
-  return DurabilityAnswer{.question = question,
-                          .closed_form = durability::solve(question.model),
-                          .monte_carlo = durability::simulate(question.model, question.simulation)};
+DurabilityReport compute_durability(const DurabilityInput& input) {
+  return DurabilityReport{.input = input,
+                          .closed_form = durability::solve(input.model),
+                          .monte_carlo = durability::simulate(input.model, input.simulation)};
 }
 
 double nines_of(double chance) noexcept {
   return chance >= 1 ? 0 : -std::log10(chance);
 }
 
-std::string durability_text(const DurabilityAnswer& answer) {
-  const Model& model = answer.question.model;
-  const durability::MonteCarloOptions& simulation = answer.question.simulation;
+std::string durability_text(const DurabilityReport& report) {
+  const Model& model = report.input.model;
+  const durability::MonteCarloOptions& simulation = report.input.simulation;
   std::string out = fmt::format(
       "{} copies on {} drives of {}, AFR {:.4g} %, {:.0f} objects of {}\n"
       "repair of a drive: {} ({} after {}); scrub every {}; latent errors {:.2g} a bit and year\n",
       model.replicas, model.drives, format_size(static_cast<uint64_t>(model.capacity_bytes)),
       model.afr * 100, model.objects, format_size(static_cast<uint64_t>(model.object_bytes())),
-      format_duration(model.repair_seconds()), repair_words(model),
+      format_duration(model.repair_seconds()), repair_text(model),
       format_duration(model.detection_s), format_duration(model.scrub_s), model.latent_per_bit);
   out +=
       model.machine_afr > 0
@@ -171,15 +171,15 @@ std::string durability_text(const DurabilityAnswer& answer) {
   };
   out += "\n";
   line("lost within a year", "closed form", "nines", "Monte Carlo (95 % interval)");
-  line("  a given object", chance_text(answer.closed_form.object_loss),
-       nines_text(answer.closed_form.object_loss), estimate_text(answer.monte_carlo.object_loss));
-  line("  any object at all", chance_text(answer.closed_form.any_loss),
-       nines_text(answer.closed_form.any_loss), estimate_text(answer.monte_carlo.any_loss));
+  line("  a given object", chance_text(report.closed_form.object_loss),
+       nines_text(report.closed_form.object_loss), estimate_text(report.monte_carlo.object_loss));
+  line("  any object at all", chance_text(report.closed_form.any_loss),
+       nines_text(report.closed_form.any_loss), estimate_text(report.monte_carlo.any_loss));
   out += fmt::format(
       "MTTDL by the chains: {} for a given object, {} for any (a rate, not a life time)\n"
       "Monte Carlo: {} trials, seed {}, lives {}, repairs and scrubs {}\n",
-      years_text(answer.closed_form.object_mttdl_years),
-      years_text(answer.closed_form.any_mttdl_years), simulation.trials, simulation.seed,
+      years_text(report.closed_form.object_mttdl_years),
+      years_text(report.closed_form.any_mttdl_years), simulation.trials, simulation.seed,
       simulation.shape == 1 ? std::string("exponential")
                             : fmt::format("Weibull of shape {:g}, all new", simulation.shape),
       simulation.exponential_repair ? "exponential" : "of fixed length");
@@ -190,9 +190,9 @@ std::string durability_text(const DurabilityAnswer& answer) {
   return out;
 }
 
-nlohmann::json durability_json(const DurabilityAnswer& answer) {
-  const Model& model = answer.question.model;
-  const durability::MonteCarloOptions& simulation = answer.question.simulation;
+nlohmann::json durability_json(const DurabilityReport& report) {
+  const Model& model = report.input.model;
+  const durability::MonteCarloOptions& simulation = report.input.simulation;
   return {{"model",
            {{"drives", model.drives},
             {"replicas", model.replicas},
@@ -213,11 +213,11 @@ nlohmann::json durability_json(const DurabilityAnswer& answer) {
             {"weibull_shape", simulation.shape},
             {"repair_time", simulation.exponential_repair ? "exponential" : "fixed"}}},
           {"object_lost_in_a_year",
-           estimate_json(answer.closed_form.object_loss, answer.monte_carlo.object_loss,
-                         answer.closed_form.object_mttdl_years)},
+           estimate_json(report.closed_form.object_loss, report.monte_carlo.object_loss,
+                         report.closed_form.object_mttdl_years)},
           {"any_object_lost_in_a_year",
-           estimate_json(answer.closed_form.any_loss, answer.monte_carlo.any_loss,
-                         answer.closed_form.any_mttdl_years)},
+           estimate_json(report.closed_form.any_loss, report.monte_carlo.any_loss,
+                         report.closed_form.any_mttdl_years)},
           {"assumptions", kAssumptions},
           {"sources", kSources}};
 }

@@ -33,25 +33,25 @@ struct DurabilityArguments {
   std::string seed = "1";
 };
 
-struct DurabilityQuestion {
+struct DurabilityInput {
   Model model;
   durability::MonteCarloOptions simulation;
 };
 // kInvalidArgument names the option and its valid values.
-[[nodiscard]] Result<DurabilityQuestion> parse_durability(const DurabilityArguments& arguments);
+[[nodiscard]] Result<DurabilityInput> parse_durability(const DurabilityArguments& arguments);
 
-struct DurabilityAnswer {
-  DurabilityQuestion question;
+struct DurabilityReport {
+  DurabilityInput input;
   durability::ClosedForm closed_form;
   durability::MonteCarlo monte_carlo;
 };
-[[nodiscard]] DurabilityAnswer answer_durability(const DurabilityQuestion& question);
+[[nodiscard]] DurabilityReport compute_durability(const DurabilityInput& input);
 
 // 1e-11 -> 11: how many nines a chance of loss leaves. Infinite for 0.
 [[nodiscard]] double nines_of(double chance) noexcept;
 
-[[nodiscard]] std::string durability_text(const DurabilityAnswer& answer);
-[[nodiscard]] nlohmann::json durability_json(const DurabilityAnswer& answer);
+[[nodiscard]] std::string durability_text(const DurabilityReport& report);
+[[nodiscard]] nlohmann::json durability_json(const DurabilityReport& report);
 // Markdown: nines by closed form for 1 to 4 copies and several times of repair, all else as asked.
 [[nodiscard]] std::string durability_table(const Model& model);
 

@@ -11,9 +11,9 @@ namespace {
 constexpr double kNothingLeft = 1e-12;
 }  // namespace
 
-SystemTrial::SystemTrial(const Model& model, const MonteCarloOptions& options, Dice& dice)
+SystemTrial::SystemTrial(const Model& model, const MonteCarloOptions& options, Rng& rng)
     : options_(options),
-      dice_(dice),
+      rng_(rng),
       lifetime_(model.afr, options.shape),
       repair_years_(model.repair_years()),
       exposure_(std::min(1.0, 1 / (model.drives * model.afr))),
@@ -56,13 +56,13 @@ bool SystemTrial::step() {
     if (!drive.failed) hazard += lifetime_.hazard(now_ - drive.born, until - drive.born);
   }
   const double wanted = (down_ == 0 ? until - now_ : 1.0) * exposure_;
-  const double raise = hazard > 0 ? std::max(1.0, wanted / hazard) : 1;
+  const double bias = hazard > 0 ? std::max(1.0, wanted / hazard) : 1;
   bool failure = false;
   for (size_t i = 0; i < drives_.size(); ++i) {
     const DriveState& drive = drives_[i];
     if (drive.failed) continue;
     const double at =
-        drive.born + lifetime_.age_after(now_ - drive.born, dice_.exponential() / raise);
+        drive.born + lifetime_.age_after(now_ - drive.born, rng_.exponential() / bias);
     if (at >= until) continue;
     until = at;
     which = i;
@@ -70,9 +70,9 @@ bool SystemTrial::step() {
   }
   for (const DriveState& drive : drives_) {
     if (drive.failed) continue;
-    log_weight_ += (raise - 1) * lifetime_.hazard(now_ - drive.born, until - drive.born);
+    log_weight_ += (bias - 1) * lifetime_.hazard(now_ - drive.born, until - drive.born);
   }
-  if (failure) log_weight_ -= std::log(raise);
+  if (failure) log_weight_ -= std::log(bias);
   // With the weight at the end of the time without an event: its mean is that of any moment within.
   lose(-std::expm1(-loss_rate_[down_] * (until - now_)));
   now_ = until;
@@ -81,7 +81,7 @@ bool SystemTrial::step() {
   if (failure) {
     lose(loss_at_failure_[down_]);
     ++down_;
-    drive.back_at = now_ + repair_years_ * (options_.exponential_repair ? dice_.exponential() : 1);
+    drive.back_at = now_ + repair_years_ * (options_.exponential_repair ? rng_.exponential() : 1);
   } else {
     --down_;
     drive.born = now_;

@@ -18,7 +18,7 @@ namespace strata::durability {
 class ObjectTrial {
  public:
   // The references outlive the trial.
-  ObjectTrial(const Model& model, const MonteCarloOptions& options, Dice& dice);
+  ObjectTrial(const Model& model, const MonteCarloOptions& options, Rng& rng);
   [[nodiscard]] double run();
 
  private:
@@ -34,20 +34,20 @@ class ObjectTrial {
     size_t copy = 0;
     enum class Kind { kNone, kBack, kFailure, kLatent, kBadDriveFails } kind = Kind::kNone;
   };
-  struct Raise {  // by how much the two hazards of good copies are raised
+  struct Bias {  // by how much the two hazards of good copies are raised
     double failure = 1;
     double latent = 1;
   };
   void begin_year();
   [[nodiscard]] double first_repair() const;
-  [[nodiscard]] Raise raise_until(double horizon) const;
-  [[nodiscard]] Next draw(const Raise& raise, double horizon);
-  void account(const Raise& raise, const Next& next);
+  [[nodiscard]] Bias bias_until(double horizon) const;
+  [[nodiscard]] Next draw(const Bias& bias, double horizon);
+  void account(const Bias& bias, const Next& next);
   void apply(const Next& next);
 
   const Model& model_;
   const MonteCarloOptions& options_;
-  Dice& dice_;
+  Rng& rng_;
   Lifetime lifetime_;
   double exposure_;  // expected number of raised events before the next repair
   std::vector<Copy> copies_;
@@ -58,7 +58,7 @@ class ObjectTrial {
 // All drives. The loss from each failure is computed (Placement) instead of sampled, and summed.
 class SystemTrial {
  public:
-  SystemTrial(const Model& model, const MonteCarloOptions& options, Dice& dice);
+  SystemTrial(const Model& model, const MonteCarloOptions& options, Rng& rng);
   [[nodiscard]] double run();
 
  private:
@@ -72,7 +72,7 @@ class SystemTrial {
   void lose(double chance);
 
   const MonteCarloOptions& options_;
-  Dice& dice_;
+  Rng& rng_;
   Lifetime lifetime_;
   double repair_years_;
   double exposure_;

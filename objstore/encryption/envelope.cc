@@ -121,7 +121,7 @@ Result<Envelope> decode_envelope(std::string_view bytes) {
 crypto::Secret make_data_key(Envelope& envelope, const crypto::Secret& wrapping_key,
                              std::string_view bucket, std::string_view key, RandomSource& random) {
   crypto::Secret data_key;
-  random.fill(data_key.room());
+  random.fill(data_key.mutable_bytes());
   std::array<std::byte, kWrappedBytes> wrapped{};
   const MutableBytes salt = MutableBytes(wrapped).first(kWrapSaltBytes);
   random.fill(salt);
@@ -140,7 +140,7 @@ Result<crypto::Secret> open_data_key(const Envelope& envelope, const crypto::Sec
   crypto::AesGcm cipher(wrap_key(wrapping_key, wrapped.substr(0, kWrapSaltBytes)));
   crypto::Secret data_key;
   if (!cipher.open(crypto::Nonce{}, as_bytes(vouched(envelope, bucket, key)),
-                   as_bytes(wrapped.substr(kWrapSaltBytes)), data_key.room())) {
+                   as_bytes(wrapped.substr(kWrapSaltBytes)), data_key.mutable_bytes())) {
     return Error(Code::kPermissionDenied, kWrongKeyReason,
                  "the encryption key is not the one that the object was stored with");
   }

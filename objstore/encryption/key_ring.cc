@@ -10,7 +10,7 @@
 #include <thread>
 
 #include "common/base/log.h"
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
 
@@ -28,7 +28,7 @@ Error no_such_key(std::string_view name) {
 }
 
 // A folder that is missing or closed is the server's fault, not the absence of what a client named.
-Error place_error(Error error, std::string_view context) {
+Error storage_error(Error error, std::string_view context) {
   if (error.code == Code::kNotFound || error.code == Code::kPermissionDenied)
     error.code = Code::kIo;
   return error.with_context(context);
@@ -63,13 +63,13 @@ Status KeyFile::write(Bytes text) {
 Result<std::unique_ptr<KeyRing>> KeyRing::open(io::FileSystem& files, std::string path,
                                                const io::Clock& clock, RandomSource& random) {
   TRY_ASSIGN(auto ring, load(std::make_unique<KeyFile>(files, std::move(path)), clock, random));
-  TRY(ring->make_usual_keys());
+  TRY(ring->make_default_keys());
   return ring;
 }
 
-Result<std::unique_ptr<KeyRing>> KeyRing::load(std::unique_ptr<KeyPlace> place,
+Result<std::unique_ptr<KeyRing>> KeyRing::load(std::unique_ptr<KeyStorage> storage,
                                                const io::Clock& clock, RandomSource& random) {
-  auto ring = std::unique_ptr<KeyRing>(new KeyRing(std::move(place), clock, random));
+  auto ring = std::unique_ptr<KeyRing>(new KeyRing(std::move(storage), clock, random));
   TRY(ring->reload());
   return ring;
 }
@@ -81,16 +81,16 @@ Status KeyRing::reload() {
 
 Status KeyRing::read() {
   const uint64_t told = changes_told_;
-  Result<ByteVector> text = place_->read();
+  Result<ByteVector> text = storage_->read();
   if (!text.ok() && text.error().code != Code::kNotFound) {
-    return place_error(text.error(), "cannot read the key file");
+    return storage_error(text.error(), "cannot read the key file");
   }
   Result<std::vector<MasterKey>> keys = std::vector<MasterKey>();
   if (text.ok()) {
     keys = parse_keys(as_text(*text));
     crypto::wipe(*text);
   }
-  if (!keys.ok()) return keys.error().with_context(place_name_);
+  if (!keys.ok()) return keys.error().with_context(storage_name_);
   merge(std::move(*keys));
   changes_read_ = told;
   return {};
@@ -105,7 +105,7 @@ void KeyRing::merge(std::vector<MasterKey> stored) {
   if (!keys_.empty()) {
     log::error(
         "keys.only_in_memory",
-        {{"place", place_name_},
+        {{"place", storage_name_},
          {"keys", keys_.size()},
          {"advice",
           "keys were removed from the key file; `strata key rotate sse-s3` writes them back"}});
@@ -121,7 +121,7 @@ Status KeyRing::add_if_absent(std::string_view name) {
   return made;
 }
 
-Status KeyRing::make_usual_keys() {
+Status KeyRing::make_default_keys() {
   const MutexLock changing(changing_);
   TRY(add_if_absent(kS3KeyName));
   return add_if_absent(kDefaultKmsKeyName);
@@ -135,7 +135,7 @@ Status KeyRing::check_not_lost() const {
       fmt::format(
           "the master keys are missing ({}): put the key file back, or name it with "
           "--kms-key-file. If it is lost for good, `strata key create sse-s3` begins a new one",
-          place_name_));
+          storage_name_));
 }
 
 Result<MasterKey> KeyRing::key_to_wrap(std::string_view name, bool make) {
@@ -186,7 +186,7 @@ Status KeyRing::create(std::string_view name) {
     const MutexLock changing(changing_);
     TRY(add(name, true));
   }
-  return make_usual_keys();
+  return make_default_keys();
 }
 
 Status KeyRing::rotate(std::string_view name) {
@@ -207,9 +207,9 @@ Status KeyRing::remove_later_keys() {
     if (kept.size() == keys_.size()) return {};
   }
   std::string text = render_keys(kept);
-  const Status written = place_->write(as_bytes(text));
+  const Status written = storage_->write(as_bytes(text));
   crypto::wipe(std::as_writable_bytes(std::span(text)));
-  if (!written.ok()) return place_error(written.error(), "cannot write the key file");
+  if (!written.ok()) return storage_error(written.error(), "cannot write the key file");
   const MutexLock lock(mutex_);
   keys_ = std::move(kept);
   return {};
@@ -246,12 +246,12 @@ Status KeyRing::try_add(std::string_view name, bool only_new) {
   random_.fill(generation);
   key.generation = codec::to_hex(Bytes(generation));
   key.created = clock_.wall_now();
-  random_.fill(key.secret.room());
+  random_.fill(key.secret.mutable_bytes());
   keys.push_back(std::move(key));
   std::string text = render_keys(keys);
-  const Status written = place_->write(as_bytes(text));
+  const Status written = storage_->write(as_bytes(text));
   crypto::wipe(std::as_writable_bytes(std::span(text)));
-  if (!written.ok()) return place_error(written.error(), "cannot write the key file");
+  if (!written.ok()) return storage_error(written.error(), "cannot write the key file");
   merge(std::move(keys));
   return {};
 }

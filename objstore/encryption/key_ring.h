@@ -28,7 +28,7 @@
 #include "common/crypto/secret.h"
 #include "common/io/clock.h"
 #include "common/io/file_system.h"
-#include "objstore/encryption/key_place.h"
+#include "objstore/encryption/key_storage.h"
 
 namespace strata::encryption {
 
@@ -67,11 +67,11 @@ class KeyRing {
                                                              RandomSource& random);
   // Reads the storage and creates no keys. An empty ring means that the keys are lost. It creates
   // none on first use, since restoring the old file would destroy them.
-  [[nodiscard]] static Result<std::unique_ptr<KeyRing>> load(std::unique_ptr<KeyPlace> place,
+  [[nodiscard]] static Result<std::unique_ptr<KeyRing>> load(std::unique_ptr<KeyStorage> storage,
                                                              const io::Clock& clock,
                                                              RandomSource& random);
   // The keys for SSE-S3 and for SSE-KMS by default, unless they are there. Blocks.
-  [[nodiscard]] Status make_usual_keys();
+  [[nodiscard]] Status make_default_keys();
   // kIo with advice if the ring has no keys.
   [[nodiscard]] Status check_not_lost() const;
 
@@ -99,7 +99,7 @@ class KeyRing {
   [[nodiscard]] Status create(std::string_view name);
   // A new generation of a name that is there. Blocks.
   [[nodiscard]] Status rotate(std::string_view name);
-  // Keeps only what make_usual_keys() made: for when nothing is encrypted any more. Blocks.
+  // Keeps only what make_default_keys() made: for when nothing is encrypted any more. Blocks.
   [[nodiscard]] Status remove_later_keys();
   // By name.
   [[nodiscard]] std::vector<KeyInfo> list() const;
@@ -107,8 +107,11 @@ class KeyRing {
   [[nodiscard]] std::string text() const;
 
  private:
-  KeyRing(std::unique_ptr<KeyPlace> place, const io::Clock& clock, RandomSource& random)
-      : place_(std::move(place)), place_name_(place_->name()), clock_(clock), random_(random) {}
+  KeyRing(std::unique_ptr<KeyStorage> storage, const io::Clock& clock, RandomSource& random)
+      : storage_(std::move(storage)),
+        storage_name_(storage_->name()),
+        clock_(clock),
+        random_(random) {}
   // Keys that only this process knows stay, as older than the stored ones.
   void merge(std::vector<MasterKey> stored) REQUIRES(changing_);
   [[nodiscard]] Status read() REQUIRES(changing_);
@@ -117,8 +120,8 @@ class KeyRing {
   [[nodiscard]] Status add(std::string_view name, bool only_new) REQUIRES(changing_);
   [[nodiscard]] Status try_add(std::string_view name, bool only_new) REQUIRES(changing_);
 
-  const std::unique_ptr<KeyPlace> place_ PT_GUARDED_BY(changing_);
-  const std::string place_name_;  // for errors, which do not wait for changing_
+  const std::unique_ptr<KeyStorage> storage_ PT_GUARDED_BY(changing_);
+  const std::string storage_name_;  // for errors, which do not wait for changing_
   const io::Clock& clock_;
   RandomSource& random_;
   Mutex changing_ ACQUIRED_BEFORE(mutex_);  // held while the storage is used, which may take long

@@ -6,8 +6,8 @@
 namespace strata::events {
 namespace {
 
-bool has_news(const Parcel& parcel) {
-  return !parcel.events.empty() || !parcel.missed.empty();
+bool has_news(const EventBatch& batch) {
+  return !batch.events.empty() || !batch.missed.empty();
 }
 
 }  // namespace
@@ -15,46 +15,46 @@ bool has_news(const Parcel& parcel) {
 void Collector::keep(const object::Event& event) {
   std::string packed;
   const MutexLock lock(mutex_);
-  forget_silent();
+  expire_idle();
   size_t held = held_bytes();
-  for (auto& [gatherer, shelf] : shelves_) {
-    const auto wished = shelf.buckets.find(shelf.buckets.contains("") ? "" : event.bucket);
-    if (wished == shelf.buckets.end()) continue;
-    Parcel& parcel = shelf.filling;
-    if (parcel.events.size() >= kParcelBytesMax || held >= kHeldBytesMax) {
-      ++parcel.missed[*wished];
+  for (auto& [subscriber, buffer] : buffers_) {
+    const auto subscribed = buffer.buckets.find(buffer.buckets.contains("") ? "" : event.bucket);
+    if (subscribed == buffer.buckets.end()) continue;
+    EventBatch& batch = buffer.filling;
+    if (batch.events.size() >= kBatchBytesMax || held >= kHeldBytesMax) {
+      ++batch.missed[*subscribed];
       continue;
     }
     if (packed.empty()) packed = pack_event(event);
-    parcel.events += packed;
+    batch.events += packed;
     held += packed.size();
   }
 }
 
-std::string Collector::hand_over(const Wish& wish) {
+std::string Collector::serve_fetch(const FetchRequest& request) {
   const MutexLock lock(mutex_);
   if (!set_wanted_) return {};
   fetched_.notify_all();
-  if (wish.buckets.empty()) shelves_.erase(wish.gatherer);
-  const bool is_new = !shelves_.contains(wish.gatherer);
-  if (wish.buckets.empty() || (is_new && shelves_.size() >= kGatherersMax)) {
-    forget_silent();
+  if (request.buckets.empty()) buffers_.erase(request.subscriber);
+  const bool is_new = !buffers_.contains(request.subscriber);
+  if (request.buckets.empty() || (is_new && buffers_.size() >= kSubscribersMax)) {
+    expire_idle();
     return {};
   }
-  Shelf& shelf = shelves_[wish.gatherer];
-  shelf.buckets = wish.buckets;
-  shelf.asked = clock_.steady_now();
-  forget_silent();
-  const auto receipt = wish.receipts.find(id_);
-  const bool has_receipt = receipt != wish.receipts.end();
+  SubscriberBuffer& buffer = buffers_[request.subscriber];
+  buffer.buckets = request.buckets;
+  buffer.asked = clock_.steady_now();
+  expire_idle();
+  const auto ack = request.acks.find(id_);
+  const bool has_ack = ack != request.acks.end();
   // The subscriber had expired, so an unknown number of events was lost.
-  if (is_new && has_receipt) shelf.filling.missed[""] = 1;
-  if (is_new || (has_receipt && receipt->second == shelf.sent.number)) {
-    shelf.sent = std::exchange(shelf.filling, {});
-    shelf.sent.collector = id_;
-    shelf.sent.number = ++last_parcel_;
+  if (is_new && has_ack) buffer.filling.missed[""] = 1;
+  if (is_new || (has_ack && ack->second == buffer.sent.number)) {
+    buffer.sent = std::exchange(buffer.filling, {});
+    buffer.sent.collector = id_;
+    buffer.sent.number = ++last_batch_;
   }
-  return pack_parcel(shelf.sent);
+  return pack_batch(buffer.sent);
 }
 
 void Collector::close(Deadline deadline) {
@@ -63,22 +63,22 @@ void Collector::close(Deadline deadline) {
   };
   UniqueLock lock(mutex_);
   fetched_.wait_until(lock, deadline.when(),
-                      [&]() REQUIRES(mutex_) { return std::ranges::all_of(shelves_, is_fetched); });
-  shelves_.clear();
-  forget_silent();
+                      [&]() REQUIRES(mutex_) { return std::ranges::all_of(buffers_, is_fetched); });
+  buffers_.clear();
+  expire_idle();
   set_wanted_ = nullptr;
 }
 
-void Collector::forget_silent() {
+void Collector::expire_idle() {
   const SteadyTime limit = clock_.steady_now() - kForgetAfter;
-  std::erase_if(shelves_, [limit](const auto& one) { return one.second.asked < limit; });
-  if (set_wanted_) set_wanted_(!shelves_.empty());
+  std::erase_if(buffers_, [limit](const auto& one) { return one.second.asked < limit; });
+  if (set_wanted_) set_wanted_(!buffers_.empty());
 }
 
 size_t Collector::held_bytes() const {
   size_t bytes = 0;
-  for (const auto& [gatherer, shelf] : shelves_) {
-    bytes += shelf.filling.events.size() + shelf.sent.events.size();
+  for (const auto& [subscriber, buffer] : buffers_) {
+    bytes += buffer.filling.events.size() + buffer.sent.events.size();
   }
   return bytes;
 }

@@ -16,9 +16,9 @@ namespace strata::events {
 
 class Collector {
  public:
-  static constexpr size_t kParcelBytesMax = 1 * kMiB;
+  static constexpr size_t kBatchBytesMax = 1 * kMiB;
   static constexpr size_t kHeldBytesMax = 16 * kMiB;  // for all subscribers together
-  static constexpr size_t kGatherersMax = 1000;
+  static constexpr size_t kSubscribersMax = 1000;
   static constexpr std::chrono::seconds kForgetAfter{30};  // drops an idle subscriber
 
   // id: random. set_wanted is told whether keep() needs to be called; it must not call back into
@@ -29,27 +29,27 @@ class Collector {
   void keep(const object::Event& event);
   // Updates the subscription and returns an encoded EventBatch. The same batch is repeated until a
   // request acknowledges it. Empty if there is no reply.
-  [[nodiscard]] std::string hand_over(const Wish& wish);
+  [[nodiscard]] std::string serve_fetch(const FetchRequest& request);
   // Waits until what is left was fetched, or the deadline. set_wanted is not called afterwards.
   void close(Deadline deadline);
 
  private:
-  struct Shelf {
+  struct SubscriberBuffer {
     BucketNames buckets;
-    Parcel filling;
-    Parcel sent;
+    EventBatch filling;
+    EventBatch sent;
     SteadyTime asked{};
   };
-  void forget_silent() REQUIRES(mutex_);
+  void expire_idle() REQUIRES(mutex_);
   [[nodiscard]] size_t held_bytes() const REQUIRES(mutex_);
 
   const uint64_t id_;
   const io::Clock& clock_;
   Mutex mutex_;
   std::condition_variable fetched_;
-  std::function<void(bool)> set_wanted_ GUARDED_BY(mutex_);  // empty: closed
-  std::map<uint64_t, Shelf> shelves_ GUARDED_BY(mutex_);     // by subscriber
-  uint64_t last_parcel_ GUARDED_BY(mutex_) = 0;
+  std::function<void(bool)> set_wanted_ GUARDED_BY(mutex_);          // empty: closed
+  std::map<uint64_t, SubscriberBuffer> buffers_ GUARDED_BY(mutex_);  // by subscriber
+  uint64_t last_batch_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace strata::events

@@ -5,7 +5,7 @@
 
 #include "common/base/check.h"
 #include "common/base/mutex.h"
-#include "objstore/events/bell.h"
+#include "objstore/events/notifier.h"
 #include "objstore/events/relay.h"
 #include "objstore/object/outbox.h"
 
@@ -33,186 +33,191 @@ Error feed_closed() {
 
 }  // namespace
 
-class Feed::Ears final : public Audience {
+class Feed::ListenerSet final : public RelaySink {
  public:
   [[nodiscard]] BucketNames begin_round(uint64_t round) override;
   void end_round(uint64_t round) override;
-  void hear(const Event& event, uint64_t round) override;
-  void miss(const std::string& bucket, uint64_t events, uint64_t round) override;
+  void on_event(const Event& event, uint64_t round) override;
+  void on_missed(const std::string& bucket, uint64_t events, uint64_t round) override;
 
   Mutex mutex;
-  std::vector<Ear*> all GUARDED_BY(mutex);
+  std::vector<ListenerImpl*> all GUARDED_BY(mutex);
   bool closed GUARDED_BY(mutex) = false;
 };
 
-class Feed::Ear final : public Listener {
+class Feed::ListenerImpl final : public Listener {
  public:
-  Ear(Feed& feed, std::string bucket, Subscription filter)
-      : feed_(feed), ears_(*feed.ears_), bucket_(std::move(bucket)), filter_(std::move(filter)) {
+  ListenerImpl(Feed& feed, std::string bucket, Subscription filter)
+      : feed_(feed),
+        listeners_(*feed.listeners_),
+        bucket_(std::move(bucket)),
+        filter_(std::move(filter)) {
     if (feed.relay_) return;
     first_round_ = 0;
     ready_ = true;
   }
-  Ear(const Ear&) = delete;
-  Ear& operator=(const Ear&) = delete;
-  ~Ear() override {
-    const MutexLock lock(ears_.mutex);
-    std::erase(ears_.all, this);
-    if (!feed_.relay_) feed_.outbox_.set_listened(!ears_.all.empty());
+  ListenerImpl(const ListenerImpl&) = delete;
+  ListenerImpl& operator=(const ListenerImpl&) = delete;
+  ~ListenerImpl() override {
+    const MutexLock lock(listeners_.mutex);
+    std::erase(listeners_.all, this);
+    if (!feed_.relay_) feed_.outbox_.set_listened(!listeners_.all.empty());
   }
 
   async::Task<Status> ready() override {
-    const auto bell = std::make_shared<Bell>();
+    const auto notifier = std::make_shared<Notifier>();
     const Deadline deadline = Deadline::after(kReadyMax);
-    if (begin_to_wait(bell, true)) co_await bell->until(deadline);
+    if (begin_to_wait(notifier, true)) co_await notifier->wait_until(deadline);
     co_return check_ready();
   }
 
-  async::Task<Result<Heard>> next(Deadline deadline) override {
-    const auto bell = std::make_shared<Bell>();
-    if (begin_to_wait(bell, false)) co_await bell->until(deadline);
+  async::Task<Result<FeedBatch>> next(Deadline deadline) override {
+    const auto notifier = std::make_shared<Notifier>();
+    if (begin_to_wait(notifier, false)) co_await notifier->wait_until(deadline);
     co_return take();
   }
 
-  // Tells the analysis, which cannot see it, that the mutex of `ears` is that of ears_.
-  void check_among(const Ears& ears) const REQUIRES(ears.mutex) ASSERT_CAPABILITY(ears_.mutex) {
-    CHECK(&ears == &ears_);
+  // Tells the analysis, which cannot see it, that the mutex of `listeners` is that of listeners_.
+  void check_among(const ListenerSet& listeners) const REQUIRES(listeners.mutex)
+      ASSERT_CAPABILITY(listeners_.mutex) {
+    CHECK(&listeners == &listeners_);
   }
-  [[nodiscard]] const std::string& begin_round(uint64_t round) REQUIRES(ears_.mutex) {
+  [[nodiscard]] const std::string& begin_round(uint64_t round) REQUIRES(listeners_.mutex) {
     first_round_ = std::min(first_round_, round);
     return bucket_;
   }
-  void end_round(uint64_t round) REQUIRES(ears_.mutex) {
+  void end_round(uint64_t round) REQUIRES(listeners_.mutex) {
     if (round >= first_round_ && !std::exchange(ready_, true)) wake();
   }
-  void hear(const Event& event, uint64_t round) REQUIRES(ears_.mutex) {
+  void on_event(const Event& event, uint64_t round) REQUIRES(listeners_.mutex) {
     if (round <= first_round_ || (!bucket_.empty() && bucket_ != event.bucket)) return;
     if (!object::is_wanted(event, filter_)) return;
-    if (bytes_ >= kListenerBytesMax || heard_.missed > 0) {
-      ++heard_.missed;
+    if (bytes_ >= kListenerBytesMax || pending_.missed > 0) {
+      ++pending_.missed;
       return;
     }
     bytes_ += memory_of(event);
-    heard_.events.push_back(event);
+    pending_.events.push_back(event);
     wake();
   }
-  void miss(const std::string& bucket, uint64_t events, uint64_t round) REQUIRES(ears_.mutex) {
+  void on_missed(const std::string& bucket, uint64_t events, uint64_t round)
+      REQUIRES(listeners_.mutex) {
     if (round <= first_round_ || (!bucket.empty() && bucket != bucket_)) return;
-    heard_.missed += events;
+    pending_.missed += events;
     wake();
   }
-  void wake() REQUIRES(ears_.mutex) {
-    if (bell_) loop_->post([bell = std::move(bell_)] { bell->ring(); });
+  void wake() REQUIRES(listeners_.mutex) {
+    if (notifier_) loop_->post([notifier = std::move(notifier_)] { notifier->notify(); });
   }
 
  private:
-  bool begin_to_wait(const std::shared_ptr<Bell>& bell, bool until_ready) {
-    const MutexLock lock(ears_.mutex);
-    const bool is_there = until_ready ? ready_ : !heard_.events.empty() || heard_.missed > 0;
-    if (ears_.closed || is_there) return false;
-    bell_ = bell;
+  bool begin_to_wait(const std::shared_ptr<Notifier>& notifier, bool until_ready) {
+    const MutexLock lock(listeners_.mutex);
+    const bool is_there = until_ready ? ready_ : !pending_.events.empty() || pending_.missed > 0;
+    if (listeners_.closed || is_there) return false;
+    notifier_ = notifier;
     loop_ = &async::EventLoop::current();
     return true;
   }
   Status check_ready() {
-    const MutexLock lock(ears_.mutex);
-    bell_.reset();
+    const MutexLock lock(listeners_.mutex);
+    notifier_.reset();
     if (ready_) return {};
-    if (ears_.closed) return feed_closed();
+    if (listeners_.closed) return feed_closed();
     return Error(Code::kBusy, "the other servers cannot be asked for their events; try again");
   }
-  Result<Heard> take() {
-    const MutexLock lock(ears_.mutex);
-    bell_.reset();
-    if (ears_.closed && heard_.events.empty()) return feed_closed();
+  Result<FeedBatch> take() {
+    const MutexLock lock(listeners_.mutex);
+    notifier_.reset();
+    if (listeners_.closed && pending_.events.empty()) return feed_closed();
     bytes_ = 0;
-    return std::exchange(heard_, {});
+    return std::exchange(pending_, {});
   }
 
   Feed& feed_;
-  Ears& ears_;
+  ListenerSet& listeners_;
   const std::string bucket_;
   const Subscription filter_;
   // What that round fetches happened before this listener began.
-  uint64_t first_round_ GUARDED_BY(ears_.mutex) = UINT64_MAX;
-  bool ready_ GUARDED_BY(ears_.mutex) = false;
-  Heard heard_ GUARDED_BY(ears_.mutex);
-  size_t bytes_ GUARDED_BY(ears_.mutex) = 0;
-  std::shared_ptr<Bell> bell_ GUARDED_BY(ears_.mutex);  // while a task waits on loop_
-  async::EventLoop* loop_ GUARDED_BY(ears_.mutex) = nullptr;
+  uint64_t first_round_ GUARDED_BY(listeners_.mutex) = UINT64_MAX;
+  bool ready_ GUARDED_BY(listeners_.mutex) = false;
+  FeedBatch pending_ GUARDED_BY(listeners_.mutex);
+  size_t bytes_ GUARDED_BY(listeners_.mutex) = 0;
+  std::shared_ptr<Notifier> notifier_ GUARDED_BY(listeners_.mutex);  // while a task waits on loop_
+  async::EventLoop* loop_ GUARDED_BY(listeners_.mutex) = nullptr;
 };
 
-BucketNames Feed::Ears::begin_round(uint64_t round) {
+BucketNames Feed::ListenerSet::begin_round(uint64_t round) {
   BucketNames buckets;
   const MutexLock lock(mutex);
-  for (Ear* const ear : all) {
-    ear->check_among(*this);
-    buckets.insert(ear->begin_round(round));
+  for (ListenerImpl* const listener : all) {
+    listener->check_among(*this);
+    buckets.insert(listener->begin_round(round));
   }
   return buckets;
 }
 
-void Feed::Ears::end_round(uint64_t round) {
+void Feed::ListenerSet::end_round(uint64_t round) {
   const MutexLock lock(mutex);
-  for (Ear* const ear : all) {
-    ear->check_among(*this);
-    ear->end_round(round);
+  for (ListenerImpl* const listener : all) {
+    listener->check_among(*this);
+    listener->end_round(round);
   }
 }
 
-void Feed::Ears::hear(const Event& event, uint64_t round) {
+void Feed::ListenerSet::on_event(const Event& event, uint64_t round) {
   const MutexLock lock(mutex);
-  for (Ear* const ear : all) {
-    ear->check_among(*this);
-    ear->hear(event, round);
+  for (ListenerImpl* const listener : all) {
+    listener->check_among(*this);
+    listener->on_event(event, round);
   }
 }
 
-void Feed::Ears::miss(const std::string& bucket, uint64_t events, uint64_t round) {
+void Feed::ListenerSet::on_missed(const std::string& bucket, uint64_t events, uint64_t round) {
   const MutexLock lock(mutex);
-  for (Ear* const ear : all) {
-    ear->check_among(*this);
-    ear->miss(bucket, events, round);
+  for (ListenerImpl* const listener : all) {
+    listener->check_among(*this);
+    listener->on_missed(bucket, events, round);
   }
 }
 
-Feed::Feed(object::Outbox& outbox) : outbox_(outbox), ears_(std::make_unique<Ears>()) {
-  outbox_.set_tap([this](const Event& event) { ears_->hear(event, kOnlyRound); });
+Feed::Feed(object::Outbox& outbox) : outbox_(outbox), listeners_(std::make_unique<ListenerSet>()) {
+  outbox_.set_tap([this](const Event& event) { listeners_->on_event(event, kOnlyRound); });
 }
 
 Feed::~Feed() {
   outbox_.set_tap(nullptr);
 }
 
-Status Feed::join(replica::Neighbours& neighbours) {
+Status Feed::join(replica::PeerQueries& peers) {
   const auto set_wanted = [&outbox = outbox_](bool wanted) { outbox.set_listened(wanted); };
-  TRY_ASSIGN(relay_, Relay::start(neighbours, *ears_, set_wanted));
+  TRY_ASSIGN(relay_, Relay::start(peers, *listeners_, set_wanted));
   outbox_.set_tap([&relay = *relay_](const Event& event) { relay.keep(event); });
   return {};
 }
 
 Result<std::unique_ptr<Listener>> Feed::listen(std::string bucket, Subscription filter) {
-  const MutexLock lock(ears_->mutex);
-  if (ears_->closed) return feed_closed();
-  if (ears_->all.size() >= kListenersMax) {
+  const MutexLock lock(listeners_->mutex);
+  if (listeners_->closed) return feed_closed();
+  if (listeners_->all.size() >= kListenersMax) {
     return Error(Code::kBusy, fmt::format("{} clients listen for events already", kListenersMax));
   }
-  auto ear = std::make_unique<Ear>(*this, std::move(bucket), std::move(filter));
-  ears_->all.push_back(ear.get());
+  auto listener = std::make_unique<ListenerImpl>(*this, std::move(bucket), std::move(filter));
+  listeners_->all.push_back(listener.get());
   if (relay_) {
     relay_->wake();
   } else {
     outbox_.set_listened(true);
   }
-  return std::unique_ptr<Listener>(std::move(ear));
+  return std::unique_ptr<Listener>(std::move(listener));
 }
 
 void Feed::close() {
-  const MutexLock lock(ears_->mutex);
-  ears_->closed = true;
-  for (Ear* const ear : ears_->all) {
-    ear->check_among(*ears_);
-    ear->wake();
+  const MutexLock lock(listeners_->mutex);
+  listeners_->closed = true;
+  for (ListenerImpl* const listener : listeners_->all) {
+    listener->check_among(*listeners_);
+    listener->wake();
   }
 }
 

@@ -14,7 +14,7 @@ class Outbox;
 }  // namespace strata::object
 
 namespace strata::replica {
-class Neighbours;
+class PeerQueries;
 }  // namespace strata::replica
 
 namespace strata::events {
@@ -24,7 +24,7 @@ class Relay;
 inline constexpr size_t kListenersMax = 64;
 inline constexpr size_t kListenerBytesMax = 1 * kMiB;  // of events that were not fetched yet
 
-struct Heard {
+struct FeedBatch {
   std::vector<Event> events;  // in order for each key; empty: the deadline has passed
   uint64_t missed = 0;        // after these: the listener was too slow
 };
@@ -37,7 +37,7 @@ class Listener {
   // Returns once every later change is sure to be reported. kBusy if the peers cannot be reached.
   [[nodiscard]] virtual async::Task<Status> ready() = 0;
   // kClosed once the server stops.
-  [[nodiscard]] virtual async::Task<Result<Heard>> next(Deadline deadline) = 0;
+  [[nodiscard]] virtual async::Task<Result<FeedBatch>> next(Deadline deadline) = 0;
 };
 
 // Thread rule: any thread.
@@ -51,7 +51,7 @@ class Feed {
 
   // Includes the changes made through peers that share the store. Call it before serving requests.
   // `peers` outlives this.
-  [[nodiscard]] Status join(replica::Neighbours& neighbours);
+  [[nodiscard]] Status join(replica::PeerQueries& peers);
 
   // bucket: empty for all. Uses the filter's kinds, prefix and suffix. kBusy at kListenersMax.
   [[nodiscard]] Result<std::unique_ptr<Listener>> listen(std::string bucket, Subscription filter);
@@ -59,11 +59,11 @@ class Feed {
   void close();
 
  private:
-  class Ear;
-  class Ears;
+  class ListenerImpl;
+  class ListenerSet;
 
   object::Outbox& outbox_;
-  const std::unique_ptr<Ears> ears_;
+  const std::unique_ptr<ListenerSet> listeners_;
   std::unique_ptr<Relay> relay_;  // null: no other server changes the store
 };
 

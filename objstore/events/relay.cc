@@ -18,49 +18,50 @@ constexpr Duration kLastFetchMax = std::chrono::seconds(3);
 constexpr size_t kEventsAtOnce = 32;
 constexpr Duration kListenersPause = std::chrono::milliseconds(2);
 // Bounds the acks kept as peers come and go. The peer silent for longest is dropped.
-constexpr size_t kReceiptsMax = 1000;
+constexpr size_t kAcksMax = 1000;
 
 }  // namespace
 
 // State used by the handlers of peer requests, which may still run after the relay is destroyed.
-struct Relay::Desk {
-  explicit Desk(std::function<void(bool)> set_wanted)
+struct Relay::SharedState {
+  explicit SharedState(std::function<void(bool)> set_wanted)
       : collector(SystemRandom().next_u64(), clock, std::move(set_wanted)) {}
 
-  [[nodiscard]] std::string wish() {
+  [[nodiscard]] std::string request() {
     const MutexLock lock(mutex);
-    return packed_wish;
+    return packed_request;
   }
-  void set_wish(const Wish& wish) {
+  void set_request(const FetchRequest& request) {
     const MutexLock lock(mutex);
-    packed_wish = wish.buckets.empty() ? std::string() : pack_wish(wish);
+    packed_request = request.buckets.empty() ? std::string() : pack_fetch_request(request);
   }
-  [[nodiscard]] std::string hand_over(const std::string& packed) {
-    const Result<Wish> wish = unpack_wish(packed);
-    return wish.ok() ? collector.hand_over(*wish) : std::string();
+  [[nodiscard]] std::string serve_fetch(const std::string& packed) {
+    const Result<FetchRequest> request = unpack_fetch_request(packed);
+    return request.ok() ? collector.serve_fetch(*request) : std::string();
   }
 
   io::SystemClock clock;
   Collector collector;
   Mutex mutex;
-  std::string packed_wish GUARDED_BY(mutex);
+  std::string packed_request GUARDED_BY(mutex);
 };
 
-Relay::Relay(replica::Neighbours& neighbours, Audience& audience,
-             std::function<void(bool)> set_wanted, std::unique_ptr<async::LoopThread> thread)
-    : neighbours_(neighbours),
-      audience_(audience),
-      desk_(std::make_shared<Desk>(std::move(set_wanted))),
+Relay::Relay(replica::PeerQueries& peers, RelaySink& sink, std::function<void(bool)> set_wanted,
+             std::unique_ptr<async::LoopThread> thread)
+    : peers_(peers),
+      sink_(sink),
+      shared_(std::make_shared<SharedState>(std::move(set_wanted))),
       thread_(std::move(thread)) {}
 
-Result<std::unique_ptr<Relay>> Relay::start(replica::Neighbours& neighbours, Audience& audience,
+Result<std::unique_ptr<Relay>> Relay::start(replica::PeerQueries& peers, RelaySink& sink,
                                             std::function<void(bool)> set_wanted) {
   TRY_ASSIGN(std::unique_ptr<async::LoopThread> thread, async::LoopThread::start("listeners"));
-  std::unique_ptr<Relay> relay(
-      new Relay(neighbours, audience, std::move(set_wanted), std::move(thread)));
-  const std::shared_ptr<Desk> desk = relay->desk_;
-  neighbours.reply(kFetchTopic, [desk](const std::string& wish) { return desk->hand_over(wish); });
-  neighbours.reply(kWishTopic, [desk](const std::string& /*nothing*/) { return desk->wish(); });
+  std::unique_ptr<Relay> relay(new Relay(peers, sink, std::move(set_wanted), std::move(thread)));
+  const std::shared_ptr<SharedState> shared = relay->shared_;
+  peers.reply(kFetchTopic,
+              [shared](const std::string& request) { return shared->serve_fetch(request); });
+  peers.reply(kSubscribersTopic,
+              [shared](const std::string& /*nothing*/) { return shared->request(); });
   std::promise<void> started;
   std::promise<void> ended;
   const std::future<void> start = started.get_future();
@@ -74,112 +75,113 @@ Relay::~Relay() {
   thread_->loop().post([this] {
     on_loop_.check();
     stopped_ = true;
-    bell_.ring();
+    notifier_.notify();
   });
   ended_.wait();
-  desk_->collector.close(Deadline::after(kLastFetchMax));
-  neighbours_.reply(kFetchTopic, nullptr);
-  neighbours_.reply(kWishTopic, nullptr);
+  shared_->collector.close(Deadline::after(kLastFetchMax));
+  peers_.reply(kFetchTopic, nullptr);
+  peers_.reply(kSubscribersTopic, nullptr);
 }
 
 void Relay::keep(const object::Event& event) {
-  desk_->collector.keep(event);
+  shared_->collector.keep(event);
 }
 
 void Relay::wake() {
   thread_->loop().post([this] {
     on_loop_.check();
     woken_ = true;
-    bell_.ring();
+    notifier_.notify();
   });
 }
 
 async::detail::Detached Relay::run(std::promise<void> started, std::promise<void> ended) {
   on_loop_.check();
-  co_await learn_wishes();
+  co_await learn_subscribers();
   started.set_value();
   while (!stopped_) {
     if (std::exchange(woken_, false)) {
       co_await gather();
     } else {
-      co_await bell_.until(Deadline::never());
+      co_await notifier_.wait_until(Deadline::never());
     }
   }
   ended.set_value();
 }
 
 // Subscribers' next round would come too late for the first changes through this server.
-async::Task<void> Relay::learn_wishes() {
-  const std::string topic = kWishTopic;
+async::Task<void> Relay::learn_subscribers() {
+  const std::string topic = kSubscribersTopic;
   const std::string nothing;
-  const Result<std::vector<std::string>> wishes = co_await neighbours_.ask(topic, nothing);
-  if (!wishes.ok()) co_return;
-  for (const std::string& wish : *wishes) (void)desk_->hand_over(wish);
+  const Result<std::vector<std::string>> requests = co_await peers_.ask(topic, nothing);
+  if (!requests.ok()) co_return;
+  for (const std::string& request : *requests) (void)shared_->serve_fetch(request);
 }
 
 async::Task<void> Relay::gather() {
-  Wish wish{.gatherer = SystemRandom().next_u64()};
+  FetchRequest request{.subscriber = SystemRandom().next_u64()};
   last_heard_.clear();
-  Haul held;
+  RoundResult held;
   bool failing = false;
   while (true) {
-    wish.buckets = stopped_ ? BucketNames() : audience_.begin_round(round_);
-    Result<Haul> haul = co_await fetch(wish);
-    if (wish.buckets.empty()) co_return;  // that round told the others
-    if (!haul.ok() && !failing) log::warning("events.relay", {{"error", haul.error().to_string()}});
-    failing = !haul.ok();
+    request.buckets = stopped_ ? BucketNames() : sink_.begin_round(round_);
+    Result<RoundResult> fetched = co_await fetch(request);
+    if (request.buckets.empty()) co_return;  // that round told the others
+    if (!fetched.ok() && !failing)
+      log::warning("events.relay", {{"error", fetched.error().to_string()}});
+    failing = !fetched.ok();
     Duration pause = kFailedRoundPause;
-    if (haul.ok()) {
-      audience_.end_round(round_++);
-      pause = haul->events.empty() ? kQuietRoundPause : kBusyRoundPause;
-      co_await pass_on(held, *haul);
-      held = std::move(*haul);
+    if (fetched.ok()) {
+      sink_.end_round(round_++);
+      pause = fetched->events.empty() ? kQuietRoundPause : kBusyRoundPause;
+      co_await pass_on(held, *fetched);
+      held = std::move(*fetched);
     }
-    if (!stopped_) co_await bell_.until(Deadline::after(pause));
+    if (!stopped_) co_await notifier_.wait_until(Deadline::after(pause));
   }
 }
 
-async::Task<Result<Relay::Haul>> Relay::fetch(Wish& wish) {
-  desk_->set_wish(wish);
+async::Task<Result<Relay::RoundResult>> Relay::fetch(FetchRequest& request) {
+  shared_->set_request(request);
   const std::string topic = kFetchTopic;
-  const std::string question = pack_wish(wish);
-  CO_TRY_ASSIGN(const std::vector<std::string> replies, co_await neighbours_.ask(topic, question));
-  Haul haul{.round = round_};
+  const std::string question = pack_fetch_request(request);
+  CO_TRY_ASSIGN(const std::vector<std::string> replies, co_await peers_.ask(topic, question));
+  RoundResult fetched{.round = round_};
   for (const std::string& reply : replies) {
-    const Result<Parcel> parcel = unpack_parcel(reply);
-    if (!parcel.ok()) continue;
-    last_heard_[parcel->collector] = round_;
-    if (std::exchange(wish.receipts[parcel->collector], parcel->number) == parcel->number) continue;
-    if (!unpack_events(parcel->events, haul.events).ok()) ++haul.missed[""];
-    for (const auto& missed : parcel->missed) haul.missed[missed.first] += missed.second;
+    const Result<EventBatch> batch = unpack_batch(reply);
+    if (!batch.ok()) continue;
+    last_heard_[batch->collector] = round_;
+    if (std::exchange(request.acks[batch->collector], batch->number) == batch->number) continue;
+    if (!unpack_events(batch->events, fetched.events).ok()) ++fetched.missed[""];
+    for (const auto& missed : batch->missed) fetched.missed[missed.first] += missed.second;
   }
-  while (last_heard_.size() > kReceiptsMax) {
+  while (last_heard_.size() > kAcksMax) {
     const auto oldest =
         std::ranges::min_element(last_heard_, {}, [](const auto& one) { return one.second; });
-    wish.receipts.erase(oldest->first);
+    request.acks.erase(oldest->first);
     last_heard_.erase(oldest);
   }
-  std::ranges::sort(haul.events, {}, &object::Event::sequencer);
-  co_return std::move(haul);
+  std::ranges::sort(fetched.events, {}, &object::Event::sequencer);
+  co_return std::move(fetched);
 }
 
 // Passes on the previous round's events, merged with those of this round that happened earlier.
-async::Task<void> Relay::pass_on(Haul& before, Haul& now) {
+async::Task<void> Relay::pass_on(RoundResult& before, RoundResult& now) {
   auto late = now.events.begin();
   size_t passed = 0;
   for (auto next = before.events.begin(); next != before.events.end();) {
     if (late != now.events.end() && late->sequencer < next->sequencer) {
-      audience_.hear(*late++, now.round);
+      sink_.on_event(*late++, now.round);
     } else {
-      audience_.hear(*next++, before.round);
+      sink_.on_event(*next++, before.round);
     }
     if (++passed % kEventsAtOnce == 0 && !stopped_) {
-      co_await bell_.until(Deadline::after(kListenersPause));
+      co_await notifier_.wait_until(Deadline::after(kListenersPause));
     }
   }
   now.events.erase(now.events.begin(), late);
   for (const auto& missed : before.missed) {
-    audience_.miss(missed.first, missed.second, before.round);
+    sink_.on_missed(missed.first, missed.second, before.round);
   }
 }
 

@@ -12,33 +12,33 @@
 
 #include "common/async/loop_thread.h"
 #include "common/base/thread_checker.h"
-#include "objstore/events/bell.h"
 #include "objstore/events/collector.h"
-#include "objstore/replica/neighbours.h"
+#include "objstore/events/notifier.h"
+#include "objstore/replica/peer_queries.h"
 
 namespace strata::events {
 
 // Receives a relay's output for the listeners. Rounds are numbered from 1; a failed round is
 // repeated under the same number.
-class Audience {
+class RelaySink {
  public:
-  virtual ~Audience() = default;
+  virtual ~RelaySink() = default;
   // Returns the buckets that have listeners now.
   [[nodiscard]] virtual BucketNames begin_round(uint64_t round) = 0;
   // Every server that replied now collects events for the buckets from begin_round().
   virtual void end_round(uint64_t round) = 0;
   // round: the one that fetched it.
-  virtual void hear(const object::Event& event, uint64_t round) = 0;
+  virtual void on_event(const object::Event& event, uint64_t round) = 0;
   // bucket: empty for all.
-  virtual void miss(const std::string& bucket, uint64_t events, uint64_t round) = 0;
+  virtual void on_missed(const std::string& bucket, uint64_t events, uint64_t round) = 0;
 };
 
 class Relay {
  public:
   // Returns once this server collects events for the peers that already have listeners. set_wanted:
   // as for Collector. `peers` and `sink` outlive the relay.
-  [[nodiscard]] static Result<std::unique_ptr<Relay>> start(replica::Neighbours& neighbours,
-                                                            Audience& audience,
+  [[nodiscard]] static Result<std::unique_ptr<Relay>> start(replica::PeerQueries& peers,
+                                                            RelaySink& sink,
                                                             std::function<void(bool)> set_wanted);
   // Gives the others a moment to fetch this server's last events.
   ~Relay();
@@ -51,27 +51,27 @@ class Relay {
   void wake();
 
  private:
-  struct Desk;
-  struct Haul {
+  struct SharedState;
+  struct RoundResult {
     uint64_t round = 0;
     std::vector<object::Event> events{};  // by sequencer
     std::map<std::string, uint64_t> missed{};
   };
-  Relay(replica::Neighbours& neighbours, Audience& audience, std::function<void(bool)> set_wanted,
+  Relay(replica::PeerQueries& peers, RelaySink& sink, std::function<void(bool)> set_wanted,
         std::unique_ptr<async::LoopThread> thread);
   async::detail::Detached run(std::promise<void> started, std::promise<void> ended);
-  [[nodiscard]] async::Task<void> learn_wishes() REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<void> learn_subscribers() REQUIRES(on_loop_);
   // Until nobody listens.
   [[nodiscard]] async::Task<void> gather() REQUIRES(on_loop_);
-  [[nodiscard]] async::Task<Result<Haul>> fetch(Wish& wish) REQUIRES(on_loop_);
-  [[nodiscard]] async::Task<void> pass_on(Haul& before, Haul& now) REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<Result<RoundResult>> fetch(FetchRequest& request) REQUIRES(on_loop_);
+  [[nodiscard]] async::Task<void> pass_on(RoundResult& before, RoundResult& now) REQUIRES(on_loop_);
 
-  replica::Neighbours& neighbours_;
-  Audience& audience_;
-  const std::shared_ptr<Desk> desk_;
+  replica::PeerQueries& peers_;
+  RelaySink& sink_;
+  const std::shared_ptr<SharedState> shared_;
   std::future<void> ended_;
   ThreadChecker on_loop_;
-  Bell bell_ GUARDED_BY(on_loop_);
+  Notifier notifier_ GUARDED_BY(on_loop_);
   uint64_t round_ GUARDED_BY(on_loop_) = 1;
   std::map<uint64_t, uint64_t> last_heard_ GUARDED_BY(on_loop_);  // the round, by collector
   bool woken_ GUARDED_BY(on_loop_) = false;

@@ -14,63 +14,63 @@ constexpr std::string_view kRelayMessage = "a message about listeners";
 
 }  // namespace
 
-std::string pack_wish(const Wish& wish) {
+std::string pack_fetch_request(const FetchRequest& request) {
   object::RecordWriter out;
   out.u8(kRelayFormat);
-  out.varint(wish.gatherer);
-  out.varint(wish.buckets.size());
-  for (const std::string& bucket : wish.buckets) out.text(bucket);
-  out.varint(wish.receipts.size());
-  for (const auto& [collector, number] : wish.receipts) {
+  out.varint(request.subscriber);
+  out.varint(request.buckets.size());
+  for (const std::string& bucket : request.buckets) out.text(bucket);
+  out.varint(request.acks.size());
+  for (const auto& [collector, number] : request.acks) {
     out.varint(collector);
     out.varint(number);
   }
   return std::move(out).take();
 }
 
-Result<Wish> unpack_wish(std::string_view text) {
+Result<FetchRequest> unpack_fetch_request(std::string_view text) {
   object::RecordReader in(text);
   TRY(object::read_record_version(in, kRelayFormat, kRelayMessage));
-  Wish wish;
-  wish.gatherer = in.varint();
+  FetchRequest request;
+  request.subscriber = in.varint();
   for (uint64_t left = in.varint(kRelayEntriesMax); left > 0; --left) {
-    wish.buckets.emplace(in.text(text.size()));
+    request.buckets.emplace(in.text(text.size()));
   }
   for (uint64_t left = in.varint(kRelayEntriesMax); left > 0; --left) {
     const uint64_t collector = in.varint();
-    wish.receipts[collector] = in.varint();
+    request.acks[collector] = in.varint();
   }
   if (!in.ok() || !in.at_end()) return object::record_corrupt(kRelayMessage);
-  return wish;
+  return request;
 }
 
-std::string pack_parcel(const Parcel& parcel) {
+std::string pack_batch(const EventBatch& batch) {
   object::RecordWriter out;
   out.u8(kRelayFormat);
-  out.varint(parcel.collector);
-  out.varint(parcel.number);
-  out.text(parcel.events);
-  out.varint(parcel.missed.size());
-  for (const auto& [bucket, count] : parcel.missed) {
+  out.varint(batch.collector);
+  out.varint(batch.number);
+  out.text(batch.events);
+  out.varint(batch.missed.size());
+  for (const auto& [bucket, count] : batch.missed) {
     out.text(bucket);
     out.varint(count);
   }
   return std::move(out).take();
 }
 
-Result<Parcel> unpack_parcel(std::string_view text) {
+Result<EventBatch> unpack_batch(std::string_view text) {
   object::RecordReader in(text);
   TRY(object::read_record_version(in, kRelayFormat, kRelayMessage));
-  Parcel parcel;
-  parcel.collector = in.varint();
-  parcel.number = in.varint();
-  parcel.events = in.text(text.size());
+  EventBatch batch;
+  batch.collector = in.varint();
+  batch.number = in.varint();
+  batch.events = in.text(text.size());
   for (uint64_t left = in.varint(kRelayEntriesMax); left > 0; --left) {
     const std::string bucket(in.text(text.size()));
-    parcel.missed[bucket] = in.varint();
+    batch.missed[bucket] = in.varint();
   }
   if (!in.ok() || !in.at_end()) return object::record_corrupt(kRelayMessage);
-  return parcel;
+  return batch;
 }
 
 // As the row of an event that waits, for a target that does not matter.

@@ -6,17 +6,17 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "common/base/shown.h"
+#include "common/base/escape.h"
 #include "common/codec/json.h"
 #include "common/metrics/metrics.h"
-#include "objstore/events/courier.h"
+#include "objstore/events/dispatcher.h"
 
 namespace strata::events {
 namespace {
 
 constexpr size_t kWarningsMax = 10;
 
-nlohmann::json state_json(const CourierState& state) {
+nlohmann::json state_json(const DispatcherState& state) {
   nlohmann::json targets = nlohmann::json::array();
   for (const TargetState& one : state.targets) {
     targets.push_back({{"target", one.target},
@@ -32,29 +32,29 @@ nlohmann::json state_json(const CourierState& state) {
           {"targets", std::move(targets)}};
 }
 
-Result<nlohmann::json> drop_backlog(Courier& courier, const std::string& body) {
+Result<nlohmann::json> drop_backlog(Dispatcher& dispatcher, const std::string& body) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(body, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const std::string target, codec::json_string(request, "target"));
-  TRY_ASSIGN(const uint64_t dropped, courier.drop(target));
+  TRY_ASSIGN(const uint64_t dropped, dispatcher.drop(target));
   if (dropped == 0) {
-    return Error(Code::kNotFound,
-                 fmt::format("no event waits for {}: see `strata events list`", shown(target)));
+    return Error(Code::kNotFound, fmt::format("no event waits for {}: see `strata events list`",
+                                              escape_text(target)));
   }
   return nlohmann::json{{"target", target}, {"dropped", dropped}};
 }
 
-Result<nlohmann::json> answer_about_events(Courier& courier, const std::string& method,
-                                           std::string_view below, const std::string& body) {
+Result<nlohmann::json> handle_events(Dispatcher& dispatcher, const std::string& method,
+                                     std::string_view below, const std::string& body) {
   if (!below.empty() && below != "/drop" && below != "/retry") {
-    return Error(Code::kNotFound, fmt::format("there is no {}{}", kEventsPath, shown(below)));
+    return Error(Code::kNotFound, fmt::format("there is no {}{}", kEventsPath, escape_text(below)));
   }
   const std::string_view right = below.empty() ? "GET" : "POST";
   if (method != right) {
     return Error(Code::kUnsupported, fmt::format("{}{} takes {}", kEventsPath, below, right));
   }
-  if (below == "/drop") return drop_backlog(courier, body);
-  if (below == "/retry") courier.retry();
-  return state_json(courier.state());
+  if (below == "/drop") return drop_backlog(dispatcher, body);
+  if (below == "/retry") dispatcher.retry();
+  return state_json(dispatcher.state());
 }
 
 std::string warning_of(const TargetState& one, uint64_t limit) {
@@ -68,18 +68,19 @@ std::string warning_of(const TargetState& one, uint64_t limit) {
 
 }  // namespace
 
-front::ControlRoute events_route(Courier& courier) {
-  return [&courier](const std::string& method, const std::string& path, const std::string& body) {
-    const std::string_view below =
-        std::string_view(path).substr(std::string_view(kEventsPath).size());
-    const Result<nlohmann::json> answer = answer_about_events(courier, method, below, body);
-    return answer.ok() ? front::ControlAnswer{200, codec::dump_json(*answer)}
-                       : front::control_error(answer.error());
-  };
+front::ControlRoute events_route(Dispatcher& dispatcher) {
+  return
+      [&dispatcher](const std::string& method, const std::string& path, const std::string& body) {
+        const std::string_view below =
+            std::string_view(path).substr(std::string_view(kEventsPath).size());
+        const Result<nlohmann::json> response = handle_events(dispatcher, method, below, body);
+        return response.ok() ? front::ControlResponse{200, codec::dump_json(*response)}
+                             : front::control_error(response.error());
+      };
 }
 
-void describe_events(const Courier& courier, nlohmann::json& status) {
-  const CourierState state = courier.state();
+void describe_events(const Dispatcher& dispatcher, nlohmann::json& status) {
+  const DispatcherState state = dispatcher.state();
   status["events"] = state_json(state);
   size_t warnings = 0;
   for (const TargetState& one : state.targets) {
@@ -92,25 +93,26 @@ void describe_events(const Courier& courier, nlohmann::json& status) {
   }
 }
 
-void add_event_gauges(const Courier& courier, metrics::Registry& registry) {
-  const auto add = [&](const char* name, const char* help, uint64_t CourierState::* member) {
-    registry.gauge(name, help, {},
-                   [&courier, member] { return static_cast<double>(courier.state().*member); });
+void add_event_gauges(const Dispatcher& dispatcher, metrics::Registry& registry) {
+  const auto add = [&](const char* name, const char* help, uint64_t DispatcherState::* member) {
+    registry.gauge(name, help, {}, [&dispatcher, member] {
+      return static_cast<double>(dispatcher.state().*member);
+    });
   };
-  add("strata_events_waiting", "Events that are not delivered yet.", &CourierState::waiting);
+  add("strata_events_waiting", "Events that are not delivered yet.", &DispatcherState::waiting);
   add("strata_events_backlog_limit", "Events that may wait for one target (--event-backlog).",
-      &CourierState::limit);
+      &DispatcherState::limit);
   add("strata_events_delivered", "Events that targets took since the start.",
-      &CourierState::delivered);
+      &DispatcherState::delivered);
   add("strata_events_failures", "Attempts to deliver that failed since the start.",
-      &CourierState::failures);
+      &DispatcherState::failures);
   add("strata_events_refused_changes", "Changes refused since the start for a full backlog.",
-      &CourierState::refused);
+      &DispatcherState::refused);
   add("strata_events_dropped", "Events that the owner dropped since the start.",
-      &CourierState::dropped);
+      &DispatcherState::dropped);
   registry.gauge("strata_events_largest_backlog", "The most events that wait for one target.", {},
-                 [&courier] {
-                   const CourierState state = courier.state();
+                 [&dispatcher] {
+                   const DispatcherState state = dispatcher.state();
                    uint64_t most = 0;
                    for (const TargetState& one : state.targets) most = std::max(most, one.waiting);
                    return static_cast<double>(most);

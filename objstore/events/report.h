@@ -12,17 +12,17 @@ class Registry;
 
 namespace strata::events {
 
-class Courier;
+class Dispatcher;
 
 inline constexpr const char* kEventsPath = "/v1/events";
 
 // GET: the state. POST .../drop {"target": NAME}, POST .../retry. The dispatcher outlives the
 // route.
-[[nodiscard]] front::ControlRoute events_route(Courier& courier);
+[[nodiscard]] front::ControlRoute events_route(Dispatcher& dispatcher);
 // Adds "events" to the server's status, and to its "warnings" one for each target in trouble.
-void describe_events(const Courier& courier, nlohmann::json& status);
+void describe_events(const Dispatcher& dispatcher, nlohmann::json& status);
 // The dispatcher outlives every scrape.
-void add_event_gauges(const Courier& courier, metrics::Registry& registry);
+void add_event_gauges(const Dispatcher& dispatcher, metrics::Registry& registry);
 
 // Formats the route's response: a line of totals, and one per target with pending events.
 [[nodiscard]] std::string events_text(const nlohmann::json& state);

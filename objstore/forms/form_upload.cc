@@ -25,13 +25,14 @@ Error as_form_error(const Error& error) {
     return {Code::kTooLarge, reason::kFieldsTooLong,
             "Your POST request fields preceding the upload file were too large."};
   }
-  const bool of_wire = error.code == Code::kInvalidArgument || error.code == Code::kTooLarge;
-  return of_wire && error.reason.empty() ? malformed() : error;
+  const bool of_framing = error.code == Code::kInvalidArgument || error.code == Code::kTooLarge;
+  return of_framing && error.reason.empty() ? malformed() : error;
 }
 
 // The parameters of a part's Content-Disposition, of which it has one, with a name.
-Result<http::Fields> disposition_of(const http::Fields& part) {
-  std::optional<http::Fields> said = http::parse_typed_field(part.get("content-disposition"));
+Result<http::Headers> disposition_of(const http::Headers& part) {
+  std::optional<http::Headers> said =
+      http::parse_header_parameters(part.get("content-disposition"));
   if (part.count("content-disposition") != 1 || !said || said->all().front().first != "form-data" ||
       said->get("name").empty()) {
     return malformed();
@@ -79,7 +80,7 @@ async::Task<Status> FormUpload::read_parts() {
       co_return Error(Code::kInvalidArgument, reason::kInvalid,
                       "POST requires exactly one file upload per request.");
     }
-    CO_TRY_ASSIGN(const http::Fields said, disposition_of(parts_.fields()));
+    CO_TRY_ASSIGN(const http::Headers said, disposition_of(parts_.headers()));
     std::string name = ascii_lower(said.get("name"));
     if (name == "file") {
       file_name_ = base_name(said.get("filename"));

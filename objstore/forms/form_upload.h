@@ -45,7 +45,7 @@ class FormUpload final : public async::ByteSource {
 
   // kMalformed; kFieldsTooLong; kInvalid when there is no file.
   [[nodiscard]] async::Task<Status> read_fields();
-  [[nodiscard]] const FormFields& fields() const noexcept { return fields_; }
+  [[nodiscard]] const FormFields& form_fields() const noexcept { return fields_; }
   // The last component of the file's name, as the browser gave it; may be empty.
   [[nodiscard]] const std::string& file_name() const noexcept { return file_name_; }
 

@@ -16,11 +16,11 @@ constexpr size_t kPublishBytesMax = kMiB;  // a request ends with the message th
 // Source: Pub/Sub REST reference, projects.topics.publish.
 class PubsubTopic final : public events::Target {
  public:
-  PubsubTopic(const events::Formats& formats, post::Poster& poster, std::string url)
-      : formats_(formats), poster_(poster), url_(std::move(url)) {}
+  PubsubTopic(const events::Formats& formats, post::HttpClient& http_client, std::string url)
+      : formats_(formats), http_client_(http_client), url_(std::move(url)) {}
 
   async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
-    JsonText out;
+    JsonWriter out;
     out.open().open_list("messages");
     size_t taken = 0;
     for (size_t bytes = 0; taken < notices.size() && bytes < kPublishBytesMax; ++taken) {
@@ -33,29 +33,30 @@ class PubsubTopic final : public events::Target {
     }
     out.close_list().close();
     post::Request request{.url = url_, .body = std::move(out).take()};
-    request.fields.emplace_back("Content-Type", "application/json");
-    Status sent = co_await poster_.deliver(std::move(request));
+    request.headers.emplace_back("Content-Type", "application/json");
+    Status sent = co_await http_client_.deliver(std::move(request));
     co_return events::Delivered{.taken = sent.ok() ? taken : 0, .failure = std::move(sent)};
   }
 
  private:
   const events::Formats& formats_;
-  post::Poster& poster_;
+  post::HttpClient& http_client_;
   const std::string url_;
 };
 
 }  // namespace
 
-void add_notifications(events::Hub& hub, post::Poster& poster, std::string endpoint) {
+void add_notifications(events::Hub& hub, post::HttpClient& http_client, std::string endpoint) {
   hub.formats.add(object::PayloadFormat::kGcs, notification_payload);
-  auto resolve = [&hub, &poster, endpoint = std::move(endpoint)](
+  auto resolve = [&hub, &http_client, endpoint = std::move(endpoint)](
                      std::string_view topic) -> Result<std::shared_ptr<events::Target>> {
     if (endpoint.empty()) {
       return Error(Code::kNotFound, "neither --pubsub-endpoint nor PUBSUB_EMULATOR_HOST is set");
     }
     const std::string url =
         fmt::format("{}/v1/{}:publish", endpoint, codec::uri_encode(topic, false));
-    return std::shared_ptr<events::Target>(std::make_shared<PubsubTopic>(hub.formats, poster, url));
+    return std::shared_ptr<events::Target>(
+        std::make_shared<PubsubTopic>(hub.formats, http_client, url));
   };
   hub.targets.add(std::string(kPubsubScheme), std::move(resolve));
 }

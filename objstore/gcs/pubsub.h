@@ -3,12 +3,12 @@
 
 #include <string>
 
-#include "common/post/poster.h"
+#include "common/post/http_client.h"
 #include "objstore/events/hub.h"
 
 namespace strata::gcs {
 
 // endpoint: "http://HOST:PORT"; empty: there is no Pub/Sub. The HTTP client outlives the delivery.
-void add_notifications(events::Hub& hub, post::Poster& poster, std::string endpoint);
+void add_notifications(events::Hub& hub, post::HttpClient& http_client, std::string endpoint);
 
 }  // namespace strata::gcs

@@ -8,7 +8,7 @@
 #include "common/http/server.h"
 #include "objstore/gcs/call/gunzip_body.h"
 #include "objstore/gcs/request/json.h"
-#include "objstore/gcs/request/related.h"
+#include "objstore/gcs/request/multipart_related.h"
 #include "objstore/object/records/types.h"
 
 namespace strata::gcs {
@@ -22,10 +22,11 @@ async::Task<Result<std::string>> UploadPreview::read_json(const http::RequestHea
                                                           bool multipart) {
   async::ByteSource* source = this;
   std::optional<GunzipBody> unpacked;
-  if (ascii_iequals(head.fields.get("content-encoding"), "gzip")) source = &unpacked.emplace(*this);
+  if (ascii_iequals(head.headers.get("content-encoding"), "gzip"))
+    source = &unpacked.emplace(*this);
   if (!multipart) co_return co_await http::read_all(*source, kPreviewBytesMax);
   CO_TRY_ASSIGN(const std::string boundary,
-                http::boundary_of(head.fields.get("content-type"), "multipart/related"));
+                http::boundary_of(head.headers.get("content-type"), "multipart/related"));
   RelatedBody related(*source, boundary);
   CO_TRY(co_await related.read_head());
   co_return std::string(related.json());

@@ -55,7 +55,7 @@ class ListenStream final : public async::ByteSource {
       CO_TRY(co_await listener.ready());
     } else {
       const Deadline end = Deadline::after(ping_.value_or(kBlankPeriod));
-      const Result<events::Heard> heard = co_await listener.next(end);
+      const Result<events::FeedBatch> heard = co_await listener.next(end);
       if (!heard.ok()) co_return Bytes();
       take(*heard);
     }
@@ -64,7 +64,7 @@ class ListenStream final : public async::ByteSource {
   }
 
  private:
-  void take(const events::Heard& heard) {
+  void take(const events::FeedBatch& heard) {
     for (const events::Event& event : heard.events) {
       // The bucket may have been deleted, and made again by somebody else.
       if (event.bucket_owner == owner_) piece_ += listen_line(event, origin_) + "\n";

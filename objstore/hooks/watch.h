@@ -27,9 +27,9 @@ namespace strata::hooks {
 inline constexpr const char* kWatchesPath = "/v1/watches";
 
 // Both outlive the route.
-[[nodiscard]] front::WaitingRoute watch_route(events::Feed& feed, object::ObjectStore& store);
+[[nodiscard]] front::AsyncControlRoute watch_route(events::Feed& feed, object::ObjectStore& store);
 
-struct WatchWish {
+struct WatchOptions {
   std::string bucket;
   std::string prefix;
   std::string suffix;
@@ -37,7 +37,7 @@ struct WatchWish {
   uint64_t count = 0;               // 0: no end
   uint64_t timeout_ms = 0;          // 0: none
 };
-struct WatchHands {
+struct WatchCallbacks {
   std::function<Result<nlohmann::json>(std::string_view method, const std::string& path,
                                        const std::string& body)>
       ask;
@@ -45,7 +45,7 @@ struct WatchHands {
   std::function<void(std::string_view line)> note;
 };
 // Prints events until the count or the timeout is reached. kTimeout if too few arrived.
-[[nodiscard]] Status follow_watch(const WatchWish& wish, const WatchHands& hands);
+[[nodiscard]] Status follow_watch(const WatchOptions& options, const WatchCallbacks& callbacks);
 // Formats an event as a human-readable line.
 [[nodiscard]] std::string watch_line(const nlohmann::json& event);
 

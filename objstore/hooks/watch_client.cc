@@ -12,39 +12,40 @@ namespace strata::hooks {
 namespace {
 
 // How many events were shown.
-Result<uint64_t> show_watched(const std::string& path, const WatchWish& wish,
-                              const WatchHands& hands) {
-  const Deadline end = wish.timeout_ms == 0
+Result<uint64_t> show_watched(const std::string& path, const WatchOptions& options,
+                              const WatchCallbacks& callbacks) {
+  const Deadline end = options.timeout_ms == 0
                            ? Deadline::never()
-                           : Deadline::after(std::chrono::milliseconds(wish.timeout_ms));
+                           : Deadline::after(std::chrono::milliseconds(options.timeout_ms));
   uint64_t shown = 0;
   while (!end.passed(std::chrono::steady_clock::now())) {
-    TRY_ASSIGN(const nlohmann::json heard, hands.ask("POST", path, ""));
+    TRY_ASSIGN(const nlohmann::json heard, callbacks.ask("POST", path, ""));
     TRY_ASSIGN(const uint64_t missed, codec::json_u64(heard, "missed"));
     for (const nlohmann::json& event : heard.value("events", nlohmann::json::array())) {
-      hands.show(event);
-      if (++shown == wish.count) return shown;
+      callbacks.show(event);
+      if (++shown == options.count) return shown;
     }
-    if (missed > 0) hands.note(fmt::format("{} events came too fast and are left out", missed));
+    if (missed > 0) callbacks.note(fmt::format("{} events came too fast and are left out", missed));
   }
   return shown;
 }
 
 }  // namespace
 
-Status follow_watch(const WatchWish& wish, const WatchHands& hands) {
-  const nlohmann::json body = {{"bucket", wish.bucket},
-                               {"prefix", wish.prefix},
-                               {"suffix", wish.suffix},
-                               {"events", wish.events}};
-  TRY_ASSIGN(const nlohmann::json begun, hands.ask("POST", kWatchesPath, codec::dump_json(body)));
+Status follow_watch(const WatchOptions& options, const WatchCallbacks& callbacks) {
+  const nlohmann::json body = {{"bucket", options.bucket},
+                               {"prefix", options.prefix},
+                               {"suffix", options.suffix},
+                               {"events", options.events}};
+  TRY_ASSIGN(const nlohmann::json begun,
+             callbacks.ask("POST", kWatchesPath, codec::dump_json(body)));
   TRY_ASSIGN(const std::string id, codec::json_string(begun, "id"));
-  hands.note("watching " + wish.bucket);
+  callbacks.note("watching " + options.bucket);
   const std::string path = fmt::format("{}/{}", kWatchesPath, id);
-  TRY_ASSIGN(const uint64_t shown, show_watched(path, wish, hands));
-  (void)hands.ask("DELETE", path, "");  // else it ends by itself
-  if (shown >= wish.count) return {};
-  return Error(Code::kTimeout, fmt::format("{} of {} events came in time", shown, wish.count));
+  TRY_ASSIGN(const uint64_t shown, show_watched(path, options, callbacks));
+  (void)callbacks.ask("DELETE", path, "");  // else it ends by itself
+  if (shown >= options.count) return {};
+  return Error(Code::kTimeout, fmt::format("{} of {} events came in time", shown, options.count));
 }
 
 std::string watch_line(const nlohmann::json& event) {

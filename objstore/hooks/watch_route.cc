@@ -49,17 +49,17 @@ Result<object::EventKinds> watched_kinds(const json& names) {
   return kinds;
 }
 
-Result<object::Subscription> watch_filter(const json& wish) {
+Result<object::Subscription> watch_filter(const json& options) {
   object::Subscription filter;
-  for (const auto& [name, value] : wish.items()) {
+  for (const auto& [name, value] : options.items()) {
     if (name == "bucket" || name == "events") continue;
     if (name != "prefix" && name != "suffix") {
       return bad_watch("a watch has a bucket, a prefix, a suffix and events");
     }
     std::string& part = name == "prefix" ? filter.prefix : filter.suffix;
-    TRY_ASSIGN(part, codec::json_string(wish, name.c_str()));
+    TRY_ASSIGN(part, codec::json_string(options, name.c_str()));
   }
-  TRY_ASSIGN(filter.kinds, watched_kinds(wish.value("events", json())));
+  TRY_ASSIGN(filter.kinds, watched_kinds(options.value("events", json())));
   return filter;
 }
 
@@ -95,15 +95,16 @@ class Watches {
     if (sweeper_.joinable()) sweeper_.join();
   }
 
-  async::Task<front::ControlAnswer> answer(std::string method, std::string path, std::string body) {
+  async::Task<front::ControlResponse> handle(std::string method, std::string path,
+                                             std::string body) {
     const Result<json> told = co_await carry_out(method, path, body);
     if (!told.ok()) co_return front::control_error(told.error());
-    co_return front::ControlAnswer{200, codec::dump_json(*told)};
+    co_return front::ControlResponse{200, codec::dump_json(*told)};
   }
 
  private:
   using Listener = std::unique_ptr<events::Listener>;
-  struct Resting {
+  struct IdleWatch {
     Listener listener;
     SteadyTime since;
   };
@@ -119,9 +120,9 @@ class Watches {
     const std::string id = path.substr(std::string_view(kWatchesPath).size() + 1);
     CO_TRY_ASSIGN(Listener listener, take(id));
     if (method == "DELETE") co_return json::object();
-    events::Listener& ear = *listener;
+    events::Listener& source = *listener;
     const Deadline end = Deadline::after(kWatchWait);
-    CO_TRY_ASSIGN(const events::Heard heard, co_await ear.next(end));
+    CO_TRY_ASSIGN(const events::FeedBatch heard, co_await source.next(end));
     CO_TRY(keep(id, std::move(listener)));
     json told;
     told["events"] = json::array();
@@ -131,13 +132,13 @@ class Watches {
   }
 
   async::Task<Result<json>> begin(const std::string& body) {
-    CO_TRY_ASSIGN(const json wish, codec::parse_json(body, codec::kJsonRequestBytesMax));
-    CO_TRY_ASSIGN(const std::string bucket, codec::json_string(wish, "bucket"));
-    CO_TRY_ASSIGN(object::Subscription filter, watch_filter(wish));
+    CO_TRY_ASSIGN(const json options, codec::parse_json(body, codec::kJsonRequestBytesMax));
+    CO_TRY_ASSIGN(const std::string bucket, codec::json_string(options, "bucket"));
+    CO_TRY_ASSIGN(object::Subscription filter, watch_filter(options));
     CO_TRY(co_await store_.bucket(bucket));
     CO_TRY_ASSIGN(Listener listener, feed_.listen(bucket, std::move(filter)));
-    events::Listener& ear = *listener;
-    CO_TRY(co_await ear.ready());
+    events::Listener& source = *listener;
+    CO_TRY(co_await source.ready());
     const std::string id = fmt::format("{:016x}", SystemRandom().below(UINT64_MAX));
     CO_TRY(keep(id, std::move(listener)));
     json told;
@@ -178,7 +179,7 @@ class Watches {
   events::Feed& feed_;
   object::ObjectStore& store_;
   Mutex mutex_;
-  std::map<std::string, Resting> resting_ GUARDED_BY(mutex_);
+  std::map<std::string, IdleWatch> resting_ GUARDED_BY(mutex_);
   bool ending_ GUARDED_BY(mutex_) = false;
   std::condition_variable ended_;
   std::thread sweeper_ GUARDED_BY(mutex_);
@@ -186,10 +187,10 @@ class Watches {
 
 }  // namespace
 
-front::WaitingRoute watch_route(events::Feed& feed, object::ObjectStore& store) {
+front::AsyncControlRoute watch_route(events::Feed& feed, object::ObjectStore& store) {
   return [watches = std::make_shared<Watches>(feed, store)](std::string method, std::string path,
                                                             std::string body) {
-    return watches->answer(std::move(method), std::move(path), std::move(body));
+    return watches->handle(std::move(method), std::move(path), std::move(body));
   };
 }
 

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "common/base/parse.h"
-#include "common/base/typed.h"
-#include "common/post/poster.h"
+#include "common/base/user_input.h"
+#include "common/post/http_client.h"
 
 namespace strata::hooks {
 namespace {
@@ -32,7 +32,7 @@ Result<std::pair<std::string, std::string>> split_at_id(std::string_view text,
   return std::pair(std::string(text.substr(0, equals)), std::string(text.substr(equals + 1)));
 }
 
-bool fits_in_a_field(std::string_view token) {
+bool fits_in_a_header(std::string_view token) {
   return std::ranges::all_of(token, [](char c) { return c >= ' ' && c <= '~'; });
 }
 
@@ -65,7 +65,7 @@ Status add_webhook_tokens(Webhooks& into, std::string_view text) {
     TRY_ASSIGN(const auto named, split_at_id(trim_lines(line), "TOKEN"));
     const auto webhook = into.find(named.first);
     // What stands before a '=' may be the token itself, in base64.
-    if (webhook == into.end() || !fits_in_a_field(named.second)) {
+    if (webhook == into.end() || !fits_in_a_header(named.second)) {
       return Error(Code::kInvalidArgument,
                    "write ID=TOKEN, with the ID of a --webhook and a token of printable ASCII");
     }
@@ -102,7 +102,7 @@ MinioWebhooks minio_webhooks(const std::map<std::string, std::string, std::less<
       used.insert(given->first);
     }
     if (!is_webhook_id(id) || !post::parse_url(webhook.url).ok() ||
-        !fits_in_a_field(webhook.token) || found.webhooks.size() == kWebhooksMax) {
+        !fits_in_a_header(webhook.token) || found.webhooks.size() == kWebhooksMax) {
       continue;
     }
     found.webhooks.emplace(id, std::move(webhook));

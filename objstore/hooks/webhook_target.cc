@@ -13,8 +13,8 @@ constexpr std::chrono::seconds kWebhookTurn{1};
 
 class WebhookTarget final : public events::Target {
  public:
-  WebhookTarget(Webhook webhook, const events::Formats& formats, post::Poster& poster)
-      : webhook_(std::move(webhook)), formats_(formats), poster_(poster) {}
+  WebhookTarget(Webhook webhook, const events::Formats& formats, post::HttpClient& http_client)
+      : webhook_(std::move(webhook)), formats_(formats), http_client_(http_client) {}
 
   async::Task<events::Delivered> deliver(std::span<const events::Notice> notices) override {
     const Deadline end = Deadline::after(kWebhookTurn);
@@ -32,33 +32,33 @@ class WebhookTarget final : public events::Target {
   async::Task<Status> send(const events::Notice& notice) {
     CO_TRY_ASSIGN(events::Payload payload, formats_.render(notice));
     post::Request request{.url = webhook_.url,
-                          .fields = std::move(payload.attributes),
+                          .headers = std::move(payload.attributes),
                           .body = std::move(payload.body),
                           .client_certificate = webhook_.client_certificate,
                           .client_key = webhook_.client_key};
-    request.fields.emplace_back("Content-Type", "application/json");
-    request.fields.emplace_back("User-Agent", "Strata");
+    request.headers.emplace_back("Content-Type", "application/json");
+    request.headers.emplace_back("User-Agent", "Strata");
     if (!webhook_.token.empty()) {
       // As MinIO: a token of two words names its own scheme.
       const bool has_scheme = webhook_.token.find(' ') != std::string::npos;
-      request.fields.emplace_back("Authorization", (has_scheme ? "" : "Bearer ") + webhook_.token);
+      request.headers.emplace_back("Authorization", (has_scheme ? "" : "Bearer ") + webhook_.token);
     }
-    Status sent = co_await poster_.deliver(std::move(request));
+    Status sent = co_await http_client_.deliver(std::move(request));
     co_return sent;
   }
 
   const Webhook webhook_;
   const events::Formats& formats_;
-  post::Poster& poster_;
+  post::HttpClient& http_client_;
 };
 
 }  // namespace
 
 events::Targets::Resolver webhook_resolver(const Webhooks& webhooks, const events::Formats& formats,
-                                           post::Poster& poster) {
+                                           post::HttpClient& http_client) {
   std::map<std::string, std::shared_ptr<events::Target>, std::less<>> targets;
   for (const auto& [id, webhook] : webhooks) {
-    targets[id] = std::make_shared<WebhookTarget>(webhook, formats, poster);
+    targets[id] = std::make_shared<WebhookTarget>(webhook, formats, http_client);
   }
   return [all =
               std::move(targets)](std::string_view id) -> Result<std::shared_ptr<events::Target>> {

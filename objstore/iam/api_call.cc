@@ -201,7 +201,7 @@ Result<Document> need_document(const ApiCall& call, std::string_view parameter,
     return error(code::kLimitExceeded,
                  "Cannot exceed quota for PolicySize: " + std::to_string(bytes_max));
   }
-  Result<Document> document = read_document(access::kept_text(text), kind);
+  Result<Document> document = read_document(access::stored_policy_text(text), kind);
   if (!document.ok()) {
     return error(code::kMalformedPolicyDocument, document.error().message);
   }

@@ -41,7 +41,7 @@ using Parameters = std::map<std::string, std::string, std::less<>>;
 struct ApiCall {
   const Parameters& parameters;
   const access::Caller& caller;
-  const access::RequestFacts& facts;
+  const access::RequestInfo& request_info;
   io::WallTime now;
   RandomSource& random;  // cryptographically secure
   const State& state;    // of a changing operation: the draft itself

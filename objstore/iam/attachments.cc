@@ -7,9 +7,9 @@ namespace strata::iam {
 namespace {
 
 // A user, group or role, and which of them it is.
-struct HolderOf {
+struct TypedIdentity {
   std::string_view kind;
-  const Holder* entity = nullptr;
+  const Identity* entity = nullptr;
 };
 
 template <typename Entity>
@@ -34,7 +34,7 @@ Status detach(ApiCall& call, Entity holder) {
   return {};
 }
 
-Status list_attached(ApiCall& call, const Holder& holder) {
+Status list_attached(ApiCall& call, const Identity& holder) {
   const std::string* prefix = call.find("PathPrefix");
   std::vector<std::string> arns;
   for (const std::string& arn : holder.attached) {
@@ -98,7 +98,7 @@ Status list_entities_for_policy(ApiCall& call) {
   const std::string* usage = call.find("PolicyUsageFilter");
   TRY(check_usage_filter(usage));
   const std::string* prefix = call.find("PathPrefix");
-  std::vector<HolderOf> holders;
+  std::vector<TypedIdentity> holders;
   const auto collect = [&](std::string_view kind, const auto& entities) {
     if ((filter != nullptr && *filter != kind) || (usage != nullptr && *usage == kBoundaryUsage)) {
       return;
@@ -115,7 +115,7 @@ Status list_entities_for_policy(ApiCall& call) {
   collect("User", of_account(state.users, rows::user(call.account(), "")));
   std::vector<std::string> names;
   names.reserve(holders.size());
-  for (const HolderOf& holder : holders) {
+  for (const TypedIdentity& holder : holders) {
     names.push_back(std::string(holder.kind) + "/" + ascii_lower(holder.entity->name));
   }
   TRY_ASSIGN(const Page page, page_of(call, names));

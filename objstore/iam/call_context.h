@@ -13,9 +13,9 @@ namespace strata::iam {
 class CallContext final : public access::GlobalContext {
  public:
   // tags: the target resource's tags, or null. The arguments outlive this.
-  CallContext(const access::Principal& who, const access::RequestFacts& facts,
+  CallContext(const access::Principal& who, const access::RequestInfo& request_info,
               const Parameters& parameters, const Tags* tags)
-      : GlobalContext(who, facts), parameters_(parameters), tags_(tags) {}
+      : GlobalContext(who, request_info), parameters_(parameters), tags_(tags) {}
 
   [[nodiscard]] Values find(std::string_view key) const override;
 

@@ -17,17 +17,17 @@ constexpr Duration kReadAgainAfter = std::chrono::milliseconds(200);
 
 Directory::Directory(replica::Store& store, OwnerKey owner)
     : store_(store), owner_(std::move(owner)) {
-  show(std::make_shared<State>());
-  if (replica::Gateways* const others = store.gateways()) {
-    others->answer(std::string(kTopic),
-                   [this](std::string edition) { return read_again(std::move(edition)); });
+  publish(std::make_shared<State>());
+  if (replica::Coordinator* const others = store.coordinator()) {
+    others->subscribe(std::string(kTopic),
+                      [this](std::string revision) { return read_again(std::move(revision)); });
   }
 }
 
 Directory::~Directory() {
   ending_ = true;
-  if (replica::Gateways* const others = store_.gateways()) {
-    others->answer(std::string(kTopic), nullptr);
+  if (replica::Coordinator* const others = store_.coordinator()) {
+    others->subscribe(std::string(kTopic), nullptr);
   }
 }
 
@@ -40,7 +40,7 @@ std::shared_ptr<const State> Directory::state() const {
   return view()->state;
 }
 
-void Directory::show(std::shared_ptr<const State> state) {
+void Directory::publish(std::shared_ptr<const State> state) {
   auto next = std::make_shared<View>();
   next->credentials = index_credentials(*state);
   const access::Caller owner = access::Caller::of(root_principal(*state, owner_.account));
@@ -70,8 +70,8 @@ async::Task<Result<Directory::Rows>> Directory::read_rows() {
     request.placement = std::string(kPlacement);
     CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await store_.scan(std::move(request)));
     for (const replica::Row& row : found) {
-      if (row.key == kEditionRow) {
-        rows.edition = row;
+      if (row.key == kRevisionRow) {
+        rows.revision = row;
         continue;
       }
       CO_TRY(rows.state->load(std::string_view(row.key).substr(1), row.value));
@@ -82,30 +82,30 @@ async::Task<Result<Directory::Rows>> Directory::read_rows() {
   co_return std::move(rows);
 }
 
-async::Task<Result<std::optional<replica::Row>>> Directory::show_rows() {
+async::Task<Result<std::optional<replica::Row>>> Directory::publish_rows() {
   CO_TRY_ASSIGN(Rows rows, co_await read_rows());
-  show(std::move(rows.state));
-  edition_ = rows.edition ? rows.edition->value : std::string();
+  publish(std::move(rows.state));
+  revision_ = rows.revision ? rows.revision->value : std::string();
   uncertain_ = false;
-  co_return std::move(rows.edition);
+  co_return std::move(rows.revision);
 }
 
 async::Task<Status> Directory::load() {
   // Peers may already trigger reloads, and this read must not overwrite a newer one.
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
-  CO_TRY(co_await show_rows());
+  CO_TRY(co_await publish_rows());
   co_return Status();
 }
 
-async::Task<void> Directory::read_again(std::string edition) {
+async::Task<void> Directory::read_again(std::string revision) {
   // Wait for any local change, whose read may predate the peer's commit.
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
-  if (!edition.empty() && edition == edition_) co_return;
+  if (!revision.empty() && revision == revision_) co_return;
   // The peer that made the change waits for this reply, so do not return before the change is in
   // effect here.
-  const Deadline end = Deadline::after(replica::kLeasePatience);
+  const Deadline end = Deadline::after(replica::kLeaseWaitMax);
   while (true) {
-    const Result<std::optional<replica::Row>> loaded = co_await show_rows();
+    const Result<std::optional<replica::Row>> loaded = co_await publish_rows();
     if (loaded.ok()) co_return;
     log::error("directory.load", {{"error", loaded.error().to_string()}});
     // kClosed: disconnected from the store. Reconnecting triggers another reload.
@@ -118,31 +118,31 @@ async::Task<void> Directory::read_again(std::string edition) {
 }
 
 async::Task<Status> Directory::change(Edit edit) {
-  replica::Gateways* const others = store_.gateways();
+  replica::Coordinator* const others = store_.coordinator();
   std::unique_ptr<replica::Lease> lease;
   if (others != nullptr) {
     // Take the lease before the lock, which is needed to reply to peers.
     CO_TRY_ASSIGN(lease, co_await replica::wait_for_lease(*others, std::string(kTopic)));
   }
   const async::KeyMutex::Guard alone = co_await changing_.lock("directory");
-  std::optional<replica::Row> edition;
+  std::optional<replica::Row> revision;
   if (uncertain_ || others != nullptr) {
-    CO_TRY_ASSIGN(edition, co_await show_rows());
+    CO_TRY_ASSIGN(revision, co_await publish_rows());
   }
   auto draft = std::make_shared<State>(*state());
   Status edited = edit(*draft);
-  if (edited.ok()) CO_TRY(co_await commit(std::move(draft), std::move(edition)));
+  if (edited.ok()) CO_TRY(co_await commit(std::move(draft), std::move(revision)));
   // The change must be in effect on all peers on return. Notify them even if nothing changed: this
   // may retry a change whose process died between committing and notifying.
   if (others == nullptr) co_return edited;
   std::string topic(kTopic);
-  std::string now = edition_;
+  std::string now = revision_;
   CO_TRY(co_await others->call(std::move(topic), std::move(now)));
   co_return edited;
 }
 
 async::Task<Status> Directory::commit(std::shared_ptr<State> draft,
-                                      std::optional<replica::Row> edition) {
+                                      std::optional<replica::Row> revision) {
   replica::Mutation mutation;
   mutation.placement = std::string(kPlacement);
   for (auto& [key, value] : draft->take_changes()) {
@@ -156,16 +156,16 @@ async::Task<Status> Directory::commit(std::shared_ptr<State> draft,
   }
   if (mutation.puts.empty() && mutation.deletes.empty()) co_return Status();
   std::string next_edition;
-  if (store_.gateways() != nullptr) {
+  if (store_.coordinator() != nullptr) {
     next_edition = std::to_string(store_.next_stamp().value());
-    mutation.seen.push_back({std::string(kEditionRow), std::move(edition)});
-    mutation.puts.push_back({std::string(kEditionRow), next_edition});
+    mutation.seen.push_back({std::string(kRevisionRow), std::move(revision)});
+    mutation.puts.push_back({std::string(kRevisionRow), next_edition});
   }
   uncertain_ = true;
   CO_TRY(co_await store_.commit(std::move(mutation)));
   uncertain_ = false;
-  show(std::move(draft));
-  edition_ = std::move(next_edition);
+  publish(std::move(draft));
+  revision_ = std::move(next_edition);
   co_return Status();
 }
 

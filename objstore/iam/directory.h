@@ -34,7 +34,7 @@ namespace strata::iam {
 inline constexpr char kRowKind = 'i';
 inline constexpr std::string_view kPlacement = "strata:directory";
 // In a store shared by several servers, this row gets a new value with every change.
-inline constexpr std::string_view kEditionRow = "i=";
+inline constexpr std::string_view kRevisionRow = "i=";
 
 // The owner account from the server's options. Neither it nor its keys are stored.
 struct OwnerKey {
@@ -80,25 +80,25 @@ class Directory final : public access::CredentialSource {
     CredentialIndex credentials;
   };
   [[nodiscard]] std::shared_ptr<const View> view() const;
-  void show(std::shared_ptr<const State> state);
+  void publish(std::shared_ptr<const State> state);
   struct Rows {
     std::shared_ptr<State> state;
-    std::optional<replica::Row> edition;
+    std::optional<replica::Row> revision;
   };
   [[nodiscard]] async::Task<Result<Rows>> read_rows();
   // Both require changing_ to be held. The Row is the revision row.
-  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> show_rows();
+  [[nodiscard]] async::Task<Result<std::optional<replica::Row>>> publish_rows();
   [[nodiscard]] async::Task<Status> commit(std::shared_ptr<State> draft,
-                                           std::optional<replica::Row> edition);
+                                           std::optional<replica::Row> revision);
   // Reloads after a peer has seen or made that revision. Empty: anything may have changed.
-  [[nodiscard]] async::Task<void> read_again(std::string edition);
+  [[nodiscard]] async::Task<void> read_again(std::string revision);
 
   replica::Store& store_;
   const OwnerKey owner_;
   async::KeyMutex changing_;
   std::atomic<bool> ending_{false};
   bool uncertain_ = false;  // held by changing_: a commit failed, so the rows have to be read again
-  std::string edition_;     // held by changing_: of the published state
+  std::string revision_;    // held by changing_: of the published state
   mutable Mutex mutex_;
   std::shared_ptr<const View> view_ GUARDED_BY(mutex_);
 };

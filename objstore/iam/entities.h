@@ -57,7 +57,7 @@ struct Account {
 };
 
 // The common part of users, groups and roles: a name and policies.
-struct Holder {
+struct Identity {
   std::string account;
   std::string name;
   std::string path = "/";
@@ -67,7 +67,7 @@ struct Holder {
   std::set<std::string> attached;                   // ARNs of managed policies
 };
 
-struct User : Holder {
+struct User : Identity {
   Tags tags;
   std::vector<AccessKey> keys;
   std::set<std::string> groups;  // names, in lower case
@@ -80,9 +80,9 @@ struct User : Holder {
 [[nodiscard]] std::string_view account_of_root(const User& user) noexcept;
 inline constexpr const char* kRootKeysUser = "root";
 
-struct UserGroup : Holder {};
+struct UserGroup : Identity {};
 
-struct Role : Holder {
+struct Role : Identity {
   Tags tags;
   Document trust;
   std::string description;

@@ -39,7 +39,7 @@ AccessKey read_key(const Json& json) {
           json.at("active").get<bool>(), json.at("created_ms").get<int64_t>()};
 }
 
-Json holder_json(const Holder& holder) {
+Json holder_json(const Identity& holder) {
   Json json = {{"account", holder.account},
                {"name", holder.name},
                {"path", holder.path},
@@ -51,7 +51,7 @@ Json holder_json(const Holder& holder) {
   return json;
 }
 
-Status read_holder(const Json& json, Holder& into) {
+Status read_holder(const Json& json, Identity& into) {
   into.account = json.at("account").get<std::string>();
   into.name = json.at("name").get<std::string>();
   into.path = json.at("path").get<std::string>();

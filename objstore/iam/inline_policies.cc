@@ -15,7 +15,7 @@ constexpr Kind kUser{"UserName", kUserInlineBytesMax};
 constexpr Kind kGroup{"GroupName", kGroupInlineBytesMax};
 constexpr Kind kRole{"RoleName", kRoleInlineBytesMax};
 
-Status put_policy(ApiCall& call, Holder& holder, const Kind& kind) {
+Status put_policy(ApiCall& call, Identity& holder, const Kind& kind) {
   TRY_ASSIGN(const std::string name, call.need_name("PolicyName", kPolicyNameBytesMax));
   size_t others = 0;
   for (const auto& [other, document] : holder.inline_policies) {
@@ -28,7 +28,7 @@ Status put_policy(ApiCall& call, Holder& holder, const Kind& kind) {
 }
 
 Result<std::map<std::string, Document>::const_iterator> find_inline_policy(const ApiCall& call,
-                                                                           const Holder& holder) {
+                                                                           const Identity& holder) {
   TRY_ASSIGN(const std::string name, call.need_name("PolicyName", kPolicyNameBytesMax));
   const auto found = holder.inline_policies.find(name);
   if (found == holder.inline_policies.end()) {
@@ -38,14 +38,14 @@ Result<std::map<std::string, Document>::const_iterator> find_inline_policy(const
   return found;
 }
 
-Status get_inline(ApiCall& call, const Holder& holder, const Kind& kind) {
+Status get_inline(ApiCall& call, const Identity& holder, const Kind& kind) {
   TRY_ASSIGN(const auto found, find_inline_policy(call, holder));
   call.xml.element(kind.name_element, holder.name).element("PolicyName", found->first);
   call.xml.element("PolicyDocument", codec::uri_encode(found->second.text, true));
   return {};
 }
 
-Status list_inline(ApiCall& call, const Holder& holder) {
+Status list_inline(ApiCall& call, const Identity& holder) {
   std::vector<std::string> names;
   names.reserve(holder.inline_policies.size());
   for (const auto& [name, document] : holder.inline_policies) names.push_back(name);

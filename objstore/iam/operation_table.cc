@@ -139,7 +139,7 @@ std::string arn_of(const access::Caller& caller, std::string_view type, std::str
   return arn;
 }
 
-std::string_view path_of(const Holder* holder, const Parameters& parameters) {
+std::string_view path_of(const Identity* holder, const Parameters& parameters) {
   return holder != nullptr ? std::string_view(holder->path) : parameter(parameters, "Path");
 }
 

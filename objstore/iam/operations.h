@@ -86,7 +86,7 @@ inline constexpr std::string_view kBoundaryUsage = "PermissionsBoundary";
 [[nodiscard]] Status untag_policy(ApiCall& call);
 [[nodiscard]] Status list_policy_tags(ApiCall& call);
 
-// absent.cc
+// empty_listings.cc
 [[nodiscard]] Status list_instance_profiles(ApiCall& call);
 [[nodiscard]] Status list_instance_profiles_for_role(ApiCall& call);
 [[nodiscard]] Status list_account_aliases(ApiCall& call);

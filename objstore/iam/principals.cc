@@ -18,7 +18,7 @@ std::string policy_of(std::string_view what, std::string_view name, std::string_
   return text;
 }
 
-void add_policies(const State& state, const Holder& holder, const std::string& whose,
+void add_policies(const State& state, const Identity& holder, const std::string& whose,
                   std::vector<access::NamedPolicy>& into) {
   for (const auto& [name, document] : holder.inline_policies) {
     into.push_back({policy_of("inline policy ", name, whose), document.policy});

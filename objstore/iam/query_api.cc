@@ -22,18 +22,18 @@ std::string_view namespace_of(QueryService service) {
 }
 
 // Adds account and time. IAM calls get the region of IAM's single global endpoint.
-access::RequestFacts facts_of_call(access::RequestFacts facts, QueryService service,
-                                   const access::Caller& caller, io::WallTime now) {
+access::RequestInfo request_info_of_call(access::RequestInfo request_info, QueryService service,
+                                         const access::Caller& caller, io::WallTime now) {
   constexpr std::string_view kGlobalRegion = "us-east-1";
-  if (service == QueryService::kIam) facts.region = kGlobalRegion;
-  facts.resource_account = caller.account;
-  facts.now_ms = now.time_since_epoch().count();
-  return facts;
+  if (service == QueryService::kIam) request_info.region = kGlobalRegion;
+  request_info.resource_account = caller.account;
+  request_info.now_ms = now.time_since_epoch().count();
+  return request_info;
 }
 
 Status check_allowed(const QueryOperation& operation, const access::Caller& caller,
                      const Parameters& parameters, const State& state,
-                     const access::RequestFacts& facts) {
+                     const access::RequestInfo& request_info) {
   if (caller.is_anonymous()) {
     return Error(Code::kPermissionDenied, "MissingAuthenticationToken",
                  "Request is missing Authentication Token");
@@ -46,7 +46,7 @@ Status check_allowed(const QueryOperation& operation, const access::Caller& call
   if (operation.for_everybody) return {};
   const std::string resource = resource_of(operation, caller, parameters, state);
   const Tags* const tags = tags_of_resource(operation, caller, parameters, state);
-  const CallContext context(*caller.principal, facts, parameters, tags);
+  const CallContext context(*caller.principal, request_info, parameters, tags);
   const std::string action =
       (operation.service == QueryService::kIam ? "iam:" : "sts:") + std::string(operation.name);
   const access::Decision decision = access::authorize_own(caller, action, resource, context);
@@ -126,13 +126,13 @@ QueryService service_of(const Parameters& parameters) noexcept {
                                                                              : QueryService::kIam;
 }
 
-front::WireError to_wire(const Error& failure) {
+front::ApiError to_api_error(const Error& failure) {
   const int status = http_status_of(failure);
   return {status, code_of(failure, status),
           status >= 500 ? "The request could not be carried out." : failure.message};
 }
 
-std::string render_error(QueryService service, const front::WireError& failure,
+std::string render_error(QueryService service, const front::ApiError& failure,
                          std::string_view request_id) {
   codec::XmlWriter xml("ErrorResponse", namespace_of(service));
   xml.open("Error").element("Type", failure.status >= 500 ? "Receiver" : "Sender");
@@ -156,10 +156,10 @@ async::Task<Status> QueryApi::make_account(std::string id) {
   co_return made.error();
 }
 
-async::Task<Result<std::string>> QueryApi::answer(const Parameters& parameters,
+async::Task<Result<std::string>> QueryApi::handle(const Parameters& parameters,
                                                   const access::Caller& caller,
                                                   const std::string& request_id,
-                                                  const access::RequestFacts& connection) {
+                                                  const access::RequestInfo& connection) {
   const auto action = parameters.find("Action");
   if (action == parameters.end()) {
     co_return error("MissingAction", "The request names no Action.");
@@ -173,14 +173,15 @@ async::Task<Result<std::string>> QueryApi::answer(const Parameters& parameters,
   }
   CO_TRY(refuse_unserved(parameters));
   const io::WallTime now = clock_.wall_now();
-  const access::RequestFacts facts = facts_of_call(connection, operation->service, caller, now);
+  const access::RequestInfo request_info =
+      request_info_of_call(connection, operation->service, caller, now);
   const std::string name(operation->name);
   std::string body;
   const auto run = [&](const State& state, State* draft) -> Status {
-    TRY(check_allowed(*operation, caller, parameters, state, facts));
+    TRY(check_allowed(*operation, caller, parameters, state, request_info));
     codec::XmlWriter xml(name + "Response", namespace_of(operation->service));
     if (operation->has_result) xml.open(name + "Result");
-    ApiCall call{parameters, caller, facts, now, random_, state, draft, xml, any_role_};
+    ApiCall call{parameters, caller, request_info, now, random_, state, draft, xml, any_role_};
     call.clock_offset = io::offset_of(clock_);
     TRY(operation->run(call));
     if (operation->has_result) xml.close();

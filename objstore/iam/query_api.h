@@ -8,7 +8,7 @@
 
 #include "common/async/task.h"
 #include "common/base/random.h"
-#include "common/front/answer.h"
+#include "common/front/response.h"
 #include "common/io/clock.h"
 #include "objstore/iam/api_call.h"
 #include "objstore/iam/directory.h"
@@ -22,8 +22,8 @@ enum class QueryService : uint8_t { kIam, kSts };
 [[nodiscard]] QueryService service_of(const Parameters& parameters) noexcept;
 
 // Maps an error from any library to its IAM code, and renders the error document.
-[[nodiscard]] front::WireError to_wire(const Error& failure);
-[[nodiscard]] std::string render_error(QueryService service, const front::WireError& failure,
+[[nodiscard]] front::ApiError to_api_error(const Error& failure);
+[[nodiscard]] std::string render_error(QueryService service, const front::ApiError& failure,
                                        std::string_view request_id);
 
 class QueryApi {
@@ -40,10 +40,10 @@ class QueryApi {
   // Runs an authenticated call and returns its XML response. Authorization happens here, against
   // the same state that the call modifies. connection: transport and region, for policy conditions.
   // The arguments outlive the task.
-  [[nodiscard]] async::Task<Result<std::string>> answer(const Parameters& parameters,
+  [[nodiscard]] async::Task<Result<std::string>> handle(const Parameters& parameters,
                                                         const access::Caller& caller,
                                                         const std::string& request_id,
-                                                        const access::RequestFacts& connection);
+                                                        const access::RequestInfo& connection);
 
  private:
   Directory& directory_;

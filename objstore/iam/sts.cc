@@ -133,9 +133,9 @@ const Role* find_role(const State& state, const std::string& arn) {
 // kAssumeRole, and to pass tags kTagSession too.
 Status check_trust(const ApiCall& call, const Role& role, const std::string& arn,
                    std::string_view action) {
-  access::RequestFacts facts = call.facts;
-  facts.resource_account = role.account;
-  const CallContext context(*call.caller.principal, facts, call.parameters, &role.tags);
+  access::RequestInfo request_info = call.request_info;
+  request_info.resource_account = role.account;
+  const CallContext context(*call.caller.principal, request_info, call.parameters, &role.tags);
   const access::NamedPolicy trust{"trust policy of " + role.name, role.trust.policy};
   access::ResourceSide side;
   side.account = role.account;
@@ -144,8 +144,8 @@ Status check_trust(const ApiCall& call, const Role& role, const std::string& arn
       access::evaluate(*call.caller.principal, {action, arn, &context}, side);
   // Being of the same account is not enough: the role has to trust somebody.
   if (!decision.allowed ||
-      access::ask_policy(trust, *call.caller.principal, {action, arn, &context}).says !=
-          access::Says::kAllow) {
+      access::evaluate_policy(trust, *call.caller.principal, {action, arn, &context}).effect !=
+          access::PolicyEffect::kAllow) {
     return may_not_assume(call, arn, action);
   }
   return {};
@@ -192,7 +192,7 @@ Session callers_session(ApiCall& call, uint64_t seconds) {
 }
 
 access::Decision ask_own(const ApiCall& call, std::string_view action, std::string_view arn) {
-  const CallContext context(*call.caller.principal, call.facts, call.parameters, nullptr);
+  const CallContext context(*call.caller.principal, call.request_info, call.parameters, nullptr);
   return access::authorize_own(call.caller, action, arn, context);
 }
 

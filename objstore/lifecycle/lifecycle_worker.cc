@@ -50,8 +50,8 @@ bool tells_of_restores(const object::BucketInfo& bucket) {
 }
 
 // Restores complete and expire by the clock alone. Recording that in the version raises the event.
-async::Task<Status> note_restore(object::ObjectStore& store, object::VersionName name,
-                                 object::Restore seen, object::EventKind kind) {
+async::Task<Status> record_restore(object::ObjectStore& store, object::VersionName name,
+                                   object::Restore seen, object::EventKind kind) {
   object::UpdateRequest update;
   update.name = std::move(name);
   update.cause = object::lifecycle_cause();
@@ -75,11 +75,11 @@ async::Task<Status> tell_of_restore(object::ObjectStore& store, std::string buck
     co_return Status();
   const object::VersionName name{std::move(bucket), info.key, info.version_id};
   if (restore.ready != object::kRestoreAnnounced) {
-    CO_TRY(co_await note_restore(store, name, restore, object::EventKind::kRestoreCompleted));
+    CO_TRY(co_await record_restore(store, name, restore, object::EventKind::kRestoreCompleted));
     restore.ready = object::kRestoreAnnounced;
   }
   if (now >= restore.until) {
-    CO_TRY(co_await note_restore(store, name, restore, object::EventKind::kRestoreExpired));
+    CO_TRY(co_await record_restore(store, name, restore, object::EventKind::kRestoreExpired));
   }
   co_return Status();
 }
@@ -101,7 +101,7 @@ LifecycleWorker::LifecycleWorker(object::ObjectStore& store, const io::Clock& cl
 
 void LifecycleWorker::begin_pass() {
   in_pass_ = true;
-  place_ = Place::kBetweenBuckets;
+  phase_ = Phase::kBetweenBuckets;
   bucket_.clear();
   const MutexLock lock(mutex_);
   shown_.done = 0;
@@ -146,11 +146,11 @@ bool LifecycleWorker::take_configuration(const object::BucketInfo& bucket) {
   return restores_ || !configuration_.rules.empty() || !conditions_.rules.empty();
 }
 
-settings::Due LifecycleWorker::due_for(const settings::VersionFacts& facts) const {
+settings::Due LifecycleWorker::due_for(const settings::VersionInfo& candidate) const {
   const settings::Time now = clock_.wall_now();
-  const settings::Due due = settings::due_now(configuration_, facts, now, day_);
+  const settings::Due due = settings::due_now(configuration_, candidate, now, day_);
   if (due.action != DueAction::kNothing && due.action != DueAction::kTransition) return due;
-  const settings::Due other = settings::due_now(conditions_, facts, now, day_);
+  const settings::Due other = settings::due_now(conditions_, candidate, now, day_);
   return other.action == DueAction::kNothing ? due : other;
 }
 
@@ -163,12 +163,12 @@ async::Task<Result<bool>> LifecycleWorker::find_bucket() {
     const bool has_rules = take_configuration(bucket);
     if (!has_rules && bucket.settings->find(BucketSetting::kSoftDelete) == nullptr) continue;
     bucket_ = bucket.name;
-    place_ = has_rules ? Place::kVersions : Place::kSoftDeleted;
+    phase_ = has_rules ? Phase::kVersions : Phase::kSoftDeleted;
     key_marker_.clear();
     version_marker_.clear();
     upload_marker_.clear();
     generation_marker_ = 0;
-    held_.reset();
+    pending_.reset();
     last_key_.clear();
     newer_noncurrent_ = newer_objects_ = 0;
     co_return true;
@@ -231,27 +231,27 @@ async::Task<Status> LifecycleWorker::act(const object::ObjectInfo& info, bool la
   co_return removed.ok() ? Status() : Status(std::move(removed).error());
 }
 
-async::Task<Status> LifecycleWorker::judge(Held held, bool only_version) {
-  const object::ObjectInfo& info = held.version.info;
+async::Task<Status> LifecycleWorker::evaluate(PendingVersion pending, bool only_version) {
+  const object::ObjectInfo& info = pending.version.info;
   if (restores_ && info.extras.restore) {
     CO_TRY(co_await tell_of_restore(store_, bucket_, info, clock_.wall_now()));
   }
-  settings::VersionFacts facts;
-  facts.key = info.key;
-  facts.size_bytes = info.size_bytes;
-  facts.modified = info.modified;
-  facts.tags = info.extras.tags;
-  facts.storage_class = info.attributes.storage_class;
-  facts.current = held.version.latest;
-  facts.delete_marker = info.delete_marker;
-  facts.only_version = only_version;
-  facts.noncurrent_since = held.noncurrent_since;
-  facts.newer_noncurrent_versions = held.newer_noncurrent;
-  facts.newer_objects = held.newer_objects;
-  facts.custom_time = info.extras.custom_time;
-  const settings::Due due = due_for(facts);
+  settings::VersionInfo candidate;
+  candidate.key = info.key;
+  candidate.size_bytes = info.size_bytes;
+  candidate.modified = info.modified;
+  candidate.tags = info.extras.tags;
+  candidate.storage_class = info.attributes.storage_class;
+  candidate.current = pending.version.latest;
+  candidate.delete_marker = info.delete_marker;
+  candidate.only_version = only_version;
+  candidate.noncurrent_since = pending.noncurrent_since;
+  candidate.newer_noncurrent_versions = pending.newer_noncurrent;
+  candidate.newer_objects = pending.newer_objects;
+  candidate.custom_time = info.extras.custom_time;
+  const settings::Due due = due_for(candidate);
   if (due.action == DueAction::kNothing) co_return Status();
-  Status done = co_await act(info, held.version.latest, due);
+  Status done = co_await act(info, pending.version.latest, due);
   if (!done.ok() && !is_passed_over(done.error())) co_return done;
   count(done, info, due);
   co_return Status();
@@ -269,15 +269,16 @@ async::Task<Result<size_t>> LifecycleWorker::walk_versions() {
   for (object::ListedVersion& version : page.versions) {
     const bool same_key = version.info.key == last_key_;
     // The marker "null" has moved up to a new version: these were evaluated already.
-    if (held_ && same_key && version.info.generation >= held_->version.info.generation) continue;
-    if (held_) {
-      const bool only = held_->version.latest && !same_key;
-      Held ready = std::move(*held_);
-      held_.reset();
-      CO_TRY(co_await judge(std::move(ready), only));
+    if (pending_ && same_key && version.info.generation >= pending_->version.info.generation)
+      continue;
+    if (pending_) {
+      const bool only = pending_->version.latest && !same_key;
+      PendingVersion ready = std::move(*pending_);
+      pending_.reset();
+      CO_TRY(co_await evaluate(std::move(ready), only));
     }
     if (!same_key) newer_noncurrent_ = newer_objects_ = 0;
-    Held next;
+    PendingVersion next;
     next.noncurrent_since = last_modified_;
     next.newer_noncurrent = newer_noncurrent_;
     next.newer_objects = newer_objects_;
@@ -286,18 +287,18 @@ async::Task<Result<size_t>> LifecycleWorker::walk_versions() {
     last_key_ = version.info.key;
     last_modified_ = version.info.modified;
     next.version = std::move(version);
-    held_ = std::move(next);
+    pending_ = std::move(next);
   }
   key_marker_ = std::move(page.next_key_marker);
   version_marker_ = std::move(page.next_version_id_marker);
   if (page.truncated) co_return seen;
-  if (held_) {
-    Held ready = std::move(*held_);
-    held_.reset();
+  if (pending_) {
+    PendingVersion ready = std::move(*pending_);
+    pending_.reset();
     const bool only = ready.version.latest;
-    CO_TRY(co_await judge(std::move(ready), only));
+    CO_TRY(co_await evaluate(std::move(ready), only));
   }
-  place_ = Place::kUploads;
+  phase_ = Phase::kUploads;
   key_marker_.clear();
   co_return seen;
 }
@@ -324,7 +325,7 @@ async::Task<Result<size_t>> LifecycleWorker::walk_uploads() {
   key_marker_ = std::move(page.next_key_marker);
   upload_marker_ = std::move(page.next_upload_id_marker);
   if (!page.truncated) {
-    place_ = Place::kSoftDeleted;
+    phase_ = Phase::kSoftDeleted;
     key_marker_.clear();
   }
   co_return page.uploads.size();
@@ -342,33 +343,33 @@ async::Task<Result<size_t>> LifecycleWorker::walk_soft_deleted() {
   for (object::ObjectInfo& info : page.versions) {
     if (info.soft_deleted && info.soft_deleted->until > now) continue;
     object::SoftDeletedName name{bucket_, std::move(info.key), info.generation};
-    Status ended = co_await store_.end_soft_deleted(std::move(name));
+    Status ended = co_await store_.purge_soft_deleted(std::move(name));
     if (!ended.ok() && ended.error().code != Code::kNotFound) co_return std::move(ended).error();
     if (ended.ok()) found_one();
   }
   key_marker_ = std::move(page.next_key);
   generation_marker_ = page.next_generation;
-  if (!page.truncated) place_ = Place::kBetweenBuckets;
+  if (!page.truncated) phase_ = Phase::kBetweenBuckets;
   co_return page.versions.size();
 }
 
 async::Task<Result<worker::Step>> LifecycleWorker::walk() {
   if (!in_pass_) begin_pass();
-  if (place_ == Place::kBetweenBuckets) {
+  if (phase_ == Phase::kBetweenBuckets) {
     CO_TRY_ASSIGN(const bool found, co_await find_bucket());
     if (!found) co_return end_pass();
   }
   Result<size_t> seen = size_t{0};
-  if (place_ == Place::kVersions) {
+  if (phase_ == Phase::kVersions) {
     seen = co_await walk_versions();
-  } else if (place_ == Place::kUploads) {
+  } else if (phase_ == Phase::kUploads) {
     seen = co_await walk_uploads();
   } else {
     seen = co_await walk_soft_deleted();
   }
   if (!seen.ok()) {
     if (seen.error().code != Code::kNotFound) co_return std::move(seen).error();
-    place_ = Place::kBetweenBuckets;  // the bucket was deleted meanwhile
+    phase_ = Phase::kBetweenBuckets;  // the bucket was deleted meanwhile
     co_return worker::Step{.bytes = 0, .more = true, .wait = {}};
   }
   const MutexLock lock(mutex_);

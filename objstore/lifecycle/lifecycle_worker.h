@@ -36,7 +36,7 @@ class LifecycleWorker final : public worker::Worker {
 
  private:
   // A listed version that is not evaluated yet, because the result may depend on the next one.
-  struct Held {
+  struct PendingVersion {
     object::ListedVersion version;
     size_t newer_noncurrent = 0;
     size_t newer_objects = 0;
@@ -51,8 +51,8 @@ class LifecycleWorker final : public worker::Worker {
   [[nodiscard]] async::Task<Result<size_t>> walk_soft_deleted();
   // Loads the bucket's lifecycle rules. False if it has no readable ones.
   [[nodiscard]] bool take_configuration(const object::BucketInfo& bucket);
-  [[nodiscard]] settings::Due due_for(const settings::VersionFacts& facts) const;
-  [[nodiscard]] async::Task<Status> judge(Held held, bool only_version);
+  [[nodiscard]] settings::Due due_for(const settings::VersionInfo& candidate) const;
+  [[nodiscard]] async::Task<Status> evaluate(PendingVersion pending, bool only_version);
   [[nodiscard]] async::Task<Status> act(const object::ObjectInfo& info, bool latest,
                                         const settings::Due& due);
   void count(const Status& done, const object::ObjectInfo& info, const settings::Due& due);
@@ -66,9 +66,9 @@ class LifecycleWorker final : public worker::Worker {
   const RunOnLoop run_;
 
   // Used only by the worker's thread and the task that it waits for.
-  enum class Place { kBetweenBuckets, kVersions, kUploads, kSoftDeleted };
+  enum class Phase { kBetweenBuckets, kVersions, kUploads, kSoftDeleted };
   bool in_pass_ = false;
-  Place place_ = Place::kBetweenBuckets;
+  Phase phase_ = Phase::kBetweenBuckets;
   std::string bucket_;
   settings::LifecycleConfiguration configuration_;
   settings::ConditionLifecycle conditions_;
@@ -77,7 +77,7 @@ class LifecycleWorker final : public worker::Worker {
   std::string version_marker_;
   std::string upload_marker_;
   uint64_t generation_marker_ = 0;
-  std::optional<Held> held_;
+  std::optional<PendingVersion> pending_;
   size_t newer_noncurrent_ = 0;     // of the key that is being walked
   size_t newer_objects_ = 0;        // likewise, without delete markers
   settings::Time last_modified_{};  // of the version listed last

@@ -6,16 +6,16 @@
 #include <utility>
 
 #include "common/codec/text.h"
-#include "objstore/object/again.h"
-#include "objstore/object/body_intake.h"
+#include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/composed_objects.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/parts.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
-#include "objstore/object/upload_end.h"
+#include "objstore/object/upload_removal.h"
 
 namespace strata::object {
 
@@ -26,14 +26,14 @@ Error invalid_block(std::string_view why) {
 }
 
 // The blocks of a key that belong to no object yet: their rows, and how their bytes are encrypted.
-struct LooseBlocks {
+struct UncommittedBlocks {
   bool begun = false;
   std::string encryption;
   std::map<std::string, PartRecord, std::less<>> blocks;
   std::vector<std::string> rows;
 };
 
-struct BlockSteps {
+struct BlockOps {
   ObjectStore::Impl& impl;
 
   async::Task<Result<std::optional<UploadRecord>>> read_begun(std::string bucket, std::string key,
@@ -57,7 +57,8 @@ struct BlockSteps {
     replica::Mutation mutation;
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-    CO_TRY_ASSIGN(const Buckets::Visit visit, co_await impl.buckets.visit(request.bucket));
+    CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                  co_await impl.buckets.lock_bucket(request.bucket));
     CO_TRY_ASSIGN(const std::optional<UploadRecord> other,
                   co_await read_begun(request.bucket, request.key, &mutation));
     if (other) co_return other->extras.encryption;
@@ -74,7 +75,7 @@ struct BlockSteps {
     }
     mutation.puts.push_back(
         {rows::upload(request.bucket, request.key, UploadId::of_blocks()), encode(record)});
-    CO_TRY(co_await impl.buckets.commit(visit, std::move(mutation), kNoChange));
+    CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), kNoChange));
     co_return record.extras.encryption;
   }
 
@@ -84,7 +85,8 @@ struct BlockSteps {
     replica::Mutation mutation;
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-    CO_TRY_ASSIGN(const Buckets::Visit visit, co_await impl.buckets.visit(request.bucket));
+    CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                  co_await impl.buckets.lock_bucket(request.bucket));
     if (!request.conditions.empty()) {
       CO_TRY_ASSIGN(const MaybeRecord current,
                     co_await impl.read_current(request.bucket, request.key, &mutation));
@@ -115,20 +117,20 @@ struct BlockSteps {
     }
     record.modified = impl.clock.wall_now();
     mutation.puts.push_back({std::move(row_key), encode(record)});
-    if (impl.store.gateways() != nullptr) {
+    if (impl.store.coordinator() != nullptr) {
       mutation.puts.push_back(
           {rows::upload_parts_mark(request.bucket, request.key, UploadId::of_blocks()),
            fmt::format("{:016x}", impl.random_u64())});
     }
     if (writer) mutation.adopts.push_back(writer);
-    CO_TRY(co_await impl.buckets.commit(visit, std::move(mutation), kNoChange));
+    CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), kNoChange));
     co_return part_info(1, record);
   }
 
   // All names of a key are of one length.
   async::Task<Status> check_name(const PutBlockRequest& request, std::string placement) {
     replica::ScanRequest scan;
-    scan.from = rows::blocks_head(request.bucket, request.key);
+    scan.from = rows::blocks_prefix(request.bucket, request.key);
     scan.to = rows::prefix_end(scan.from);
     scan.rows_max = 1;
     scan.placement = std::move(placement);
@@ -140,21 +142,22 @@ struct BlockSteps {
     co_return Status();
   }
 
-  async::Task<Result<LooseBlocks>> read_loose(const std::string& bucket, const std::string& key,
-                                              replica::Mutation* change) {
-    LooseBlocks loose;
+  async::Task<Result<UncommittedBlocks>> read_uncommitted(const std::string& bucket,
+                                                          const std::string& key,
+                                                          replica::Mutation* change) {
+    UncommittedBlocks uncommitted;
     CO_TRY_ASSIGN(const std::optional<UploadRecord> begun,
                   co_await read_begun(bucket, key, change));
-    if (!begun) co_return std::move(loose);
-    loose.begun = true;
-    loose.encryption = begun->extras.encryption;
-    if (change != nullptr && impl.store.gateways() != nullptr) {
+    if (!begun) co_return std::move(uncommitted);
+    uncommitted.begun = true;
+    uncommitted.encryption = begun->extras.encryption;
+    if (change != nullptr && impl.store.coordinator() != nullptr) {
       std::string mark = rows::upload_parts_mark(bucket, key, UploadId::of_blocks());
       std::string placement = rows::placement(bucket, key);
       CO_TRY(co_await impl.read_row(std::move(placement), mark, change));
-      loose.rows.push_back(std::move(mark));
+      uncommitted.rows.push_back(std::move(mark));
     }
-    const std::string head = rows::blocks_head(bucket, key);
+    const std::string head = rows::blocks_prefix(bucket, key);
     std::string from = head;
     for (bool more = true; more;) {
       replica::ScanRequest scan;
@@ -167,16 +170,16 @@ struct BlockSteps {
       if (more) from = found.back().key + '\0';
       for (replica::Row& row : found) {
         CO_TRY_ASSIGN(PartRecord part, decode_part(row.value));
-        loose.blocks.emplace(row.key.substr(head.size()), std::move(part));
-        loose.rows.push_back(std::move(row.key));
+        uncommitted.blocks.emplace(row.key.substr(head.size()), std::move(part));
+        uncommitted.rows.push_back(std::move(row.key));
       }
-      if (loose.blocks.size() > kLooseBlocksMax) {
+      if (uncommitted.blocks.size() > kUncommittedBlocksMax) {
         co_return Error(Code::kConflict, reason::kTooManyBlocks,
                         fmt::format("the object has more than {} blocks that are not committed",
-                                    kLooseBlocksMax));
+                                    kUncommittedBlocksMax));
       }
     }
-    co_return std::move(loose);
+    co_return std::move(uncommitted);
   }
 
   async::Task<Result<ObjectInfo>> commit(const CommitBlocksRequest& request);
@@ -203,7 +206,7 @@ std::string composed_etag(const ObjectRecord& record) {
 // The requested blocks in order, chosen from the uncommitted and committed ones.
 struct Choice {
   const CommitBlocksRequest& request;
-  const LooseBlocks& loose;
+  const UncommittedBlocks& uncommitted;
   const MaybeRecord& current;
   std::vector<const PartRecord*> used{};
   bool reuses = false;  // bytes of the current version
@@ -227,7 +230,7 @@ struct Choice {
   }
 
   Status into(ObjectRecord& record) {
-    if (request.behind_current) TRY(begin_with_current(record));
+    if (request.append_to_current) TRY(begin_with_current(record));
     std::map<std::string_view, const Segment*> committed;
     if (is_object(current) && current->marks.extents) {
       for (const Segment& extent : current->segments) {
@@ -236,10 +239,11 @@ struct Choice {
     }
     record.segments.reserve(record.segments.size() + request.blocks.size());
     for (const BlockChoice& block : request.blocks) {
-      const auto found = loose.blocks.find(block.name);
+      const auto found = uncommitted.blocks.find(block.name);
       const auto older = committed.find(block.name);
-      const bool is_new = found != loose.blocks.end() && block.place != BlockPlace::kCommitted;
-      const bool is_old = older != committed.end() && block.place != BlockPlace::kUncommitted;
+      const bool is_new =
+          found != uncommitted.blocks.end() && block.source != BlockSource::kCommitted;
+      const bool is_old = older != committed.end() && block.source != BlockSource::kUncommitted;
       if (!is_new && !is_old) return invalid_block("The specified block list is invalid.");
       if (is_new) {
         used.push_back(&found->second);
@@ -255,29 +259,31 @@ struct Choice {
   }
 };
 
-async::Task<Result<ObjectInfo>> BlockSteps::commit(const CommitBlocksRequest& request) {
+async::Task<Result<ObjectInfo>> BlockOps::commit(const CommitBlocksRequest& request) {
   replica::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
   const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::Visit visit, co_await impl.buckets.visit(request.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                co_await impl.buckets.lock_bucket(request.bucket));
   CO_TRY_ASSIGN(const MaybeRecord current,
                 co_await impl.read_current(request.bucket, request.key, &mutation));
-  CO_TRY_ASSIGN(LooseBlocks loose, co_await read_loose(request.bucket, request.key, &mutation));
+  CO_TRY_ASSIGN(UncommittedBlocks uncommitted,
+                co_await read_uncommitted(request.bucket, request.key, &mutation));
   ObjectRecord record;
   record.marks.extents = true;
   record.attributes = request.attributes;
   record.extras = request.extras;
   CO_TRY(check_replacement(request.conditions, current, request.key, record.extras));
-  Choice choice{request, loose, current};
+  Choice choice{request, uncommitted, current};
   const Status chosen = choice.into(record);
   if (!chosen.ok()) {
     CO_TRY(co_await impl.check_seen(mutation));
     co_return chosen.error();
   }
-  record.extras.encryption = loose.encryption;
+  record.extras.encryption = uncommitted.encryption;
   if (choice.reuses) {
     if (impl.needs_restore(request.bucket, *current)) co_return offline_error(current->attributes);
-    if (!choice.used.empty() && current->extras.encryption != loose.encryption) {
+    if (!choice.used.empty() && current->extras.encryption != uncommitted.encryption) {
       co_return Error(Code::kConflict, "old and new blocks are encrypted in different ways");
     }
     record.extras.encryption = current->extras.encryption;
@@ -285,20 +291,20 @@ async::Task<Result<ObjectInfo>> BlockSteps::commit(const CommitBlocksRequest& re
   }
   record.etag = composed_etag(record);
   record.checksums = request.checksums;
-  CO_TRY(apply_lock(visit.info, impl.clock.wall_now(), record.extras));
+  CO_TRY(apply_lock(locked.info, impl.clock.wall_now(), record.extras));
   std::sort(choice.used.begin(), choice.used.end());
-  for (const auto& [name, part] : loose.blocks) {
+  for (const auto& [name, part] : uncommitted.blocks) {
     const bool used = std::binary_search(choice.used.begin(), choice.used.end(), &part);
     if (!used && part.blob) mutation.drops.push_back(*part.blob);
   }
-  CO_TRY(co_await impl.make_current(visit.info, request.key, current, record, mutation));
-  mutation.deletes.insert(mutation.deletes.end(), std::make_move_iterator(loose.rows.begin()),
-                          std::make_move_iterator(loose.rows.end()));
-  if (loose.begun) {
+  CO_TRY(co_await impl.make_current(locked.info, request.key, current, record, mutation));
+  mutation.deletes.insert(mutation.deletes.end(), std::make_move_iterator(uncommitted.rows.begin()),
+                          std::make_move_iterator(uncommitted.rows.end()));
+  if (uncommitted.begun) {
     mutation.deletes.push_back(rows::upload(request.bucket, request.key, UploadId::of_blocks()));
   }
   const Change made{{EventKind::kComplete, request.cause}, request.key, &record, &current};
-  CO_TRY(co_await impl.buckets.commit(visit, std::move(mutation), made));
+  CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), made));
   co_return record.take_info(request.key);
 }
 
@@ -314,10 +320,10 @@ async::Task<Result<PartInfo>> ComposedObjects::put_block(PutBlockRequest request
   }
   CO_TRY(co_await impl_.buckets.find(request.bucket));
   CO_TRY(co_await impl_.check_conditions_early(request.bucket, request.key, request.conditions));
-  BlockSteps steps{impl_};
-  const auto agree = [&] { return steps.encryption_of(request); };
-  CO_TRY_ASSIGN(const std::string encryption, co_await until_not_raced(agree));
-  IntakePlan plan;
+  BlockOps ops{impl_};
+  const auto agree = [&] { return ops.encryption_of(request); };
+  CO_TRY_ASSIGN(const std::string encryption, co_await retry_on_race(agree));
+  IngestOptions plan;
   plan.placement = rows::placement(request.bucket, request.key);
   plan.size_bytes = request.size_bytes;
   plan.bytes_max = kPartBytesMax;
@@ -327,8 +333,8 @@ async::Task<Result<PartInfo>> ComposedObjects::put_block(PutBlockRequest request
   if (data_key) {
     plan.sealing = Sealing{*data_key, encryption::Form::kPart, &impl_.vault.random(), true};
   }
-  CO_TRY_ASSIGN(TakenBody taken,
-                co_await take_body(impl_.store, impl_.md5s, std::move(plan), body));
+  CO_TRY_ASSIGN(IngestedBody taken,
+                co_await ingest_body(impl_.store, impl_.md5s, std::move(plan), body));
   if (!taken.blob) co_return invalid_block("a block is not empty");
   PartRecord record;
   record.size_bytes = taken.size_bytes;
@@ -336,8 +342,8 @@ async::Task<Result<PartInfo>> ComposedObjects::put_block(PutBlockRequest request
   record.blob = taken.blob;
   record.sealed = data_key.has_value();
   const std::shared_ptr<replica::BlobWriter> writer = std::move(taken.writer);
-  const auto attempt = [&] { return steps.store_block(request, encryption, record, writer); };
-  Result<PartInfo> stored = co_await until_not_raced(attempt);
+  const auto attempt = [&] { return ops.store_block(request, encryption, record, writer); };
+  Result<PartInfo> stored = co_await retry_on_race(attempt);
   co_return std::move(stored);
 }
 
@@ -350,21 +356,21 @@ async::Task<Result<ObjectInfo>> ComposedObjects::commit_blocks(CommitBlocksReque
     co_return Error(Code::kInvalidArgument, reason::kTooManyBlocks,
                     fmt::format("an object has at most {} blocks", kExtentsMax));
   }
-  BlockSteps steps{impl_};
-  const auto attempt = [&] { return steps.commit(request); };
-  Result<ObjectInfo> done = co_await until_not_raced(attempt);
+  BlockOps ops{impl_};
+  const auto attempt = [&] { return ops.commit(request); };
+  Result<ObjectInfo> done = co_await retry_on_race(attempt);
   co_return std::move(done);
 }
 
 async::Task<Result<BlockLists>> ComposedObjects::list_blocks(VersionName name) {
-  BlockSteps steps{impl_};
+  BlockOps ops{impl_};
   BlockLists lists;
   CO_TRY(check_names(name.bucket, name.key));
   if (!name.version_id) {
-    CO_TRY_ASSIGN(const LooseBlocks loose,
-                  co_await steps.read_loose(name.bucket, name.key, nullptr));
-    lists.uncommitted.reserve(loose.blocks.size());
-    for (const auto& [block, part] : loose.blocks) {
+    CO_TRY_ASSIGN(const UncommittedBlocks uncommitted,
+                  co_await ops.read_uncommitted(name.bucket, name.key, nullptr));
+    lists.uncommitted.reserve(uncommitted.blocks.size());
+    for (const auto& [block, part] : uncommitted.blocks) {
       lists.uncommitted.push_back({block, part.size_bytes});
     }
   }
@@ -391,7 +397,7 @@ async::Task<Status> ComposedObjects::discard_blocks(std::string bucket, std::str
   if (!row) co_return Status();
   const std::string blocks = UploadId::of_blocks().to_text();
   const auto attempt = [&] { return impl_.try_abort_upload(bucket, key, blocks); };
-  Status ended = co_await until_not_raced(attempt);
+  Status ended = co_await retry_on_race(attempt);
   if (!ended.ok() && ended.error().reason == reason::kNoSuchUpload) co_return Status();
   co_return ended;
 }

@@ -8,7 +8,7 @@
 
 #include "common/async/event_loop.h"
 #include "common/base/log.h"
-#include "objstore/object/change.h"
+#include "objstore/object/object_change.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/replica/lease_wait.h"
 
@@ -28,9 +28,9 @@ Error others_too_long() {
 
 async::Task<Result<BucketChange>> BucketChange::begin_new(replica::Store& store) {
   BucketChange change(store);
-  if (store.gateways() == nullptr) co_return std::move(change);
+  if (store.coordinator() == nullptr) co_return std::move(change);
   CO_TRY_ASSIGN(change.lease_,
-                co_await replica::wait_for_lease(*store.gateways(), std::string(kLeaseName)));
+                co_await replica::wait_for_lease(*store.coordinator(), std::string(kLeaseName)));
   co_return std::move(change);
 }
 
@@ -47,9 +47,9 @@ async::Task<Result<BucketChange>> BucketChange::begin(replica::Store& store, std
   CO_TRY_ASSIGN(change.mark_.sequence, co_await commit_without_event(store, std::move(mutation)));
   std::string topic(kBucketTopic);
   std::string text = change.bucket_;
-  const Status told = co_await store.gateways()->call(std::move(topic), std::move(text));
+  const Status told = co_await store.coordinator()->call(std::move(topic), std::move(text));
   if (!told.ok()) {
-    co_await change.give_up();
+    co_await change.cancel();
     co_return told.error();
   }
   co_return std::move(change);
@@ -61,7 +61,7 @@ void BucketChange::end_with(replica::Mutation& mutation) const {
   mutation.deletes.push_back(mark_.key);
 }
 
-async::Task<void> BucketChange::give_up() {
+async::Task<void> BucketChange::cancel() {
   if (bucket_.empty()) co_return;
   replica::Mutation mutation;
   mutation.placement = bucket_;
@@ -77,7 +77,7 @@ async::Task<void> BucketChange::give_up() {
 ChangeWait::ChangeWait(replica::Store& store, std::string bucket)
     : store_(store),
       bucket_(std::move(bucket)),
-      end_(Deadline::after(replica::kLeasePatience)),
+      end_(Deadline::after(replica::kLeaseWaitMax)),
       look_(Deadline::after(kLookAfter)),
       pause_(kPauseMin) {}
 
@@ -89,7 +89,7 @@ async::Task<Status> ChangeWait::next() {
   look_ = Deadline::after(kLookAfter);
   std::string name(kLeaseName);
   const Result<std::unique_ptr<replica::Lease>> lease =
-      co_await store_.gateways()->lease(std::move(name));
+      co_await store_.coordinator()->lease(std::move(name));
   // A live server holds the lease throughout its change.
   if (!lease.ok()) co_return Status();
   replica::Mutation mutation;
@@ -100,7 +100,7 @@ async::Task<Status> ChangeWait::next() {
 }
 
 async::Task<Status> check_no_change(replica::Store& store, std::string bucket) {
-  if (store.gateways() == nullptr) co_return Status();
+  if (store.coordinator() == nullptr) co_return Status();
   std::string row_key = rows::bucket_change(bucket);
   CO_TRY_ASSIGN(const std::optional<replica::Row> row,
                 co_await store.get(std::move(bucket), std::move(row_key)));

@@ -31,7 +31,7 @@ class BucketChange {
   // Adds the marker's deletion to the mutation that makes the change.
   void end_with(replica::Mutation& mutation) const;
   // Removes the marker so that peers can continue. Do not call after a successful commit.
-  [[nodiscard]] async::Task<void> give_up();
+  [[nodiscard]] async::Task<void> cancel();
 
  private:
   explicit BucketChange(replica::Store& store) : store_(&store) {}

@@ -7,7 +7,7 @@
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
-#include "objstore/object/upload_end.h"
+#include "objstore/object/upload_removal.h"
 
 namespace strata::object {
 
@@ -47,30 +47,30 @@ Error no_such_bucket(std::string_view name) {
 
 Buckets::Buckets(replica::Store& store, const io::Clock& clock)
     : store_(store), clock_(clock), outbox_(store, clock) {
-  replica::Gateways* const others = store.gateways();
+  replica::Coordinator* const others = store.coordinator();
   if (others == nullptr) return;
-  others->answer(std::string(kBucketTopic),
-                 [this](std::string name) { return leave(std::move(name)); });
+  others->subscribe(std::string(kBucketTopic),
+                    [this](std::string name) { return invalidate(std::move(name)); });
 }
 
 Buckets::~Buckets() {
-  if (replica::Gateways* const others = store_.gateways()) {
-    others->answer(std::string(kBucketTopic), nullptr);
+  if (replica::Coordinator* const others = store_.coordinator()) {
+    others->subscribe(std::string(kBucketTopic), nullptr);
   }
 }
 
-async::Task<void> Buckets::leave(std::string name) {
+async::Task<void> Buckets::invalidate(std::string name) {
   if (name.empty()) {
     // Broadcasts may have been missed: drain all buckets and clear the cache.
-    for (SharedGate& gate : gate_.all()) {
-      const SharedGate::Pass pass = co_await gate.alone();
+    for (AsyncSharedMutex& stripe : locks_.all()) {
+      const AsyncSharedMutex::Guard guard = co_await stripe.lock_exclusive();
       for (const std::string& bucket : known_names()) {
-        if (&gate_.of(bucket) == &gate) forget(bucket);
+        if (&locks_.of(bucket) == &stripe) forget(bucket);
       }
     }
     co_return;
   }
-  const SharedGate::Pass pass = co_await gate_.of(name).alone();
+  const AsyncSharedMutex::Guard guard = co_await locks_.of(name).lock_exclusive();
   forget(name);
 }
 
@@ -99,7 +99,7 @@ void Buckets::forget(const std::string& name) {
   known_.erase(name);
 }
 
-async::Task<Result<BucketInfo>> Buckets::find_inside(std::string name) {
+async::Task<Result<BucketInfo>> Buckets::find_locked(std::string name) {
   if (std::optional<BucketInfo> info = known(name)) co_return std::move(*info);
   // Check the marker first, so that the bucket's row includes any change that ends in between.
   CO_TRY(co_await check_no_change(store_, name));
@@ -122,44 +122,45 @@ async::Task<Result<BucketInfo>> Buckets::find_to_change(std::string name) {
 async::Task<Result<BucketInfo>> Buckets::find(std::string name) {
   CO_TRY(check_bucket_name(name));
   if (std::optional<BucketInfo> info = known(name)) co_return std::move(*info);
-  CO_TRY_ASSIGN(Visit visit, co_await this->visit(std::move(name)));
-  co_return std::move(visit.info);
+  CO_TRY_ASSIGN(LockedBucket locked, co_await this->lock_bucket(std::move(name)));
+  co_return std::move(locked.info);
 }
 
-async::Task<Result<Buckets::Visit>> Buckets::visit(std::string bucket) {
+async::Task<Result<Buckets::LockedBucket>> Buckets::lock_bucket(std::string bucket) {
   std::optional<ChangeWait> wait;
   while (true) {
-    Visit visit;
-    visit.pass = co_await gate_.of(bucket).share();
-    Result<BucketInfo> found = co_await find_inside(bucket);
+    LockedBucket locked;
+    locked.guard = co_await locks_.of(bucket).lock_shared();
+    Result<BucketInfo> found = co_await find_locked(bucket);
     if (found.ok()) {
-      visit.info = std::move(*found);
-      co_return std::move(visit);
+      locked.info = std::move(*found);
+      co_return std::move(locked);
     }
     if (found.error().reason != kReasonBucketChanging) co_return std::move(found).error();
-    visit.pass.release();
+    locked.guard.release();
     if (!wait) wait.emplace(store_, bucket);
     CO_TRY(co_await wait->next());
   }
 }
 
-async::Task<Status> Buckets::commit(const Visit& visit, replica::Mutation mutation, Change change) {
-  if (change.reason.kind && outbox_.concerns(visit.info)) {
-    return outbox_.commit(visit.info, std::move(mutation), change);
+async::Task<Status> Buckets::commit(const LockedBucket& locked, replica::Mutation mutation,
+                                    Change change) {
+  if (change.reason.kind && outbox_.concerns(locked.info)) {
+    return outbox_.commit(locked.info, std::move(mutation), change);
   }
   return commit_alone(store_, std::move(mutation));
 }
 
 async::Task<Status> Buckets::commit(std::string bucket, replica::Mutation mutation) {
-  CO_TRY_ASSIGN(const Visit inside, co_await visit(std::move(bucket)));
+  CO_TRY_ASSIGN(const LockedBucket locked, co_await lock_bucket(std::move(bucket)));
   CO_TRY(co_await commit_without_event(store_, std::move(mutation)));
   co_return Status();
 }
 
 async::Task<Result<size_t>> Buckets::count() {
-  if (count_ && store_.gateways() == nullptr) co_return *count_;
+  if (count_ && store_.coordinator() == nullptr) co_return *count_;
   replica::ScanRequest request;
-  request.from = rows::buckets_head();
+  request.from = rows::buckets_prefix();
   request.to = rows::prefix_end(request.from);
   request.rows_max = replica::kScanRowsMax;
   CO_TRY_ASSIGN(std::vector<replica::Row> found, co_await store_.scan(std::move(request)));
@@ -175,9 +176,9 @@ async::Task<Status> Buckets::create(CreateBucketRequest request) {
                     fmt::format("a region's name has at most {} bytes, an account's number {}",
                                 kRegionBytesMax, kAccountBytesMax));
   }
-  const SharedGate::Pass administration = co_await administration_.alone();
+  const AsyncSharedMutex::Guard administration = co_await administration_.lock_exclusive();
   CO_TRY_ASSIGN(const BucketChange change, co_await BucketChange::begin_new(store_));
-  const SharedGate::Pass pass = co_await gate_.of(name).alone();
+  const AsyncSharedMutex::Guard guard = co_await locks_.of(name).lock_exclusive();
   Result<BucketInfo> existing = co_await find_to_change(name);
   if (existing.ok()) {
     if (existing->owner != request.owner) {
@@ -220,10 +221,10 @@ async::Task<Result<bool>> Buckets::has_rows(std::string head) {
 
 async::Task<Status> Buckets::remove(std::string name, ObjectStore::Markers markers) {
   CO_TRY(check_bucket_name(name));
-  const SharedGate::Pass administration = co_await administration_.alone();
+  const AsyncSharedMutex::Guard administration = co_await administration_.lock_exclusive();
   CO_TRY_ASSIGN(BucketChange change, co_await BucketChange::begin(store_, name));
-  const Status removed = co_await remove_alone(std::move(name), markers, change);
-  if (!removed.ok()) co_await change.give_up();
+  const Status removed = co_await remove_locked(std::move(name), markers, change);
+  if (!removed.ok()) co_await change.cancel();
   co_return removed;
 }
 
@@ -249,10 +250,10 @@ async::Task<Result<bool>> Buckets::walk_markers(std::string head, bool end_them)
   }
 }
 
-async::Task<Status> Buckets::end_markers(std::string name) {
+async::Task<Status> Buckets::remove_markers(std::string name) {
   for (const bool end_them : {false, true}) {
-    for (const auto head : {rows::objects_head,
-                            static_cast<std::string (*)(std::string_view)>(rows::versions_head)}) {
+    for (const auto head : {rows::objects_prefix, static_cast<std::string (*)(std::string_view)>(
+                                                      rows::versions_prefix)}) {
       CO_TRY_ASSIGN(const bool only_markers, co_await walk_markers(head(name), end_them));
       if (!only_markers) co_return Status();
     }
@@ -260,16 +261,16 @@ async::Task<Status> Buckets::end_markers(std::string name) {
   co_return Status();
 }
 
-async::Task<Status> Buckets::remove_alone(std::string name, ObjectStore::Markers markers,
-                                          const BucketChange& change) {
-  const SharedGate::Pass pass = co_await gate_.of(name).alone();
+async::Task<Status> Buckets::remove_locked(std::string name, ObjectStore::Markers markers,
+                                           const BucketChange& change) {
+  const AsyncSharedMutex::Guard guard = co_await locks_.of(name).lock_exclusive();
   CO_TRY(co_await find_to_change(name));
-  if (markers == ObjectStore::Markers::kGoToo) CO_TRY(co_await end_markers(name));
-  std::string objects = rows::objects_head(name);
+  if (markers == ObjectStore::Markers::kRemove) CO_TRY(co_await remove_markers(name));
+  std::string objects = rows::objects_prefix(name);
   CO_TRY_ASSIGN(const bool has_objects, co_await has_rows(std::move(objects)));
-  std::string versions = rows::versions_head(name);
+  std::string versions = rows::versions_prefix(name);
   CO_TRY_ASSIGN(const bool has_versions, co_await has_rows(std::move(versions)));
-  std::string snapshots = rows::snapshots_head(name);
+  std::string snapshots = rows::snapshots_prefix(name);
   CO_TRY_ASSIGN(const bool has_snapshots, co_await has_rows(std::move(snapshots)));
   if (has_objects || has_versions || has_snapshots) {
     co_return Error(Code::kConflict, reason::kBucketNotEmpty,
@@ -278,8 +279,8 @@ async::Task<Status> Buckets::remove_alone(std::string name, ObjectStore::Markers
                                 name));
   }
   // First, so that no later bucket of that name has them.
-  CO_TRY(co_await end_all_uploads(store_, name));
-  CO_TRY(co_await end_all_soft_deleted(store_, name));
+  CO_TRY(co_await remove_all_uploads(store_, name));
+  CO_TRY(co_await purge_all_soft_deleted(store_, name));
   replica::Mutation mutation;
   mutation.placement = name;
   mutation.deletes.push_back(rows::bucket(name));
@@ -312,24 +313,24 @@ async::Task<Status> Buckets::set(std::string name, BucketSetting kind,
 }
 
 async::Task<Status> Buckets::change(std::string name, const InfoChange& edit) {
-  SharedGate::Pass administration;
-  if (store_.gateways() != nullptr) administration = co_await administration_.alone();
+  AsyncSharedMutex::Guard administration;
+  if (store_.coordinator() != nullptr) administration = co_await administration_.lock_exclusive();
   CO_TRY_ASSIGN(BucketChange change, co_await BucketChange::begin(store_, name));
-  const Status done = co_await change_alone(std::move(name), edit, change);
-  if (!done.ok()) co_await change.give_up();
+  const Status done = co_await change_locked(std::move(name), edit, change);
+  if (!done.ok()) co_await change.cancel();
   co_return done;
 }
 
-async::Task<Status> Buckets::change_alone(std::string name, const InfoChange& edit,
-                                          const BucketChange& change) {
-  const SharedGate::Pass pass = co_await gate_.of(name).alone();
+async::Task<Status> Buckets::change_locked(std::string name, const InfoChange& edit,
+                                           const BucketChange& change) {
+  const AsyncSharedMutex::Guard guard = co_await locks_.of(name).lock_exclusive();
   CO_TRY_ASSIGN(BucketInfo info, co_await find_to_change(std::move(name)));
   CO_TRY(edit(info));
   Status replaced = co_await replace(std::move(info), change);
   co_return replaced;
 }
 
-async::Task<Status> Buckets::give(std::string name, std::string owner) {
+async::Task<Status> Buckets::set_owner(std::string name, std::string owner) {
   CO_TRY(check_bucket_name(name));
   if (owner.size() > kAccountBytesMax) {
     co_return Error(Code::kInvalidArgument, "that is no account's number");
@@ -357,7 +358,7 @@ async::Task<Status> Buckets::replace(BucketInfo info, const BucketChange& change
 
 async::Task<Result<std::vector<BucketInfo>>> Buckets::list() {
   replica::ScanRequest request;
-  request.from = rows::buckets_head();
+  request.from = rows::buckets_prefix();
   request.to = rows::prefix_end(request.from);
   request.rows_max = replica::kScanRowsMax;
   CO_TRY_ASSIGN(std::vector<replica::Row> found, co_await store_.scan(std::move(request)));
@@ -365,7 +366,7 @@ async::Task<Result<std::vector<BucketInfo>>> Buckets::list() {
   buckets.reserve(found.size());
   for (replica::Row& row : found) {
     CO_TRY_ASSIGN(BucketRecord record, decode_bucket(row.value));
-    buckets.push_back(info_of(row.key.substr(rows::buckets_head().size()), std::move(record)));
+    buckets.push_back(info_of(row.key.substr(rows::buckets_prefix().size()), std::move(record)));
     CO_TRY(read_subscriptions(buckets.back()));
   }
   co_return std::move(buckets);

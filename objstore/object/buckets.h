@@ -10,7 +10,7 @@
 #include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "objstore/object/bucket_change.h"
-#include "objstore/object/bucket_gate.h"
+#include "objstore/object/bucket_locks.h"
 #include "objstore/object/object_store.h"
 #include "objstore/object/outbox.h"
 #include "objstore/object/records/types.h"
@@ -34,8 +34,8 @@ class Buckets {
                                         std::optional<std::string> document, BucketCheck check);
   // See ObjectStore::edit_bucket.
   [[nodiscard]] async::Task<Status> edit(std::string name, BucketEdit edit);
-  // See ObjectStore::give_bucket.
-  [[nodiscard]] async::Task<Status> give(std::string name, std::string owner);
+  // See ObjectStore::set_bucket_owner.
+  [[nodiscard]] async::Task<Status> set_owner(std::string name, std::string owner);
   // kNotFound/no_such_bucket, or kInvalidArgument for what cannot be a bucket's name.
   [[nodiscard]] async::Task<Result<BucketInfo>> find(std::string name);
   // See ObjectStore::wipe.
@@ -44,14 +44,14 @@ class Buckets {
   [[nodiscard]] async::Task<Result<std::vector<BucketInfo>>> list();
 
   // A bucket under its shared lock: it cannot be deleted or reconfigured while this lives.
-  struct Visit {
-    SharedGate::Pass pass;
+  struct LockedBucket {
+    AsyncSharedMutex::Guard guard;
     BucketInfo info;
   };
   // While it holds the result, a task may read and commit but must not wait for another lock.
-  [[nodiscard]] async::Task<Result<Visit>> visit(std::string bucket);
+  [[nodiscard]] async::Task<Result<LockedBucket>> lock_bucket(std::string bucket);
   // With the events of the change: see Outbox::commit.
-  [[nodiscard]] async::Task<Status> commit(const Visit& visit, replica::Mutation mutation,
+  [[nodiscard]] async::Task<Status> commit(const LockedBucket& locked, replica::Mutation mutation,
                                            Change change);
   [[nodiscard]] Outbox& outbox() noexcept { return outbox_; }
 
@@ -67,23 +67,23 @@ class Buckets {
   [[nodiscard]] std::vector<std::string> known_names() const;
   // Looks in the cache, then in the store. The caller holds the bucket's lock; on
   // kReasonBucketChanging it must unlock, wait and retry.
-  [[nodiscard]] async::Task<Result<BucketInfo>> find_inside(std::string name);
+  [[nodiscard]] async::Task<Result<BucketInfo>> find_locked(std::string name);
   // The same, for the task that is changing or creating the bucket.
   [[nodiscard]] async::Task<Result<BucketInfo>> find_to_change(std::string name);
   // Called when a peer changes the bucket: waits for local operations in it and drops it from the
   // cache. An empty name means all buckets.
-  [[nodiscard]] async::Task<void> leave(std::string name);
-  [[nodiscard]] async::Task<Status> remove_alone(std::string name, ObjectStore::Markers markers,
-                                                 const BucketChange& change);
+  [[nodiscard]] async::Task<void> invalidate(std::string name);
+  [[nodiscard]] async::Task<Status> remove_locked(std::string name, ObjectStore::Markers markers,
+                                                  const BucketChange& change);
   // Removes all delete markers, if the bucket holds nothing else. The caller holds its lock
   // exclusively.
-  [[nodiscard]] async::Task<Status> end_markers(std::string name);
+  [[nodiscard]] async::Task<Status> remove_markers(std::string name);
   // Walks the version rows with the prefix `head`. False if any is not a delete marker.
   [[nodiscard]] async::Task<Result<bool>> walk_markers(std::string head, bool end_them);
   using InfoChange = std::function<Status(BucketInfo& info)>;
   [[nodiscard]] async::Task<Status> change(std::string name, const InfoChange& edit);
-  [[nodiscard]] async::Task<Status> change_alone(std::string name, const InfoChange& edit,
-                                                 const BucketChange& change);
+  [[nodiscard]] async::Task<Status> change_locked(std::string name, const InfoChange& edit,
+                                                  const BucketChange& change);
   [[nodiscard]] async::Task<Result<bool>> has_rows(std::string head);
   // Rewrites a bucket's record. The caller holds the bucket's lock exclusively.
   [[nodiscard]] async::Task<Status> replace(BucketInfo info, const BucketChange& change);
@@ -93,10 +93,10 @@ class Buckets {
   replica::Store& store_;
   const io::Clock& clock_;
   Outbox outbox_;
-  BucketGate gate_;
+  BucketLocks locks_;
   // Serializes creation and deletion, to enforce the limit on buckets; in a shared store, all
   // bucket changes. Taken before a bucket's own lock.
-  SharedGate administration_;
+  AsyncSharedMutex administration_;
   std::optional<size_t> count_;  // guarded by administration_; absent: must be recounted
 
   // Buckets that exist. Entries change only under the bucket's lock, so that none outlives its

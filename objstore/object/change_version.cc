@@ -2,8 +2,8 @@
 // object lock settings.
 #include <fmt/format.h>
 
-#include "objstore/object/again.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/tags.h"
@@ -27,21 +27,22 @@ Status require_lock(const BucketInfo& bucket) {
 }  // namespace
 
 async::Task<Result<ObjectInfo>> ObjectStore::Impl::change_version(VersionName name,
-                                                                  RecordChange change, Reason why,
-                                                                  bool counts) {
+                                                                  RecordChange change,
+                                                                  EventTrigger why, bool counts) {
   CO_TRY(check_names(name.bucket, name.key));
   const auto attempt = [&] { return try_change_version(name, change, why, counts); };
-  Result<ObjectInfo> changed = co_await until_not_raced(attempt);
+  Result<ObjectInfo> changed = co_await retry_on_race(attempt);
   co_return std::move(changed);
 }
 
 async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_change_version(const VersionName& name,
                                                                       const RecordChange& change,
-                                                                      Reason why, bool counts) {
+                                                                      EventTrigger why,
+                                                                      bool counts) {
   replica::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::Visit visit, co_await buckets.visit(name.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(name.bucket));
   CO_TRY_ASSIGN(MaybeRecord current, co_await read_current(name.bucket, name.key, &mutation));
   MaybeRecord target = current;
   if (name.version_id) {
@@ -51,14 +52,14 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_change_version(const Vers
     if (target->marks.delete_marker) co_return marker_named();
   }
   if (!is_object(target)) co_return no_such_key(name.key);
-  CO_TRY(change(visit.info, *target));
+  CO_TRY(change(locked.info, *target));
   if (counts) ++target->marks.metageneration;
   const bool is_current = target->version_id == current->version_id;
   mutation.puts.push_back({is_current ? rows::object(name.bucket, name.key)
                                       : row_of_older(name.bucket, name.key, *target),
                            encode(*target)});
   const Change made{why, name.key, &*target};
-  CO_TRY(co_await buckets.commit(visit, std::move(mutation), made));
+  CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
   co_return target->take_info(name.key);
 }
 
@@ -69,7 +70,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::set_tags(VersionName name, Tags tag
     record.extras.tags = tags;
     return {};
   };
-  const Reason why{tags.empty() ? EventKind::kTagsDelete : EventKind::kTagsPut, cause};
+  const EventTrigger why{tags.empty() ? EventKind::kTagsDelete : EventKind::kTagsPut, cause};
   Result<ObjectInfo> done = co_await impl_->change_version(std::move(name), std::move(change), why);
   co_return std::move(done);
 }
@@ -84,7 +85,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::set_acl(VersionName name, std::stri
     record.extras.acl = acl;
     return {};
   };
-  const Reason why{EventKind::kAclPut, cause};
+  const EventTrigger why{EventKind::kAclPut, cause};
   Result<ObjectInfo> done = co_await impl_->change_version(std::move(name), std::move(change), why);
   co_return std::move(done);
 }
@@ -96,7 +97,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::set_storage_class(VersionName name,
     record.attributes.storage_class = storage_class;
     return check_attributes(record.attributes);
   };
-  const Reason why{EventKind::kTransition, cause};
+  const EventTrigger why{EventKind::kTransition, cause};
   Result<ObjectInfo> done = co_await impl_->change_version(std::move(name), std::move(change), why);
   co_return std::move(done);
 }
@@ -113,7 +114,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::set_retention(VersionName name,
     record.extras.retention = retention;
     return {};
   };
-  const Reason why{EventKind::kRetention, cause};
+  const EventTrigger why{EventKind::kRetention, cause};
   Result<ObjectInfo> done = co_await impl_->change_version(std::move(name), std::move(change), why);
   co_return std::move(done);
 }
@@ -125,7 +126,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::set_legal_hold(VersionName name, bo
     record.extras.legal_hold = hold;
     return {};
   };
-  const Reason why{EventKind::kLegalHold, cause};
+  const EventTrigger why{EventKind::kLegalHold, cause};
   Result<ObjectInfo> done = co_await impl_->change_version(std::move(name), std::move(change), why);
   co_return std::move(done);
 }

@@ -5,10 +5,10 @@
 
 #include "common/base/parse.h"
 #include "common/codec/text.h"
-#include "objstore/object/again.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/completion.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
@@ -72,7 +72,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::complete_upload(CompleteReque
   CO_TRY(check_names(request.bucket, request.key));
   CO_TRY(check_part_order(request.parts));
   const auto attempt = [&] { return try_complete_upload(request); };
-  Result<ObjectInfo> completed = co_await until_not_raced(attempt);
+  Result<ObjectInfo> completed = co_await retry_on_race(attempt);
   co_return std::move(completed);
 }
 
@@ -81,7 +81,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
   replica::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::Visit visit, co_await buckets.visit(request.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(request.bucket));
 
   CO_TRY_ASSIGN(MaybeRecord current, co_await read_current(request.bucket, request.key, &mutation));
   Result<UploadRecord> upload =
@@ -105,7 +105,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
 
   // Read the marker before the parts, so that a later part makes the commit fail.
   std::string parts_mark = rows::upload_parts_mark(request.bucket, request.key, id);
-  if (store.gateways() != nullptr) {
+  if (store.coordinator() != nullptr) {
     CO_TRY(co_await read_row(mutation.placement, parts_mark, &mutation));
     mutation.deletes.push_back(std::move(parts_mark));
   }
@@ -122,14 +122,14 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_complete_upload(
   record.upload_id = id;
   // A date that was in the future when the upload began is kept even if it is not any more.
   if (!record.extras.retention) {
-    CO_TRY(apply_lock(visit.info, clock.wall_now(), record.extras));
+    CO_TRY(apply_lock(locked.info, clock.wall_now(), record.extras));
   }
   mutation.drops = std::move(assembly.unused);
-  CO_TRY(co_await make_current(visit.info, request.key, current, record, mutation));
+  CO_TRY(co_await make_current(locked.info, request.key, current, record, mutation));
   mutation.deletes.push_back(rows::upload(request.bucket, request.key, id));
   for (replica::Row& row : found) mutation.deletes.push_back(std::move(row.key));
   const Change made{{EventKind::kComplete, request.cause}, request.key, &record, &current};
-  CO_TRY(co_await buckets.commit(visit, std::move(mutation), made));
+  CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
   co_return record.take_info(request.key);
 }
 

@@ -5,7 +5,7 @@
 
 #include "common/base/parse.h"
 #include "common/codec/text.h"
-#include "objstore/object/body_intake.h"
+#include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/parts.h"
 

@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "common/codec/text.h"
-#include "objstore/object/again.h"
-#include "objstore/object/body_intake.h"
+#include "objstore/object/body_ingest.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/composed_objects.h"
 #include "objstore/object/extents.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
@@ -35,7 +35,7 @@ std::optional<Sealing> sealing_of(const std::optional<crypto::Secret>& data_key,
   return Sealing{*data_key, encryption::Form::kPart, &vault.random(), true};
 }
 
-Status apply(const ChangeBytesRequest& request, const TakenBody& taken, ObjectRecord& record) {
+Status apply(const ChangeBytesRequest& request, const IngestedBody& taken, ObjectRecord& record) {
   Segment extent;
   extent.size_bytes = request.kind == ChangeKind::kClear ? request.size_bytes : taken.size_bytes;
   extent.blob = taken.blob;
@@ -62,7 +62,7 @@ Status apply(const ChangeBytesRequest& request, const TakenBody& taken, ObjectRe
   return {};
 }
 
-struct ByteSteps {
+struct ByteOps {
   ObjectStore::Impl& impl;
 
   struct Joined {
@@ -79,28 +79,29 @@ struct ByteSteps {
       range = worth_joining_around(record.segments, request.first);
     if (!range) co_return Joined();
     BodyStream body(impl.store, impl.store.pin(), mutation.placement, record, *range, data_key);
-    IntakePlan plan;
+    IngestOptions plan;
     plan.placement = mutation.placement;
     plan.size_bytes = range->length;
     plan.sealing = sealing_of(data_key, impl.vault);
     plan.md5 = false;
-    CO_TRY_ASSIGN(TakenBody taken,
-                  co_await take_body(impl.store, impl.md5s, std::move(plan), body));
+    CO_TRY_ASSIGN(IngestedBody taken,
+                  co_await ingest_body(impl.store, impl.md5s, std::move(plan), body));
     const bool crowded = record.segments.size() > kExtentsMax / 2;
     record.segments = joined(record.segments, *range, *taken.blob, crowded);
     co_return Joined{std::move(taken.writer), *taken.blob};
   }
 
   async::Task<Result<ObjectInfo>> attempt(const ChangeBytesRequest& request,
-                                          const std::string& encryption, const TakenBody& taken,
+                                          const std::string& encryption, const IngestedBody& taken,
                                           const std::shared_ptr<replica::BlobWriter>& writer) {
     replica::Mutation mutation;
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-    CO_TRY_ASSIGN(const Buckets::Visit visit, co_await impl.buckets.visit(request.bucket));
+    CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                  co_await impl.buckets.lock_bucket(request.bucket));
     // The key's lock does not keep another process from dropping the bytes that are joined.
     const std::unique_ptr<replica::ReadPin> pin =
-        impl.store.gateways() != nullptr ? impl.store.pin() : nullptr;
+        impl.store.coordinator() != nullptr ? impl.store.pin() : nullptr;
     CO_TRY_ASSIGN(const MaybeRecord current,
                   co_await impl.read_current(request.bucket, request.key, &mutation));
     if (!is_object(current)) co_return no_such_key(request.key);
@@ -108,7 +109,7 @@ struct ByteSteps {
       co_return Error(Code::kConflict, reason::kNotComposed,
                       "the object was replaced by another one meanwhile");
     }
-    CO_TRY(check_removable(visit.info, *current, impl.clock.wall_now(), false));
+    CO_TRY(check_removable(locked.info, *current, impl.clock.wall_now(), false));
     ObjectRecord record = *current;
     CO_TRY(check_replacement(request.conditions, current, request.key, record.extras));
     CO_TRY_ASSIGN(const std::optional<crypto::Secret> data_key,
@@ -137,7 +138,7 @@ struct ByteSteps {
     }
     if (writer) mutation.adopts.push_back(writer);
     const Change made{{EventKind::kWrite, request.cause}, request.key, &record};
-    CO_TRY(co_await impl.buckets.commit(visit, std::move(mutation), made));
+    CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), made));
     co_return record.take_info(request.key);
   }
 };
@@ -161,7 +162,7 @@ async::Task<Result<ObjectInfo>> ComposedObjects::create_sparse(CreateSparseReque
                   co_await impl_.vault.protect(*request.encryption, request.bucket, request.key));
     record.extras.encryption = std::move(protection.envelope);
   }
-  const Reason why{EventKind::kPut, request.cause};
+  const EventTrigger why{EventKind::kPut, request.cause};
   Result<ObjectInfo> made =
       co_await impl_.add_version(std::move(request.bucket), std::move(request.key),
                                  std::move(record), nullptr, std::move(request.conditions), why);
@@ -183,24 +184,24 @@ async::Task<Result<ObjectInfo>> ComposedObjects::change_bytes(ChangeBytesRequest
   Extras nobodys = before->extras;
   CO_TRY(check_replacement(request.conditions, before, request.key, nobodys));
   const std::string encryption = before->extras.encryption;
-  TakenBody taken;
+  IngestedBody taken;
   if (body != nullptr) {
     CO_TRY_ASSIGN(const std::optional<crypto::Secret> data_key,
                   co_await impl_.vault.unlock(encryption, encryption::kNoCustomerKey,
                                               request.bucket, request.key));
-    IntakePlan plan;
+    IngestOptions plan;
     plan.placement = rows::placement(request.bucket, request.key);
     plan.size_bytes = request.body_bytes;
     plan.bytes_max = kPartBytesMax;
     plan.sealing = sealing_of(data_key, impl_.vault);
-    CO_TRY_ASSIGN(taken, co_await take_body(impl_.store, impl_.md5s, std::move(plan), *body));
+    CO_TRY_ASSIGN(taken, co_await ingest_body(impl_.store, impl_.md5s, std::move(plan), *body));
   } else {
     taken.md5 = std::to_string(impl_.random_u64());
   }
   const std::shared_ptr<replica::BlobWriter> writer = std::move(taken.writer);
-  ByteSteps steps{impl_};
-  const auto attempt = [&] { return steps.attempt(request, encryption, taken, writer); };
-  Result<ObjectInfo> changed = co_await until_not_raced(attempt);
+  ByteOps ops{impl_};
+  const auto attempt = [&] { return ops.attempt(request, encryption, taken, writer); };
+  Result<ObjectInfo> changed = co_await retry_on_race(attempt);
   co_return std::move(changed);
 }
 

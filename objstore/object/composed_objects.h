@@ -13,14 +13,14 @@
 #include <vector>
 
 #include "objstore/object/extents.h"
-#include "objstore/object/growing_upload.h"
 #include "objstore/object/object_store.h"
 #include "objstore/object/ranges.h"
+#include "objstore/object/resumable_upload.h"
 
 namespace strata::object {
 
 // Per key.
-inline constexpr size_t kLooseBlocksMax = 100'000;
+inline constexpr size_t kUncommittedBlocksMax = 100'000;
 
 struct PutBlockRequest {
   std::string bucket;
@@ -31,14 +31,14 @@ struct PutBlockRequest {
   std::optional<encryption::Choice> encryption;  // of the object that the blocks will make
 };
 
-enum class BlockPlace : uint8_t {
+enum class BlockSource : uint8_t {
   kCommitted,    // part of the current version
   kUncommitted,  // uploaded but not yet committed
   kLatest,       // uncommitted if present, else committed
 };
 struct BlockChoice {
   std::string name;
-  BlockPlace place = BlockPlace::kLatest;
+  BlockSource source = BlockSource::kLatest;
 };
 struct CommitBlocksRequest {
   std::string bucket;
@@ -47,7 +47,7 @@ struct CommitBlocksRequest {
   Extras extras;
   Conditions conditions;
   std::vector<BlockChoice> blocks;          // in the order of the object; at most kExtentsMax
-  bool behind_current = false;              // append to the current version, which must exist
+  bool append_to_current = false;           // append to the current version, which must exist
   std::vector<StoredChecksum> checksums{};  // of the whole, as the client states them; not verified
   const CauseSource* cause = nullptr;
 };
@@ -111,7 +111,7 @@ class ComposedObjects {
   [[nodiscard]] async::Task<Status> discard_blocks(std::string bucket, std::string key);
 
   // Opens an upload from ObjectStore::create_upload for appending.
-  [[nodiscard]] GrowingUpload growing(UploadName name);
+  [[nodiscard]] ResumableUpload resumable(UploadName name);
 
   // Creates a zero-filled object that change_bytes() can modify.
   [[nodiscard]] async::Task<Result<ObjectInfo>> create_sparse(CreateSparseRequest request);

@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "common/base/parse.h"
-#include "objstore/object/body_intake.h"
+#include "objstore/object/body_ingest.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/conditions.h"
@@ -94,7 +94,7 @@ async::Task<Result<CopyResult>> ObjectStore::copy(CopyRequest request) {
                 co_await impl.vault.unlock(source->extras.encryption, request.source_customer_key,
                                            request.source_bucket, request.source_key));
 
-  IntakePlan plan;
+  IngestOptions plan;
   plan.placement = rows::placement(request.bucket, request.key);
   plan.size_bytes = source->size_bytes;
   plan.algorithms = algorithms_to_compute(request, *source);
@@ -104,7 +104,8 @@ async::Task<Result<CopyResult>> ObjectStore::copy(CopyRequest request) {
   BodyStream body(impl.store, std::move(pin),
                   rows::placement(request.source_bucket, request.source_key), *source,
                   Extent{0, source->size_bytes}, std::move(source_key));
-  CO_TRY_ASSIGN(TakenBody taken, co_await take_body(impl.store, impl.md5s, std::move(plan), body));
+  CO_TRY_ASSIGN(IngestedBody taken,
+                co_await ingest_body(impl.store, impl.md5s, std::move(plan), body));
 
   std::vector<StoredChecksum> checksums = std::move(taken.computed);
   if (!request.checksum_algorithm) {
@@ -119,7 +120,7 @@ async::Task<Result<CopyResult>> ObjectStore::copy(CopyRequest request) {
   if (!request.replace_tags) record.extras.tags = std::move(source->extras.tags);
   CopyResult result;
   result.source_version_id = std::move(source->version_id);
-  const Reason why{EventKind::kCopy, request.cause};
+  const EventTrigger why{EventKind::kCopy, request.cause};
   CO_TRY_ASSIGN(result.info,
                 co_await impl.add_version(std::move(request.bucket), std::move(request.key),
                                           std::move(record), std::move(taken.writer),

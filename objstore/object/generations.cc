@@ -34,7 +34,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::find_generation(std::string bucket,
   co_return no_such_key(key);
 }
 
-async::Task<Result<ObjectInfo>> ObjectStore::made_by_upload(std::string bucket, std::string key,
+async::Task<Result<ObjectInfo>> ObjectStore::find_by_upload(std::string bucket, std::string key,
                                                             std::string upload_id) {
   CO_TRY(check_names(bucket, key));
   const std::optional<UploadId> id = UploadId::parse(upload_id);
@@ -77,7 +77,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::update(UpdateRequest request) {
     return check_retention_change(before, after, now, request.bypass_governance);
   };
   VersionName name = request.name;
-  const Reason why{request.event, request.cause};
+  const EventTrigger why{request.event, request.cause};
   Result<ObjectInfo> done =
       co_await impl_->change_version(std::move(name), std::move(change), why, !request.unseen);
   co_return std::move(done);

@@ -73,7 +73,7 @@ class VersionsPage {
         request_(request),
         after_(after),
         entries_max_(entries_max),
-        older_(store, rows::prefix_end(rows::versions_head(request.bucket)), entries_max + 1) {}
+        older_(store, rows::prefix_end(rows::versions_prefix(request.bucket)), entries_max + 1) {}
 
   async::Task<Result<ListVersionsPage>> read() {
     CO_TRY(co_await read_keys(keys_));
@@ -116,7 +116,7 @@ class VersionsPage {
   async::Task<Status> read_keys(std::vector<ListingWalk::Entry>& keys) {
     std::string from = listing_start(request_.prefix, request_.delimiter, request_.key_marker);
     if (after_ && from == request_.key_marker + '\x01') from = request_.key_marker;
-    ListingWalk walk(store_, rows::objects_head(request_.bucket), request_.prefix,
+    ListingWalk walk(store_, rows::objects_prefix(request_.bucket), request_.prefix,
                      request_.delimiter, from, entries_max_ + 1);
     // The key of the marker may have nothing left to list.
     const size_t keys_max = entries_max_ + (after_ ? 2 : 1);
@@ -133,7 +133,7 @@ class VersionsPage {
     const replica::Sequence newest = current.stamp;
     const bool goes_on = after_ && key.name == request_.key_marker;
     if (!goes_on || newest < *after_) add(key.name, std::move(current), true);
-    const std::string head = rows::versions_head(request_.bucket, key.name);
+    const std::string head = rows::versions_prefix(request_.bucket, key.name);
     // What is newer than the current version was deleted, or was current a moment ago and is
     // listed.
     const replica::Sequence before = goes_on ? std::min(newest, *after_) : newest;
@@ -200,7 +200,7 @@ async::Task<Result<ListVersionsPage>> ObjectStore::list_versions(ListVersionsReq
     VersionsPage attempted(impl.store, request, after, entries_max);
     CO_TRY_ASSIGN(ListVersionsPage page, co_await attempted.read());
     bool as_it_was = quiet && impl.promotions_started.load() == started;
-    if (as_it_was && has_versions && impl.store.gateways() != nullptr) {
+    if (as_it_was && has_versions && impl.store.coordinator() != nullptr) {
       CO_TRY_ASSIGN(as_it_was, co_await attempted.is_as_it_was());
     }
     if (as_it_was || attempt == kAttempts) co_return std::move(page);

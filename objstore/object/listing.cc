@@ -57,7 +57,7 @@ async::Task<Result<ListPage>> ObjectStore::list(ListRequest request) {
 
   const std::string start =
       std::max(listing_start(request.prefix, request.delimiter, request.after), request.from);
-  ListingWalk walk(impl.store, rows::objects_head(request.bucket), std::move(request.prefix),
+  ListingWalk walk(impl.store, rows::objects_prefix(request.bucket), std::move(request.prefix),
                    std::move(request.delimiter), start, entries_max + 1, is_listed);
   page.rows.reserve(entries_max + 1);
   page.objects.reserve(entries_max + 1);

@@ -16,7 +16,7 @@ constexpr std::string_view kCompliance = "compliance";
 constexpr std::string_view kDays = "days";
 constexpr std::string_view kYears = "years";
 
-Error locked(std::string_view why) {
+Error locked_error(std::string_view why) {
   return {Code::kPermissionDenied, reason::kLocked,
           fmt::format("Access Denied because object protected by object lock: {}", why)};
 }
@@ -118,18 +118,18 @@ Status apply_lock(const BucketInfo& bucket, WallTime now, Extras& extras) {
 Status check_removable(const BucketInfo& bucket, const ObjectRecord& record, WallTime now,
                        bool bypass) {
   if (record.marks.delete_marker) return {};
-  if (record.extras.legal_hold.value_or(false)) return locked("it has a legal hold");
+  if (record.extras.legal_hold.value_or(false)) return locked_error("it has a legal hold");
   if (record.extras.event_hold && record.extras.event_hold->on) {
-    return locked("it has an event-based hold");
+    return locked_error("it has an event-based hold");
   }
   TRY_ASSIGN(const RetentionPolicy policy, retention_policy_of(*bucket.settings));
   if (policy_keeps_until(policy, record.extras, record.modified).value_or(now) > now) {
-    return locked("the bucket's retention policy keeps it");
+    return locked_error("the bucket's retention policy keeps it");
   }
   const std::optional<Retention>& retention = record.extras.retention;
   if (!retention || retention->until <= now) return {};
   if (retention->mode == RetentionMode::kGovernance && bypass) return {};
-  return locked("its retention period has not ended");
+  return locked_error("its retention period has not ended");
 }
 
 Status check_retention_change(const std::optional<Retention>& before,
@@ -140,7 +140,7 @@ Status check_retention_change(const std::optional<Retention>& before,
   if (!before || before->until <= now) return {};
   if (after && after->mode == before->mode && after->until >= before->until) return {};
   if (before->mode == RetentionMode::kGovernance && bypass) return {};
-  return locked("its retention can be extended only");
+  return locked_error("its retention can be extended only");
 }
 
 }  // namespace strata::object

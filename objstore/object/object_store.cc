@@ -26,8 +26,8 @@ async::Task<Status> ObjectStore::set_bucket_setting(std::string bucket, BucketSe
   return impl_->buckets.set(std::move(bucket), kind, std::move(document), std::move(check));
 }
 
-async::Task<Status> ObjectStore::give_bucket(std::string name, std::string owner) {
-  return impl_->buckets.give(std::move(name), std::move(owner));
+async::Task<Status> ObjectStore::set_bucket_owner(std::string name, std::string owner) {
+  return impl_->buckets.set_owner(std::move(name), std::move(owner));
 }
 
 async::Task<Result<BucketInfo>> ObjectStore::bucket(std::string name) {
@@ -38,21 +38,22 @@ async::Task<Result<std::vector<BucketInfo>>> ObjectStore::list_buckets() {
   return impl_->buckets.list();
 }
 
-async::Task<Result<std::optional<std::string>>> ObjectStore::note(std::string name) {
-  std::string row_key = rows::note(name);
-  std::string placement(rows::kNotesPlacement);
+async::Task<Result<std::optional<std::string>>> ObjectStore::metadata_record(std::string name) {
+  std::string row_key = rows::metadata_record(name);
+  std::string placement(rows::kMetadataPlacement);
   CO_TRY_ASSIGN(std::optional<replica::Row> row,
                 co_await impl_->store.get(std::move(placement), std::move(row_key)));
   if (!row) co_return std::optional<std::string>();
   co_return std::optional<std::string>(std::move(row->value));
 }
 
-async::Task<Status> ObjectStore::replace_note(std::string name, std::optional<std::string> before,
-                                              std::string text) {
+async::Task<Status> ObjectStore::replace_metadata_record(std::string name,
+                                                         std::optional<std::string> before,
+                                                         std::string text) {
   if (text.size() > kBucketSettingBytesMax) co_return Error(Code::kTooLarge, "the document");
   replica::Mutation mutation;
-  mutation.placement = rows::kNotesPlacement;
-  const std::string row_key = rows::note(name);
+  mutation.placement = rows::kMetadataPlacement;
+  const std::string row_key = rows::metadata_record(name);
   const async::KeyMutex::Guard alone = co_await impl_->keys.lock(mutation.placement);
   CO_TRY_ASSIGN(const std::optional<replica::Row> row,
                 co_await impl_->read_row(mutation.placement, row_key, &mutation));

@@ -331,11 +331,11 @@ class ObjectStore {
   [[nodiscard]] async::Task<Result<std::vector<BucketInfo>>> list_buckets();
   // Aborts the bucket's unfinished uploads. kConflict/bucket_not_empty if it holds an object or,
   // with Markers::kCount, a delete marker.
-  enum class Markers { kCount, kGoToo };
+  enum class Markers { kCount, kRemove };
   [[nodiscard]] async::Task<Status> delete_bucket(std::string name,
                                                   Markers markers = Markers::kCount);
   // Transfers the bucket to this account. Its objects keep their owners.
-  [[nodiscard]] async::Task<Status> give_bucket(std::string name, std::string owner);
+  [[nodiscard]] async::Task<Status> set_bucket_owner(std::string name, std::string owner);
   // Sets one configuration document of a bucket; nullopt removes it. kTooLarge past
   // kBucketSettingBytesMax; the check's own error. Later lookups see the change; requests in flight
   // may still use the old settings.
@@ -351,11 +351,11 @@ class ObjectStore {
 
   // Reads a store-wide metadata record, such as an API's service settings. Names are short; values
   // have at most kBucketSettingBytesMax. Absent: no such record.
-  [[nodiscard]] async::Task<Result<std::optional<std::string>>> note(std::string name);
+  [[nodiscard]] async::Task<Result<std::optional<std::string>>> metadata_record(std::string name);
   // Compare-and-swap: kBusy/raced, and nothing is changed, unless the document is still `before`.
-  [[nodiscard]] async::Task<Status> replace_note(std::string name,
-                                                 std::optional<std::string> before,
-                                                 std::string text);
+  [[nodiscard]] async::Task<Status> replace_metadata_record(std::string name,
+                                                            std::optional<std::string> before,
+                                                            std::string text);
 
   // Reads the body to its end; nothing is visible unless the body ended well and the conditions
   // held.
@@ -381,7 +381,7 @@ class ObjectStore {
       ListSoftDeletedRequest request);
   [[nodiscard]] async::Task<Result<ObjectInfo>> find_soft_deleted(SoftDeletedName name);
   [[nodiscard]] async::Task<Result<ObjectInfo>> restore(RestoreRequest request);
-  [[nodiscard]] async::Task<Status> end_soft_deleted(SoftDeletedName name);
+  [[nodiscard]] async::Task<Status> purge_soft_deleted(SoftDeletedName name);
 
   // Enables or suspends versioning; never goes back to kNever. kConflict/invalid_bucket_state:
   // suspended under object lock.
@@ -391,7 +391,7 @@ class ObjectStore {
   [[nodiscard]] async::Task<Result<ObjectInfo>> find_generation(std::string bucket, std::string key,
                                                                 uint64_t generation);
   // The current version, if that upload made it; kNotFound/no_such_upload otherwise.
-  [[nodiscard]] async::Task<Result<ObjectInfo>> made_by_upload(std::string bucket, std::string key,
+  [[nodiscard]] async::Task<Result<ObjectInfo>> find_by_upload(std::string bucket, std::string key,
                                                                std::string upload_id);
   // Applies the request's edit to attributes, tags, ACL and holds, and records when an event-based
   // hold was released. A retention change fails as in set_retention.

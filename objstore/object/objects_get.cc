@@ -1,7 +1,7 @@
 // ObjectStore::get and head: open one consistent version, whole or in part.
 #include <fmt/format.h>
 
-#include "common/async/in_step.h"
+#include "common/async/lockstep.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/ranges.h"
@@ -82,11 +82,11 @@ async::Task<Result<OpenObject>> ObjectStore::head(GetRequest request) {
 
 async::Task<Result<OpenObject>> ObjectStore::get(GetRequest request) {
   Impl& impl = *impl_;
-  co_await async::in_step();
+  co_await async::lockstep();
   // Before the record is read: its blobs then stay readable whatever happens to the key.
   std::unique_ptr<replica::ReadPin> pin = impl.store.pin();
   CO_TRY_ASSIGN(MaybeRecord found, co_await impl.read_version(request));
-  co_await async::in_step();
+  co_await async::lockstep();
   ObjectRecord& record = *found;
   if (!request.from_archive && impl.needs_restore(request.bucket, record)) {
     co_return offline_error(record.attributes);

@@ -1,6 +1,6 @@
 // ObjectStore::put: stores a single-request upload in one commit.
 #include "common/codec/text.h"
-#include "objstore/object/body_intake.h"
+#include "objstore/object/body_ingest.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/records/names.h"
@@ -17,7 +17,7 @@ constexpr uint64_t kWorthAsking = 64 * kKiB;
 
 }  // namespace
 
-ObjectRecord simple_object(const TakenBody& taken, Attributes attributes,
+ObjectRecord simple_object(const IngestedBody& taken, Attributes attributes,
                            std::vector<StoredChecksum> checksums) {
   ObjectRecord record;
   record.size_bytes = taken.size_bytes;
@@ -45,14 +45,15 @@ async::Task<Result<ObjectInfo>> ObjectStore::put(PutRequest request, async::Byte
     CO_TRY(co_await impl.check_conditions_early(request.bucket, request.key, request.conditions));
   }
 
-  IntakePlan plan;
+  IngestOptions plan;
   plan.placement = rows::placement(request.bucket, request.key);
   plan.size_bytes = request.size_bytes;
   plan.md5 = request.etag.empty();
   CO_TRY_ASSIGN(plan.sealing,
                 co_await object_sealing(impl.vault, request.encryption, request.bucket, request.key,
                                         request.extras.encryption));
-  CO_TRY_ASSIGN(TakenBody taken, co_await take_body(impl.store, impl.md5s, std::move(plan), body));
+  CO_TRY_ASSIGN(IngestedBody taken,
+                co_await ingest_body(impl.store, impl.md5s, std::move(plan), body));
   std::vector<StoredChecksum> checksums;
   if (request.checksums) {
     CO_TRY_ASSIGN(checksums, request.checksums());
@@ -61,7 +62,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::put(PutRequest request, async::Byte
   ObjectRecord record = simple_object(taken, std::move(request.attributes), std::move(checksums));
   if (!request.etag.empty()) record.etag = std::move(request.etag);
   record.extras = std::move(request.extras);
-  const Reason why{request.by_form ? EventKind::kPost : EventKind::kPut, request.cause};
+  const EventTrigger why{request.by_form ? EventKind::kPost : EventKind::kPut, request.cause};
   Result<ObjectInfo> done = co_await impl.add_version(
       std::move(request.bucket), std::move(request.key), std::move(record), std::move(taken.writer),
       std::move(request.conditions), why);

@@ -65,7 +65,7 @@ async::Task<Result<Outbox::Lasts>> Outbox::read_lasts(const std::vector<Entry>& 
 async::Task<Status> Outbox::commit_entries(replica::Mutation mutation, std::vector<Event>& events,
                                            std::vector<Entry> entries) {
   Lasts lasts;
-  if (store_.gateways() != nullptr) {
+  if (store_.coordinator() != nullptr) {
     CO_TRY_ASSIGN(lasts, co_await read_lasts(entries, mutation));
   }
   uint64_t floor = store_.next_stamp().value();
@@ -92,14 +92,14 @@ async::Task<Status> Outbox::commit_entries(replica::Mutation mutation, std::vect
   co_return outcome;
 }
 
-Status Outbox::check_room(const std::string& target) {
-  Line& line = lines_[target];
-  const bool was_refusing = std::exchange(line.refusing, line.backlog.waiting >= limit_);
-  if (!line.refusing) return {};
-  ++line.backlog.refused;
+Status Outbox::check_backlog(const std::string& target) {
+  TargetQueue& queue = queues_[target];
+  const bool was_refusing = std::exchange(queue.refusing, queue.backlog.waiting >= limit_);
+  if (!queue.refusing) return {};
+  ++queue.backlog.refused;
   ++refused_;
   if (!was_refusing) {
-    log::warning("events.backlog_full", {{"target", target}, {"waiting", line.backlog.waiting}});
+    log::warning("events.backlog_full", {{"target", target}, {"waiting", queue.backlog.waiting}});
   }
   return Error(Code::kBusy, reason::kEventBacklog,
                "too many events of this bucket wait for their target; try again later, and see "
@@ -110,15 +110,15 @@ Status Outbox::begin(std::vector<Event>& events, std::vector<Entry>& entries, ui
   const std::chrono::microseconds now = events.back().time.time_since_epoch();
   const MutexLock lock(mutex_);
   if (!kRemovals.has(events.back().kind)) {
-    for (const Entry& entry : entries) TRY(check_room(entry.subscription->target));
+    for (const Entry& entry : entries) TRY(check_backlog(entry.subscription->target));
   }
   last_number_ = std::max({last_number_, floor, static_cast<uint64_t>(now.count())});
   for (Event& event : events) event.sequencer = ++last_number_;
   for (Entry& entry : entries) {
     entry.number = ++last_number_;
-    Line& line = lines_[entry.subscription->target];
-    line.under_way.insert(entry.number);
-    ++line.backlog.waiting;
+    TargetQueue& queue = queues_[entry.subscription->target];
+    queue.in_flight.insert(entry.number);
+    ++queue.backlog.waiting;
   }
   return {};
 }
@@ -130,24 +130,24 @@ void Outbox::end(const std::vector<Entry>& entries, const std::string& placement
   if (outcome.ok()) {
     if (const auto doubt = doubtful_.extract(placement)) from = std::min(from, doubt.mapped());
   } else if (outcome.error().code != Code::kBusy && outcome.error().code != Code::kNoSpace) {
-    doubts_ = true;
+    needs_recount_ = true;
     if (doubtful_.size() >= kDoubtfulKeysMax) doubtful_.erase(doubtful_.begin());
     doubtful_.emplace(placement, from);
   }
   for (const Entry& entry : entries) {
-    Line& line = lines_[entry.subscription->target];
-    line.under_way.erase(entry.number);
-    if (!outcome.ok() && line.backlog.waiting > 0) --line.backlog.waiting;
+    TargetQueue& queue = queues_[entry.subscription->target];
+    queue.in_flight.erase(entry.number);
+    if (!outcome.ok() && queue.backlog.waiting > 0) --queue.backlog.waiting;
   }
   for (const Entry& entry : entries) {
-    lower_due(entry.subscription->target, lines_[entry.subscription->target], from);
+    lower_due(entry.subscription->target, queues_[entry.subscription->target], from);
   }
 }
 
-void Outbox::lower_due(const std::string& target, Line& line, uint64_t from) {
-  line.due = std::min(line.due.value_or(from), from);
-  if (!line.woken && wake_) {
-    line.woken = true;
+void Outbox::lower_due(const std::string& target, TargetQueue& queue, uint64_t from) {
+  queue.due = std::min(queue.due.value_or(from), from);
+  if (!queue.woken && wake_) {
+    queue.woken = true;
     wake_(target);
   }
 }
@@ -155,60 +155,60 @@ void Outbox::lower_due(const std::string& target, Line& line, uint64_t from) {
 void Outbox::set_wake(std::function<void(const std::string& target)> wake) {
   const MutexLock lock(mutex_);
   wake_ = std::move(wake);
-  for (auto& [target, line] : lines_) {
-    line.woken = false;
-    if (line.due) lower_due(target, line, *line.due);
+  for (auto& [target, queue] : queues_) {
+    queue.woken = false;
+    if (queue.due) lower_due(target, queue, *queue.due);
   }
 }
 
 std::optional<Outbox::Numbers> Outbox::take_due(const std::string& target) {
   const MutexLock lock(mutex_);
-  Line& line = lines_[target];
-  const uint64_t to = line.under_way.empty() ? last_number_ + 1 : *line.under_way.begin();
-  if (!line.due || *line.due >= to) {
-    line.woken = false;
+  TargetQueue& queue = queues_[target];
+  const uint64_t to = queue.in_flight.empty() ? last_number_ + 1 : *queue.in_flight.begin();
+  if (!queue.due || *queue.due >= to) {
+    queue.woken = false;
     // Everything is delivered, even if the counter disagrees.
-    if (!line.due && line.under_way.empty()) lines_.erase(target);
+    if (!queue.due && queue.in_flight.empty()) queues_.erase(target);
     return std::nullopt;
   }
   // Rows after a commit in flight become due again when it ends, starting from its number.
-  const Numbers due{*line.due, to};
-  line.due.reset();
+  const Numbers due{*queue.due, to};
+  queue.due.reset();
   return due;
 }
 
 void Outbox::make_due(const std::string& target, uint64_t from) {
   const MutexLock lock(mutex_);
-  lower_due(target, lines_[target], from);
+  lower_due(target, queues_[target], from);
 }
 
 void Outbox::removed(const std::string& target, uint64_t rows) {
   const MutexLock lock(mutex_);
-  uint64_t& waiting = lines_[target].backlog.waiting;
+  uint64_t& waiting = queues_[target].backlog.waiting;
   waiting -= std::min(waiting, rows);
 }
 
 void Outbox::counted(const std::map<std::string, Found>& found) {
   const MutexLock lock(mutex_);
-  for (auto& [target, line] : lines_) line.backlog.waiting = line.under_way.size();
+  for (auto& [target, queue] : queues_) queue.backlog.waiting = queue.in_flight.size();
   for (const auto& [target, rows] : found) {
     last_number_ = std::max(last_number_, rows.last);
-    Line& line = lines_[target];
-    line.backlog.waiting += rows.rows;
-    lower_due(target, line, rows.first);
+    TargetQueue& queue = queues_[target];
+    queue.backlog.waiting += rows.rows;
+    lower_due(target, queue, rows.first);
   }
 }
 
 std::map<std::string, Outbox::Backlog> Outbox::backlogs() const {
   const MutexLock lock(mutex_);
   std::map<std::string, Backlog> all;
-  for (const auto& [target, line] : lines_) all.emplace(target, line.backlog);
+  for (const auto& [target, queue] : queues_) all.emplace(target, queue.backlog);
   return all;
 }
 
 void Outbox::forget() {
   const MutexLock lock(mutex_);
-  std::erase_if(lines_, [](const auto& line) { return line.second.under_way.empty(); });
+  std::erase_if(queues_, [](const auto& queue) { return queue.second.in_flight.empty(); });
   doubtful_.clear();
 }
 

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "common/base/mutex.h"
-#include "objstore/object/change.h"
+#include "objstore/object/object_change.h"
 
 namespace strata::object {
 
@@ -69,7 +69,7 @@ class Outbox {
   // Reports the result of a full scan of the event rows, by target.
   void counted(const std::map<std::string, Found>& found);
   // True if a failed commit may still have been applied. Only a scan can tell.
-  [[nodiscard]] bool has_doubts() const noexcept { return doubts_; }
+  [[nodiscard]] bool needs_recount() const noexcept { return needs_recount_; }
 
   struct Backlog {
     uint64_t waiting = 0;
@@ -82,10 +82,10 @@ class Outbox {
   void forget();
 
  private:
-  struct Line {
+  struct TargetQueue {
     Backlog backlog;
     std::optional<uint64_t> due;
-    std::set<uint64_t> under_way;
+    std::set<uint64_t> in_flight;
     bool refusing = false;
     bool woken = false;  // and has not found since that nothing is due
   };
@@ -106,20 +106,20 @@ class Outbox {
   [[nodiscard]] Status begin(std::vector<Event>& events, std::vector<Entry>& entries,
                              uint64_t floor);
   void end(const std::vector<Entry>& entries, const std::string& placement, const Status& outcome);
-  [[nodiscard]] Status check_room(const std::string& target) REQUIRES(mutex_);
-  void lower_due(const std::string& target, Line& line, uint64_t from) REQUIRES(mutex_);
+  [[nodiscard]] Status check_backlog(const std::string& target) REQUIRES(mutex_);
+  void lower_due(const std::string& target, TargetQueue& queue, uint64_t from) REQUIRES(mutex_);
 
   replica::Store& store_;
   const io::Clock& clock_;
   std::atomic<uint64_t> limit_{kBacklogDefault};
   std::atomic<uint64_t> refused_{0};
   std::atomic<bool> listened_{false};
-  std::atomic<bool> doubts_{false};
+  std::atomic<bool> needs_recount_{false};
   std::function<void(const Event&)> tap_;
 
   mutable Mutex mutex_;
   std::function<void(const std::string&)> wake_ GUARDED_BY(mutex_);
-  std::map<std::string, Line> lines_ GUARDED_BY(mutex_);
+  std::map<std::string, TargetQueue> queues_ GUARDED_BY(mutex_);
   uint64_t last_number_ GUARDED_BY(mutex_) = 0;
   // By placement: the first number of a commit that failed. If it happens all the same, it does so
   // before the key's next one.

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "common/codec/text.h"
-#include "objstore/object/again.h"
-#include "objstore/object/body_intake.h"
+#include "objstore/object/body_ingest.h"
 #include "objstore/object/body_stream.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/conditions.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
@@ -86,7 +86,7 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::store_part(
     PartTarget target, PartRecord record, std::unique_ptr<replica::BlobWriter> writer) {
   const std::shared_ptr<replica::BlobWriter> body = std::move(writer);
   const auto attempt = [&] { return try_store_part(target, record, body); };
-  Result<PartInfo> stored = co_await until_not_raced(attempt);
+  Result<PartInfo> stored = co_await retry_on_race(attempt);
   co_return std::move(stored);
 }
 
@@ -98,7 +98,7 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
   // Again: it may have been completed or aborted while the body came in, or have gone with its
   // bucket, which is not deleted from here on.
-  CO_TRY_ASSIGN(const Buckets::Visit visit, co_await buckets.visit(target.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(target.bucket));
   CO_TRY_ASSIGN(UploadRecord upload,
                 co_await read_upload(target.bucket, target.key, target.upload_id, &mutation));
   const UploadId id = *UploadId::parse(target.upload_id);
@@ -124,13 +124,13 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::try_store_part(
   }
   record.modified = clock.wall_now();
   mutation.puts.push_back({std::move(row_key), encode(record)});
-  if (store.gateways() != nullptr) {
+  if (store.coordinator() != nullptr) {
     // The marker is unique and written unconditionally, so servers can take parts in parallel.
     mutation.puts.push_back({rows::upload_parts_mark(target.bucket, target.key, id),
                              fmt::format("{:016x}", random_u64())});
   }
   if (writer) mutation.adopts.push_back(writer);
-  CO_TRY(co_await buckets.commit(visit, std::move(mutation), kNoChange));
+  CO_TRY(co_await buckets.commit(locked, std::move(mutation), kNoChange));
   co_return part_info(target.number, record);
 }
 
@@ -166,7 +166,7 @@ async::Task<Result<std::optional<Sealing>>> part_sealing(
                                            envelope.method == encryption::Method::kS3});
 }
 
-PartRecord part_record(TakenBody& taken, std::vector<StoredChecksum> checksums, bool sealed) {
+PartRecord part_record(IngestedBody& taken, std::vector<StoredChecksum> checksums, bool sealed) {
   PartRecord record;
   record.sealed = sealed;
   record.checksums = std::move(checksums);
@@ -190,7 +190,7 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::upload_part(UploadPartRequest r
   CO_TRY_ASSIGN(const UploadRecord upload,
                 co_await read_upload(request.bucket, request.key, request.upload_id));
 
-  IntakePlan plan;
+  IngestOptions plan;
   plan.placement = rows::placement(request.bucket, request.key);
   plan.size_bytes = request.size_bytes;
   plan.bytes_max = kPartBytesMax;
@@ -198,7 +198,7 @@ async::Task<Result<PartInfo>> ObjectStore::Impl::upload_part(UploadPartRequest r
   CO_TRY_ASSIGN(plan.sealing, co_await part_sealing(vault, upload, request.customer_key,
                                                     request.bucket, request.key));
   const bool sealed = plan.sealing.has_value();
-  CO_TRY_ASSIGN(TakenBody taken, co_await take_body(store, md5s, std::move(plan), body));
+  CO_TRY_ASSIGN(IngestedBody taken, co_await ingest_body(store, md5s, std::move(plan), body));
   std::vector<StoredChecksum> sent;
   if (request.checksums) {
     CO_TRY_ASSIGN(sent, request.checksums());
@@ -260,7 +260,7 @@ async::Task<Result<CopyPartResult>> ObjectStore::Impl::copy_part(CopyPartRequest
                 co_await vault.unlock(source->extras.encryption, request.source_customer_key,
                                       request.source_bucket, request.source_key));
 
-  IntakePlan plan;
+  IngestOptions plan;
   plan.placement = rows::placement(request.bucket, request.key);
   plan.size_bytes = extent.length;
   plan.bytes_max = kPartBytesMax;
@@ -270,7 +270,7 @@ async::Task<Result<CopyPartResult>> ObjectStore::Impl::copy_part(CopyPartRequest
   if (upload.checksum_algorithm) plan.algorithms.push_back(*upload.checksum_algorithm);
   BodyStream body(store, std::move(pin), rows::placement(request.source_bucket, request.source_key),
                   *source, extent, std::move(source_key));
-  CO_TRY_ASSIGN(TakenBody taken, co_await take_body(store, md5s, std::move(plan), body));
+  CO_TRY_ASSIGN(IngestedBody taken, co_await ingest_body(store, md5s, std::move(plan), body));
   PartRecord record = part_record(taken, std::move(taken.computed), sealed);
   PartTarget target{std::move(request.bucket), std::move(request.key), std::move(request.upload_id),
                     request.part_number, std::move(growth)};

@@ -19,13 +19,13 @@ Error invalid_range(uint64_t size_bytes) {
 
 }  // namespace
 
-std::optional<ByteRange> parse_range(std::string_view field) noexcept {
-  if (field.empty() || field.size() > kRangeBytesMax) return std::nullopt;
-  const size_t equals = field.find('=');
-  if (equals == std::string_view::npos || !ascii_iequals(trim(field.substr(0, equals)), "bytes")) {
+std::optional<ByteRange> parse_range(std::string_view header) noexcept {
+  if (header.empty() || header.size() > kRangeBytesMax) return std::nullopt;
+  const size_t equals = header.find('=');
+  if (equals == std::string_view::npos || !ascii_iequals(trim(header.substr(0, equals)), "bytes")) {
     return std::nullopt;
   }
-  const std::string_view spec = trim(field.substr(equals + 1));
+  const std::string_view spec = trim(header.substr(equals + 1));
   const size_t dash = spec.find('-');
   if (dash == std::string_view::npos) return std::nullopt;
   const std::string_view first = trim(spec.substr(0, dash));

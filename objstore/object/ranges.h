@@ -17,7 +17,7 @@ struct Extent {
 
 // Parses a Range header with one byte range. Returns nullopt if it is empty, malformed or has
 // several ranges; the whole object is then served.
-[[nodiscard]] std::optional<ByteRange> parse_range(std::string_view field) noexcept;
+[[nodiscard]] std::optional<ByteRange> parse_range(std::string_view header) noexcept;
 
 // A range against a size. kOutOfRange/invalid_range, with the size in the message, if it selects
 // nothing; kInvalidArgument if it is no range at all.

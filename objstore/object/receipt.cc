@@ -59,7 +59,7 @@ void add_blob(CopyReceipt& copy, const replica::CopyReport& blob) {
 
 class ReceiptMaker {
  public:
-  ReceiptMaker(replica::Inspector& inspector, const GoOn& go_on)
+  ReceiptMaker(replica::Inspector& inspector, const ShouldContinue& go_on)
       : inspector_(inspector), go_on_(go_on) {}
 
   // Fills the receipt from the record's blobs.
@@ -90,7 +90,7 @@ class ReceiptMaker {
 
  private:
   replica::Inspector& inspector_;
-  const GoOn& go_on_;
+  const ShouldContinue& go_on_;
 };
 
 // The rows are still what they were.
@@ -109,7 +109,7 @@ size_t ObjectReceipt::good_copies() const noexcept {
 }
 
 Result<ObjectReceipt> make_receipt(replica::Inspector& inspector, const std::string& bucket,
-                                   const std::string& key, const GoOn& go_on) {
+                                   const std::string& key, const ShouldContinue& go_on) {
   TRY(check_names(bucket, key));
   const std::string row_key = rows::object(bucket, key);
   const std::string placement = rows::placement(bucket, key);
@@ -158,7 +158,7 @@ Result<std::vector<std::string>> keys_for_receipts(replica::Inspector& inspector
     return Error(Code::kNotFound, reason::kNoSuchBucket,
                  fmt::format("there is no bucket '{}'", bucket));
   }
-  const std::string head = rows::objects_head(bucket);
+  const std::string head = rows::objects_prefix(bucket);
   const std::string from = after.empty() ? head : rows::object(bucket, after) + '\0';
   TRY_ASSIGN(std::vector<std::string> found, inspector.keys(from, rows::prefix_end(head), most));
   for (std::string& key : found) {

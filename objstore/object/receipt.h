@@ -45,10 +45,10 @@ struct ObjectReceipt {
 
 // kNotFound/no_such_key when no drive has the object. go_on: asked often; false ends it with
 // kClosed.
-using GoOn = std::function<bool()>;
+using ShouldContinue = std::function<bool()>;
 [[nodiscard]] Result<ObjectReceipt> make_receipt(replica::Inspector& inspector,
                                                  const std::string& bucket, const std::string& key,
-                                                 const GoOn& go_on);
+                                                 const ShouldContinue& go_on);
 
 // Keys of the bucket's objects after `after`, also of those that no drive can read; at most `most`.
 // kNotFound/no_such_bucket.

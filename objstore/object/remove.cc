@@ -1,9 +1,9 @@
 // ObjectStore::remove: deletes an object or version, or adds a delete marker.
 #include <fmt/format.h>
 
-#include "objstore/object/again.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
@@ -79,7 +79,7 @@ void end_older(const RemoveRequest& request, const MaybeRecord& current, const O
 }  // namespace
 
 // Permanently removes one version.
-async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Visit& visit,
+async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::LockedBucket& locked,
                                                                const RemoveRequest& request,
                                                                const MaybeRecord& current,
                                                                replica::Mutation mutation) {
@@ -88,11 +88,11 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Vi
       co_await find_version(request.bucket, request.key, *request.version_id, current, &mutation));
   CO_TRY(check_removal_conditions(request, target));
   if (!target) co_return Removal{*request.version_id, false};
-  CO_TRY(check_removable(visit.info, *target, clock.wall_now(), request.bypass_governance));
+  CO_TRY(check_removable(locked.info, *target, clock.wall_now(), request.bypass_governance));
   if (tick_of_snapshot(target->version_id)) {
     mutation.drops = target->blobs();  // it is gone at once
   } else {
-    CO_TRY(co_await let_go(visit.info, request.key, *target, mutation));
+    CO_TRY(co_await retire_version(locked.info, request.key, *target, mutation));
   }
   const Change made = change_that_ends(request, *target);
   if (target->version_id != current->version_id) {
@@ -100,16 +100,16 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Vi
     if (target->marks.shares_blobs) {
       CO_TRY(co_await keep_shared(store, request.bucket, request.key, mutation));
     }
-    CO_TRY(co_await buckets.commit(visit, std::move(mutation), made));
+    CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
     co_return removal_of(*target);
   }
   std::vector<replica::Row> next;
-  if (versioning_of(visit.info) != Versioning::kNever) {
+  if (versioning_of(locked.info) != Versioning::kNever) {
     replica::ScanRequest scan;
     // All others are older. What lies before was deleted, perhaps by the thousand, the newest
     // first.
     scan.from = rows::version(request.bucket, request.key, current->stamp);
-    scan.to = rows::prefix_end(rows::versions_head(request.bucket, request.key));
+    scan.to = rows::prefix_end(rows::versions_prefix(request.bucket, request.key));
     scan.rows_max = 1;
     scan.placement = mutation.placement;
     CO_TRY_ASSIGN(next, co_await store.scan(std::move(scan)));
@@ -117,19 +117,19 @@ async::Task<Result<Removal>> ObjectStore::Impl::remove_version(const Buckets::Vi
   }
   CO_TRY(end_current(request, *current, next, mutation));
   if (next.empty() && current->marks.snapshots) {
-    CO_TRY(co_await end_snapshots(request.bucket, request.key, mutation));
+    CO_TRY(co_await remove_snapshots(request.bucket, request.key, mutation));
   } else if (current->marks.shares_blobs) {
     CO_TRY(co_await keep_shared(store, request.bucket, request.key, mutation));
   }
   const Promotion promotion(promotions_started, promotions_ended);
-  CO_TRY(co_await buckets.commit(visit, std::move(mutation), made));
+  CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
   co_return removal_of(*target);
 }
 
 async::Task<Result<Removal>> ObjectStore::remove(RemoveRequest request) {
   CO_TRY(check_names(request.bucket, request.key));
   const auto attempt = [&] { return impl_->try_remove(request); };
-  Result<Removal> removed = co_await until_not_raced(attempt);
+  Result<Removal> removed = co_await retry_on_race(attempt);
   co_return std::move(removed);
 }
 
@@ -137,25 +137,26 @@ async::Task<Result<Removal>> ObjectStore::Impl::try_remove(const RemoveRequest& 
   replica::Mutation mutation;
   mutation.placement = rows::placement(request.bucket, request.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::Visit visit, co_await buckets.visit(request.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(request.bucket));
   CO_TRY_ASSIGN(const MaybeRecord current,
                 co_await read_current(request.bucket, request.key, &mutation));
   if (request.version_id) {
-    Result<Removal> removed = co_await remove_version(visit, request, current, std::move(mutation));
+    Result<Removal> removed =
+        co_await remove_version(locked, request, current, std::move(mutation));
     co_return std::move(removed);
   }
   CO_TRY(check_removal_conditions(request, current));
-  const bool for_good = versioning_of(visit.info) == Versioning::kNever;
+  const bool for_good = versioning_of(locked.info) == Versioning::kNever;
   if (for_good && !current) co_return Removal{};
   if (for_good && request.snapshots != Snapshots::kOnly) {
-    CO_TRY(check_removable(visit.info, *current, clock.wall_now(), request.bypass_governance));
+    CO_TRY(check_removable(locked.info, *current, clock.wall_now(), request.bypass_governance));
     mutation.deletes.push_back(rows::object(request.bucket, request.key));
-    CO_TRY(co_await let_go(visit.info, request.key, *current, mutation));
+    CO_TRY(co_await retire_version(locked.info, request.key, *current, mutation));
   }
   const bool with_snapshots = for_good || request.snapshots != Snapshots::kFollow;
   if (current && current->marks.snapshots && with_snapshots) {
     CO_TRY_ASSIGN(const size_t ended,
-                  co_await end_snapshots(request.bucket, request.key, mutation));
+                  co_await remove_snapshots(request.bucket, request.key, mutation));
     if (ended > 0 && request.snapshots == Snapshots::kForbid) co_return has_snapshots(request.key);
   } else if (current && current->marks.shares_blobs) {
     CO_TRY(co_await keep_shared(store, request.bucket, request.key, mutation));
@@ -163,15 +164,15 @@ async::Task<Result<Removal>> ObjectStore::Impl::try_remove(const RemoveRequest& 
   if (for_good || request.snapshots == Snapshots::kOnly) {
     const Change made =
         request.snapshots == Snapshots::kOnly ? kNoChange : change_that_ends(request, *current);
-    CO_TRY(co_await buckets.commit(visit, std::move(mutation), made));
+    CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
     co_return Removal{};
   }
   ObjectRecord marker;
   marker.marks.delete_marker = true;
   marker.extras.owner = request.owner;
-  CO_TRY(co_await make_current(visit.info, request.key, current, marker, mutation));
+  CO_TRY(co_await make_current(locked.info, request.key, current, marker, mutation));
   const Change made{{EventKind::kDeleteMarker, request.cause}, request.key, &marker, &current};
-  CO_TRY(co_await buckets.commit(visit, std::move(mutation), made));
+  CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
   co_return removal_of(marker);
 }
 

@@ -71,9 +71,9 @@ async::Task<Status> keep_shared(replica::Store& store, std::string bucket, std::
   CO_TRY_ASSIGN(const std::optional<replica::Row> row,
                 co_await store.get(std::move(placement), std::move(current)));
   if (row) CO_TRY(references.add_unchanged(*row));
-  std::array<std::string, 3> heads = {rows::versions_head(bucket, key),
-                                      rows::snapshots_head(bucket, key),
-                                      rows::soft_deleted_head(bucket, key)};
+  std::array<std::string, 3> heads = {rows::versions_prefix(bucket, key),
+                                      rows::snapshots_prefix(bucket, key),
+                                      rows::soft_deleted_prefix(bucket, key)};
   for (std::string& head : heads) {
     const std::string end = rows::prefix_end(head);
     for (bool more = true; more;) {
@@ -92,11 +92,11 @@ async::Task<Status> keep_shared(replica::Store& store, std::string bucket, std::
   co_return Status();
 }
 
-async::Task<Result<size_t>> ObjectStore::Impl::end_snapshots(const std::string& bucket,
-                                                             const std::string& key,
-                                                             replica::Mutation& mutation) {
+async::Task<Result<size_t>> ObjectStore::Impl::remove_snapshots(const std::string& bucket,
+                                                                const std::string& key,
+                                                                replica::Mutation& mutation) {
   replica::ScanRequest request;
-  request.from = rows::snapshots_head(bucket, key);
+  request.from = rows::snapshots_prefix(bucket, key);
   request.to = rows::prefix_end(request.from);
   request.rows_max = replica::kScanRowsMax;
   request.placement = mutation.placement;

@@ -1,7 +1,7 @@
 // Creates and lists object snapshots: read-only versions that share the object's blobs.
 #include "common/codec/text.h"
-#include "objstore/object/again.h"
 #include "objstore/object/composed_objects.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/version_id.h"
@@ -13,7 +13,7 @@ namespace {
 
 constexpr uint64_t kTicksInMillisecond = 10'000;
 
-struct SnapshotSteps {
+struct SnapshotOps {
   ObjectStore::Impl& impl;
 
   // A moment that no snapshot of the key has yet.
@@ -22,7 +22,7 @@ struct SnapshotSteps {
     const int64_t now_ms = impl.clock.wall_now().time_since_epoch().count();
     uint64_t tick = static_cast<uint64_t>(std::max<int64_t>(now_ms, 1)) * kTicksInMillisecond;
     replica::ScanRequest newest;
-    newest.from = rows::snapshots_head(request.bucket, request.key);
+    newest.from = rows::snapshots_prefix(request.bucket, request.key);
     newest.to = rows::prefix_end(newest.from);
     newest.rows_max = 1;
     newest.placement = mutation.placement;
@@ -42,7 +42,8 @@ struct SnapshotSteps {
     replica::Mutation mutation;
     mutation.placement = rows::placement(request.bucket, request.key);
     const async::KeyMutex::Guard guard = co_await impl.keys.lock(mutation.placement);
-    CO_TRY_ASSIGN(const Buckets::Visit visit, co_await impl.buckets.visit(request.bucket));
+    CO_TRY_ASSIGN(const Buckets::LockedBucket locked,
+                  co_await impl.buckets.lock_bucket(request.bucket));
     CO_TRY_ASSIGN(MaybeRecord current,
                   co_await impl.read_current(request.bucket, request.key, &mutation));
     if (!is_object(current)) co_return no_such_key(request.key);
@@ -62,7 +63,7 @@ struct SnapshotSteps {
     mutation.puts.push_back({rows::object(request.bucket, request.key), encode(*current)});
     mutation.puts.push_back({rows::snapshot(request.bucket, request.key, tick), encode(kept)});
     const Change made{{EventKind::kSnapshot, request.cause}, request.key, &kept};
-    CO_TRY(co_await impl.buckets.commit(visit, std::move(mutation), made));
+    CO_TRY(co_await impl.buckets.commit(locked, std::move(mutation), made));
     co_return kept.take_info(request.key);
   }
 };
@@ -71,9 +72,9 @@ struct SnapshotSteps {
 
 async::Task<Result<ObjectInfo>> ComposedObjects::snapshot(SnapshotRequest request) {
   CO_TRY(check_names(request.bucket, request.key));
-  SnapshotSteps steps{impl_};
-  const auto attempt = [&] { return steps.attempt(request); };
-  Result<ObjectInfo> made = co_await until_not_raced(attempt);
+  SnapshotOps ops{impl_};
+  const auto attempt = [&] { return ops.attempt(request); };
+  Result<ObjectInfo> made = co_await retry_on_race(attempt);
   co_return std::move(made);
 }
 
@@ -81,7 +82,7 @@ async::Task<Result<std::vector<ObjectInfo>>> ComposedObjects::snapshots(std::str
                                                                         std::string key) {
   CO_TRY(check_names(bucket, key));
   replica::ScanRequest request;
-  request.from = rows::snapshots_head(bucket, key);
+  request.from = rows::snapshots_prefix(bucket, key);
   request.to = rows::prefix_end(request.from);
   request.rows_max = replica::kScanRowsMax;
   request.placement = rows::placement(bucket, key);

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "objstore/object/again.h"
 #include "objstore/object/listing_walk.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/records/soft_delete.h"
@@ -47,9 +47,10 @@ async::Task<Result<replica::Mutation>> ending(replica::Store& store, const repli
 
 }  // namespace
 
-async::Task<Status> ObjectStore::Impl::let_go(const BucketInfo& bucket, const std::string& key,
-                                              const ObjectRecord& record,
-                                              replica::Mutation& mutation, bool shares) {
+async::Task<Status> ObjectStore::Impl::retire_version(const BucketInfo& bucket,
+                                                      const std::string& key,
+                                                      const ObjectRecord& record,
+                                                      replica::Mutation& mutation, bool shares) {
   const std::chrono::seconds keep = soft_delete_of(*bucket.settings);
   if (keep.count() == 0 || record.marks.delete_marker) {
     for (const replica::BlobRef& blob : record.blobs()) mutation.drops.push_back(blob);
@@ -63,7 +64,7 @@ async::Task<Status> ObjectStore::Impl::let_go(const BucketInfo& bucket, const st
   kept.marks.soft_deleted = SoftDeletion{now, now + keep};
   std::string row = rows::soft_deleted(bucket.name, key, kept.stamp);
   // Stamps of several servers may collide, once a key has no current version to count on from.
-  while (store.gateways() != nullptr) {
+  while (store.coordinator() != nullptr) {
     CO_TRY_ASSIGN(const std::optional<replica::Row> there,
                   co_await read_row(mutation.placement, row, &mutation));
     if (!there) break;
@@ -81,7 +82,7 @@ async::Task<Result<ListSoftDeletedPage>> ObjectStore::list_soft_deleted(
   const size_t entries_max = std::min(request.versions_max, kListKeysMax);
   ListSoftDeletedPage page;
   if (entries_max == 0) co_return std::move(page);
-  const std::string head = rows::soft_deleted_head(request.bucket);
+  const std::string head = rows::soft_deleted_prefix(request.bucket);
   const std::string start = start_of(request, head);
   ListingWalk walk(impl.store, head, request.prefix, request.delimiter, start, entries_max + 1);
   for (;;) {
@@ -123,7 +124,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::find_soft_deleted(SoftDeletedName n
 
 async::Task<Result<ObjectInfo>> ObjectStore::restore(RestoreRequest request) {
   const auto attempt = [&] { return impl_->try_restore(request); };
-  Result<ObjectInfo> restored = co_await until_not_raced(attempt);
+  Result<ObjectInfo> restored = co_await retry_on_race(attempt);
   co_return std::move(restored);
 }
 
@@ -133,7 +134,7 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_restore(const RestoreRequ
   replica::Mutation mutation;
   mutation.placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::Visit visit, co_await buckets.visit(name.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(name.bucket));
   CO_TRY_ASSIGN(const MaybeRecord current, co_await read_current(name.bucket, name.key, &mutation));
   Extras nobodys;
   CO_TRY(check_replacement(request.conditions, current, name.key, nobodys));
@@ -144,25 +145,25 @@ async::Task<Result<ObjectInfo>> ObjectStore::Impl::try_restore(const RestoreRequ
   if (!request.keep_acl) record.extras.acl.clear();
   // A retention of its own is over by now, or was bypassed: it is kept as it is.
   if (!record.extras.retention) {
-    CO_TRY(apply_lock(visit.info, clock.wall_now(), record.extras));
+    CO_TRY(apply_lock(locked.info, clock.wall_now(), record.extras));
   }
-  CO_TRY(co_await make_current(visit.info, name.key, current, record, mutation));
+  CO_TRY(co_await make_current(locked.info, name.key, current, record, mutation));
   const Change made{{EventKind::kUndelete, request.cause}, name.key, &record, &current};
-  CO_TRY(co_await buckets.commit(visit, std::move(mutation), made));
+  CO_TRY(co_await buckets.commit(locked, std::move(mutation), made));
   co_return record.take_info(name.key);
 }
 
-async::Task<Status> ObjectStore::end_soft_deleted(SoftDeletedName name) {
-  const auto attempt = [&] { return impl_->try_end_soft_deleted(name); };
-  Status ended = co_await until_not_raced(attempt);
+async::Task<Status> ObjectStore::purge_soft_deleted(SoftDeletedName name) {
+  const auto attempt = [&] { return impl_->try_purge_soft_deleted(name); };
+  Status ended = co_await retry_on_race(attempt);
   co_return ended;
 }
 
-async::Task<Status> ObjectStore::Impl::try_end_soft_deleted(const SoftDeletedName& name) {
+async::Task<Status> ObjectStore::Impl::try_purge_soft_deleted(const SoftDeletedName& name) {
   CO_TRY(check_names(name.bucket, name.key));
   const std::string placement = rows::placement(name.bucket, name.key);
   const async::KeyMutex::Guard guard = co_await keys.lock(placement);
-  CO_TRY_ASSIGN(const Buckets::Visit visit, co_await buckets.visit(name.bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(name.bucket));
   replica::Mutation seen;
   std::string row_key = row_of(name);
   CO_TRY_ASSIGN(const std::optional<replica::Row> row,
@@ -170,14 +171,14 @@ async::Task<Status> ObjectStore::Impl::try_end_soft_deleted(const SoftDeletedNam
   if (!row) co_return no_such_key(name.key);
   CO_TRY_ASSIGN(replica::Mutation mutation, co_await ending(store, *row));
   for (auto& one : seen.seen) mutation.seen.push_back(std::move(one));
-  CO_TRY(co_await buckets.commit(visit, std::move(mutation), kNoChange));
+  CO_TRY(co_await buckets.commit(locked, std::move(mutation), kNoChange));
   co_return Status();
 }
 
-async::Task<Status> end_all_soft_deleted(replica::Store& store, std::string bucket) {
+async::Task<Status> purge_all_soft_deleted(replica::Store& store, std::string bucket) {
   for (;;) {
     replica::ScanRequest request;
-    request.from = rows::soft_deleted_head(bucket);
+    request.from = rows::soft_deleted_prefix(bucket);
     request.to = rows::prefix_end(request.from);
     request.rows_max = kEndedAtOnce;
     CO_TRY_ASSIGN(const std::vector<replica::Row> found, co_await store.scan(std::move(request)));

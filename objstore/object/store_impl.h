@@ -11,10 +11,10 @@
 #include "objstore/encryption/vault.h"
 #include "objstore/object/buckets.h"
 #include "objstore/object/conditions.h"
-#include "objstore/object/md5_bench.h"
+#include "objstore/object/md5_batcher.h"
 #include "objstore/object/object_store.h"
 #include "objstore/object/records/record_format.h"
-#include "objstore/replica/guesses.h"
+#include "objstore/replica/absence_hint.h"
 
 namespace strata::object {
 
@@ -25,17 +25,17 @@ struct ObjectStore::Impl {
        encryption::KeyRing* keys_or_null)
       : store(the_store),
         clock(the_clock),
-        guesses(dynamic_cast<replica::Guesses*>(&the_store)),
+        hints(dynamic_cast<replica::AbsenceHint*>(&the_store)),
         buckets(the_store, the_clock),
         vault(keys_or_null, the_random),
         random_(the_random) {}
 
   replica::Store& store;
   const io::Clock& clock;
-  replica::Guesses* const guesses;  // or null
+  replica::AbsenceHint* const hints;  // or null
   Buckets buckets;
   encryption::Vault vault;
-  Md5Bench md5s;
+  Md5Batcher md5s;
   ArchiveRules archives;
   // Per-key locks, by placement. They serialize changes to a key and its uploads.
   async::KeyMutex keys;
@@ -48,7 +48,7 @@ struct ObjectStore::Impl {
   [[nodiscard]] bool needs_restore(std::string_view bucket, const ObjectRecord& record) const {
     return (record.extras.restore || is_archive_class(record.attributes.storage_class)) &&
            is_offline(record.attributes, record.extras, clock.wall_now()) &&
-           archives.hold_in(bucket);
+           archives.applies_to(bucket);
   }
 
   // Reads a row. In a shared store, also adds it to the read set of `change`, which the commit
@@ -88,13 +88,13 @@ struct ObjectStore::Impl {
   // key's lock. `writer`: the finished blob of the record, if any.
   [[nodiscard]] async::Task<Result<ObjectInfo>> add_version(
       std::string bucket, std::string key, ObjectRecord record,
-      std::unique_ptr<replica::BlobWriter> writer, Conditions conditions, Reason why);
+      std::unique_ptr<replica::BlobWriter> writer, Conditions conditions, EventTrigger why);
   // One attempt of add_version(); the arguments outlive it. With `guess`, assumes that the key is
   // new.
   [[nodiscard]] async::Task<Status> try_add_version(
       const std::string& bucket, const std::string& key, ObjectRecord& record,
-      const std::shared_ptr<replica::BlobWriter>& writer, const Conditions& conditions, Reason why,
-      bool guess);
+      const std::shared_ptr<replica::BlobWriter>& writer, const Conditions& conditions,
+      EventTrigger why, bool guess);
   // Gives the record its stamp, time and id, and puts into the mutation what makes it the current
   // version and what becomes of the one before: kept as an old version, or removed. The caller has
   // the key's lock and the bucket's; the arguments outlive the task.
@@ -103,23 +103,24 @@ struct ObjectStore::Impl {
                                                  replica::Mutation& mutation);
 
   // Adds the removal of all the key's snapshots to the mutation, and returns their number.
-  [[nodiscard]] async::Task<Result<size_t>> end_snapshots(const std::string& bucket,
-                                                          const std::string& key,
-                                                          replica::Mutation& mutation);
+  [[nodiscard]] async::Task<Result<size_t>> remove_snapshots(const std::string& bucket,
+                                                             const std::string& key,
+                                                             replica::Mutation& mutation);
   // Extends the mutation for a version that is being removed: drops its blobs, or keeps it as
   // soft-deleted. `shares`: its successor may refer to the same blobs. The arguments outlive the
   // task.
-  [[nodiscard]] async::Task<Status> let_go(const BucketInfo& bucket, const std::string& key,
-                                           const ObjectRecord& record, replica::Mutation& mutation,
-                                           bool shares = false);
+  [[nodiscard]] async::Task<Status> retire_version(const BucketInfo& bucket, const std::string& key,
+                                                   const ObjectRecord& record,
+                                                   replica::Mutation& mutation,
+                                                   bool shares = false);
   // Never none: kNotFound/no_such_key. The name outlives the task.
   [[nodiscard]] async::Task<Result<MaybeRecord>> find_soft_deleted(const SoftDeletedName& name,
                                                                    replica::Mutation* change);
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_restore(const RestoreRequest& request);
-  [[nodiscard]] async::Task<Status> try_end_soft_deleted(const SoftDeletedName& name);
+  [[nodiscard]] async::Task<Status> try_purge_soft_deleted(const SoftDeletedName& name);
 
   // Permanently removes one version. Reference arguments outlive the task.
-  [[nodiscard]] async::Task<Result<Removal>> remove_version(const Buckets::Visit& visit,
+  [[nodiscard]] async::Task<Result<Removal>> remove_version(const Buckets::LockedBucket& locked,
                                                             const RemoveRequest& request,
                                                             const MaybeRecord& current,
                                                             replica::Mutation mutation);
@@ -134,11 +135,12 @@ struct ObjectStore::Impl {
   // Rewrites a version in place. `change` edits the record, and runs again on each retry. `counts`:
   // increments the metageneration.
   [[nodiscard]] async::Task<Result<ObjectInfo>> change_version(VersionName name,
-                                                               RecordChange change, Reason why,
+                                                               RecordChange change,
+                                                               EventTrigger why,
                                                                bool counts = true);
   [[nodiscard]] async::Task<Result<ObjectInfo>> try_change_version(const VersionName& name,
                                                                    const RecordChange& change,
-                                                                   Reason why, bool counts);
+                                                                   EventTrigger why, bool counts);
   // The stamp after which the key marker's versions resume; absent: resume with the next key. The
   // request outlives the task.
   [[nodiscard]] async::Task<Result<std::optional<replica::Sequence>>> stamp_of_marker(
@@ -206,7 +208,7 @@ struct ObjectStore::Impl {
 
 // Purges all soft-deleted versions of a bucket, each in a commit of its own. The caller holds the
 // bucket's lock exclusively.
-[[nodiscard]] async::Task<Status> end_all_soft_deleted(replica::Store& store, std::string bucket);
+[[nodiscard]] async::Task<Status> purge_all_soft_deleted(replica::Store& store, std::string bucket);
 
 [[nodiscard]] Validators validators_of(const ObjectRecord& record) noexcept;
 

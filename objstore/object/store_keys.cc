@@ -30,7 +30,7 @@ async::Task<Status> write_keys(replica::Store& store, std::optional<replica::Row
   co_return Status();
 }
 
-class KeysInRow final : public encryption::KeyPlace {
+class KeysInRow final : public encryption::KeyStorage {
  public:
   KeysInRow(replica::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
   [[nodiscard]] Result<ByteVector> read() override {
@@ -52,30 +52,30 @@ class KeysInRow final : public encryption::KeyPlace {
 
 // Tells the other servers, if there are any, of each write, so that they stop encrypting with an
 // older generation.
-class AnnouncedKeys final : public encryption::KeyPlace {
+class AnnouncedKeys final : public encryption::KeyStorage {
  public:
-  AnnouncedKeys(std::unique_ptr<KeyPlace> place, replica::Gateways* others,
+  AnnouncedKeys(std::unique_ptr<KeyStorage> storage, replica::Coordinator* others,
                 async::LoopThreads& loops, const std::atomic<bool>& refuses)
-      : place_(std::move(place)), others_(others), loops_(loops), refuses_(refuses) {}
-  [[nodiscard]] Result<ByteVector> read() override { return place_->read(); }
+      : storage_(std::move(storage)), others_(others), loops_(loops), refuses_(refuses) {}
+  [[nodiscard]] Result<ByteVector> read() override { return storage_->read(); }
   [[nodiscard]] Status write(Bytes text) override {
     if (refuses_) {
       return Error(Code::kBusy, "the data is being moved to another place: try again there");
     }
-    TRY(place_->write(text));
+    TRY(storage_->write(text));
     if (others_ == nullptr) return {};
     return loops_.run(others_->call(std::string(kKeysTopic), std::string()));
   }
-  [[nodiscard]] std::string name() const override { return place_->name(); }
+  [[nodiscard]] std::string name() const override { return storage_->name(); }
 
  private:
-  const std::unique_ptr<KeyPlace> place_;
-  replica::Gateways* const others_;
+  const std::unique_ptr<KeyStorage> storage_;
+  replica::Coordinator* const others_;
   async::LoopThreads& loops_;
   const std::atomic<bool>& refuses_;
 };
 
-async::Task<void> hear_of_keys(encryption::KeyRing& ring) {
+async::Task<void> on_keys_changed(encryption::KeyRing& ring) {
   ring.mark_stale();
   co_return;
 }
@@ -83,63 +83,66 @@ async::Task<void> hear_of_keys(encryption::KeyRing& ring) {
 }  // namespace
 
 Result<std::unique_ptr<StoreKeys>> StoreKeys::open(replica::Store& store,
-                                                   std::unique_ptr<encryption::KeyPlace> file,
+                                                   std::unique_ptr<encryption::KeyStorage> file,
                                                    async::LoopThreads& loops,
                                                    const io::Clock& clock, RandomSource& random) {
-  std::unique_ptr<encryption::KeyPlace> place = std::move(file);
-  if (!place) place = std::make_unique<KeysInRow>(store, loops);
-  replica::Gateways* const others = store.gateways();
+  std::unique_ptr<encryption::KeyStorage> storage = std::move(file);
+  if (!storage) storage = std::make_unique<KeysInRow>(store, loops);
+  replica::Coordinator* const others = store.coordinator();
   std::unique_ptr<StoreKeys> keys(new StoreKeys(store, loops));
-  place = std::make_unique<AnnouncedKeys>(std::move(place), others, loops, keys->refuses_changes_);
-  TRY_ASSIGN(keys->ring_, encryption::KeyRing::load(std::move(place), clock, random));
+  storage =
+      std::make_unique<AnnouncedKeys>(std::move(storage), others, loops, keys->refuses_changes_);
+  TRY_ASSIGN(keys->ring_, encryption::KeyRing::load(std::move(storage), clock, random));
   if (others != nullptr) {
-    others->answer(std::string(kKeysTopic),
-                   [&ring = *keys->ring_](const std::string&) { return hear_of_keys(ring); });
+    others->subscribe(std::string(kKeysTopic),
+                      [&ring = *keys->ring_](const std::string&) { return on_keys_changed(ring); });
   }
   return keys;
 }
 
 StoreKeys::~StoreKeys() {
-  if (replica::Gateways* const others = store_.gateways()) {
-    others->answer(std::string(kKeysTopic), nullptr);
+  if (replica::Coordinator* const others = store_.coordinator()) {
+    others->subscribe(std::string(kKeysTopic), nullptr);
   }
 }
 
-Status StoreKeys::copy_to(encryption::KeyPlace& place) {
+Status StoreKeys::copy_to(encryption::KeyStorage& storage) {
   TRY(ring_->reload());
   // KeyStorage requires a read before each write.
-  Result<ByteVector> before = place.read();
+  Result<ByteVector> before = storage.read();
   if (before.ok()) crypto::wipe(*before);
   if (!before.ok() && before.error().code != Code::kNotFound) return before.error();
   std::string text = ring_->text();
-  Status written = place.write(as_bytes(text));
+  Status written = storage.write(as_bytes(text));
   crypto::wipe(std::as_writable_bytes(std::span(text)));
   return written;
 }
 
 Status StoreKeys::copy_to(replica::Store& store) {
-  KeysInRow place(store, loops_);
-  return copy_to(place);
+  KeysInRow storage(store, loops_);
+  return copy_to(storage);
 }
 
 Status StoreKeys::copy_to(io::FileSystem& files, const std::string& path) {
-  encryption::KeyFile place(files, path);
-  return copy_to(place);
+  encryption::KeyFile storage(files, path);
+  return copy_to(storage);
 }
 
 Status StoreKeys::make_first_keys(ObjectStore& objects) {
-  const Result<std::optional<std::string>> note = loops_.run(objects.note(kHasKeysNote));
-  const bool first = note.ok() && !*note;
+  const Result<std::optional<std::string>> record =
+      loops_.run(objects.metadata_record(kHasKeysRecord));
+  const bool first = record.ok() && !*record;
   // Reload after reading the record: a server that starts concurrently writes the keys first.
   TRY(ring_->reload());
   if (const Status there = ring_->check_not_lost(); !there.ok() && !first) {
     log::error("keys.missing", {{"error", there.error().message}});
     return {};
   }
-  TRY(ring_->make_usual_keys());
+  TRY(ring_->make_default_keys());
   if (!first) return {};
   // A full disk does not stop the start: the next one tries again.
-  const Status noted = loops_.run(objects.replace_note(kHasKeysNote, std::nullopt, "yes"));
+  const Status noted =
+      loops_.run(objects.replace_metadata_record(kHasKeysRecord, std::nullopt, "yes"));
   if (!noted.ok() && noted.error().reason != replica::kReasonRaced) {
     log::warning("keys.not_noted", {{"error", noted.error().to_string()}});
   }

@@ -14,15 +14,15 @@ namespace strata::object {
 
 class ObjectStore;
 
-inline constexpr const char* kHasKeysNote = "has-master-keys";
+inline constexpr const char* kHasKeysRecord = "has-master-keys";
 
 // Thread rule: used outside event loops; KeyRing has its own rule.
 class StoreKeys {
  public:
   // Reads the keys and makes none. file: null for keys in the store. The rest outlives this.
   [[nodiscard]] static Result<std::unique_ptr<StoreKeys>> open(
-      replica::Store& store, std::unique_ptr<encryption::KeyPlace> file, async::LoopThreads& loops,
-      const io::Clock& clock, RandomSource& random);
+      replica::Store& store, std::unique_ptr<encryption::KeyStorage> file,
+      async::LoopThreads& loops, const io::Clock& clock, RandomSource& random);
   ~StoreKeys();
   StoreKeys(const StoreKeys&) = delete;
   StoreKeys& operator=(const StoreKeys&) = delete;
@@ -40,7 +40,7 @@ class StoreKeys {
 
  private:
   StoreKeys(replica::Store& store, async::LoopThreads& loops) : store_(store), loops_(loops) {}
-  [[nodiscard]] Status copy_to(encryption::KeyPlace& place);
+  [[nodiscard]] Status copy_to(encryption::KeyStorage& storage);
 
   replica::Store& store_;
   async::LoopThreads& loops_;

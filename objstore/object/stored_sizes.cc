@@ -17,7 +17,7 @@ struct SizedRows {
   bool are_parts = false;
 };
 
-Status see_row(const SizedRows& rows, std::string_view value, const SeeStored& see) {
+Status see_row(const SizedRows& rows, std::string_view value, const StoredSizeVisitor& see) {
   if (rows.are_parts) {
     TRY_ASSIGN(const PartRecord part, decode_part(value));
     return see(rows.kind, {}, part.size_bytes);
@@ -28,17 +28,18 @@ Status see_row(const SizedRows& rows, std::string_view value, const SeeStored& s
 }
 
 std::vector<SizedRows> sized_rows_of(std::string_view bucket) {
-  return {{rows::objects_head(bucket), "current"},
-          {rows::versions_head(bucket), "old_versions"},
-          {rows::soft_deleted_head(bucket), "soft_deleted"},
-          {rows::snapshots_head(bucket), "snapshots"},
-          {rows::parts_head(bucket), "unfinished_parts", true},
-          {rows::blocks_head(bucket), "unfinished_parts", true}};
+  return {{rows::objects_prefix(bucket), "current"},
+          {rows::versions_prefix(bucket), "old_versions"},
+          {rows::soft_deleted_prefix(bucket), "soft_deleted"},
+          {rows::snapshots_prefix(bucket), "snapshots"},
+          {rows::parts_prefix(bucket), "unfinished_parts", true},
+          {rows::blocks_prefix(bucket), "unfinished_parts", true}};
 }
 
 }  // namespace
 
-async::Task<Status> walk_stored_sizes(replica::Store& store, std::string bucket, SeeStored see) {
+async::Task<Status> walk_stored_sizes(replica::Store& store, std::string bucket,
+                                      StoredSizeVisitor see) {
   const std::vector<SizedRows> kinds = sized_rows_of(bucket);
   for (const SizedRows& kind : kinds) {
     for (std::string from = kind.head;;) {

@@ -14,11 +14,11 @@ namespace strata::object {
 
 // kind: "current", "old_versions", "soft_deleted", "snapshots" or "unfinished_parts".
 // storage_class: empty for the standard one, and of parts. An error ends the walk.
-using SeeStored =
+using StoredSizeVisitor =
     std::function<Status(std::string_view kind, std::string_view storage_class, uint64_t bytes)>;
 
 // Delete markers are left out. The store outlives the task.
 [[nodiscard]] async::Task<Status> walk_stored_sizes(replica::Store& store, std::string bucket,
-                                                    SeeStored see);
+                                                    StoredSizeVisitor see);
 
 }  // namespace strata::object

@@ -3,14 +3,14 @@
 
 #include <algorithm>
 
-#include "objstore/object/again.h"
 #include "objstore/object/listing_walk.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/parts.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/row_keys.h"
 #include "objstore/object/store_impl.h"
-#include "objstore/object/upload_end.h"
+#include "objstore/object/upload_removal.h"
 #include "objstore/object/upload_start.h"
 
 namespace strata::object {
@@ -72,7 +72,7 @@ async::Task<Result<std::vector<replica::Row>>> ObjectStore::Impl::read_part_rows
   if (after_number >= kPartNumberMax || rows_max == 0) co_return std::vector<replica::Row>();
   replica::ScanRequest request;
   request.from = rows::part(bucket, key, id, after_number + 1);
-  request.to = rows::prefix_end(rows::parts_head(bucket, key, id));
+  request.to = rows::prefix_end(rows::parts_prefix(bucket, key, id));
   request.rows_max = rows_max;
   request.placement = rows::placement(bucket, key);
   Result<std::vector<replica::Row>> found = co_await store.scan(std::move(request));
@@ -124,7 +124,7 @@ async::Task<Status> ObjectStore::abort_upload(std::string bucket, std::string ke
                                               std::string upload_id) {
   CO_TRY(check_names(bucket, key));
   const auto attempt = [&] { return impl_->try_abort_upload(bucket, key, upload_id); };
-  Status aborted = co_await until_not_raced(attempt);
+  Status aborted = co_await retry_on_race(attempt);
   co_return aborted;
 }
 
@@ -133,13 +133,13 @@ async::Task<Status> ObjectStore::Impl::try_abort_upload(const std::string& bucke
                                                         const std::string& upload_id) {
   std::string placement = rows::placement(bucket, key);
   const async::KeyMutex::Guard guard = co_await keys.lock(placement);
-  CO_TRY_ASSIGN(const Buckets::Visit visit, co_await buckets.visit(bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket locked, co_await buckets.lock_bucket(bucket));
   replica::Mutation read;
   CO_TRY(co_await read_upload(bucket, key, upload_id, &read));
   const UploadId id = *UploadId::parse(upload_id);
   CO_TRY_ASSIGN(replica::Mutation mutation,
-                co_await end_of_upload(store, bucket, key, id, std::move(read.seen)));
-  CO_TRY(co_await buckets.commit(visit, std::move(mutation), kNoChange));
+                co_await upload_removal(store, bucket, key, id, std::move(read.seen)));
+  CO_TRY(co_await buckets.commit(locked, std::move(mutation), kNoChange));
   co_return Status();
 }
 
@@ -151,7 +151,7 @@ async::Task<Result<ListUploadsPage>> ObjectStore::list_uploads(ListUploadsReques
   ListUploadsPage page;
   if (entries_max == 0) co_return std::move(page);
 
-  ListingWalk walk(impl.store, rows::uploads_head(request.bucket), std::move(request.prefix),
+  ListingWalk walk(impl.store, rows::uploads_prefix(request.bucket), std::move(request.prefix),
                    std::move(request.delimiter), start, entries_max + 1);
   std::string last_key;
   std::string last_id;

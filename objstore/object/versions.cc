@@ -1,9 +1,9 @@
 // Looks up the versions of a key and installs a new current version.
 #include <fmt/format.h>
 
-#include "objstore/object/again.h"
 #include "objstore/object/conditions.h"
 #include "objstore/object/object_lock.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/names.h"
 #include "objstore/object/records/retention_policy.h"
 #include "objstore/object/records/row_keys.h"
@@ -62,7 +62,7 @@ Error invalid_version_id() {
 
 async::Task<Result<std::optional<replica::Row>>> ObjectStore::Impl::read_row(
     std::string placement, std::string row_key, replica::Mutation* change) {
-  const bool note = change != nullptr && store.gateways() != nullptr;
+  const bool note = change != nullptr && store.coordinator() != nullptr;
   std::string noted = note ? row_key : std::string();
   CO_TRY_ASSIGN(std::optional<replica::Row> row,
                 co_await store.get(std::move(placement), std::move(row_key)));
@@ -71,7 +71,7 @@ async::Task<Result<std::optional<replica::Row>>> ObjectStore::Impl::read_row(
 }
 
 async::Task<Status> ObjectStore::Impl::check_seen(const replica::Mutation& change) {
-  if (store.gateways() == nullptr) co_return Status();
+  if (store.coordinator() == nullptr) co_return Status();
   for (const replica::Mutation::Seen& seen : change.seen) {
     CO_TRY_ASSIGN(const std::optional<replica::Row> row,
                   co_await store.get(change.placement, seen.key));
@@ -87,7 +87,7 @@ async::Task<Status> ObjectStore::Impl::check_seen(const replica::Mutation& chang
 async::Task<Result<MaybeRecord>> ObjectStore::Impl::read_record(std::string placement,
                                                                 std::string row_key,
                                                                 replica::Mutation* change) {
-  auto reading = change != nullptr && store.gateways() != nullptr
+  auto reading = change != nullptr && store.coordinator() != nullptr
                      ? read_row(std::move(placement), std::move(row_key), change)
                      : store.get(std::move(placement), std::move(row_key));
   CO_TRY_ASSIGN(const std::optional<replica::Row>& row, co_await std::move(reading));
@@ -190,7 +190,7 @@ async::Task<Status> ObjectStore::Impl::make_current(const BucketInfo& bucket,
       record.marks.null_stamp = current_is_null ? current->stamp : current->marks.null_stamp;
     } else {
       CO_TRY(check_removable(bucket, *current, record.modified, false));
-      CO_TRY(co_await let_go(bucket, key, *current, mutation, shares));
+      CO_TRY(co_await retire_version(bucket, key, *current, mutation, shares));
     }
     if (versioning != Versioning::kEnabled && record.marks.null_stamp) {
       // There is one version "null": this one replaces the older.
@@ -199,7 +199,7 @@ async::Task<Status> ObjectStore::Impl::make_current(const BucketInfo& bucket,
           co_await find_version(bucket.name, key, std::string(kNullVersion), current, &mutation));
       if (!older) co_return Error(Code::kCorrupt, "the version \"null\" is not where it should be");
       CO_TRY(check_removable(bucket, *older, record.modified, false));
-      CO_TRY(co_await let_go(bucket, key, *older, mutation, shares));
+      CO_TRY(co_await retire_version(bucket, key, *older, mutation, shares));
       mutation.deletes.push_back(rows::version(bucket.name, key, older->stamp));
       record.marks.null_stamp.reset();
     }
@@ -211,30 +211,30 @@ async::Task<Status> ObjectStore::Impl::make_current(const BucketInfo& bucket,
 
 async::Task<Result<ObjectInfo>> ObjectStore::Impl::add_version(
     std::string bucket, std::string key, ObjectRecord record,
-    std::unique_ptr<replica::BlobWriter> writer, Conditions conditions, Reason why) {
+    std::unique_ptr<replica::BlobWriter> writer, Conditions conditions, EventTrigger why) {
   const std::shared_ptr<replica::BlobWriter> body = std::move(writer);
-  if (guesses != nullptr && conditions.empty() && guesses->probably_new()) {
+  if (hints != nullptr && conditions.empty() && hints->probably_new()) {
     Status guessed = co_await try_add_version(bucket, key, record, body, conditions, why, true);
     const bool raced = !guessed.ok() && guessed.error().reason == replica::kReasonRaced;
-    if (guessed.ok() || raced) guesses->learn(!raced);
+    if (guessed.ok() || raced) hints->learn(!raced);
     if (guessed.ok()) co_return record.take_info(std::move(key));
     if (!raced) co_return std::move(guessed).error();
   }
   const auto attempt = [&] {
     return try_add_version(bucket, key, record, body, conditions, why, false);
   };
-  CO_TRY(co_await until_not_raced(attempt));
+  CO_TRY(co_await retry_on_race(attempt));
   co_return record.take_info(std::move(key));
 }
 
 async::Task<Status> ObjectStore::Impl::try_add_version(
     const std::string& bucket, const std::string& key, ObjectRecord& record,
-    const std::shared_ptr<replica::BlobWriter>& writer, const Conditions& conditions, Reason why,
-    bool guess) {
+    const std::shared_ptr<replica::BlobWriter>& writer, const Conditions& conditions,
+    EventTrigger why, bool guess) {
   replica::Mutation mutation;
   mutation.placement = rows::placement(bucket, key);
   const async::KeyMutex::Guard guard = co_await keys.lock(mutation.placement);
-  CO_TRY_ASSIGN(const Buckets::Visit& visit, co_await buckets.visit(bucket));
+  CO_TRY_ASSIGN(const Buckets::LockedBucket& locked, co_await buckets.lock_bucket(bucket));
   MaybeRecord current;
   if (guess) {
     mutation.seen.push_back({rows::object(bucket, key), std::nullopt});
@@ -242,11 +242,11 @@ async::Task<Status> ObjectStore::Impl::try_add_version(
     CO_TRY_ASSIGN(current, co_await read_current(bucket, key, &mutation));
   }
   CO_TRY(check_replacement(conditions, current, key, record.extras));
-  CO_TRY(apply_lock(visit.info, clock.wall_now(), record.extras));
-  CO_TRY(co_await make_current(visit.info, key, current, record, mutation));
+  CO_TRY(apply_lock(locked.info, clock.wall_now(), record.extras));
+  CO_TRY(co_await make_current(locked.info, key, current, record, mutation));
   if (writer) mutation.adopts.push_back(writer);
   const Change made{why, key, &record, &current};
-  Status committed = co_await buckets.commit(visit, std::move(mutation), made);
+  Status committed = co_await buckets.commit(locked, std::move(mutation), made);
   co_return committed;
 }
 

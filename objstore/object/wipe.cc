@@ -21,14 +21,15 @@ constexpr auto kWipeRanges = std::to_array<std::pair<const char*, const char*>>(
 using RowKind = rows::RowName::Kind;
 
 std::string placement_to_wipe(const rows::RowName& name) {
-  if (name.kind == RowKind::kNote) return std::string(rows::kNotesPlacement);
+  if (name.kind == RowKind::kMetadataRecord) return std::string(rows::kMetadataPlacement);
   return name.kind == RowKind::kBucket ? std::string(name.bucket)
                                        : rows::placement(name.bucket, name.key);
 }
 
 // A record that cannot be read goes too; the scrub finds its blobs.
 std::vector<replica::BlobRef> blobs_to_wipe(RowKind kind, const std::string& value) {
-  if (kind == RowKind::kBucket || kind == RowKind::kNote || kind == RowKind::kUpload) return {};
+  if (kind == RowKind::kBucket || kind == RowKind::kMetadataRecord || kind == RowKind::kUpload)
+    return {};
   if (kind == RowKind::kEvent) return {};
   if (kind == RowKind::kPart || kind == RowKind::kBlock) {
     const Result<PartRecord> part = decode_part(value);
@@ -69,15 +70,15 @@ async::Task<Status> wipe_range(replica::Store& store, replica::ScanRequest scan,
 }  // namespace
 
 async::Task<Status> Buckets::wipe(const WipeRequest& request) {
-  if (store_.gateways() != nullptr) {
+  if (store_.coordinator() != nullptr) {
     co_return Error(Code::kUnsupported, "a store that other servers may share is never wiped");
   }
   // No other task holds two stripes, so taking all of them in turn cannot deadlock.
-  const SharedGate::Pass administration = co_await administration_.alone();
-  std::vector<SharedGate::Pass> passes;
-  for (SharedGate& gate : gate_.all()) {
-    SharedGate::Pass pass = co_await gate.alone();
-    passes.push_back(std::move(pass));
+  const AsyncSharedMutex::Guard administration = co_await administration_.lock_exclusive();
+  std::vector<AsyncSharedMutex::Guard> guards;
+  for (AsyncSharedMutex& stripe : locks_.all()) {
+    AsyncSharedMutex::Guard guard = co_await stripe.lock_exclusive();
+    guards.push_back(std::move(guard));
   }
   count_.reset();
   for (const std::string& name : known_names()) forget(name);

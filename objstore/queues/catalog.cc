@@ -14,7 +14,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Subscriber, arn, protocol, endpoint, owner, a
 
 inline void to_json(nlohmann::json& out, const Resource& resource) {
   out["arn"] = resource.arn;
-  out["mailbox"] = resource.mailbox;
+  out["mailbox"] = resource.queue_id;
   out["attributes"] = resource.attributes;
   out["tags"] = resource.tags;
   out["subscribers"] = resource.subscribers;
@@ -22,7 +22,7 @@ inline void to_json(nlohmann::json& out, const Resource& resource) {
 
 inline void from_json(const nlohmann::json& in, Resource& resource) {
   in.at("arn").get_to(resource.arn);
-  in.at("mailbox").get_to(resource.mailbox);
+  in.at("mailbox").get_to(resource.queue_id);
   in.at("attributes").get_to(resource.attributes);
   in.at("tags").get_to(resource.tags);
   in.at("subscribers").get_to(resource.subscribers);

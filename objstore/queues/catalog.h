@@ -34,7 +34,7 @@ struct Subscriber {
 // A queue or a topic.
 struct Resource {
   std::string arn{};
-  std::string mailbox{};  // a queue's id in MessageStore: "ARN/RANDOM". A purge replaces it.
+  std::string queue_id{};  // a queue's id in MessageStore: "ARN/RANDOM". A purge replaces it.
   Texts attributes{};
   Texts tags{};
   std::vector<Subscriber> subscribers{};  // of a topic

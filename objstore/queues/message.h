@@ -49,7 +49,7 @@ struct Totals {
 [[nodiscard]] uint64_t number_in(std::string_view text);
 
 // A message's key within its queue: the time it was sent, then a sequence number.
-inline constexpr size_t kPlaceBytes = 16;
+inline constexpr size_t kMessageKeyBytes = 16;
 
 // Decoding fails with kCorrupt.
 [[nodiscard]] std::string encode(const Message& message);

@@ -30,7 +30,7 @@ bool Background::run(std::function<void()> work) {
   return true;
 }
 
-void Background::insist(std::function<void()> work) {
+void Background::run_always(std::function<void()> work) {
   enter();
   pool_.enqueue(*std::make_unique<Job>(*this, std::move(work)).release());
 }

@@ -23,7 +23,7 @@ class Background {
   // Queues the job. Returns false without running it if too many are pending.
   bool run(std::function<void()> work);
   // Like run(), but ignores the limit. For work that a caller waits for.
-  void insist(std::function<void()> work);
+  void run_always(std::function<void()> work);
   // Counts something that runs elsewhere, from enter until leave; leave from any thread.
   void enter();
   void leave();

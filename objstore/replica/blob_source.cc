@@ -5,8 +5,8 @@
 
 #include "common/async/file_io.h"
 #include "common/async/take_memory.h"
-#include "objstore/replica/ask_in_turn.h"
 #include "objstore/replica/file_source.h"
+#include "objstore/replica/hedged_read.h"
 
 namespace strata::replica {
 
@@ -29,7 +29,7 @@ class SmallSource final : public ByteSource {
     // As many as stay in the processor's cache from the copy through the check to the socket.
     const uint64_t blocks = std::min(left, tight ? 1 : RunBuffers::kFewBytes / drive::kBlockBytes);
     read_ = std::make_shared<drive::SmallRead>(blob_, position_, blocks);
-    if (read_->bytes() >= MemoryAccount::kCountedBytesMin) CO_TRY(co_await make_room());
+    if (read_->bytes() >= MemoryAccount::kCountedBytesMin) CO_TRY(co_await reserve_buffer());
     std::vector<BadCopy> bad;
     std::vector<size_t> drives = core_.in_service(placement_);
     bool done = false;
@@ -59,7 +59,7 @@ class SmallSource final : public ByteSource {
 
  private:
   // What is held is given back first: nobody waits for more while holding some.
-  Task<Status> make_room() {
+  Task<Status> reserve_buffer() {
     const bool blocks = blob_.size_bytes > drive::kWholeBlobBytesMax;
     const uint64_t bytes = blocks ? RunBuffers::size_for(read_->bytes()) : read_->bytes();
     if (buffer_ && buffer_.bytes().size() == bytes) co_return Status();
@@ -83,7 +83,7 @@ class SmallSource final : public ByteSource {
       co_return true;
     }
     if (late.passed(std::chrono::steady_clock::now())) {
-      detail::note_waiting(core_, {drives.front()});
+      detail::mark_suspects(core_, {drives.front()});
       std::ranges::rotate(drives, drives.begin() + 1);
       if (drives.size() > 1) ++core_.suspects.hedged_reads;
     }
@@ -100,15 +100,15 @@ class SmallSource final : public ByteSource {
       TRY(core.drive(member).records().read_small(*read, drive::Tier::kDisk));
       return read;
     };
-    auto asked = co_await ask_in_turn<Read>(core_, std::move(drives), std::move(ask));
-    bad.insert(bad.end(), asked.bad.begin(), asked.bad.end());
-    if (asked.value) {
-      read_ = std::move(*asked.value);
+    auto hedged = co_await hedged_read<Read>(core_, std::move(drives), std::move(ask));
+    bad.insert(bad.end(), hedged.bad.begin(), hedged.bad.end());
+    if (hedged.value) {
+      read_ = std::move(*hedged.value);
       co_return Status();
     }
     report_bad(core_, bad, "blob", blob_.id.to_hex());
-    asked.bad = bad;
-    co_return nobody_has_it(core_, asked, placement_, "no drive has a good copy of the data");
+    hedged.bad = bad;
+    co_return no_copy_error(core_, hedged, placement_, "no drive has a good copy of the data");
   }
 
   Core& core_;

@@ -30,32 +30,32 @@ struct ReplicaBlobWriter::Files {
   std::atomic<bool> adopted{false};
   std::vector<File> all;
   std::vector<size_t> copied_to;  // instances that came later
-  bool gives_way = false;         // it has set Core::upload_gives_way
+  bool yields = false;            // it has set Core::upload_yields
   Files(Core& owner, const drive::Id128& blob) : core(owner), id(blob) {}
   Files(const Files&) = delete;
   Files& operator=(const Files&) = delete;
   ~Files() {
     if (!adopted) remove();
-    if (gives_way) core.upload_gives_way = false;
+    if (yields) core.upload_yields = false;
   }
   void remove() {
     for (File& file : all) {
       file.writer.reset();
       core.drive(file.member).blobs().remove(id);
     }
-    for (const size_t seat : copied_to) core.drive(seat).blobs().remove(id);
+    for (const size_t instance : copied_to) core.drive(instance).blobs().remove(id);
   }
 };
 
 // One operation on all drives in parallel, with a stream for each. In a write, the observer gets
 // one more stream, the last.
 struct ReplicaBlobWriter::Step {
-  Step(StepKind what, size_t lanes)
-      : kind(what), left(lanes), ended(lanes), results(lanes), unneeded(lanes) {}
+  Step(StepKind what, size_t streams)
+      : kind(what), left(streams), ended(streams), results(streams), unneeded(streams) {}
   StepKind kind;
   Run run;
-  Bytes padded;                     // in its buffer
-  std::vector<io::SpaceHold> room;  // for kWrite: of each drive's stream, which releases it
+  Bytes padded;                      // in its buffer
+  std::vector<io::SpaceHold> holds;  // for kWrite: of each drive's stream, which releases it
   uint64_t first_block = 0;
   uint64_t size_bytes = 0;
   std::vector<uint64_t> checksums;  // for kFinish: all of them
@@ -70,15 +70,15 @@ struct ReplicaBlobWriter::Step {
   async::Completion<bool> done;
 
   // Only after `done`: every stream has ended then, so no result changes any more.
-  [[nodiscard]] const Status& result_of(size_t lane) const NO_THREAD_SAFETY_ANALYSIS {
-    return results[lane];
+  [[nodiscard]] const Status& result_of(size_t stream) const NO_THREAD_SAFETY_ANALYSIS {
+    return results[stream];
   }
 
-  void lane_ended(size_t lane, Status result) {
+  void stream_ended(size_t stream, Status result) {
     const MutexLock lock(mutex);
-    if (ended[lane]) return;
-    ended[lane] = true;
-    results[lane] = std::move(result);
+    if (ended[stream]) return;
+    ended[stream] = true;
+    results[stream] = std::move(result);
     if (--left > 0) return;
     // Free the buffer now: the next step may be a long time away.
     if (!given_up) run = Run();
@@ -90,13 +90,13 @@ struct ReplicaBlobWriter::Step {
     const MutexLock lock(mutex);
     if (announced) return;
     given_up = true;
-    for (size_t lane = 0; lane < files.all.size(); ++lane) {
-      if (ended[lane]) continue;
-      ended[lane] = true;
+    for (size_t stream = 0; stream < files.all.size(); ++stream) {
+      if (ended[stream]) continue;
+      ended[stream] = true;
       --left;
-      drive::Drive& drive = files.core.drive(files.all[lane].member);
-      drive.health().take_out(drive::unanswered(files.core.drive_answer_max));
-      results[lane] = drive.health().check();
+      drive::Drive& drive = files.core.drive(files.all[stream].member);
+      drive.health().take_out(drive::timeout_reason(files.core.drive_timeout));
+      results[stream] = drive.health().check();
     }
     // The observer does no disk I/O, so it will finish soon.
     if (left == 0) announce();
@@ -113,7 +113,7 @@ struct ReplicaBlobWriter::Step {
 class ReplicaBlobWriter::StepTimer final : public async::Timer {
  public:
   StepTimer(Step& step, const Files& files) : step_(step), files_(files) {
-    async::EventLoop::current().set_timer(*this, Deadline::after(files.core.drive_answer_max));
+    async::EventLoop::current().set_timer(*this, Deadline::after(files.core.drive_timeout));
   }
   ~StepTimer() { async::EventLoop::current().clear_timer(*this); }
   StepTimer(const StepTimer&) = delete;

@@ -13,14 +13,14 @@ class CommitCount {
  public:
   // Counts one commit. Create it before checking whether the store accepts changes. Both accesses
   // are sequentially consistent, so either the commit sees the refusal or any() sees the commit.
-  class During {
+  class Guard {
    public:
-    explicit During(CommitCount& commits) noexcept : commits_(commits) {
+    explicit Guard(CommitCount& commits) noexcept : commits_(commits) {
       commits_.count_.fetch_add(1);
     }
-    ~During() { commits_.count_.fetch_sub(1); }
-    During(const During&) = delete;
-    During& operator=(const During&) = delete;
+    ~Guard() { commits_.count_.fetch_sub(1); }
+    Guard(const Guard&) = delete;
+    Guard& operator=(const Guard&) = delete;
 
    private:
     CommitCount& commits_;

@@ -18,7 +18,7 @@
 #include "common/base/mutex.h"
 #include "common/base/random.h"
 #include "objstore/replica/background.h"
-#include "objstore/replica/drive_watch.h"
+#include "objstore/replica/drive_monitor.h"
 #include "objstore/replica/live_writers.h"
 #include "objstore/replica/membership.h"
 #include "objstore/replica/order.h"
@@ -35,12 +35,12 @@ namespace strata::replica {
 // Limit on concurrent repairs. A bad copy beyond it is repaired when it is next found.
 inline constexpr size_t kHealsMax = 64;
 // Drives opened in the life of a store, each return and replacement counted.
-inline constexpr size_t kSeatsMax = kSuspectSeatsMax;
+inline constexpr size_t kInstancesMax = kSuspectInstancesMax;
 
 // One opening of a drive's folder, or a placeholder for a missing member. It is immutable once a
 // view names it and lives as long as the store, so its number is always safe to use. Calls fail
 // with kIo or kClosed once the drive is gone.
-struct Seat {
+struct DriveInstance {
   std::string path;
   std::string state;                    // why there is no drive
   std::unique_ptr<drive::Drive> drive;  // or null
@@ -52,11 +52,11 @@ struct Seat {
 };
 
 struct Core {
-  struct Ground {
+  struct Deps {
     async::BlockingPool& pool;
     RandomSource& random;
     std::unique_ptr<async::LoopThread> drive_thread;
-    Duration drive_answer_max;
+    Duration drive_timeout;
     std::function<void(const std::string&)> drive_left;  // or null
     const io::Clock* clock;                              // or null: the system's
     Duration read_wait_max;
@@ -66,7 +66,7 @@ struct Core {
     uint64_t small_blob_bytes_max;
     MemoryAccount* memory;  // or null
   };
-  Core(Members opened, const Recovered& recovered, Ground ground);
+  Core(Members opened, const Recovered& recovered, Deps deps);
   // Ends the committers first: what they still run refers to everything else here.
   ~Core();
   Core(const Core&) = delete;
@@ -77,13 +77,13 @@ struct Core {
 
   // Any thread. An instance has a drive if its number comes from in_service(), or from an
   // assignment that was ever in service.
-  [[nodiscard]] const Seat& seat(size_t number) const { return *seats_[number]; }
-  [[nodiscard]] drive::Drive& drive(size_t number) const { return *seats_[number]->drive; }
+  [[nodiscard]] const DriveInstance& instance(size_t number) const { return *instances_[number]; }
+  [[nodiscard]] drive::Drive& drive(size_t number) const { return *instances_[number]->drive; }
   // The number of the next instance. Only one thread at a time may add instances.
-  [[nodiscard]] size_t next_seat() const { return seat_count_.load(); }
-  [[nodiscard]] bool has_free_seat() const { return next_seat() < kSeatsMax; }
-  void add_seat(Seat seat);
-  [[nodiscard]] size_t seats() const { return seat_count_.load(); }
+  [[nodiscard]] size_t next_instance() const { return instance_count_.load(); }
+  [[nodiscard]] bool can_add_instance() const { return next_instance() < kInstancesMax; }
+  void add_instance(DriveInstance instance);
+  [[nodiscard]] size_t instances() const { return instance_count_.load(); }
 
   // The current view. Old views stay valid as long as the store.
   [[nodiscard]] const View& view() const { return *view_.load(std::memory_order_acquire); }
@@ -109,7 +109,7 @@ struct Core {
   // without a search, and has nothing to merge.
   [[nodiscard]] drive::Id128 new_blob_id();
   // Whether a blob of that size fits on all of these drives: those on one filesystem share it.
-  [[nodiscard]] Status check_fits(const std::vector<size_t>& seats, uint64_t bytes) const;
+  [[nodiscard]] Status check_fits(const std::vector<size_t>& instances, uint64_t bytes) const;
   // Probes the suspect drives in the background.
   void probe_suspects();
   // "too few drives are in service for this: ...", with kReasonTooFewDrives.
@@ -128,9 +128,9 @@ struct Core {
   async::BlockingPool& pool;
   MemoryAccount* const memory;  // for what requests hold; null: without a limit
   RunBuffers buffers;
-  async::PagePipes pipes;
+  async::PagePipePool pipes;
   const std::unique_ptr<async::LoopThread> drive_thread;
-  const Duration drive_answer_max;
+  const Duration drive_timeout;
   const std::function<void(const std::string&)> drive_left;  // or null
   Order order;
   Suspects suspects;
@@ -144,27 +144,27 @@ struct Core {
   std::set<std::string> healing GUARDED_BY(heal_mutex);  // drive and name of what is being repaired
 
   // An upload was refused for lack of space, and its files are not removed yet.
-  std::atomic<bool> upload_gives_way{false};
+  std::atomic<bool> upload_yields{false};
   LiveWriters live_writers;
   Background background;
-  PinBoard pins;
+  PinTracker pins;
 
  private:
   // Drives on one filesystem share a disk, so nothing is won by reading from all of them. Read from
   // the same one always, and memory has to hold one index instead of one for each drive.
-  void prefer_one_of_a_filesystem(std::vector<size_t>& seats) const;
+  void prefer_one_of_a_filesystem(std::vector<size_t>& instances) const;
   // Frees what no reader holds any more. Any thread; does not block.
   void free_dropped(std::vector<DroppedBlobs> free);
-  std::array<std::unique_ptr<Seat>, kSeatsMax> seats_;
-  std::atomic<size_t> seat_count_{0};
+  std::array<std::unique_ptr<DriveInstance>, kInstancesMax> instances_;
+  std::atomic<size_t> instance_count_{0};
   std::vector<std::unique_ptr<const View>> views_;  // guarded by the order's lock
   std::atomic<const View*> view_{nullptr};
   // Takes unresponsive drives out of service, and fails the operations that wait for them.
-  void look_at_drives();
-  void probe(size_t seat);
+  void poll_drives();
+  void probe(size_t instance);
   // Why the member is not readable; empty if it is.
-  [[nodiscard]] std::string why_not(const Place& place) const;
-  std::optional<DriveWatch> watch_;
+  [[nodiscard]] std::string why_not(const Assignment& assignment) const;
+  std::optional<DriveMonitor> monitor_;
 };
 
 }  // namespace strata::replica

@@ -15,11 +15,11 @@ using drive::Table;
 
 class DriveUnion {
  public:
-  DriveUnion(Members& members, const Placement& placement, const std::vector<Standing>& standing)
-      : members_(members), placement_(placement), standing_(standing) {
-    for (size_t i = 0; i < standing.size(); ++i) {
-      if (!standing[i].present || !members.all[i].in_service()) continue;
-      targets_.try_emplace(i, members, placement, standing, i, NoRoom::kLeavesOut)
+  DriveUnion(Members& members, const Placement& placement, const std::vector<LogState>& log_state)
+      : members_(members), placement_(placement), log_state_(log_state) {
+    for (size_t i = 0; i < log_state.size(); ++i) {
+      if (!log_state[i].present || !members.all[i].in_service()) continue;
+      targets_.try_emplace(i, members, placement, log_state, i, OnNoSpace::kSkip)
           .first->second.keep_mark();
     }
   }
@@ -30,7 +30,7 @@ class DriveUnion {
       for (const auto& [member, target] : targets_) TRY(walk(member, table));
     }
     for (auto& [member, target] : targets_) {
-      target.begin_log_anew();
+      target.reset_log();
       TRY(target.finish());
       log::warning("drive.united",
                    {{"path", members_.all[member].path}, {"changes", target.changed()}});
@@ -65,7 +65,7 @@ class DriveUnion {
 
   // An index that cannot be read ends the start: the next one repairs it, or asks for a salvage.
   [[nodiscard]] Error unreadable(size_t member, const Error& error) const {
-    drive(member).note_index_damage(error);
+    drive(member).mark_index_damaged(error);
     return error.with_context("drive " + members_.all[member].path);
   }
 
@@ -103,8 +103,8 @@ class DriveUnion {
   // The drives whose copy counts, or whose lack of one.
   Result<std::vector<size_t>> sources_of(Table table, const std::string& key, uint64_t placement) {
     // Complete drives know what is true up to where they stand.
-    const std::vector<size_t> speakers = targets_.begin()->second.speakers(placement);
-    const uint64_t known = speakers.empty() ? 0 : standing_[speakers.front()].position;
+    const std::vector<size_t> authorities = targets_.begin()->second.authorities(placement);
+    const uint64_t known = authorities.empty() ? 0 : log_state_[authorities.front()].position;
     uint64_t newest = 0;
     std::vector<size_t> holders;
     for (const size_t member : placement_.targets(placement)) {
@@ -117,7 +117,7 @@ class DriveUnion {
       newest = copy->sequence;
       holders.push_back(member);
     }
-    if (holders.empty()) return speakers;
+    if (holders.empty()) return authorities;
     const auto removal = removals_.find({table, key});
     if (removal != removals_.end() && removal->second.sequence > std::max(newest, known)) {
       // A holder that has the entry has lost the change itself, which may have been no deletion.
@@ -130,7 +130,7 @@ class DriveUnion {
       }
       if (missed) return std::vector<size_t>{removal->second.member};
     }
-    return newest > known ? holders : speakers;
+    return newest > known ? holders : authorities;
   }
 
   Status settle(Table table, const std::string& key, uint64_t placement) {
@@ -160,7 +160,7 @@ class DriveUnion {
 
   Members& members_;
   const Placement& placement_;
-  const std::vector<Standing>& standing_;
+  const std::vector<LogState>& log_state_;
   std::map<size_t, Reconciler> targets_;  // by member
   std::map<std::pair<Table, std::string>, Removal> removals_;
 };
@@ -168,8 +168,8 @@ class DriveUnion {
 }  // namespace
 
 Status unite_drives(Members& members, const Placement& placement,
-                    const std::vector<Standing>& standing) {
-  return DriveUnion(members, placement, standing).run();
+                    const std::vector<LogState>& log_state) {
+  return DriveUnion(members, placement, log_state).run();
 }
 
 }  // namespace strata::replica

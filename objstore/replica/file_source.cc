@@ -6,7 +6,7 @@
 
 #include "common/async/take_memory.h"
 #include "common/io/cached_pages.h"
-#include "objstore/replica/ask_in_turn.h"
+#include "objstore/replica/hedged_read.h"
 
 namespace strata::replica {
 
@@ -24,8 +24,8 @@ constexpr uint64_t kTableEntriesRead = 512;
 constexpr uint64_t kPassedBytesMin = 4 * drive::kBlockBytes;
 
 // The blob's file on one drive, being read: by one thread at a time.
-struct Lane {
-  Lane(Core& owner, size_t drive) : core(owner), member(drive) {}
+struct DriveStream {
+  DriveStream(Core& owner, size_t drive) : core(owner), member(drive) {}
 
   // The data of these blocks, checked; into buffer. nullopt: it would need disk I/O.
   Result<std::optional<Bytes>> read_cached(uint64_t first, uint64_t count) {
@@ -126,8 +126,8 @@ struct Lane {
 };
 
 // A stream, with what was just read into its buffer.
-struct LanePiece {
-  std::shared_ptr<Lane> lane;
+struct StreamPiece {
+  std::shared_ptr<DriveStream> stream;
   Bytes data;
 };
 
@@ -153,54 +153,56 @@ class FileSource final : public ByteSource {
     }
     if (memory_.bytes() == 0) {
       const uint64_t wanted = std::min(run_blocks_ * drive::kBlockBytes, end_ - position_);
-      const uint64_t room = RunBuffers::size_for(wanted);
-      CO_TRY_ASSIGN(memory_, co_await async::take_memory(core_.memory, room));
+      const uint64_t capacity = RunBuffers::size_for(wanted);
+      CO_TRY_ASSIGN(memory_, co_await async::take_memory(core_.memory, capacity));
     }
     const uint64_t first = position_ / drive::kBlockBytes;
     std::vector<BadCopy> bad;
-    if (lane_ && core_.drive(lane_->member).in_service()) {
-      const auto cached = lane_->read_cached(first, blocks_from(first));
+    if (stream_ && core_.drive(stream_->member).in_service()) {
+      const auto cached = stream_->read_cached(first, blocks_from(first));
       if (cached.ok() && *cached) {
         take(first, **cached);
         co_return Status();
       }
       if (!cached.ok()) {
-        bad.push_back(BadCopy{lane_->member, cached.error()});
-        std::erase(drives_, lane_->member);
-        lane_.reset();
+        bad.push_back(BadCopy{stream_->member, cached.error()});
+        std::erase(drives_, stream_->member);
+        stream_.reset();
       }
     }
-    if (lane_ && !core_.memory_is_tight() && memory_.grow_to(core_.memory, drive::kRunBytesMax)) {
+    if (stream_ && !core_.memory_is_tight() && memory_.grow_to(core_.memory, drive::kRunBytesMax)) {
       run_blocks_ = drive::kRunBlocksMax;
     }
     const uint64_t count = blocks_from(first);
-    std::function<Result<LanePiece>(size_t)> ask = [&core = core_, blob = blob_, lane = lane_,
-                                                    first,
-                                                    count](size_t member) -> Result<LanePiece> {
-      LanePiece piece{
-          .lane = lane && lane->member == member ? lane : std::make_shared<Lane>(core, member),
-          .data = {}};
-      TRY_ASSIGN(piece.data, piece.lane->read_now(blob, first, count));
+    std::function<Result<StreamPiece>(size_t)> ask = [&core = core_, blob = blob_, stream = stream_,
+                                                      first,
+                                                      count](size_t member) -> Result<StreamPiece> {
+      StreamPiece piece{.stream = stream && stream->member == member
+                                      ? stream
+                                      : std::make_shared<DriveStream>(core, member),
+                        .data = {}};
+      TRY_ASSIGN(piece.data, piece.stream->read_now(blob, first, count));
       return piece;
     };
-    lane_.reset();  // until it has responded it may be in use
+    stream_.reset();  // until it has responded it may be in use
     std::vector<size_t> drives = drives_;
     core_.suspects.order(drives);
-    auto asked = co_await ask_in_turn<LanePiece>(core_, std::move(drives), std::move(ask));
-    for (BadCopy& copy : asked.bad) {
+    auto hedged = co_await hedged_read<StreamPiece>(core_, std::move(drives), std::move(ask));
+    for (BadCopy& copy : hedged.bad) {
       std::erase(drives_, copy.member);
       bad.push_back(std::move(copy));
     }
-    if (!asked.value) {
+    if (!hedged.value) {
       report_bad(core_, bad, "blob", blob_.id.to_hex());
-      asked.bad = std::move(bad);
-      co_return nobody_has_it(core_, asked, placement_, "no drive has a good copy of the data");
+      hedged.bad = std::move(bad);
+      co_return no_copy_error(core_, hedged, placement_, "no drive has a good copy of the data");
     }
     if (!bad.empty()) heal_blob(core_, bad, placement_, blob_);
-    lane_ = std::move(asked.value->lane);
+    stream_ = std::move(hedged.value->stream);
     // The one that had it is asked first for what follows.
-    std::ranges::stable_partition(drives_, [&](size_t seat) { return seat == lane_->member; });
-    take(first, asked.value->data);
+    std::ranges::stable_partition(drives_,
+                                  [&](size_t instance) { return instance == stream_->member; });
+    take(first, hedged.value->data);
     co_return Status();
   }
 
@@ -224,20 +226,20 @@ class FileSource final : public ByteSource {
   // Puts the next bytes into the pipe: how many. 0: they are to be read into memory, which also
   // finds out what is wrong with them.
   size_t pass() {
-    if (!passes_ || !lane_ || end_ - position_ < kPassedBytesMin || core_.memory_is_tight() ||
-        !core_.drive(lane_->member).in_service() ||
+    if (!passes_ || !stream_ || end_ - position_ < kPassedBytesMin || core_.memory_is_tight() ||
+        !core_.drive(stream_->member).in_service() ||
         !memory_.grow_to(core_.memory, drive::kRunBytesMax)) {
       return 0;
     }
     if (!pipe_) pipe_ = core_.pipes.take();
     if (!pipe_) return 0;
-    lane_->buffer = BufferPool::Buffer();  // the pages take its place
+    stream_->buffer = BufferPool::Buffer();  // the pages take its place
     const uint64_t first = position_ / drive::kBlockBytes;
     const uint64_t count =
         std::min(drive::kRunBlocksMax, (end_ - 1) / drive::kBlockBytes - first + 1);
     const uint64_t skip = position_ - first * drive::kBlockBytes;
     const uint64_t bytes = std::min(count * drive::kBlockBytes - skip, end_ - position_);
-    const Result<bool> passed = lane_->pass_cached(first, count, skip, bytes, end_, *pipe_);
+    const Result<bool> passed = stream_->pass_cached(first, count, skip, bytes, end_, *pipe_);
     if (passed.ok() && *passed) {
       position_ += bytes;
       return bytes;
@@ -253,9 +255,9 @@ class FileSource final : public ByteSource {
   void hold_little() {
     if (run_blocks_ == 1) return;
     run_blocks_ = 1;
-    if (lane_) {
-      lane_->buffer = BufferPool::Buffer();
-      lane_->pages.reset();
+    if (stream_) {
+      stream_->buffer = BufferPool::Buffer();
+      stream_->pages.reset();
     }
     memory_.shrink_to(RunBuffers::kLeastBytes);
   }
@@ -276,9 +278,9 @@ class FileSource final : public ByteSource {
   uint64_t position_;
   uint64_t end_;
   uint64_t run_blocks_ = kCachedBlocks;
-  std::vector<size_t> drives_;  // without those whose copy was found bad
-  MemoryLease memory_;          // for the stream's buffer
-  std::shared_ptr<Lane> lane_;  // holds piece_; null while nobody has responded
+  std::vector<size_t> drives_;           // without those whose copy was found bad
+  MemoryLease memory_;                   // for the stream's buffer
+  std::shared_ptr<DriveStream> stream_;  // holds piece_; null while nobody has responded
   Bytes piece_;
   std::unique_ptr<async::PagePipe> pipe_;
   bool passes_ = true;  // pages may be sent as they lie in the page cache

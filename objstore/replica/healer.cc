@@ -30,10 +30,10 @@ class Claim {
 
   // Takes disk space for a small blob, and memory for its bad and its good copy. False: it is
   // repaired when it is met again. One repair at a time goes on when memory is short.
-  [[nodiscard]] bool take_room(size_t member, uint64_t bytes) {
-    Result<io::SpaceHold> room = core_.drive(member).space().hold_for_repair(bytes);
-    if (!room.ok()) return false;
-    room_ = std::move(room).value();
+  [[nodiscard]] bool hold_space(size_t member, uint64_t bytes) {
+    Result<io::SpaceHold> space_hold = core_.drive(member).space().hold_for_repair(bytes);
+    if (!space_hold.ok()) return false;
+    space_hold_ = std::move(space_hold).value();
     if (bytes < MemoryAccount::kCountedBytesMin) return true;
     if (memory_.grow_to(core_.memory, 2 * bytes)) return true;
     const MutexLock lock(core_.heal_mutex);
@@ -43,7 +43,7 @@ class Claim {
  private:
   Core& core_;
   std::string name_;
-  io::SpaceHold room_;
+  io::SpaceHold space_hold_;
   MemoryLease memory_;
 };
 
@@ -56,7 +56,7 @@ std::shared_ptr<Claim> claim(Core& core, size_t member, std::string_view name) {
 
 void healed(Core& core, size_t member, std::string_view kind, std::string_view name) {
   ++core.corrupt_healed;
-  log::warning("healed", {{"drive", core.seat(member).path}, {kind, name}});
+  log::warning("healed", {{"drive", core.instance(member).path}, {kind, name}});
 }
 
 // The raw record, or the error's text: to see whether it changed since.
@@ -124,7 +124,7 @@ void heal_row_now(Core& core, size_t member, uint64_t placement, const std::stri
 
 void heal_small_now(Core& core, size_t member, uint64_t placement, const drive::BlobName& blob,
                     std::shared_ptr<Claim> claim) {
-  if (!claim->take_room(member, blob.size_bytes)) return;
+  if (!claim->hold_space(member, blob.size_bytes)) return;
   std::string bad = raw_of(core.drive(member), Table::kData, blob.id.key());
   for (const size_t source : core.in_service(placement)) {
     if (source == member) continue;
@@ -165,15 +165,16 @@ bool says_nothing(const BadCopy& copy) {
 void report_bad(Core& core, const std::vector<BadCopy>& bad, std::string_view kind,
                 std::string_view name) {
   for (const BadCopy& copy : bad) {
-    if (!core.seat(copy.member).in_service()) continue;  // its failure has been reported
+    if (!core.instance(copy.member).in_service()) continue;  // its failure has been reported
     if (says_nothing(copy)) continue;
     ++core.corrupt_found;
     if (copy.error.reason == drive::kReasonIndexDamaged) {
-      core.background.run([&core, copy] { core.drive(copy.member).note_index_damage(copy.error); });
+      core.background.run(
+          [&core, copy] { core.drive(copy.member).mark_index_damaged(copy.error); });
     }
-    log::error(
-        "corrupt",
-        {{"drive", core.seat(copy.member).path}, {kind, name}, {"error", copy.error.to_string()}});
+    log::error("corrupt", {{"drive", core.instance(copy.member).path},
+                           {kind, name},
+                           {"error", copy.error.to_string()}});
   }
 }
 

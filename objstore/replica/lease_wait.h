@@ -16,14 +16,14 @@
 namespace strata::replica {
 
 // Longer than the lease of a process that died.
-inline constexpr Duration kLeasePatience = std::chrono::seconds(40);
+inline constexpr Duration kLeaseWaitMax = std::chrono::seconds(40);
 
 // kBusy if the lease is still held after kLeaseWaitMax.
-[[nodiscard]] inline async::Task<Result<std::unique_ptr<Lease>>> wait_for_lease(Gateways& others,
+[[nodiscard]] inline async::Task<Result<std::unique_ptr<Lease>>> wait_for_lease(Coordinator& others,
                                                                                 std::string name) {
   constexpr Duration kPauseFirst = std::chrono::milliseconds(2);
   constexpr Duration kPauseLongest = std::chrono::milliseconds(100);
-  const Deadline end = Deadline::after(kLeasePatience);
+  const Deadline end = Deadline::after(kLeaseWaitMax);
   Duration pause = kPauseFirst;
   while (true) {
     Result<std::unique_ptr<Lease>> lease = co_await others.lease(name);

@@ -39,7 +39,7 @@ Result<std::vector<Folder>> look_at_folders(const ReplicaSetOptions& options) {
   std::vector<Folder> folders;
   for (const DriveFolderOption& option : options.drives) {
     Folder folder{.option = &option, .found = {}, .trouble = {}, .options = &options};
-    auto found = drive::look_at_folder(*option.files, option.path);
+    auto found = drive::lock_folder(*option.files, option.path);
     if (found.ok()) {
       folder.found = std::move(found).value();
     } else if (is_passed_over(found.error())) {
@@ -126,7 +126,7 @@ void open_member(Member& member, Folder& folder, const drive::Identity& identity
                  drive::IndexCache& cache) {
   member.path = folder.option->path;
   if (folder.trouble) {
-    note_trouble(member, *folder.option->files, *folder.trouble);
+    record_open_error(member, *folder.option->files, *folder.trouble);
     return;
   }
   const ReplicaSetOptions& options = *folder.options;
@@ -145,7 +145,7 @@ void open_member(Member& member, Folder& folder, const drive::Identity& identity
     return;
   }
   folder.trouble = opened.error();
-  note_trouble(member, *folder.option->files, opened.error());
+  record_open_error(member, *folder.option->files, opened.error());
 }
 
 // Whether no change was ever written: the cluster's first start did not get to its end. A drive
@@ -166,15 +166,16 @@ void leave_out(Members& members, const Folder& folder, std::string why) {
 }
 
 // Finds each drive's slot by its id.
-void place_known_folders(Members& members, std::vector<Folder>& folders, drive::IndexCache& cache) {
+void assign_known_folders(Members& members, std::vector<Folder>& folders,
+                          drive::IndexCache& cache) {
   const auto find = [](std::vector<Member>& list, const drive::Id128& id) {
     return std::ranges::find_if(list, [&](const Member& m) { return m.record.drive == id; });
   };
   for (Folder& folder : folders) {
     if (!folder.found.identity) continue;
     const drive::Identity identity = *folder.found.identity;
-    if (const auto place = find(members.all, identity.drive); place != members.all.end()) {
-      open_member(*place, folder, identity, static_cast<size_t>(place - members.all.begin()),
+    if (const auto match = find(members.all, identity.drive); match != members.all.end()) {
+      open_member(*match, folder, identity, static_cast<size_t>(match - members.all.begin()),
                   cache);
     } else if (const auto coming = find(members.incoming, identity.drive);
                coming != members.incoming.end()) {
@@ -190,28 +191,27 @@ void place_known_folders(Members& members, std::vector<Folder>& folders, drive::
   }
 }
 
-// Each opening on a full disk gives up what its drive can spare (open_room.h). Together that may be
-// enough for the drives that came first.
-void open_again_with_room(Members& members, std::vector<Folder>& folders,
-                          drive::IndexCache& cache) {
+// Each opening on a full disk gives up what its drive can spare (startup_space.h). Together that
+// may be enough for the drives that came first.
+void reopen_with_space(Members& members, std::vector<Folder>& folders, drive::IndexCache& cache) {
   for (Folder& folder : folders) {
     if (!folder.found.identity || !folder.trouble || folder.trouble->code != Code::kNoSpace)
       continue;
     const drive::Identity identity = *folder.found.identity;
-    const auto place = std::ranges::find(members.all, folder.option->path, &Member::path);
-    if (place == members.all.end()) continue;
-    auto found = drive::look_at_folder(*folder.option->files, folder.option->path);
+    const auto match = std::ranges::find(members.all, folder.option->path, &Member::path);
+    if (match == members.all.end()) continue;
+    auto found = drive::lock_folder(*folder.option->files, folder.option->path);
     if (!found.ok() || !found->identity || found->identity->drive != identity.drive) continue;
     folder.found = std::move(found).value();
     folder.trouble.reset();
-    open_member(*place, folder, identity, static_cast<size_t>(place - members.all.begin()), cache);
+    open_member(*match, folder, identity, static_cast<size_t>(match - members.all.begin()), cache);
   }
 }
 
 // Puts an empty folder into the slot of a missing member: as the same drive if nothing was ever
 // written, else as a new drive, so that the missing one is refused when it comes back.
-Status fill_place(Members& members, Member& member, size_t number, Folder& folder, bool unborn,
-                  drive::IndexCache& cache, RandomSource& random) {
+Status fill_slot(Members& members, Member& member, size_t number, Folder& folder, bool unborn,
+                 drive::IndexCache& cache, RandomSource& random) {
   if (!unborn) {
     member.record.drive = new_id(random);
     ++members.layout;
@@ -225,8 +225,8 @@ Status fill_place(Members& members, Member& member, size_t number, Folder& folde
 }
 
 // Gives empty folders the slots of missing drives.
-Status place_other_folders(Members& members, std::vector<Folder>& folders, bool fill,
-                           drive::IndexCache& cache, RandomSource& random) {
+Status assign_other_folders(Members& members, std::vector<Folder>& folders, bool fill,
+                            drive::IndexCache& cache, RandomSource& random) {
   const bool unborn = never_served(members);
   size_t next = 0;
   for (Folder& folder : folders) {
@@ -244,14 +244,14 @@ Status place_other_folders(Members& members, std::vector<Folder>& folders, bool 
     if (member.record.is_lost()) {
       member.state = lost_state(member.record);
     } else if (folder.trouble) {
-      note_trouble(member, *folder.option->files, *folder.trouble);
+      record_open_error(member, *folder.option->files, *folder.trouble);
     } else if ((!fill || members.replicas == 1) && !unborn) {
       member.state = fmt::format(
           "the folder is empty: mount the drive, or, if it is a new one, `strata drive replace {} "
           "{}`",
           member.record.drive.to_hex(), member.path);
     } else {
-      TRY(fill_place(members, member, next, folder, unborn, cache, random));
+      TRY(fill_slot(members, member, next, folder, unborn, cache, random));
     }
   }
   return {};
@@ -322,8 +322,8 @@ drive::Identity Members::identity_of(const drive::Id128& drive) const {
   return identity;
 }
 
-void note_trouble(Member& member, io::FileSystem& files, const Error& error) {
-  const bool passes = drive::may_pass(error, files, member.path);
+void record_open_error(Member& member, io::FileSystem& files, const Error& error) {
+  const bool passes = drive::is_transient(error, files, member.path);
   member.away = passes ? Away::kWaiting : Away::kFailed;
   // The path stands beside the state wherever that is shown.
   const std::string called = fmt::format("drive {}: ", member.path);
@@ -371,14 +371,14 @@ Result<Members> open_members(const ReplicaSetOptions& options, drive::IndexCache
         known->members, [&](const drive::MemberRecord& m) { return m.drive == record.drive; });
     if (!here) members.incoming.push_back(absent(record));
   }
-  place_known_folders(members, folders, cache);
-  open_again_with_room(members, folders, cache);
+  assign_known_folders(members, folders, cache);
+  reopen_with_space(members, folders, cache);
   for (const Folder& folder : folders) {
     if (folder.trouble && folder.trouble->reason == drive::kReasonIndexNewer)
       return *folder.trouble;
   }
   TRY(accept_losses(members, options.accept_loss));
-  TRY(place_other_folders(members, folders, options.fill_empty_drives, cache, random));
+  TRY(assign_other_folders(members, folders, options.fill_empty_drives, cache, random));
   for (const std::vector<Member>* list : {&members.all, &members.incoming}) {
     for (const Member& member : *list) {
       if (member.drive) members.repaired_at_open += member.drive->repaired_at_open();

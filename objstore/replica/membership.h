@@ -36,7 +36,7 @@ struct ReplicaSetOptions {
   // ignored.
   std::vector<std::string> accept_loss{};
   // A drive that takes longer for a write or a flush goes out of service.
-  Duration drive_answer_max = drive::kDriveAnswerMax;
+  Duration drive_timeout = drive::kDriveTimeout;
   // A read that takes longer is also sent to another drive.
   Duration read_wait_max = kReadWaitMax;
   size_t index_cache_bytes = 64 * kMiB;  // shared by all drives
@@ -103,7 +103,7 @@ struct Members {
                                            drive::IndexCache& cache, RandomSource& random);
 
 // Records in the member why its drive cannot be used, and whether the error is transient.
-void note_trouble(Member& member, io::FileSystem& files, const Error& error);
+void record_open_error(Member& member, io::FileSystem& files, const Error& error);
 // The status text of a member that was declared lost.
 [[nodiscard]] std::string lost_state(const drive::MemberRecord& record);
 // The shortest id prefix that may name a drive.

@@ -131,10 +131,11 @@ class Scan {
   // the placement cannot be told from one that was never meant for it, so only a good copy counts.
   Status find_elsewhere(const std::string& key, const std::vector<BadCopy>& bad,
                         std::optional<drive::RowRecord>& best) {
-    for (const Place& place : view_.current.places) {
-      if (place.role != Role::kServing || !core_.seat(place.seat).in_service()) continue;
-      auto found = core_.drive(place.seat).records().get_row(key, drive::Tier::kDisk);
-      if (!found.ok() || !found->row || is_stray(place.seat, *found->row)) continue;
+    for (const Assignment& assignment : view_.current.assignments) {
+      if (assignment.role != Role::kServing || !core_.instance(assignment.instance).in_service())
+        continue;
+      auto found = core_.drive(assignment.instance).records().get_row(key, drive::Tier::kDisk);
+      if (!found.ok() || !found->row || is_stray(assignment.instance, *found->row)) continue;
       if (!is_asked_for(*found->row)) return {};
       if (!best || found->row->sequence > best->sequence) best = std::move(found->row);
     }
@@ -152,23 +153,23 @@ class Scan {
 
 // Of these drives so many are enough.
 struct Sources {
-  std::vector<size_t> seats;
+  std::vector<size_t> instances;
   size_t needed = 1;
 };
 
 // One drive holds all of a placement; of everything, any N - R + 1 do, or all that are not lost.
 Sources sources_of(const Core& core, const View& view, std::optional<uint64_t> placement) {
-  if (placement) return {.seats = core.in_service(*placement)};
+  if (placement) return {.instances = core.in_service(*placement)};
   Sources sources;
-  for (const Place& place : view.current.places) {
-    if (place.role == Role::kServing && core.seat(place.seat).in_service()) {
-      sources.seats.push_back(place.seat);
+  for (const Assignment& assignment : view.current.assignments) {
+    if (assignment.role == Role::kServing && core.instance(assignment.instance).in_service()) {
+      sources.instances.push_back(assignment.instance);
     }
   }
-  const size_t whole = view.current.places.size() - core.replicas + 1;
+  const size_t whole = view.current.assignments.size() - core.replicas + 1;
   sources.needed = whole;
-  if (sources.seats.size() < whole && view.current.knows_all(sources.seats.size())) {
-    sources.needed = sources.seats.size();
+  if (sources.instances.size() < whole && view.current.knows_all(sources.instances.size())) {
+    sources.needed = sources.instances.size();
   }
   return sources;
 }
@@ -184,17 +185,17 @@ Result<std::vector<Row>> merged_scan(Core& core, const ScanRequest& request) {
   std::optional<uint64_t> placement;
   if (!request.placement.empty()) placement = Placement::hash(request.placement);
   Sources sources = sources_of(core, view, placement);
-  std::vector<size_t>& members = sources.seats;
+  std::vector<size_t>& members = sources.instances;
   if (placement && members.empty() && view.current.is_lost(*placement)) return std::vector<Row>();
   Error last =
       placement ? core.too_few_drives(*placement)
                 : core.too_few_drives_for_all("too few drives are in service to list everything");
   bool asks_all = false;
   while (members.size() >= sources.needed) {
-    const size_t asked = asks_all ? members.size() : sources.needed;
+    const size_t hedged = asks_all ? members.size() : sources.needed;
     Scan scan(core, view, request, placement);
-    auto rows = scan.over({members.begin(), members.begin() + static_cast<ptrdiff_t>(asked)});
-    if (rows.ok() && rows->empty() && asks_for_any(request) && asked < members.size()) {
+    auto rows = scan.over({members.begin(), members.begin() + static_cast<ptrdiff_t>(hedged)});
+    if (rows.ok() && rows->empty() && asks_for_any(request) && hedged < members.size()) {
       asks_all = true;
       continue;
     }

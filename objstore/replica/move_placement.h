@@ -1,4 +1,4 @@
-// The placement of the rows that record a migration's state (objstore/transfer/move_marks.h).
+// The placement of the rows that record a migration's state (objstore/transfer/move_markers.h).
 // Store::refuse_changes exempts them, because changing them is how the refusal ends.
 #pragma once
 

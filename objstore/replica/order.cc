@@ -17,15 +17,15 @@ void Order::ended(const drive::Change& change) {
   std::vector<async::Completion<bool>*> wake;
   {
     const MutexLock lock(mutex_);
-    under_way_.erase(change.sequence);
+    in_flight_.erase(change.sequence);
     for (const std::string& key : change.deletes) {
       auto [from, to] = deleting_.equal_range(std::hash<std::string>{}(key));
       const auto found = std::find_if(
           from, to, [&](const auto& entry) { return entry.second == change.sequence; });
       if (found != to) deleting_.erase(found);
     }
-    if (!change.deletes.empty()) deletes_under_way_.fetch_sub(1);
-    agreed_.store(under_way_.empty() ? begun_ : under_way_.begin()->first - 1);
+    if (!change.deletes.empty()) deletes_in_flight_.fetch_sub(1);
+    agreed_.store(in_flight_.empty() ? begun_ : in_flight_.begin()->first - 1);
     if (durability_ == drive::Durability::kStrict) durable_.store(agreed_.load());
     const auto end = waiters_.upper_bound(agreed_.load());
     for (auto it = waiters_.begin(); it != end; ++it) wake.push_back(it->second);
@@ -49,7 +49,7 @@ async::Task<void> Order::until_agreed(uint64_t sequence) {
   async::Completion<bool> done;
   {
     const MutexLock lock(mutex_);
-    if (under_way_.empty() || under_way_.begin()->first > sequence) co_return;
+    if (in_flight_.empty() || in_flight_.begin()->first > sequence) co_return;
     waiters_.emplace(sequence, &done);
   }
   (void)co_await done;
@@ -58,7 +58,7 @@ async::Task<void> Order::until_agreed(uint64_t sequence) {
 bool Order::wait_until_agreed(uint64_t sequence, Deadline deadline) {
   UniqueLock lock(mutex_);
   return moved_.wait_until(lock, deadline.when(), [&]() REQUIRES(mutex_) {
-    return under_way_.empty() || under_way_.begin()->first > sequence;
+    return in_flight_.empty() || in_flight_.begin()->first > sequence;
   });
 }
 
@@ -76,7 +76,7 @@ uint64_t Order::last_change() const {
 }
 
 uint64_t Order::deleting(std::string_view key) const {
-  if (deletes_under_way_.load() == 0) return 0;
+  if (deletes_in_flight_.load() == 0) return 0;
   const MutexLock lock(mutex_);
   uint64_t last = 0;
   auto [from, to] = deleting_.equal_range(std::hash<std::string>{}(std::string(key)));
@@ -85,9 +85,9 @@ uint64_t Order::deleting(std::string_view key) const {
 }
 
 uint64_t Order::deleting_any() const {
-  if (deletes_under_way_.load() == 0) return 0;
+  if (deletes_in_flight_.load() == 0) return 0;
   const MutexLock lock(mutex_);
-  for (auto it = under_way_.rbegin(); it != under_way_.rend(); ++it) {
+  for (auto it = in_flight_.rbegin(); it != in_flight_.rend(); ++it) {
     if (it->second) return it->first;
   }
   return 0;

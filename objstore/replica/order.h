@@ -92,11 +92,11 @@ class Order {
   std::atomic<uint64_t> next_;
   std::atomic<uint64_t> agreed_;
   std::atomic<uint64_t> durable_;
-  std::atomic<size_t> deletes_under_way_{0};
+  std::atomic<size_t> deletes_in_flight_{0};
   mutable Mutex mutex_;
   std::condition_variable moved_;
   uint64_t begun_ GUARDED_BY(mutex_);                                      // the last one numbered
-  std::map<uint64_t, bool> under_way_ GUARDED_BY(mutex_);                  // whether it deletes
+  std::map<uint64_t, bool> in_flight_ GUARDED_BY(mutex_);                  // whether it deletes
   std::set<uint64_t> unflushed_ GUARDED_BY(mutex_);                        // relaxed only
   std::unordered_multimap<size_t, uint64_t> deleting_ GUARDED_BY(mutex_);  // by hash of the key
   std::multimap<uint64_t, async::Completion<bool>*> waiters_ GUARDED_BY(mutex_);
@@ -116,12 +116,12 @@ bool Order::begin(drive::Change& change, bool all_drives_in, Ready ready, Enqueu
   change.agreed = durable_.load();
   change.trim_to = trim_point(change.sequence, all_drives_in);
   begun_ = change.sequence;
-  under_way_.emplace(change.sequence, !change.deletes.empty());
+  in_flight_.emplace(change.sequence, !change.deletes.empty());
   if (durability_ == drive::Durability::kRelaxed) unflushed_.insert(change.sequence);
   for (const std::string& key : change.deletes) {
     deleting_.emplace(std::hash<std::string>{}(key), change.sequence);
   }
-  if (!change.deletes.empty()) deletes_under_way_.fetch_add(1);
+  if (!change.deletes.empty()) deletes_in_flight_.fetch_add(1);
   enqueue();
   return true;
 }

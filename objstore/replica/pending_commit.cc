@@ -7,42 +7,43 @@ namespace strata::replica {
 
 void PendingCommit::choose_targets(const View& view) {
   targets_.clear();
-  const auto add = [&](const Place& place, bool serving, bool counted) {
-    const auto same = [&](const Target& target) { return target.seat == place.seat; };
-    if (!core_.seat(place.seat).in_service() || std::ranges::any_of(targets_, same)) return;
+  const auto add = [&](const Assignment& assignment, bool serving, bool counted) {
+    const auto same = [&](const Target& target) { return target.instance == assignment.instance; };
+    if (!core_.instance(assignment.instance).in_service() || std::ranges::any_of(targets_, same))
+      return;
     // A drive that is being filled and falls behind slows the clients down instead of its queue
     // filling up, which would refuse them.
-    const bool awaited = serving || counted || core_.drive(place.seat).committer().lags();
-    targets_.push_back({place.seat, serving, awaited});
+    const bool awaited = serving || counted || core_.drive(assignment.instance).committer().lags();
+    targets_.push_back({assignment.instance, serving, awaited});
   };
   for (const size_t slot : view.current.placement.targets(change_.placement)) {
-    const Place& place = view.current.places[slot];
-    add(place, place.role == Role::kServing, place.role == Role::kCounted);
+    const Assignment& assignment = view.current.assignments[slot];
+    add(assignment, assignment.role == Role::kServing, assignment.role == Role::kCounted);
   }
   if (!view.next) return;
   for (const size_t slot : view.next->placement.targets(change_.placement)) {
-    add(view.next->places[slot], false, view.next_counted);
+    add(view.next->assignments[slot], false, view.next_counted);
   }
 }
 
 // It serves nothing yet, and the drives that do are on other disks.
-bool PendingCommit::can_do_without(size_t seat) const {
-  const io::SpaceShare& share = core_.drive(seat).space().share();
+bool PendingCommit::can_do_without(size_t instance) const {
+  const io::SpaceShare& share = core_.drive(instance).space().share();
   return std::ranges::none_of(core_.serving(), [&](size_t other) {
     return core_.drive(other).space().share().same_filesystem(share);
   });
 }
 
-Result<bool> PendingCommit::hold_room() {
+Result<bool> PendingCommit::hold_space() {
   for (Target& target : targets_) {
-    drive::Drive& drive = core_.drive(target.seat);
-    Result<io::SpaceHold> room = drive.space().hold_for_change(change_);
-    if (!room.ok()) {
-      if (target.serving || !can_do_without(target.seat)) return std::move(room).error();
-      drive.health().let_wait("it could not take a change: " + room.error().message);
+    drive::Drive& drive = core_.drive(target.instance);
+    Result<io::SpaceHold> space_hold = drive.space().hold_for_change(change_);
+    if (!space_hold.ok()) {
+      if (target.serving || !can_do_without(target.instance)) return std::move(space_hold).error();
+      drive.health().let_wait("it could not take a change: " + space_hold.error().message);
       return false;
     }
-    target.room = std::move(room).value();
+    target.space_hold = std::move(space_hold).value();
   }
   return true;
 }
@@ -58,27 +59,27 @@ Result<bool> PendingCommit::submit(const std::shared_ptr<PendingCommit>& commit,
   if (weight > drive::kChangeBytesMax) return Error(Code::kTooLarge, "too much in one commit");
   const size_t uncounted = change.uncounted_weight();
   for (const Target& target : targets) {
-    if (!core.drive(target.seat).committer().has_room(uncounted)) {
+    if (!core.drive(target.instance).committer().has_capacity(uncounted)) {
       return Error(Code::kBusy, "too many changes are waiting for the drives; try again");
     }
   }
-  Result<bool> has_room = commit->hold_room();
-  if (!has_room.ok() || !*has_room) {
+  Result<bool> has_capacity = commit->hold_space();
+  if (!has_capacity.ok() || !*has_capacity) {
     targets.clear();  // at once, so that others who ask in the same moment are let through
-    return has_room;
+    return has_capacity;
   }
   commit->left_ = static_cast<size_t>(
       std::ranges::count_if(targets, [](const Target& t) { return t.awaited; }));
   commit->left_to_flush_ = commit->left_.load();
   const auto still_the_view = [&] { return &core.view() == &view; };
   return core.order.begin(change, core.all_in_service(view), still_the_view, [&] {
-    for (const Target& target : targets) core.drive(target.seat).committer().submit(commit);
+    for (const Target& target : targets) core.drive(target.instance).committer().submit(commit);
   });
 }
 
-PendingCommit::Target* PendingCommit::target_of(size_t seat) {
+PendingCommit::Target* PendingCommit::target_of(size_t instance) {
   const auto target =
-      std::ranges::find_if(targets_, [&](const Target& one) { return one.seat == seat; });
+      std::ranges::find_if(targets_, [&](const Target& one) { return one.instance == instance; });
   return target == targets_.end() ? nullptr : &*target;
 }
 
@@ -90,14 +91,14 @@ void PendingCommit::flushed(size_t drive_tag) noexcept {
 void PendingCommit::ended(size_t drive_tag, const Status& status) noexcept {
   Target* target = target_of(drive_tag);
   if (target == nullptr) return;
-  target->room.release();
+  target->space_hold.release();
   if (!target->awaited) return;
   if (status.ok() && target->serving) ++flushed_;
   if (--left_ == 0) finish();
 }
 
 void PendingCommit::overdue() noexcept {
-  if (answered_.exchange(true)) return;
+  if (outcome_set_.exchange(true)) return;
   outcome_.set(Error(Code::kIo, kReasonTooFewDrives,
                      "the disk is full, and the change waits for room there; whether it will be "
                      "made is not known"));
@@ -110,7 +111,7 @@ void PendingCommit::finish() {
   if (succeeded && !change_.drops.empty()) {
     core_.pins.dropped(DroppedBlobs{.placement = change_.placement, .blobs = change_.drops});
   }
-  if (answered_.exchange(true)) return;
+  if (outcome_set_.exchange(true)) return;
   if (succeeded) {
     outcome_.set(change_.sequence);
   } else {

@@ -31,23 +31,23 @@ class PendingCommit final : public drive::PendingChange {
  private:
   // A drive that gets the change.
   struct Target {
-    size_t seat;
-    bool serving;          // counts for the quorum
-    bool awaited;          // the outcome waits for it
-    io::SpaceHold room{};  // until the change has ended there
+    size_t instance;
+    bool serving;                // counts for the quorum
+    bool awaited;                // the outcome waits for it
+    io::SpaceHold space_hold{};  // until the change has ended there
   };
   void choose_targets(const View& view);
   // False: a drive that is being filled has no space, and has gone out of service.
-  [[nodiscard]] Result<bool> hold_room();
-  [[nodiscard]] bool can_do_without(size_t seat) const;
-  [[nodiscard]] Target* target_of(size_t seat);
+  [[nodiscard]] Result<bool> hold_space();
+  [[nodiscard]] bool can_do_without(size_t instance) const;
+  [[nodiscard]] Target* target_of(size_t instance);
   void finish();
 
   Core& core_;
   drive::Change change_;
-  Outcome& outcome_;                   // the waiter's; valid until it is set
-  std::atomic<bool> answered_{false};  // or is being set now
-  std::vector<Target> targets_;        // fixed before the first drive gets the change
+  Outcome& outcome_;                      // the waiter's; valid until it is set
+  std::atomic<bool> outcome_set_{false};  // or is being set now
+  std::vector<Target> targets_;           // fixed before the first drive gets the change
   std::atomic<size_t> flushed_{0};
   std::atomic<size_t> left_{0};
   std::atomic<size_t> left_to_flush_{0};  // Durability::kRelaxed

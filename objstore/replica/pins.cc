@@ -5,34 +5,34 @@
 
 namespace strata::replica {
 
-class PinBoard::Pin final : public ReadPin {
+class PinTracker::Pin final : public ReadPin {
  public:
-  Pin(PinBoard& board, uint64_t time) : board_(board), time_(time) {}
-  ~Pin() override { board_.release(time_); }
+  Pin(PinTracker& tracker, uint64_t time) : tracker_(tracker), time_(time) {}
+  ~Pin() override { tracker_.release(time_); }
 
  private:
-  PinBoard& board_;
+  PinTracker& tracker_;
   uint64_t time_;
 };
 
-std::unique_ptr<ReadPin> PinBoard::pin() {
+std::unique_ptr<ReadPin> PinTracker::pin() {
   const MutexLock lock(mutex_);
   if (pinned_.empty() || pinned_.back().time != time_) pinned_.push_back(Pinned{time_, 0});
   ++pinned_.back().pins;
   return std::make_unique<Pin>(*this, time_);
 }
 
-uint64_t PinBoard::mark() {
+uint64_t PinTracker::mark() {
   const MutexLock lock(mutex_);
   return ++time_;
 }
 
-bool PinBoard::released_since(uint64_t mark) const {
+bool PinTracker::released_since(uint64_t mark) const {
   const MutexLock lock(mutex_);
   return pinned_.empty() || pinned_.front().time >= mark;
 }
 
-void PinBoard::dropped(DroppedBlobs blobs) {
+void PinTracker::dropped(DroppedBlobs blobs) {
   std::vector<DroppedBlobs> free;
   {
     const MutexLock lock(mutex_);
@@ -43,7 +43,7 @@ void PinBoard::dropped(DroppedBlobs blobs) {
   if (!free.empty()) free_(std::move(free));
 }
 
-void PinBoard::release(uint64_t time) {
+void PinTracker::release(uint64_t time) {
   std::vector<DroppedBlobs> free;
   {
     const MutexLock lock(mutex_);
@@ -55,7 +55,7 @@ void PinBoard::release(uint64_t time) {
   if (!free.empty()) free_(std::move(free));
 }
 
-std::vector<DroppedBlobs> PinBoard::take_free() {
+std::vector<DroppedBlobs> PinTracker::take_free() {
   std::vector<DroppedBlobs> free;
   // A pin that came at time t holds what was dropped at t + 1 and later.
   while (!kept_.empty() && (pinned_.empty() || kept_.front().time <= pinned_.front().time)) {

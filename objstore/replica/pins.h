@@ -21,10 +21,11 @@ struct DroppedBlobs {
   std::vector<drive::BlobName> blobs;
 };
 
-class PinBoard {
+class PinTracker {
  public:
   // free: called with what no pin holds any more; from any thread, under no lock.
-  explicit PinBoard(std::function<void(std::vector<DroppedBlobs>)> free) : free_(std::move(free)) {}
+  explicit PinTracker(std::function<void(std::vector<DroppedBlobs>)> free)
+      : free_(std::move(free)) {}
 
   [[nodiscard]] std::unique_ptr<ReadPin> pin();
   // mark() names the present; released_since() tells whether all pins older than a mark are gone.

@@ -32,7 +32,7 @@ Status reopen(const ReplicaSetOptions& options, Member& member, size_t tag,
               drive::IndexCache& cache, Change change) {
   io::FileSystem& files = *files_of(options, member);
   member.drive.reset();
-  TRY_ASSIGN(drive::DriveFolder folder, drive::look_at_folder(files, member.path));
+  TRY_ASSIGN(drive::DriveFolder folder, drive::lock_folder(files, member.path));
   if (!folder.identity || folder.identity->drive != member.record.drive) {
     return Error(Code::kNotFound, "its folder is gone");
   }
@@ -66,7 +66,7 @@ std::vector<size_t> marked_members(const ReplicaSetOptions& options, Members& me
     io::FileSystem* const files = files_of(options, member);
     if (member.in_service()) {
       const Status read = read_first_records(*member.drive);
-      if (!read.ok()) member.drive->note_index_damage(read.error());
+      if (!read.ok()) member.drive->mark_index_damaged(read.error());
     }
     if (files != nullptr && drive::is_index_damaged(*files, member.path)) marked.push_back(i);
   }
@@ -95,7 +95,7 @@ void repair_in_place(const ReplicaSetOptions& options, Members& members, size_t 
         return {};
       });
   if (opened.ok()) return;
-  note_trouble(member, *files_of(options, member), opened.error());
+  record_open_error(member, *files_of(options, member), opened.error());
   if (opened.error().reason != drive::kReasonIndexDamaged) return;
   member.state +=
       fmt::format(" (`strata drive salvage {} NEW-PATH` copies what can be read)", member.path);
@@ -114,8 +114,8 @@ void rebuild(const ReplicaSetOptions& options, Members& members, size_t number,
     return;
   }
   member.drive.reset();
-  note_trouble(member, *files_of(options, member),
-               rebuilt.error().with_context("its damaged index cannot be made anew"));
+  record_open_error(member, *files_of(options, member),
+                    rebuilt.error().with_context("its damaged index cannot be made anew"));
 }
 
 }  // namespace

@@ -9,7 +9,7 @@
 
 namespace strata::replica {
 
-// For drives that bear the mark of Drive::note_index_damage. With too few good ones beside it, or
+// For drives that bear the mark of Drive::mark_index_damaged. With too few good ones beside it, or
 // too few that are sound (table_check.h), a marked drive keeps its index: what can still be read of
 // it may be all there is. A drive that cannot be rebuilt is left missing, with the reason as its
 // state.

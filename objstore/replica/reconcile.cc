@@ -12,15 +12,15 @@ namespace strata::replica {
 
 using drive::Table;
 
-std::vector<size_t> Reconciler::speakers(uint64_t placement) const {
+std::vector<size_t> Reconciler::authorities(uint64_t placement) const {
   std::vector<size_t> found;
   uint64_t furthest = 0;
   for (const size_t member : placement_.targets(placement)) {
-    const Standing& standing = standing_[member];
-    if (!standing.present || standing.filling || !members_.all[member].in_service()) continue;
-    if (!found.empty() && standing.position < furthest) continue;
-    if (!found.empty() && standing.position > furthest) found.clear();
-    furthest = standing.position;
+    const LogState& log_state = log_state_[member];
+    if (!log_state.present || log_state.filling || !members_.all[member].in_service()) continue;
+    if (!found.empty() && log_state.position < furthest) continue;
+    if (!found.empty() && log_state.position > furthest) found.clear();
+    furthest = log_state.position;
     found.push_back(member);
   }
   return found;
@@ -32,7 +32,7 @@ bool Reconciler::belongs(uint64_t placement) const {
 }
 
 Status Reconciler::row(const std::string& key, uint64_t placement) {
-  return row_from(key, speakers(placement));
+  return row_from(key, authorities(placement));
 }
 
 Status Reconciler::row_from(const std::string& key, const std::vector<size_t>& sources) {
@@ -76,7 +76,7 @@ Status Reconciler::row_from(const std::string& key, const std::vector<size_t>& s
 Status Reconciler::damaged_row(const std::string& key, size_t source) {
   bool changed = false;
   const Status read = drive(source).records().read_log(
-      standing_[target_].position, [&](const drive::LogRecord& entry) {
+      log_state_[target_].position, [&](const drive::LogRecord& entry) {
         changed = changed || std::ranges::find(entry.rows, key) != entry.rows.end();
         return Status();
       });
@@ -89,7 +89,7 @@ Status Reconciler::damaged_row(const std::string& key, size_t source) {
 }
 
 Status Reconciler::blob(const drive::Id128& id, uint64_t placement) {
-  return blob_from(id, speakers(placement));
+  return blob_from(id, authorities(placement));
 }
 
 Status Reconciler::blob_from(const drive::Id128& id, const std::vector<size_t>& sources) {
@@ -117,10 +117,10 @@ Status Reconciler::blob_from(const drive::Id128& id, const std::vector<size_t>& 
 }
 
 Status Reconciler::copy_small(const drive::BlobName& blob, size_t source) {
-  TRY_ASSIGN(io::SpaceHold room, drive(target_).space().hold_for_repair(blob.size_bytes));
+  TRY_ASSIGN(io::SpaceHold space_hold, drive(target_).space().hold_for_repair(blob.size_bytes));
   TRY_ASSIGN(const std::string small, drive(source).records().small_record(blob));
   batch_.put(Table::kData, blob.id.key(), small);
-  room_.push_back(std::move(room));
+  space_hold_.push_back(std::move(space_hold));
   return {};
 }
 
@@ -138,7 +138,7 @@ Status Reconciler::copy_blob(const drive::BlobName& blob, const drive::BlobRecor
     TRY(target.health().check());
     if (copied.ok()) break;
     if (copied.error().code == Code::kNoSpace) {
-      if (no_room_ == NoRoom::kEndsIt) return copied;
+      if (on_no_space_ == OnNoSpace::kFail) return copied;
       log::warning("drive.copy_left_out", {{"drive", members_.all[target_].path},
                                            {"blob", blob.id.to_hex()},
                                            {"reason", "no room for it: a scrub brings it later"}});
@@ -173,9 +173,9 @@ void Reconciler::remove_log(uint64_t sequence) {
   batch_.remove(Table::kLog, drive::encode_log_key(sequence));
 }
 
-void Reconciler::begin_log_anew() {
+void Reconciler::reset_log() {
   uint64_t furthest = 0;
-  for (const Standing& standing : standing_) furthest = std::max(furthest, standing.position);
+  for (const LogState& log_state : log_state_) furthest = std::max(furthest, log_state.position);
   const uint64_t start = epoch_start(epoch_of(furthest) + 1);
   batch_.remove_range(Table::kLog, drive::encode_log_key(0), drive::encode_log_key(~uint64_t{0}));
   batch_.put(Table::kMeta, drive::kLogStartName,
@@ -204,7 +204,7 @@ Status Reconciler::write_if_large() {
 
 Status Reconciler::write() {
   TRY(drive(target_).write_now(batch_));
-  room_.clear();
+  space_hold_.clear();
   return {};
 }
 

@@ -15,7 +15,7 @@
 namespace strata::replica {
 
 // The state of a drive's log when recovery began. Vectors of it are indexed by member.
-struct Standing {
+struct LogState {
   bool present = false;
   bool filling = false;  // inconsistent: never authoritative, filled while the store serves
   uint64_t position = 0;
@@ -24,25 +24,25 @@ struct Standing {
 };
 
 // What to do with a blob that does not fit on the target.
-enum class NoRoom : uint8_t {
-  kEndsIt,     // kNoSpace: the drive can be filled later
-  kLeavesOut,  // the drive is needed now: it lacks the bytes until a read or a scrub brings it
+enum class OnNoSpace : uint8_t {
+  kFail,  // kNoSpace: the drive can be filled later
+  kSkip,  // the drive is needed now: it lacks the bytes until a read or a scrub brings it
 };
 
 class Reconciler {
  public:
-  Reconciler(Members& members, const Placement& placement, const std::vector<Standing>& standing,
-             size_t target, NoRoom no_room)
+  Reconciler(Members& members, const Placement& placement, const std::vector<LogState>& log_state,
+             size_t target, OnNoSpace on_no_space)
       : members_(members),
         placement_(placement),
-        standing_(standing),
+        log_state_(log_state),
         target_(target),
-        no_room_(no_room),
+        on_no_space_(on_no_space),
         batch_(drive(target).index().batch()) {}
 
   // The placement's authoritative members: the eligible ones with the highest log position, the
   // preferred one first. Empty if none is eligible.
-  [[nodiscard]] std::vector<size_t> speakers(uint64_t placement) const;
+  [[nodiscard]] std::vector<size_t> authorities(uint64_t placement) const;
   [[nodiscard]] bool belongs(uint64_t placement) const;
 
   [[nodiscard]] Status row(const std::string& key, uint64_t placement);
@@ -55,7 +55,7 @@ class Reconciler {
   void remove_log(uint64_t sequence);
   // After a comparison its log has gaps, and nobody may rely on it: all that it keeps is the marker
   // of an epoch that no drive had reached.
-  void begin_log_anew();
+  void reset_log();
   [[nodiscard]] drive::Batch& batch() noexcept { return batch_; }
 
   // Writes the batch.
@@ -80,11 +80,11 @@ class Reconciler {
 
   Members& members_;
   const Placement& placement_;
-  const std::vector<Standing>& standing_;
+  const std::vector<LogState>& log_state_;
   size_t target_;
-  NoRoom no_room_;
+  OnNoSpace on_no_space_;
   drive::Batch batch_;
-  std::vector<io::SpaceHold> room_;  // for the small blobs in batch_
+  std::vector<io::SpaceHold> space_hold_;  // for the small blobs in batch_
   std::vector<drive::Id128> unowned_files_;
   bool marked_ = false;
   uint64_t changed_ = 0;

@@ -42,7 +42,7 @@ class Recovery {
   Recovery(Members& members, const Placement& placement)
       : members_(members),
         placement_(placement),
-        standing_(members.all.size()),
+        log_state_(members.all.size()),
         filled_before_(members.all.size()),
         damage_(members.all.size()) {}
   Result<Recovered> run();
@@ -50,21 +50,21 @@ class Recovery {
  private:
   [[nodiscard]] drive::Drive& drive(size_t member) { return *members_.all[member].drive; }
   [[nodiscard]] bool usable(size_t member) const {
-    return standing_[member].present && members_.all[member].in_service();
+    return log_state_[member].present && members_.all[member].in_service();
   }
   void survey();
-  void stand_aside(size_t number, const Error& error);
+  void handle_unreadable_log(size_t number, const Error& error);
   [[nodiscard]] bool was_needed(size_t member) const;
-  [[nodiscard]] bool nobody_speaks_any_more() const;
+  [[nodiscard]] bool no_authority_left() const;
   [[nodiscard]] bool only_a_union_knows() const;
   [[nodiscard]] Status unite_if_needed();
-  [[nodiscard]] bool enough_speak() const;
-  [[nodiscard]] bool one_speaks_for_all() const;
+  [[nodiscard]] bool has_enough_authorities() const;
+  [[nodiscard]] bool one_authority_for_all() const;
   [[nodiscard]] bool can_do_without(size_t member);
   [[nodiscard]] Status check_quorum() const;
   [[nodiscard]] bool logs_reach(size_t target) const;
   void bring_up_all(uint64_t furthest);
-  [[nodiscard]] Result<bool> by_log(size_t target, NoRoom no_room);
+  [[nodiscard]] Result<bool> by_log(size_t target, OnNoSpace on_no_space);
   [[nodiscard]] Status by_comparison(size_t target);
   [[nodiscard]] Status compare_table(size_t target, size_t source, Table table,
                                      Reconciler& reconciler);
@@ -72,22 +72,22 @@ class Recovery {
 
   Members& members_;
   const Placement& placement_;
-  std::vector<Standing> standing_;
+  std::vector<LogState> log_state_;
   std::vector<bool> filled_before_;  // by member: marked as being filled since an earlier start
   std::vector<std::string> damage_;  // by member: why it cannot say where it stands; else empty
 };
 
 // A drive whose log cannot be read: by a single record, the others may know what it should hold.
-void Recovery::stand_aside(size_t number, const Error& error) {
+void Recovery::handle_unreadable_log(size_t number, const Error& error) {
   Member& member = members_.all[number];
   if (placement_.replicas() > 1 && is_damaged_record(error)) {
     damage_[number] = "its log is damaged: " + error.message;
     log::error("corrupt", {{"drive", member.path}, {"error", damage_[number]}});
-    standing_[number] =
-        Standing{.present = true, .filling = true, .position = last_log_key(*member.drive)};
+    log_state_[number] =
+        LogState{.present = true, .filling = true, .position = last_log_key(*member.drive)};
     return;
   }
-  member.drive->note_index_damage(error);
+  member.drive->mark_index_damaged(error);
   member.drive->health().take_out("its log cannot be read: " + error.to_string());
 }
 
@@ -103,22 +103,22 @@ void Recovery::survey() {
       const Error& error = !position.ok()    ? position.error()
                            : !log_start.ok() ? log_start.error()
                                              : filling.error();
-      stand_aside(i, error);
+      handle_unreadable_log(i, error);
       continue;
     }
-    standing_[i] = Standing{.present = true,
-                            .filling = *filling,
-                            .position = position->sequence,
-                            .agreed = position->agreed,
-                            .log_start = *log_start};
+    log_state_[i] = LogState{.present = true,
+                             .filling = *filling,
+                             .position = position->sequence,
+                             .agreed = position->agreed,
+                             .log_start = *log_start};
     filled_before_[i] = *filling && position->sequence > 0 && !was_needed(i);
     furthest = std::max(furthest, position->sequence);
   }
   // A drive without a marker took part in no start that came to its end. If the others have nothing
   // but the very first marker, none did, and there is nothing that it could lack.
-  for (Standing& standing : standing_) {
+  for (LogState& log_state : log_state_) {
     const bool others = placement_.replicas() > 1 && furthest > epoch_start(1);
-    if (others && standing.position == 0) standing.filling = true;
+    if (others && log_state.position == 0) log_state.filling = true;
   }
 }
 
@@ -131,12 +131,12 @@ bool Recovery::was_needed(size_t member) const {
 }
 
 // Drives are lost, and every drive that is left was being filled from them.
-bool Recovery::nobody_speaks_any_more() const {
+bool Recovery::no_authority_left() const {
   bool some_lost = false;
   bool some_fill = false;
   for (size_t i = 0; i < members_.all.size(); ++i) {
     const bool lost = members_.all[i].record.is_lost();
-    const bool fills = usable(i) && standing_[i].filling;
+    const bool fills = usable(i) && log_state_[i].filling;
     if (!lost && !fills) return false;
     some_lost = some_lost || lost;
     some_fill = some_fill || fills;
@@ -147,33 +147,33 @@ bool Recovery::nobody_speaks_any_more() const {
 // No drive is to be waited for, and too many are incomplete or lost: salvages have left them so.
 // Drives that are empty, or whose log is damaged, need the operator's decision.
 bool Recovery::only_a_union_knows() const {
-  const bool enough = enough_speak();
+  const bool enough = has_enough_authorities();
   const auto is_lost = [](const Member& member) { return member.record.is_lost(); };
   if (enough && std::ranges::none_of(members_.all, is_lost)) return false;
   uint64_t complete = UINT64_MAX;  // of the one furthest behind: a placement may have no other
   uint64_t salvaged = 0;           // of the one furthest ahead
   for (size_t i = 0; i < members_.all.size(); ++i) {
     if (members_.all[i].record.is_lost()) continue;
-    const Standing& standing = standing_[i];
-    if (!usable(i) || !damage_[i].empty() || standing.position == 0) return false;
-    if (!standing.filling) complete = std::min(complete, standing.position);
+    const LogState& log_state = log_state_[i];
+    if (!usable(i) || !damage_[i].empty() || log_state.position == 0) return false;
+    if (!log_state.filling) complete = std::min(complete, log_state.position);
     // A salvage that is in doubt lets nobody rely on any of the log.
-    if (standing.filling && standing.log_start >= standing.position) {
-      salvaged = std::max(salvaged, standing.position);
+    if (log_state.filling && log_state.log_start >= log_state.position) {
+      salvaged = std::max(salvaged, log_state.position);
     }
   }
   // The complete ones may have been away while those served that were salvaged later.
-  return (!enough && !one_speaks_for_all()) || salvaged > complete;
+  return (!enough && !one_authority_for_all()) || salvaged > complete;
 }
 
 // What the drives hold is then all that there is.
 Status Recovery::unite_if_needed() {
-  if (!nobody_speaks_any_more() && (placement_.replicas() == 1 || !only_a_union_knows())) return {};
+  if (!no_authority_left() && (placement_.replicas() == 1 || !only_a_union_knows())) return {};
   if (placement_.replicas() == 1 || std::ranges::count_if(members_.all, &Member::in_service) < 2) {
-    for (Standing& standing : standing_) standing.filling = false;
+    for (LogState& log_state : log_state_) log_state.filling = false;
     return {};
   }
-  const Status united = unite_drives(members_, placement_, standing_);
+  const Status united = unite_drives(members_, placement_, log_state_);
   if (!united.ok()) return united.error().with_context("the drives cannot complete each other");
   survey();
   return {};
@@ -182,48 +182,48 @@ Status Recovery::unite_if_needed() {
 // All missing drives may belong to one placement, and of the drives that have a change any one may
 // be the last: a change that succeeded is on a quorum. With one copy of everything a drive knows
 // all of what is its own; the rest is refused until its drive is back.
-bool Recovery::enough_speak() const {
-  size_t speaking = 0;
+bool Recovery::has_enough_authorities() const {
+  size_t authoritative = 0;
   size_t away = 0;
   for (size_t i = 0; i < members_.all.size(); ++i) {
-    const bool speaks = usable(i) && !standing_[i].filling;
-    speaking += speaks ? 1 : 0;
-    away += speaks || members_.all[i].record.is_lost() ? 0 : 1;
+    const bool is_authoritative = usable(i) && !log_state_[i].filling;
+    authoritative += is_authoritative ? 1 : 0;
+    away += is_authoritative || members_.all[i].record.is_lost() ? 0 : 1;
   }
-  return speaking > 0 && (away < placement_.quorum() || placement_.replicas() == 1);
+  return authoritative > 0 && (away < placement_.quorum() || placement_.replicas() == 1);
 }
 
 // A drive is filled only from drives that know everything, and until that has ended no change
 // counts on it. So when all drives are there, those that are not being filled know everything, few
 // as they may be. A drive without a marker took no part in an earlier start: it proves nothing.
-bool Recovery::one_speaks_for_all() const {
-  size_t speaking = 0;
+bool Recovery::one_authority_for_all() const {
+  size_t authoritative = 0;
   for (size_t i = 0; i < members_.all.size(); ++i) {
     if (!usable(i) || members_.all[i].record.is_lost()) return false;
-    if (standing_[i].filling && !filled_before_[i]) return false;
-    speaking += standing_[i].filling ? 0 : 1;
+    if (log_state_[i].filling && !filled_before_[i]) return false;
+    authoritative += log_state_[i].filling ? 0 : 1;
   }
-  return speaking > 0 && speaking + placement_.replicas() > members_.all.size();
+  return authoritative > 0 && authoritative + placement_.replicas() > members_.all.size();
 }
 
 // Whether the others are enough while it is filled.
 bool Recovery::can_do_without(size_t member) {
-  standing_[member].filling = true;
-  const bool enough = enough_speak();
-  standing_[member].filling = false;
+  log_state_[member].filling = true;
+  const bool enough = has_enough_authorities();
+  log_state_[member].filling = false;
   return enough;
 }
 
 Status Recovery::check_quorum() const {
-  if (enough_speak() || one_speaks_for_all()) return {};
+  if (has_enough_authorities() || one_authority_for_all()) return {};
   std::string reasons;
-  size_t speaking = 0;
+  size_t authoritative = 0;
   size_t waiting = 0;
   size_t gone = 0;
   for (size_t i = 0; i < members_.all.size(); ++i) {
     const Member& member = members_.all[i];
-    if (usable(i) && !standing_[i].filling) {
-      ++speaking;
+    if (usable(i) && !log_state_[i].filling) {
+      ++authoritative;
       continue;
     }
     if (member.record.is_lost()) continue;
@@ -252,12 +252,13 @@ Status Recovery::check_quorum() const {
   return Error(
       Code::kIo,
       fmt::format("only {} of {} drives can be used, too few to know the current state; {}{}",
-                  speaking, members_.all.size(), advice, reasons));
+                  authoritative, members_.all.size(), advice, reasons));
 }
 
 bool Recovery::logs_reach(size_t target) const {
-  for (size_t i = 0; i < standing_.size(); ++i) {
-    if (usable(i) && !standing_[i].filling && standing_[i].log_start > standing_[target].agreed) {
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (usable(i) && !log_state_[i].filling &&
+        log_state_[i].log_start > log_state_[target].agreed) {
       return false;
     }
   }
@@ -265,9 +266,9 @@ bool Recovery::logs_reach(size_t target) const {
 }
 
 // False when too much has changed for this way, or a log is damaged.
-Result<bool> Recovery::by_log(size_t target, NoRoom no_room) {
-  const uint64_t after = standing_[target].agreed;
-  Reconciler reconciler(members_, placement_, standing_, target, no_room);
+Result<bool> Recovery::by_log(size_t target, OnNoSpace on_no_space) {
+  const uint64_t after = log_state_[target].agreed;
+  Reconciler reconciler(members_, placement_, log_state_, target, on_no_space);
   std::map<std::string, uint64_t> rows;
   std::map<drive::Id128, uint64_t> blobs;
   std::set<uint64_t> true_entries;
@@ -277,14 +278,14 @@ Result<bool> Recovery::by_log(size_t target, NoRoom no_room) {
     for (const drive::BlobName& blob : entry.blobs) blobs.emplace(blob.id, entry.placement);
     too_many = rows.size() + blobs.size() > kReconcileKeysMax;
   };
-  for (size_t source = 0; source < standing_.size(); ++source) {
-    if (source == target || !usable(source) || standing_[source].filling) continue;
+  for (size_t source = 0; source < log_state_.size(); ++source) {
+    if (source == target || !usable(source) || log_state_[source].filling) continue;
     const Status read =
         drive(source).records().read_log(after, [&](const LogRecord& entry) -> Status {
           if (too_many || (!entry.marker && !reconciler.belongs(entry.placement))) return {};
           if (!entry.marker) {
-            const std::vector<size_t> speakers = reconciler.speakers(entry.placement);
-            if (std::ranges::find(speakers, source) != speakers.end()) {
+            const std::vector<size_t> authorities = reconciler.authorities(entry.placement);
+            if (std::ranges::find(authorities, source) != authorities.end()) {
               if (true_entries.insert(entry.sequence).second) reconciler.put_log(entry);
             }
           }
@@ -293,7 +294,7 @@ Result<bool> Recovery::by_log(size_t target, NoRoom no_room) {
         });
     // The target is not to blame for the damage of another drive.
     if (!read.ok() && read.error().code == Code::kCorrupt) {
-      drive(source).note_index_damage(read.error());
+      drive(source).mark_index_damaged(read.error());
       return false;
     }
     TRY(read);
@@ -301,9 +302,10 @@ Result<bool> Recovery::by_log(size_t target, NoRoom no_room) {
   const Status own = drive(target).records().read_log(after, [&](const LogRecord& entry) -> Status {
     // What it holds beyond its own placements is the business of the move that put it there.
     if (too_many || entry.marker || !reconciler.belongs(entry.placement)) return {};
-    const std::vector<size_t> speakers = reconciler.speakers(entry.placement);
-    const bool speaks = std::ranges::find(speakers, target) != speakers.end();
-    if (!speaks && !true_entries.contains(entry.sequence)) reconciler.remove_log(entry.sequence);
+    const std::vector<size_t> authorities = reconciler.authorities(entry.placement);
+    const bool is_authoritative = std::ranges::find(authorities, target) != authorities.end();
+    if (!is_authoritative && !true_entries.contains(entry.sequence))
+      reconciler.remove_log(entry.sequence);
     remember(entry);
     return {};
   });
@@ -346,15 +348,15 @@ Status Recovery::compare_table(size_t target, size_t source, Table table, Reconc
 
 Status Recovery::by_comparison(size_t target) {
   log::warning("drive.compare", {{"path", members_.all[target].path}});
-  Reconciler reconciler(members_, placement_, standing_, target, NoRoom::kLeavesOut);
+  Reconciler reconciler(members_, placement_, log_state_, target, OnNoSpace::kSkip);
   TRY(reconciler.mark_filling());
   for (const Table table : {Table::kBlobs, Table::kRows}) {
-    for (size_t source = 0; source < standing_.size(); ++source) {
-      if (!usable(source) || (standing_[source].filling && source != target)) continue;
+    for (size_t source = 0; source < log_state_.size(); ++source) {
+      if (!usable(source) || (log_state_[source].filling && source != target)) continue;
       TRY(compare_table(target, source, table, reconciler));
     }
   }
-  reconciler.begin_log_anew();
+  reconciler.reset_log();
   TRY(reconciler.finish());
   log::info("drive.filled",
             {{"path", members_.all[target].path}, {"changes", reconciler.changed()}});
@@ -374,25 +376,25 @@ void Recovery::bring_up_all(uint64_t furthest) {
       drive(target).health().take_out(reason);
     }
   };
-  const auto lacks_room = [](const Result<bool>& done) {
+  const auto lacks_space = [](const Result<bool>& done) {
     return !done.ok() && done.error().code == Code::kNoSpace;
   };
-  for (size_t i = 0; i < standing_.size(); ++i) {
-    if (!usable(i) || standing_[i].filling) continue;
-    if (standing_[i].position == furthest) continue;  // it is authoritative
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (!usable(i) || log_state_[i].filling) continue;
+    if (log_state_[i].position == furthest) continue;  // it is authoritative
     if (!logs_reach(i)) {
       to_compare.push_back(i);
       continue;
     }
     // Without space for it now, it is filled while the store serves, if the others are enough.
-    auto done = by_log(i, NoRoom::kEndsIt);
-    if (lacks_room(done) && !can_do_without(i)) done = by_log(i, NoRoom::kLeavesOut);
-    if (!done.ok() && !lacks_room(done)) must(i, done.error());
-    if (lacks_room(done) || (done.ok() && !*done)) to_compare.push_back(i);
+    auto done = by_log(i, OnNoSpace::kFail);
+    if (lacks_space(done) && !can_do_without(i)) done = by_log(i, OnNoSpace::kSkip);
+    if (!done.ok() && !lacks_space(done)) must(i, done.error());
+    if (lacks_space(done) || (done.ok() && !*done)) to_compare.push_back(i);
   }
   for (const size_t target : to_compare) {
     if (can_do_without(target)) {
-      standing_[target].filling = true;
+      log_state_[target].filling = true;
       must(target, drive(target).set_mark(drive::kFillingName, true));
     } else {
       must(target, by_comparison(target));
@@ -403,7 +405,7 @@ void Recovery::bring_up_all(uint64_t furthest) {
 void Recovery::write_markers(uint64_t start) {
   const LogRecord marker{
       .sequence = start, .agreed = start, .placement = 0, .marker = true, .rows = {}, .blobs = {}};
-  for (size_t i = 0; i < standing_.size(); ++i) {
+  for (size_t i = 0; i < log_state_.size(); ++i) {
     if (!usable(i)) continue;
     drive::Batch batch = drive(i).index().batch();
     batch.put(Table::kLog, drive::encode_log_key(start),
@@ -417,16 +419,16 @@ Result<Recovered> Recovery::run() {
   TRY(unite_if_needed());
   TRY(check_quorum());
   uint64_t furthest = 0;
-  for (size_t i = 0; i < standing_.size(); ++i) {
-    if (usable(i) && !standing_[i].filling) furthest = std::max(furthest, standing_[i].position);
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (usable(i) && !log_state_[i].filling) furthest = std::max(furthest, log_state_[i].position);
   }
   if (furthest > 0) bring_up_all(furthest);
   TRY(check_quorum());
   // A drive that is to be filled keeps its mark until that is done, whatever its log says
   // meanwhile.
-  for (size_t i = 0; i < standing_.size(); ++i) {
-    if (!usable(i) || !standing_[i].filling) continue;
-    furthest = std::max(furthest, standing_[i].position);
+  for (size_t i = 0; i < log_state_.size(); ++i) {
+    if (!usable(i) || !log_state_[i].filling) continue;
+    furthest = std::max(furthest, log_state_[i].position);
     (void)drive(i).set_mark(drive::kFillingName, true);  // a failure takes it out
   }
   for (const Member& coming : members_.incoming) {
@@ -438,7 +440,7 @@ Result<Recovered> Recovery::run() {
   write_markers(start);
   TRY(check_quorum());
   Recovered recovered{.start = start, .joining = {}, .damaged = 0};
-  for (const Standing& standing : standing_) recovered.joining.push_back(standing.filling);
+  for (const LogState& log_state : log_state_) recovered.joining.push_back(log_state.filling);
   for (const std::string& damage : damage_) recovered.damaged += damage.empty() ? 0 : 1;
   return recovered;
 }

@@ -8,7 +8,7 @@
 
 #include "common/async/file_io.h"
 #include "common/async/take_memory.h"
-#include "objstore/replica/blob_lane.h"
+#include "objstore/replica/blob_allocation.h"
 #include "objstore/replica/blob_steps.h"
 
 namespace strata::replica {
@@ -20,9 +20,9 @@ static_assert(drive::kSmallBlobBytesMax <= drive::kRunBytesMax);
 // Runs in flight at once while memory is tight.
 constexpr size_t kTightRunsMax = 2;
 // A client that sent nothing between two looks has paused.
-constexpr Duration kPauseLook = std::chrono::milliseconds(250);
+constexpr Duration kPausePollInterval = std::chrono::milliseconds(250);
 // How often an upload that lacks space checks whether a refused upload has freed some.
-constexpr Duration kRoomLook = std::chrono::milliseconds(2);
+constexpr Duration kSpacePollInterval = std::chrono::milliseconds(2);
 
 // Says that something is in progress while it lives.
 class During {
@@ -38,13 +38,13 @@ class During {
 
 }  // namespace
 
-async::detail::Detached ReplicaBlobWriter::run_lane(std::shared_ptr<Files> files,
-                                                    std::shared_ptr<Step> step, size_t lane) {
+async::detail::Detached ReplicaBlobWriter::run_stream(std::shared_ptr<Files> files,
+                                                      std::shared_ptr<Step> step, size_t stream) {
   Core& core = files->core;
-  File& file = files->all[lane];
+  File& file = files->all[stream];
   drive::Drive& drive = core.drive(file.member);
   Status result = drive.health().check();
-  if (result.ok() && !step->unneeded[lane]) {
+  if (result.ok() && !step->unneeded[stream]) {
     if (step->kind == StepKind::kOpen) {
       result = co_await open_file(core, file.member, files->id, file.writer);
     } else if (!file.writer) {
@@ -54,7 +54,7 @@ async::detail::Detached ReplicaBlobWriter::run_lane(std::shared_ptr<Files> files
       if (files->expected_bytes) {
         result = co_await allocate_ahead(core, *file.writer, offset + step->padded.size(),
                                          *files->expected_bytes, file.allocated_bytes);
-        step->room[lane].release();  // the filesystem counts it now
+        step->holds[stream].release();  // the filesystem counts it now
       }
       if (result.ok()) {
         result =
@@ -68,8 +68,8 @@ async::detail::Detached ReplicaBlobWriter::run_lane(std::shared_ptr<Files> files
     }
     if (!result.ok()) (void)drive.health().write_failed(result.error());
   }
-  if (step->kind == StepKind::kWrite) step->room[lane].release();
-  step->lane_ended(lane, std::move(result));
+  if (step->kind == StepKind::kWrite) step->holds[stream].release();
+  step->stream_ended(stream, std::move(result));
   step.reset();
   files.reset();
   core.background.leave();
@@ -114,7 +114,7 @@ Task<Status> ReplicaBlobWriter::append(Bytes bytes) {
   if (!small_.empty()) {
     if (!files_ && run_.memory.bytes() > 0 && !core_.memory_is_tight() &&
         run_.memory.grow_to(core_.memory, drive::kRunBytesMax)) {
-      run_room_ = drive::kRunBytesMax;
+      run_capacity_ = drive::kRunBytesMax;
     }
     const ByteVector begun = std::exchange(small_, ByteVector());
     CO_TRY(co_await gather(begun));
@@ -129,7 +129,7 @@ bool ReplicaBlobWriter::stays_short() const noexcept {
          (expected <= drive::kWholeBlobBytesMax || expected > core_.small_blob_bytes_max);
 }
 
-MutableBytes ReplicaBlobWriter::room() noexcept {
+MutableBytes ReplicaBlobWriter::next_buffer() noexcept {
   if (!run_.buffer || finished_) return {};
   return run_.buffer.bytes().subspan(run_bytes_);
 }
@@ -138,16 +138,16 @@ Task<Status> ReplicaBlobWriter::gather(Bytes bytes) {
   const During gathering(gathering_);
   while (!bytes.empty()) {
     if (!run_.buffer) CO_TRY(co_await begin_run());
-    const MutableBytes room = run_.buffer.bytes().subspan(run_bytes_);
-    const Bytes now = bytes.first(std::min(room.size(), bytes.size()));
-    if (now.data() != room.data()) std::memcpy(room.data(), now.data(), now.size());
+    const MutableBytes unfilled = run_.buffer.bytes().subspan(run_bytes_);
+    const Bytes now = bytes.first(std::min(unfilled.size(), bytes.size()));
+    if (now.data() != unfilled.data()) std::memcpy(unfilled.data(), now.data(), now.size());
     run_bytes_ += now.size();
     if (files_) {
       sum_blocks(Bytes(run_.buffer.bytes()).first(round_down(run_bytes_, drive::kBlockBytes)));
     }
     bytes = bytes.subspan(now.size());
     // The first run may be the whole blob.
-    if (now.size() == room.size() && (files_ || !bytes.empty())) CO_TRY(co_await write_run());
+    if (now.size() == unfilled.size() && (files_ || !bytes.empty())) CO_TRY(co_await write_run());
   }
   co_return Status();
 }
@@ -167,8 +167,8 @@ Task<Status> ReplicaBlobWriter::take_run_memory(uint64_t wanted) {
   if (expected_bytes_ && *expected_bytes_ > begun) {
     wanted = std::min(wanted, *expected_bytes_ - begun);
   }
-  run_room_ = RunBuffers::size_for(wanted);
-  CO_TRY_ASSIGN(run_.memory, co_await async::take_memory(core_.memory, run_room_));
+  run_capacity_ = RunBuffers::size_for(wanted);
+  CO_TRY_ASSIGN(run_.memory, co_await async::take_memory(core_.memory, run_capacity_));
   co_return Status();
 }
 
@@ -177,32 +177,32 @@ Task<Status> ReplicaBlobWriter::begin_run() {
     const bool tight = core_.memory_is_tight();
     CO_TRY(co_await take_run_memory(tight ? RunBuffers::kFewBytes : drive::kRunBytesMax));
   }
-  run_.buffer = core_.buffers.take(run_room_);
+  run_.buffer = core_.buffers.take(run_capacity_);
   run_bytes_ = rest_.size();
   if (!rest_.empty()) std::memcpy(run_.buffer.bytes().data(), rest_.data(), rest_.size());
   rest_ = ByteVector();
   rest_memory_.shrink_to(0);
-  if (looks_on_ == nullptr) look_later();
+  if (looks_on_ == nullptr) arm_pause_timer();
   co_return Status();
 }
 
-void ReplicaBlobWriter::look_later() {
+void ReplicaBlobWriter::arm_pause_timer() {
   looks_on_ = &async::EventLoop::current();
   looked_at_ = size_bytes_;
-  looks_on_->set_timer(*this, Deadline::after(kPauseLook));
+  looks_on_->set_timer(*this, Deadline::after(kPausePollInterval));
 }
 
 void ReplicaBlobWriter::expired() noexcept {
   looks_on_ = nullptr;
   if (!run_.buffer || finished_) return;  // the next run looks again
-  if (gathering_ || size_bytes_ != looked_at_ || steps_.size() >= kRunsUnderWayMax) {
-    return look_later();
+  if (gathering_ || size_bytes_ != looked_at_ || steps_.size() >= kRunsInFlightMax) {
+    return arm_pause_timer();
   }
   const uint64_t whole = round_down(run_bytes_, drive::kBlockBytes);
   if (whole > 0 && !files_) start_opening();
-  if (opening_ && !steps_.front()->done.await_ready()) return look_later();
+  if (opening_ && !steps_.front()->done.await_ready()) return arm_pause_timer();
   // On a full disk the run stays in memory: the client is told when it goes on.
-  if (whole > 0 && !claim_room(whole).ok()) return look_later();
+  if (whole > 0 && !claim_space(whole).ok()) return arm_pause_timer();
   const Bytes rest = Bytes(run_.buffer.bytes()).subspan(whole, run_bytes_ - whole);
   rest_.assign(rest.begin(), rest.end());
   if (core_.memory != nullptr) {
@@ -231,7 +231,7 @@ Task<Status> ReplicaBlobWriter::open_files() {
   co_return co_await await_steps(0);
 }
 
-Status ReplicaBlobWriter::claim_room(uint64_t bytes) {
+Status ReplicaBlobWriter::claim_space(uint64_t bytes) {
   const uint64_t there = blocks_started_ * drive::kBlockBytes + bytes;
   const uint64_t expected = expected_bytes_.value_or(0);
   const uint64_t end = drive::BlobLayout::block_offset(blocks_started_) + bytes;
@@ -240,70 +240,71 @@ Status ReplicaBlobWriter::claim_room(uint64_t bytes) {
       std::max(end, expected_bytes_ ? allocated_after(end, expected, held_until_) : end);
   const uint64_t wanted = end + std::min(there, expected - std::min(expected, there));
   const uint64_t later = wanted - std::min(wanted, until);
-  std::vector<io::SpaceHold> room(claims_.size());
+  std::vector<io::SpaceHold> holds(claims_.size());
   const std::vector<size_t> serving = core_.in_service(placement_);
-  for (size_t lane = 0; lane < claims_.size(); ++lane) {
-    File& file = files_->all[lane];
+  for (size_t stream = 0; stream < claims_.size(); ++stream) {
+    File& file = files_->all[stream];
     drive::Drive& drive = core_.drive(file.member);
     if (!file.status.ok() || !drive.in_service()) continue;
     Result<io::SpaceHold> fits =
-        drive.space().check_claim(claims_[lane], until - held_until_, later);
+        drive.space().check_claim(claims_[stream], until - held_until_, later);
     if (fits.ok()) {
-      room[lane] = std::move(fits).value();
+      holds[stream] = std::move(fits).value();
       continue;
     }
     if (std::ranges::find(serving, file.member) == serving.end()) {
       file.status = fits.error();  // it is being filled: the others go on
-      claims_[lane].release();
+      claims_[stream].release();
       continue;
     }
     // At once, so that others who ask in the same moment are let through.
     for (io::SpaceClaim& claim : claims_) claim.release();
     return fits.error();
   }
-  next_room_ = std::move(room);
+  next_holds_ = std::move(holds);
   held_until_ = until;
   return {};
 }
 
 // Uploads that run side by side find the disk full in the same moment. They give way one at a time,
 // or all would fail where some fit.
-Task<Status> ReplicaBlobWriter::claim_room_or_give_way(uint64_t bytes) {
+Task<Status> ReplicaBlobWriter::claim_space_or_yield(uint64_t bytes) {
   const Deadline end = Deadline::after(io::kClaimAge);
-  while (core_.upload_gives_way.exchange(true)) {
-    if (end.passed(std::chrono::steady_clock::now())) co_return claim_room(bytes);
-    co_await async::sleep_until(Deadline::after(kRoomLook));
+  while (core_.upload_yields.exchange(true)) {
+    if (end.passed(std::chrono::steady_clock::now())) co_return claim_space(bytes);
+    co_await async::sleep_until(Deadline::after(kSpacePollInterval));
   }
-  Status fits = claim_room(bytes);
-  files_->gives_way = !fits.ok();
-  if (fits.ok()) core_.upload_gives_way = false;
+  Status fits = claim_space(bytes);
+  files_->yields = !fits.ok();
+  if (fits.ok()) core_.upload_yields = false;
   co_return fits;
 }
 
 Task<Status> ReplicaBlobWriter::write_run() {
   if (!files_) start_opening();
   if (opening_) CO_TRY(co_await await_steps(0));
-  CO_TRY(co_await await_steps((core_.memory_is_tight() ? kTightRunsMax : kRunsUnderWayMax) - 1));
+  CO_TRY(co_await await_steps((core_.memory_is_tight() ? kTightRunsMax : kRunsInFlightMax) - 1));
   const uint64_t bytes = round_up(run_bytes_, drive::kBlobAlignment);
-  if (!claim_room(bytes).ok()) CO_TRY(co_await claim_room_or_give_way(bytes));
+  if (!claim_space(bytes).ok()) CO_TRY(co_await claim_space_or_yield(bytes));
   start_run(std::exchange(run_, Run()), std::exchange(run_bytes_, 0));
   co_return Status();
 }
 
 void ReplicaBlobWriter::start_run(Run run, uint64_t bytes) {
   const size_t drives = files_->all.size();
-  const auto step = std::make_shared<Step>(StepKind::kWrite, drives + (witness_ ? 1 : 0));
+  const auto step = std::make_shared<Step>(StepKind::kWrite, drives + (observer_ ? 1 : 0));
   const size_t padded = round_up(bytes, drive::kBlobAlignment);
   std::memset(run.buffer.bytes().data() + bytes, 0, padded - bytes);
   step->run = std::move(run);
-  step->room = std::exchange(next_room_, {});
+  step->holds = std::exchange(next_holds_, {});
   step->padded = step->run.buffer.bytes().first(padded);
   step->first_block = blocks_started_;
   sum_blocks(step->padded);
   blocks_started_ = checksums_.size();
   const Bytes content = step->padded.first(bytes);
   start_step(step);
-  if (witness_) witness_->show(content, [step, drives] { step->lane_ended(drives, Status()); });
+  if (observer_)
+    observer_->observe(content, [step, drives] { step->stream_ended(drives, Status()); });
 }
 
 Task<Status> ReplicaBlobWriter::finish_in_memory() {
@@ -312,10 +313,10 @@ Task<Status> ReplicaBlobWriter::finish_in_memory() {
   if (size_bytes_ > expected_bytes_.value_or(0)) CO_TRY(core_.check_fits(members, size_bytes_));
   // Longer ones would push out of the page cache what is read often.
   if (!members.empty() && size_bytes_ <= drive::kWholeBlobBytesMax) read_from_ = members.front();
-  if (witness_) {
+  if (observer_) {
     async::Completion<bool> seen;
-    witness_->show(run_.buffer ? run_.buffer.bytes().first(run_bytes_) : Bytes(small_),
-                   [&seen] { seen.set(true); });
+    observer_->observe(run_.buffer ? run_.buffer.bytes().first(run_bytes_) : Bytes(small_),
+                       [&seen] { seen.set(true); });
     (void)co_await seen;
   }
   co_return Status();
@@ -342,43 +343,43 @@ Task<Result<BlobRef>> ReplicaBlobWriter::finish() {
   co_return ref;
 }
 
-bool ReplicaBlobWriter::is_on(size_t seat) const {
-  if (std::ranges::find(files_->copied_to, seat) != files_->copied_to.end()) return true;
+bool ReplicaBlobWriter::is_on(size_t instance) const {
+  if (std::ranges::find(files_->copied_to, instance) != files_->copied_to.end()) return true;
   return std::ranges::any_of(files_->all, [&](const File& file) {
-    return file.member == seat && file.status.ok() && core_.drive(seat).in_service();
+    return file.member == instance && file.status.ok() && core_.drive(instance).in_service();
   });
 }
 
-Status ReplicaBlobWriter::copy_to(size_t seat) {
+Status ReplicaBlobWriter::copy_to(size_t instance) {
   const drive::BlobName name{.id = id_, .size_bytes = size_bytes_, .in_index = false};
   Status copied = core_.too_few_drives(placement_);
   for (const File& file : files_->all) {
     if (!is_on(file.member)) continue;
     auto reader = core_.drive(file.member).blobs().open(name);
     copied =
-        reader.ok() ? core_.drive(seat).blobs().rewrite(name, *reader) : Status(reader.error());
-    if (copied.ok() || !core_.drive(seat).in_service()) break;
+        reader.ok() ? core_.drive(instance).blobs().rewrite(name, *reader) : Status(reader.error());
+    if (copied.ok() || !core_.drive(instance).in_service()) break;
   }
   return copied;
 }
 
-Task<Status> ReplicaBlobWriter::reach(std::vector<size_t> seats) {
+Task<Status> ReplicaBlobWriter::ensure_copies(std::vector<size_t> instances) {
   if (!files_) co_return Status();  // its bytes travel with the commit
-  for (const size_t seat : seats) {
-    if (is_on(seat) || !core_.drive(seat).in_service()) continue;
-    auto job = [this, seat] { return copy_to(seat); };
+  for (const size_t instance : instances) {
+    if (is_on(instance) || !core_.drive(instance).in_service()) continue;
+    auto job = [this, instance] { return copy_to(instance); };
     const Status copied = co_await core_.pool.run(std::move(job));
     if (copied.ok()) {
-      files_->copied_to.push_back(seat);
+      files_->copied_to.push_back(instance);
       continue;
     }
     const std::vector<size_t> serving = core_.in_service(placement_);
-    if (std::ranges::find(serving, seat) != serving.end()) co_return copied;
+    if (std::ranges::find(serving, instance) != serving.end()) co_return copied;
     const std::string reason = "it could not take a new blob: " + copied.error().message;
     if (copied.error().code == Code::kNoSpace) {
-      core_.drive(seat).health().let_wait(reason);
+      core_.drive(instance).health().let_wait(reason);
     } else {
-      core_.drive(seat).health().take_out(reason);
+      core_.drive(instance).health().take_out(reason);
     }
   }
   co_return Status();
@@ -408,15 +409,15 @@ void ReplicaBlobWriter::disown() noexcept {
 }
 
 void ReplicaBlobWriter::start_step(std::shared_ptr<Step> step) {
-  const size_t lanes = files_->all.size();
+  const size_t streams = files_->all.size();
   if (step->unneeded.empty()) step->done.set(true);  // it has no streams
-  for (size_t lane = 0; lane < lanes; ++lane) {
-    step->unneeded[lane] = !files_->all[lane].status.ok();
+  for (size_t stream = 0; stream < streams; ++stream) {
+    step->unneeded[stream] = !files_->all[stream].status.ok();
   }
   steps_.push_back(step);
-  for (size_t lane = 0; lane < lanes; ++lane) {
+  for (size_t stream = 0; stream < streams; ++stream) {
     core_.background.enter();
-    core_.drive_loop().post([files = files_, step, lane] { run_lane(files, step, lane); });
+    core_.drive_loop().post([files = files_, step, stream] { run_stream(files, step, stream); });
   }
 }
 
@@ -430,9 +431,9 @@ Task<Status> ReplicaBlobWriter::await_steps(size_t left) {
     }
     steps_.pop_front();
     opening_ = false;
-    for (size_t lane = 0; lane < files_->all.size(); ++lane) {
-      File& file = files_->all[lane];
-      if (file.status.ok()) file.status = step->result_of(lane);
+    for (size_t stream = 0; stream < files_->all.size(); ++stream) {
+      File& file = files_->all[stream];
+      if (file.status.ok()) file.status = step->result_of(stream);
     }
     CO_TRY(check_files());
   }

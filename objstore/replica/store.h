@@ -35,7 +35,7 @@
 #include "common/async/task.h"
 #include "common/base/bytes.h"
 #include "common/base/result.h"
-#include "common/base/strong.h"
+#include "common/base/strong_int.h"
 
 namespace strata::replica {
 
@@ -70,13 +70,13 @@ struct Row {
 
 // Receives a blob's bytes while they are written, so that a digest can be computed without
 // buffering the whole blob.
-class BlobWitness {
+class BlobObserver {
  public:
-  virtual ~BlobWitness() = default;
+  virtual ~BlobObserver() = default;
   // Called with consecutive pieces of the blob. `bytes` stays valid and unchanged until the
   // observer calls `seen`, which it must do exactly once, from any thread, possibly within this
   // call.
-  virtual void show(Bytes bytes, std::function<void()> seen) = 0;
+  virtual void observe(Bytes bytes, std::function<void()> seen) = 0;
 };
 
 // Writes one new blob: append(), finish(), then pass the writer in Mutation::adopts. Destroying it
@@ -84,10 +84,10 @@ class BlobWitness {
 //
 // Bytes received into the buffer that the writer lends are appended without a copy. Destroy the
 // writer on the event loop that appended.
-class BlobWriter : public async::PieceRoom {
+class BlobWriter : public async::BufferProvider {
  public:
   // Call it before the first append. After a successful finish() the observer has seen every byte.
-  virtual void set_witness(std::shared_ptr<BlobWitness> witness) = 0;
+  virtual void set_observer(std::shared_ptr<BlobObserver> observer) = 0;
   // The caller may reuse `bytes` when the task ends. Writes to the drives may still be in flight
   // then; a later append() or finish() reports their failure.
   [[nodiscard]] virtual async::Task<Status> append(Bytes bytes) = 0;
@@ -165,7 +165,7 @@ struct ClusterStatus {
   uint64_t drives_up = 0;
   uint64_t stored_bytes = 0;
   uint64_t available_bytes = 0;
-  uint64_t gateways = 0;  // processes that serve this store, including this one
+  uint64_t servers = 0;  // processes that serve this store, including this one
 };
 struct StoreStatus {
   std::vector<DriveStatus> drives;
@@ -199,14 +199,14 @@ class Lease {
 };
 
 // Broadcasts and leases among the peers: the processes that serve the same store.
-class Gateways {
+class Coordinator {
  public:
-  virtual ~Gateways() = default;
+  virtual ~Coordinator() = default;
   // subscribe() sets the handler that runs when a peer calls the topic. It runs on an event loop of
   // the store, and the peer waits for it. An empty handler unsubscribes; subscribe() then returns
   // only when the old handler is no longer running.
-  using Answer = std::function<async::Task<void>(std::string text)>;
-  virtual void answer(std::string topic, Answer answer) = 0;
+  using Handler = std::function<async::Task<void>(std::string text)>;
+  virtual void subscribe(std::string topic, Handler handler) = 0;
   // Runs the topic's handler on every peer, and waits for all of them. An unresponsive peer is
   // fenced before this returns, so its later writes have no effect. kBusy if a peer took too long.
   [[nodiscard]] virtual async::Task<Status> call(std::string topic, std::string text) = 0;
@@ -219,7 +219,7 @@ class Store {
   virtual ~Store() = default;
 
   // Null if this process is the store's only writer.
-  [[nodiscard]] virtual Gateways* gateways() noexcept { return nullptr; }
+  [[nodiscard]] virtual Coordinator* coordinator() noexcept { return nullptr; }
 
   // Returns a number greater than all earlier stamps and committed sequences, for keys that must
   // sort by age. A commit's sequence is at least as great as the stamps it contains. On local
@@ -253,7 +253,7 @@ class Store {
   void refuse_changes(bool refuse) noexcept { refuses_changes_.store(refuse); }
 
  protected:
-  [[nodiscard]] Status check_takes_changes() const {
+  [[nodiscard]] Status check_accepts_changes() const {
     if (!refuses_changes_.load()) return {};
     return Error(Code::kBusy,
                  "the data is being moved to another place, where the last changes are "

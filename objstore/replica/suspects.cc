@@ -6,48 +6,49 @@
 
 namespace strata::replica {
 
-bool Suspects::kept_waiting(size_t seat) {
+bool Suspects::kept_waiting(size_t instance) {
   const MutexLock lock(mutex_);
-  Suspect& suspect = suspects_[seat];
+  Suspect& suspect = suspects_[instance];
   const bool fresh = count_.exchange(suspects_.size()) < suspects_.size();
   suspect.last_wait = now();
   suspect.probes_in_time = 0;
   return fresh;
 }
 
-bool Suspects::is_suspect(size_t seat) const {
+bool Suspects::is_suspect(size_t instance) const {
   if (count_.load() == 0) return false;
   const MutexLock lock(mutex_);
-  return suspects_.contains(seat);
+  return suspects_.contains(instance);
 }
 
-void Suspects::order(std::vector<size_t>& seats) const {
-  const auto comes_last = [this](size_t seat) {
-    return is_suspect(seat) || reading_[seat].load() >= kReadsADriveMax;
+void Suspects::order(std::vector<size_t>& instances) const {
+  const auto comes_last = [this](size_t instance) {
+    return is_suspect(instance) || reading_[instance].load() >= kReadsPerDriveMax;
   };
-  if (std::ranges::any_of(seats, comes_last)) std::ranges::stable_sort(seats, {}, comes_last);
+  if (std::ranges::any_of(instances, comes_last))
+    std::ranges::stable_sort(instances, {}, comes_last);
 }
 
 std::vector<size_t> Suspects::begin_probes() {
-  std::vector<size_t> seats;
-  if (count_.load() == 0) return seats;
+  std::vector<size_t> instances;
+  if (count_.load() == 0) return instances;
   const MutexLock lock(mutex_);
-  for (auto& [seat, suspect] : suspects_) {
+  for (auto& [instance, suspect] : suspects_) {
     if (std::exchange(suspect.probing, true)) continue;
-    seats.push_back(seat);
+    instances.push_back(instance);
   }
-  return seats;
+  return instances;
 }
 
-bool Suspects::probe_ended(size_t seat, bool in_time) {
+bool Suspects::probe_ended(size_t instance, bool in_time) {
   const MutexLock lock(mutex_);
-  const auto found = suspects_.find(seat);
+  const auto found = suspects_.find(instance);
   if (found == suspects_.end()) return false;
   Suspect& suspect = found->second;
   suspect.probing = false;
   suspect.probes_in_time = in_time ? suspect.probes_in_time + 1 : 0;
   if (!in_time) suspect.last_wait = now();
-  if (suspect.probes_in_time < kProbesInTime || now() - suspect.last_wait < kSuspectWhile) {
+  if (suspect.probes_in_time < kProbesInTime || now() - suspect.last_wait < kSuspectPeriod) {
     return false;
   }
   suspects_.erase(found);
@@ -55,9 +56,9 @@ bool Suspects::probe_ended(size_t seat, bool in_time) {
   return true;
 }
 
-void Suspects::forget(size_t seat) {
+void Suspects::forget(size_t instance) {
   const MutexLock lock(mutex_);
-  suspects_.erase(seat);
+  suspects_.erase(instance);
   count_ = suspects_.size();
 }
 

@@ -20,12 +20,12 @@ namespace strata::replica {
 
 // How long a read waits for one drive before it is also sent to another drive.
 inline constexpr Duration kReadWaitMax = std::chrono::milliseconds(500);
-inline constexpr Duration kSuspectWhile = std::chrono::seconds(30);
+inline constexpr Duration kSuspectPeriod = std::chrono::seconds(30);
 inline constexpr uint32_t kProbesInTime = 3;
 // Reads that block one drive at once: beyond, others are asked first, so that a drive that hangs
 // does not hold all threads.
-inline constexpr uint32_t kReadsADriveMax = 6;
-inline constexpr size_t kSuspectSeatsMax = 1024;
+inline constexpr uint32_t kReadsPerDriveMax = 6;
+inline constexpr size_t kSuspectInstancesMax = 1024;
 
 class Suspects {
  public:
@@ -35,21 +35,21 @@ class Suspects {
 
   [[nodiscard]] Duration read_wait_max() const noexcept { return read_wait_max_; }
   // The drive has not completed a read within read_wait_max. True if it becomes suspect by it.
-  bool kept_waiting(size_t seat);
-  [[nodiscard]] bool is_suspect(size_t seat) const;
+  bool kept_waiting(size_t instance);
+  [[nodiscard]] bool is_suspect(size_t instance) const;
 
   // Reads on threads of the pool, by drive.
-  void read_begins(size_t seat) noexcept { reading_[seat].fetch_add(1); }
-  void read_ends(size_t seat) noexcept { reading_[seat].fetch_sub(1); }
+  void read_begins(size_t instance) noexcept { reading_[instance].fetch_add(1); }
+  void read_ends(size_t instance) noexcept { reading_[instance].fetch_sub(1); }
   // Moves the drives that are better asked last to the end; the order is otherwise kept.
-  void order(std::vector<size_t>& seats) const;
+  void order(std::vector<size_t>& instances) const;
 
   // The suspects that have no probe in flight; each must be told how its probe ended.
   [[nodiscard]] std::vector<size_t> begin_probes();
   // True if the drive is not suspect any more. in_time: it responded, and within read_wait_max.
-  bool probe_ended(size_t seat, bool in_time);
+  bool probe_ended(size_t instance, bool in_time);
   // The drive has left or is out: nobody asks it any more.
-  void forget(size_t seat);
+  void forget(size_t instance);
 
   [[nodiscard]] SteadyTime now() const { return clock_.steady_now(); }
   // Reads that were also sent to another drive.
@@ -64,7 +64,7 @@ class Suspects {
   io::SystemClock own_clock_;
   const io::Clock& clock_;
   const Duration read_wait_max_;
-  std::array<std::atomic<uint32_t>, kSuspectSeatsMax> reading_{};
+  std::array<std::atomic<uint32_t>, kSuspectInstancesMax> reading_{};
   std::atomic<size_t> count_{0};  // of suspects_: readers need not lock while there are none
   mutable Mutex mutex_;
   std::map<size_t, Suspect> suspects_ GUARDED_BY(mutex_);  // by instance

@@ -47,7 +47,7 @@ bool is_sound(drive::Drive& drive) {
   Result<bool> ended = false;
   for (uint64_t bytes = 0; ended.ok() && !*ended;) ended = check.step(bytes);
   if (!ended.ok()) {
-    drive.note_index_damage(ended.error());
+    drive.mark_index_damaged(ended.error());
     return false;
   }
   const Result<bool> lost = has_lost_values(drive);

@@ -34,7 +34,7 @@ class TableCheck {
 [[nodiscard]] Result<bool> has_lost_values(const drive::Drive& drive);
 
 // Whether this drive is reliable enough to refill another: its tables verify, and its segments hold
-// every value. A drive with damaged tables gets the mark of Drive::note_index_damage.
+// every value. A drive with damaged tables gets the mark of Drive::mark_index_damaged.
 [[nodiscard]] bool is_sound(drive::Drive& drive);
 
 }  // namespace strata::replica

@@ -18,25 +18,25 @@ enum class Role : uint8_t {
 };
 
 // Binds a member to the drive instance (Core::instance) that represents it, in service or not.
-struct Place {
+struct Assignment {
   drive::MemberRecord member;
-  size_t seat = 0;
+  size_t instance = 0;
   Role role = Role::kServing;
 };
 
 // One list of members with its placement.
 struct Plan {
-  Plan(std::vector<Place> members, size_t replicas);
-  [[nodiscard]] bool holds(size_t seat, uint64_t hash) const;
+  Plan(std::vector<Assignment> members, size_t replicas);
+  [[nodiscard]] bool holds(size_t instance, uint64_t hash) const;
   // The assignment of this instance, or null.
-  [[nodiscard]] const Place* place_of(size_t seat) const;
+  [[nodiscard]] const Assignment* assignment_of(size_t instance) const;
   // Whether any `serving` members together hold all data: every placement includes one of them, or
   // no absent member can return.
   [[nodiscard]] bool knows_all(size_t serving) const;
   // Whether nothing of this placement is left: all its drives are lost.
   [[nodiscard]] bool is_lost(uint64_t hash) const;
 
-  std::vector<Place> places;
+  std::vector<Assignment> assignments;
   Placement placement;
 };
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/base/mutex.h"
-#include "objstore/rules/bucket_guards.h"
+#include "objstore/rules/bucket_restrictions.h"
 #include "objstore/settings/tag_document.h"
 
 namespace strata::rules {
@@ -50,14 +50,14 @@ Result<BucketRules> BucketRulesCache::rules_of(const object::BucketInfo& bucket)
     const auto found = entries_.find(bucket.name);
     if (found != entries_.end() && found->second.settings == bucket.settings) {
       rules.access = found->second.access;
-      rules.guards = found->second.guards;
+      rules.restrictions = found->second.restrictions;
       rules.tags = found->second.tags;
       return rules;
     }
   }
   TRY_ASSIGN(access::BucketAccess parsed, access::BucketAccess::parse(bucket.name, documents));
   rules.access = std::make_shared<const access::BucketAccess>(std::move(parsed));
-  rules.guards = guards_of(*bucket.settings);
+  rules.restrictions = restrictions_of(*bucket.settings);
   if (has_abac(*bucket.settings)) {
     TRY_ASSIGN(object::Tags tags, bucket_tags(*bucket.settings));
     rules.tags = std::make_shared<const object::Tags>(std::move(tags));
@@ -65,7 +65,7 @@ Result<BucketRules> BucketRulesCache::rules_of(const object::BucketInfo& bucket)
   const MutexLock lock(mutex_);
   if (entries_.size() >= object::kBucketsMax) entries_.clear();
   entries_.insert_or_assign(bucket.name,
-                            Entry{bucket.settings, rules.access, rules.guards, rules.tags});
+                            Entry{bucket.settings, rules.access, rules.restrictions, rules.tags});
   return rules;
 }
 

@@ -14,15 +14,15 @@
 
 namespace strata::rules {
 
-struct BucketGuards;
+struct BucketRestrictions;
 
 // Cheap to copy.
 struct BucketRules {
   std::string name;   // empty: no bucket is concerned, or none that exists
   std::string owner;  // its account
   std::shared_ptr<const access::BucketAccess> access = access::BucketAccess::plain();
-  std::shared_ptr<const BucketGuards> guards{};  // null: none
-  std::shared_ptr<const object::Tags> tags{};    // that policies see; null: ABAC is off
+  std::shared_ptr<const BucketRestrictions> restrictions{};  // null: none
+  std::shared_ptr<const object::Tags> tags{};                // that policies see; null: ABAC is off
 };
 
 // Whether attribute-based access control is on. Then tags decide access, and only the calls whose
@@ -42,7 +42,7 @@ class BucketRulesCache {
   struct Entry {
     std::shared_ptr<const object::BucketSettings> settings;  // what `access` was made of
     std::shared_ptr<const access::BucketAccess> access;
-    std::shared_ptr<const BucketGuards> guards;
+    std::shared_ptr<const BucketRestrictions> restrictions;
     std::shared_ptr<const object::Tags> tags;
   };
   const std::string first_owner_;

@@ -7,7 +7,7 @@
 #include "objstore/encryption/envelope.h"
 #include "objstore/encryption/key_ring.h"
 #include "objstore/encryption/volume_keys.h"
-#include "objstore/rules/bucket_guards.h"
+#include "objstore/rules/bucket_restrictions.h"
 
 namespace strata::rules {
 
@@ -40,13 +40,13 @@ bool is_uuid(std::string_view id) {
 
 }  // namespace
 
-std::string key_arn(const KeyPlace& place, std::string_view name) {
-  return "arn:aws:kms:" + std::string(place.region) + ":" + std::string(place.account) + ":key/" +
-         std::string(name);
+std::string key_arn(const KeyContext& context, std::string_view name) {
+  return "arn:aws:kms:" + std::string(context.region) + ":" + std::string(context.account) +
+         ":key/" + std::string(name);
 }
 
-Result<Choice> kms_choice(const KeyPlace& place, std::string_view id) {
-  if (place.keys == nullptr) {
+Result<Choice> kms_choice(const KeyContext& context, std::string_view id) {
+  if (context.keys == nullptr) {
     return Error(Code::kUnsupported, "there are no keys for aws:kms without a key file");
   }
   Choice choice;
@@ -56,45 +56,46 @@ Result<Choice> kms_choice(const KeyPlace& place, std::string_view id) {
     return Error(Code::kInvalidArgument, "That key is the server's own.");
   }
   const bool plain = !id.empty() && id == choice.key_name && !is_uuid(id);
-  const bool any = place.habits.make_any_key;
+  const bool any = context.options.make_any_key;
   choice.make_key =
       id.empty() || ((plain || any) && encryption::check_key_name(choice.key_name).ok());
   // Clients compare the returned ARN with the one that they sent.
   const bool as_given =
       plain || (any && id.starts_with("arn:") && id.size() <= encryption::kKeyTextBytesMax);
-  choice.key_text = as_given ? std::string(id) : key_arn(place, choice.key_name);
+  choice.key_text = as_given ? std::string(id) : key_arn(context, choice.key_name);
   return choice;
 }
 
-Result<std::string> master_key_name(const KeyPlace& place, std::string_view id) {
-  TRY_ASSIGN(const Choice choice, kms_choice(place, id));
+Result<std::string> master_key_name(const KeyContext& context, std::string_view id) {
+  TRY_ASSIGN(const Choice choice, kms_choice(context, id));
   // The default key always exists, under any of its names.
   const bool make = choice.make_key || choice.key_name == encryption::kVolumeKeyName;
-  TRY(place.keys->key_to_wrap(choice.key_name, make));
+  TRY(context.keys->key_to_wrap(choice.key_name, make));
   return choice.key_name;
 }
 
 Result<std::optional<Choice>> permitted_choice(const ParsedSettings& parsed,
                                                std::optional<Choice> choice) {
-  if (parsed.guards == nullptr) return choice;
+  if (parsed.restrictions == nullptr) return choice;
   const Method method = choice ? choice->method : Method::kS3;
-  const bool refused = method == Method::kKms        ? parsed.guards->no_kms_keys
-                       : method == Method::kCustomer ? parsed.guards->no_customer_keys
-                                                     : parsed.guards->no_server_keys;
+  const bool refused = method == Method::kKms        ? parsed.restrictions->no_kms_keys
+                       : method == Method::kCustomer ? parsed.restrictions->no_customer_keys
+                                                     : parsed.restrictions->no_server_keys;
   if (!refused) return choice;
   return Error(Code::kPermissionDenied, kEncryptionRestricted,
                "Requested encryption type for object is not compliant with the bucket's "
                "encryption enforcement configuration.");
 }
 
-Result<std::optional<Choice>> default_choice(const KeyPlace& place, const ParsedSettings& parsed) {
+Result<std::optional<Choice>> default_choice(const KeyContext& context,
+                                             const ParsedSettings& parsed) {
   if (parsed.unreadable_encryption) {
     return Error(Code::kUnsupported, "the bucket's default encryption cannot be read");
   }
-  const bool encrypts = parsed.encryption || place.habits.encrypt_always;
-  if (!encrypts || place.keys == nullptr) return permitted_choice(parsed, std::nullopt);
+  const bool encrypts = parsed.encryption || context.options.encrypt_always;
+  if (!encrypts || context.keys == nullptr) return permitted_choice(parsed, std::nullopt);
   if (!parsed.encryption || !parsed.encryption->kms) return permitted_choice(parsed, Choice{});
-  TRY_ASSIGN(Choice choice, kms_choice(place, parsed.encryption->kms_key_id));
+  TRY_ASSIGN(Choice choice, kms_choice(context, parsed.encryption->kms_key_id));
   choice.bucket_key = parsed.encryption->bucket_key;
   return permitted_choice(parsed, std::move(choice));
 }

@@ -15,29 +15,29 @@
 namespace strata::rules {
 
 // Options for compatibility with other S3 servers.
-struct KeyHabits {
+struct KeyOptions {
   bool encrypt_always = false;  // a bucket without a default has AES256, as on AWS
   bool make_any_key = false;    // ids and ARNs make their key at first use, too
 };
 
 // The master keys, and the region and account for their ARNs. The views outlive this.
-struct KeyPlace {
+struct KeyContext {
   encryption::KeyRing* keys = nullptr;  // null: only customers' keys encrypt
   std::string_view region;
   std::string_view account;
-  KeyHabits habits{};
+  KeyOptions options{};
 };
 
 // "arn:aws:kms:REGION:ACCOUNT:key/NAME"
-[[nodiscard]] std::string key_arn(const KeyPlace& place, std::string_view name);
+[[nodiscard]] std::string key_arn(const KeyContext& context, std::string_view name);
 
 // A key by its id, alias or ARN; empty: the default key. One that is named by a plain word, which
 // no key on AWS is, is made when it is first used. Whether the key exists is found out then, not
 // here.
-[[nodiscard]] Result<encryption::Choice> kms_choice(const KeyPlace& place, std::string_view id);
+[[nodiscard]] Result<encryption::Choice> kms_choice(const KeyContext& context, std::string_view id);
 
 // For volumes: resolves such an id to the name of a master key, which exists on return.
-[[nodiscard]] Result<std::string> master_key_name(const KeyPlace& place, std::string_view id);
+[[nodiscard]] Result<std::string> master_key_name(const KeyContext& context, std::string_view id);
 
 // Reason (kPermissionDenied): the bucket takes no new objects with that kind of encryption.
 inline constexpr std::string_view kEncryptionRestricted = "encryption_restricted";
@@ -49,6 +49,6 @@ inline constexpr std::string_view kEncryptionRestricted = "encryption_restricted
 // kUnsupported for a default that cannot be read: writing in the clear would break a promise. The
 // errors of permitted_choice.
 [[nodiscard]] Result<std::optional<encryption::Choice>> default_choice(
-    const KeyPlace& place, const ParsedSettings& settings);
+    const KeyContext& context, const ParsedSettings& settings);
 
 }  // namespace strata::rules

@@ -2,7 +2,7 @@
 #include "objstore/rules/parsed_settings.h"
 
 #include "common/base/log.h"
-#include "objstore/rules/bucket_guards.h"
+#include "objstore/rules/bucket_restrictions.h"
 
 namespace strata::rules {
 namespace {
@@ -36,7 +36,7 @@ ParsedSettings parse(const object::BucketInfo& bucket) {
   if (const std::string* website = bucket.settings->find(BucketSetting::kWebsite)) {
     take(bucket, settings::parse_website(*website), parsed.website);
   }
-  parsed.guards = guards_of(*bucket.settings);
+  parsed.restrictions = restrictions_of(*bucket.settings);
   return parsed;
 }
 

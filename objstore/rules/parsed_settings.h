@@ -17,7 +17,7 @@
 
 namespace strata::rules {
 
-struct BucketGuards;
+struct BucketRestrictions;
 
 // Immutable. A document that does not parse (a newer program wrote it) counts as absent but for the
 // default encryption, where writing in the clear would break a promise: see unreadable_encryption.
@@ -27,7 +27,7 @@ struct ParsedSettings {
   std::optional<settings::DefaultEncryption> encryption;
   std::optional<settings::WebsiteConfiguration> website;
   bool unreadable_encryption = false;
-  std::shared_ptr<const BucketGuards> guards{};  // null: none
+  std::shared_ptr<const BucketRestrictions> restrictions{};  // null: none
 };
 
 // Thread rule: any thread.

@@ -13,7 +13,7 @@ namespace {
 
 // Empty if the head names none, or none that can be read: the authenticator says what is wrong.
 std::string access_key_of(const http::RequestHead& head) {
-  const std::string_view header = head.fields.get("authorization");
+  const std::string_view header = head.headers.get("authorization");
   if (sigv4::is_v2_authorization(header)) {
     const auto said = sigv4::parse_v2_authorization(header);
     return said.ok() ? std::string(said->access_key) : std::string();

@@ -33,12 +33,12 @@ std::shared_ptr<const settings::CorsConfiguration> cors_for(
       settings::CorsConfiguration{{std::move(rule)}});
 }
 
-Status check_preflight(const http::Fields& fields) {
-  if (fields.get("origin").empty()) {
+Status check_preflight(const http::Headers& headers) {
+  if (headers.get("origin").empty()) {
     return Error(Code::kInvalidArgument, code::kBadRequest,
                  "Insufficient information. Origin request header needed.");
   }
-  const std::string* method = fields.find("access-control-request-method");
+  const std::string* method = headers.find("access-control-request-method");
   // Without a method it asks about OPTIONS, which no rule allows.
   if (method == nullptr || settings::is_cors_method(*method)) return {};
   return Error(Code::kInvalidArgument, code::kBadRequest,

@@ -24,7 +24,7 @@ inline constexpr std::string_view kNoRuleFits =
     const std::vector<std::string>& origins);
 
 // BadRequest for an OPTIONS request that is not a valid preflight.
-[[nodiscard]] Status check_preflight(const http::Fields& fields);
+[[nodiscard]] Status check_preflight(const http::Headers& headers);
 // AccessForbidden.
 [[nodiscard]] Error preflight_refused(std::string_view why);
 

@@ -14,7 +14,7 @@ namespace strata::s3 {
 
 namespace {
 
-constexpr std::string_view kAmzFields = "x-amz-";
+constexpr std::string_view kAmzHeaders = "x-amz-";
 
 bool matches(const OperationInfo& row, const ParsedRequest& request) {
   if (row.level != request.level() || row.method != request.head().method) return false;
@@ -24,7 +24,7 @@ bool matches(const OperationInfo& row, const ParsedRequest& request) {
     if (!row.selector_value.empty() && *value != row.selector_value) return false;
   }
   if (!row.also.empty() && !request.query().has(row.also)) return false;
-  return row.header.empty() || request.fields().find(row.header) != nullptr;
+  return row.header.empty() || request.headers().find(row.header) != nullptr;
 }
 
 std::vector<const OperationInfo*> rows_to_try(bool with_selectors) {
@@ -85,7 +85,7 @@ Status refuse_selector(const OperationInfo& row, const std::string& name) {
 // the object or bucket itself.
 Status check_parameters(const OperationInfo& row, const ParsedRequest& request) {
   for (const auto& [name, value] : request.query().all()) {
-    if (ascii_iequals(std::string_view(name).substr(0, kAmzFields.size()), kAmzFields)) continue;
+    if (ascii_iequals(std::string_view(name).substr(0, kAmzHeaders.size()), kAmzHeaders)) continue;
     if (name == row.selector || name == row.also || is_modifier(name)) continue;
     if (name == "x-id") {
       TRY(check_operation_id(row, value));

@@ -12,14 +12,14 @@
 
 namespace strata::salvage {
 
-struct DrivePlace {
+struct DrivePath {
   io::FileSystem& files;
   std::string path;
 };
 
 class BlobBytes {
  public:
-  BlobBytes(DrivePlace from, DrivePlace to, drive::RecordSeed seed)
+  BlobBytes(DrivePath from, DrivePath to, drive::RecordSeed seed)
       : from_(std::move(from)), to_(std::move(to)), seed_(seed) {}
 
   // The record of a small blob, from the newest copy that is good.
@@ -30,8 +30,8 @@ class BlobBytes {
   [[nodiscard]] Result<bool> copy_file(const drive::BlobName& blob);
 
  private:
-  const DrivePlace from_;
-  const DrivePlace to_;
+  const DrivePath from_;
+  const DrivePath to_;
   const drive::RecordSeed seed_;
   std::string open_name_;
   DamagedFile open_;  // the segment or value file that was read last

@@ -5,8 +5,8 @@
 
 #include "objstore/drive/drive.h"
 #include "objstore/salvage/losses.h"
+#include "objstore/salvage/resolution.h"
 #include "objstore/salvage/row_names.h"
-#include "objstore/salvage/verdict.h"
 
 namespace strata::salvage {
 
@@ -48,19 +48,20 @@ class DriveCopy {
   }
 
  private:
-  Status walk(Table table, Status (DriveCopy::*each)(const KeyTraces&, const Verdict&)) {
+  Status walk(Table table, Status (DriveCopy::*each)(const KeyTraces&, const Resolution&)) {
     return traces_.for_each(table, [&](const KeyTraces& traces) {
-      return (this->*each)(traces, judge(survey_, seed_, table, traces));
+      return (this->*each)(traces, resolve(survey_, seed_, table, traces));
     });
   }
 
   // The scrub's progress records are not copied: it has verified nothing of the new drive.
-  Status read_mark(const KeyTraces& traces, const Verdict& verdict) {
-    if (!verdict.record) return {};
-    if (traces.key == drive::kFillingName && verdict.holes.empty()) filling_ = *verdict.record;
+  Status read_mark(const KeyTraces& traces, const Resolution& resolution) {
+    if (!resolution.record) return {};
+    if (traces.key == drive::kFillingName && resolution.holes.empty())
+      filling_ = *resolution.record;
     if (traces.key == drive::kStraysName) strays_ = true;
     if (traces.key == drive::kLogStartName) {
-      const Result<uint64_t> start = drive::decode_number(seed_, traces.key, *verdict.record);
+      const Result<uint64_t> start = drive::decode_number(seed_, traces.key, *resolution.record);
       log_whole_ = start.ok();
       if (start.ok()) log_start_ = *start;
     }
@@ -69,21 +70,21 @@ class DriveCopy {
 
   Result<bool> may_have_lost_mark(std::string_view name) {
     TRY_ASSIGN(const KeyTraces traces, traces_.find(Table::kMeta, name));
-    return !judge(survey_, seed_, Table::kMeta, traces).holes.empty();
+    return !resolve(survey_, seed_, Table::kMeta, traces).holes.empty();
   }
 
   [[nodiscard]] std::optional<drive::LogRecord> entry_of(const KeyTraces& traces,
-                                                         const Verdict& verdict) const {
+                                                         const Resolution& resolution) const {
     const Result<uint64_t> sequence = drive::decode_log_key(traces.key);
-    if (!verdict.record || !sequence.ok()) return std::nullopt;
-    auto entry = drive::decode_log(seed_, *sequence, *verdict.record);
+    if (!resolution.record || !sequence.ok()) return std::nullopt;
+    auto entry = drive::decode_log(seed_, *sequence, *resolution.record);
     return entry.ok() ? std::optional(std::move(entry).value()) : std::nullopt;
   }
 
-  Status read_log_entry(const KeyTraces& traces, const Verdict& verdict) {
-    const std::optional<drive::LogRecord> entry = entry_of(traces, verdict);
+  Status read_log_entry(const KeyTraces& traces, const Resolution& resolution) {
+    const std::optional<drive::LogRecord> entry = entry_of(traces, resolution);
     if (!entry) {
-      log_whole_ = log_whole_ && !verdict.record;
+      log_whole_ = log_whole_ && !resolution.record;
       return {};
     }
     if (last_entry_ == 0) log_from_first_start_ = entry->sequence == first_marker();
@@ -106,24 +107,24 @@ class DriveCopy {
                  std::ranges::none_of(survey_.holes_of(Table::kMeta), hides_start) &&
                  !survey_.has_lost_changes();
     // Rows that are moved or filled in from other drives get no log entries.
-    log_is_witness_ = log_whole_ && job_.identity.layout == 1 && !filling_;
+    log_is_complete_ = log_whole_ && job_.identity.layout == 1 && !filling_;
   }
 
   // Whether the log names every row that the hole had.
   [[nodiscard]] bool names_every_row(const Hole& hole) const {
-    if (!log_is_witness_ || survey_.unproven) return false;
+    if (!log_is_complete_ || survey_.unproven) return false;
     if (log_start_ == 0 && log_from_first_start_) return true;
     return job_.identity.replicas == 1 && log_first_write_ && hole.first_write > *log_first_write_;
   }
 
   // Whether a hole may hide a change of the row that the log does not show.
-  [[nodiscard]] bool is_in_doubt(const Verdict& verdict) const {
-    if (log_is_witness_ && verdict.sequence > log_start_) return false;
-    return !std::ranges::all_of(verdict.holes,
+  [[nodiscard]] bool is_in_doubt(const Resolution& resolution) const {
+    if (log_is_complete_ && resolution.sequence > log_start_) return false;
+    return !std::ranges::all_of(resolution.holes,
                                 [this](const Hole* hole) { return names_every_row(*hole); });
   }
 
-  static bool is_dropped(const Verdict& blob) {
+  static bool is_dropped(const Resolution& blob) {
     return !blob.record && !blob.bad_record && blob.holes.empty();
   }
 
@@ -131,29 +132,30 @@ class DriveCopy {
   Result<bool> has_dropped_blob(const std::vector<drive::BlobName>& blobs) {
     for (const drive::BlobName& blob : blobs) {
       TRY_ASSIGN(const KeyTraces traces, traces_.find(Table::kBlobs, blob.id.key()));
-      if (is_dropped(judge(survey_, seed_, Table::kBlobs, traces))) return true;
+      if (is_dropped(resolve(survey_, seed_, Table::kBlobs, traces))) return true;
     }
     return false;
   }
 
-  Status copy_row(const KeyTraces& traces, const Verdict& verdict) {
+  Status copy_row(const KeyTraces& traces, const Resolution& resolution) {
     const Mention& mention = traces.mention;
     const bool in_lost_record =
         mention.in_gap && mention.sequence > survey_.tables_sequence && survey_.has_lost_changes();
-    const bool was_put = verdict.record || (traces.in_history && !traces.in_history->removed &&
-                                            traces.in_history->sequence == mention.sequence);
+    const bool was_put = resolution.record || (traces.in_history && !traces.in_history->removed &&
+                                               traces.in_history->sequence == mention.sequence);
     const bool lacks_change =
-        mention.sequence > verdict.sequence &&
-        (in_lost_record || !verdict.holes.empty() || (was_put && survey_.unproven));
-    has_lost_row_ = has_lost_row_ || lacks_change || verdict.bad_record;
+        mention.sequence > resolution.sequence &&
+        (in_lost_record || !resolution.holes.empty() || (was_put && survey_.unproven));
+    has_lost_row_ = has_lost_row_ || lacks_change || resolution.bad_record;
     const auto leave_out = [&] {
-      return lacks_change || verdict.bad_record ? traces_.add(traces.key, Flaw::kMissing)
-                                                : Status();
+      return lacks_change || resolution.bad_record ? traces_.add(traces.key, Flaw::kMissing)
+                                                   : Status();
     };
-    if (!verdict.record) return leave_out();
-    TRY_ASSIGN(const drive::RowRecord row, drive::decode_row(seed_, traces.key, *verdict.record));
+    if (!resolution.record) return leave_out();
+    TRY_ASSIGN(const drive::RowRecord row,
+               drive::decode_row(seed_, traces.key, *resolution.record));
     const std::vector<drive::BlobName> blobs = blobs_of_row(traces.key, row.value);
-    if (!verdict.holes.empty() && (lacks_change || is_in_doubt(verdict))) {
+    if (!resolution.holes.empty() && (lacks_change || is_in_doubt(resolution))) {
       TRY_ASSIGN(const bool superseded, has_dropped_blob(blobs));
       if (superseded) return leave_out();
       TRY(traces_.add(traces.key, Flaw::kMaybeOutdated));
@@ -167,7 +169,7 @@ class DriveCopy {
     TRY(check_rows_needed_by(traces.key));
     ++result_.rows;
     last_sequence_ = std::max(last_sequence_, row.sequence);
-    return index_.put(Table::kRows, traces.key, *verdict.record);
+    return index_.put(Table::kRows, traces.key, *resolution.record);
   }
 
   // Whether this row, which sorts in front of the one being copied, is not on the new drive. False
@@ -201,8 +203,8 @@ class DriveCopy {
            survey_.holes_of(Table::kRows).empty() && !survey_.has_lost_changes();
   }
 
-  Status name_absent_row(const KeyTraces& traces, const Verdict& verdict) {
-    if (verdict.record || traces.mention.sequence <= verdict.sequence) return {};
+  Status name_absent_row(const KeyTraces& traces, const Resolution& resolution) {
+    if (resolution.record || traces.mention.sequence <= resolution.sequence) return {};
     return traces_.add(traces.key, Flaw::kMissing);
   }
 
@@ -213,13 +215,13 @@ class DriveCopy {
     return record.has_value();
   }
 
-  Status copy_blob(const KeyTraces& traces, const Verdict& verdict) {
+  Status copy_blob(const KeyTraces& traces, const Resolution& resolution) {
     const std::optional<drive::Id128> id = drive::Id128::from_key(traces.key);
     const bool wanted = !traces.references.empty();
-    if (!id || (!wanted && (!verdict.record || !verdict.holes.empty()))) return {};
+    if (!id || (!wanted && (!resolution.record || !resolution.holes.empty()))) return {};
     drive::BlobRecord record;
-    if (verdict.record) {
-      TRY_ASSIGN(record, drive::decode_blob(seed_, *id, *verdict.record));
+    if (resolution.record) {
+      TRY_ASSIGN(record, drive::decode_blob(seed_, *id, *resolution.record));
     } else {
       // Rows say all that the record did. Its sequence may have been an earlier one.
       const Reference& row = traces.references.front();
@@ -237,7 +239,7 @@ class DriveCopy {
     }
     for (const WithText<Reference>& row : traces.references) {
       if (!whole) TRY(traces_.add(row.text, Flaw::kDamaged));
-      if (!is_dropped(verdict)) continue;
+      if (!is_dropped(resolution)) continue;
       TRY(traces_.add(row.text, Flaw::kMaybeOutdated));
       lost_records_ = true;
       has_lost_row_ = true;  // or the blob's record, and its rows may have gone the same way
@@ -248,10 +250,10 @@ class DriveCopy {
   }
 
   // The last entry is the drive's position.
-  Status copy_log_entry(const KeyTraces& traces, const Verdict& verdict) {
-    const std::optional<drive::LogRecord> entry = entry_of(traces, verdict);
+  Status copy_log_entry(const KeyTraces& traces, const Resolution& resolution) {
+    const std::optional<drive::LogRecord> entry = entry_of(traces, resolution);
     if (!entry || (entry->sequence <= log_start_ && entry->sequence != last_entry_)) return {};
-    return index_.put(Table::kLog, traces.key, *verdict.record);
+    return index_.put(Table::kLog, traces.key, *resolution.record);
   }
 
   void tell(const Loss& loss) {
@@ -260,7 +262,7 @@ class DriveCopy {
     job_.lost(loss);
   }
 
-  Status tell_flaw(const KeyTraces& traces, const Verdict&) {
+  Status tell_flaw(const KeyTraces& traces, const Resolution&) {
     TRY_ASSIGN(const drive::Index::Found found,
                index_.index().get(Table::kRows, traces.key, drive::Tier::kDisk));
     const Result<drive::RowRecord> row = drive::decode_row(seed_, traces.key, found.value);
@@ -324,7 +326,7 @@ class DriveCopy {
   uint64_t last_sequence_ = 0;
   bool log_whole_ = true;  // from log_start_ on
   bool log_from_first_start_ = false;
-  bool log_is_witness_ = false;              // it names every change of a row after log_start_
+  bool log_is_complete_ = false;             // it names every change of a row after log_start_
   std::optional<uint64_t> log_first_write_;  // and so every write to the tables after this one
   bool lost_records_ = false;
   bool has_lost_row_ = false;

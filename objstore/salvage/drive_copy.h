@@ -9,8 +9,8 @@
 namespace strata::salvage {
 
 struct CopyJob {
-  DrivePlace from;
-  DrivePlace to;
+  DrivePath from;
+  DrivePath to;
   const drive::Identity& identity;
   const Survey& survey;
   Traces& traces;

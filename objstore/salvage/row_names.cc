@@ -68,9 +68,10 @@ RowLabel label_row(std::string_view key, std::string_view value) {
   }
   const auto row = object::rows::parse(key);
   if (!row) return {"record", printable(key)};
-  return {object::describe_row(key, value).what,
-          row->kind == RowKind::kNote ? std::string(row->bucket) : object::label_of_row(key),
-          detail_of_row(*row, value)};
+  return {
+      object::describe_row(key, value).what,
+      row->kind == RowKind::kMetadataRecord ? std::string(row->bucket) : object::label_of_row(key),
+      detail_of_row(*row, value)};
 }
 
 std::string bucket_row_of(std::string_view key) {
@@ -88,16 +89,16 @@ std::vector<std::string> kinds_between(std::string_view from, std::string_view t
   namespace rows = object::rows;
   const auto kind_of = [](const std::string& row) { return row.substr(0, 1); };
   const std::map<std::string, std::string_view> kinds = {
-      {rows::buckets_head(), "buckets"},
-      {kind_of(rows::objects_head("")), "objects"},
-      {kind_of(rows::versions_head("")), "older versions"},
-      {kind_of(rows::soft_deleted_head("")), "soft-deleted versions"},
-      {kind_of(rows::snapshots_head("")), "snapshots"},
-      {kind_of(rows::uploads_head("")), "uploads"},
-      {kind_of(rows::parts_head("")), "parts"},
-      {kind_of(rows::blocks_head("")), "blocks"},
-      {rows::note(""), "notes"},
-      {rows::events_head(), "events"},
+      {rows::buckets_prefix(), "buckets"},
+      {kind_of(rows::objects_prefix("")), "objects"},
+      {kind_of(rows::versions_prefix("")), "older versions"},
+      {kind_of(rows::soft_deleted_prefix("")), "soft-deleted versions"},
+      {kind_of(rows::snapshots_prefix("")), "snapshots"},
+      {kind_of(rows::uploads_prefix("")), "uploads"},
+      {kind_of(rows::parts_prefix("")), "parts"},
+      {kind_of(rows::blocks_prefix("")), "blocks"},
+      {rows::metadata_record(""), "notes"},
+      {rows::events_prefix(), "events"},
       {std::string(1, iam::kRowKind), "account records"},
       {queues::rows_of_kind(queues::RowKind::kResource), "queues and topics"},
       {queues::rows_of_kind(queues::RowKind::kTotals), "queue totals"},

@@ -133,7 +133,7 @@ Result<Salvaged> salvage_drive(const SalvageRequest& request) {
   TRY_ASSIGN(const OldLock old_lock, lock_old_drive(*old_folder->files, request.old_path));
   TRY(check_new_folder(request));
   TRY_ASSIGN(const drive::DriveFolder locked,
-             drive::look_at_folder(request.new_files, request.new_path));
+             drive::lock_folder(request.new_files, request.new_path));
   io::FileSystem& files = locked.lock.files();
   Result<Salvaged> salvaged = copy_all(request, old_files, files, identity);
   Status done = remove_flat_folder(files, io::join_path(request.new_path, kTracesFolder));

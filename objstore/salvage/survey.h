@@ -98,7 +98,7 @@ struct SurveyJob {
 [[nodiscard]] std::string numbered_name(uint64_t number, std::string_view suffix);
 inline constexpr std::string_view kValueFileSuffix = ".blob";
 
-// Whether the records of this table are salvaged by their traces. `data` and `places` become
+// Whether the records of this table are salvaged by their traces. `data` and `locations` become
 // copies, and what `dropped` and `gone` hold is of no use to a new drive.
 [[nodiscard]] bool is_traced(uint64_t table);
 // The sequence of the marker of a cluster's first start.

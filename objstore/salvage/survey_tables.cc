@@ -142,8 +142,8 @@ class TableSurvey {
     } else if (entry.key.empty() ? drive::decode_replay_point(entry.value).has_value()
                                  : is_mark(entry)) {
       family_ = static_cast<uint64_t>(Table::kMeta);
-    } else if ((blob || entry.key.empty()) && drive::decode_place(entry.value).ok()) {
-      family_ = static_cast<uint64_t>(Table::kPlaces);
+    } else if ((blob || entry.key.empty()) && drive::decode_location(entry.value).ok()) {
+      family_ = static_cast<uint64_t>(Table::kLocations);
     } else if (blob && drive::decode_blob(job_.seed, *blob, entry.value).ok()) {
       has_blob_records_ = true;
     }
@@ -151,7 +151,7 @@ class TableSurvey {
 
   [[nodiscard]] bool is_mark(const TableEntry& entry) const {
     return drive::decode_number(job_.seed, entry.key, entry.value).ok() ||
-           drive::decode_note(job_.seed, entry.key, entry.value).ok();
+           drive::decode_meta_record(job_.seed, entry.key, entry.value).ok();
   }
 
   // Blocks of another file among damaged bytes must not end the hole.
@@ -176,7 +176,7 @@ class TableSurvey {
     if (*family_ >= drive::kFamilies) return {};
     job_.survey.has_table[*family_] = true;
     const auto table = static_cast<Table>(*family_);
-    if (entry.key.empty() && (table == Table::kMeta || table == Table::kPlaces)) {
+    if (entry.key.empty() && (table == Table::kMeta || table == Table::kLocations)) {
       take_point(table, entry.value);
       return {};
     }
@@ -197,8 +197,9 @@ class TableSurvey {
     std::optional<drive::ReplayPoint> point;
     if (table == Table::kMeta) {
       point = drive::decode_replay_point(value);
-    } else if (const Result<drive::Place> place = drive::decode_place(value); place.ok()) {
-      point = {.from = place->at, .through = place->at};
+    } else if (const Result<drive::ValueLocation> location = drive::decode_location(value);
+               location.ok()) {
+      point = {.from = location->at, .through = location->at};
     }
     if (!point) return;
     const uint64_t from = Survey::position_of(point->from);
@@ -211,11 +212,11 @@ class TableSurvey {
   // A blob never changes, so any copy that has its checksum will do, also one that was removed.
   Status take_copy(Table table, const TableEntry& entry) {
     if (entry.type == EntryType::kRemove) return {};
-    if (table == Table::kPlaces) {
-      const Result<drive::Place> place = drive::decode_place(entry.value);
-      if (!place.ok()) return {};
-      return job_.traces.add(
-          entry.key, Copy{Copy::In::kSegment, place->at.segment, place->at.offset, place->bytes});
+    if (table == Table::kLocations) {
+      const Result<drive::ValueLocation> location = drive::decode_location(entry.value);
+      if (!location.ok()) return {};
+      return job_.traces.add(entry.key, Copy{Copy::In::kSegment, location->at.segment,
+                                             location->at.offset, location->bytes});
     }
     if (table != Table::kData) return {};
     if (entry.type == EntryType::kPut) {
@@ -294,9 +295,9 @@ Status survey_tables(SurveyJob& job) {
     TRY(file.status());
     // Segments are made only after it names the locations. Without those it was cut, perhaps in
     // front of the tables that an upgrade made of format 1's log.
-    const bool has_places =
-        job.survey.manifest.log_numbers.contains(static_cast<uint64_t>(Table::kPlaces));
-    if (!has_places && std::ranges::any_of(job.names, is_segment)) {
+    const bool has_locations =
+        job.survey.manifest.log_numbers.contains(static_cast<uint64_t>(Table::kLocations));
+    if (!has_locations && std::ranges::any_of(job.names, is_segment)) {
       job.survey.manifest.whole = false;
     }
     if (!job.survey.manifest.whole) job.survey.note(fmt::format("index/{} is damaged", name));

@@ -185,10 +185,10 @@ Status visit_block(DamagedFile& file, uint64_t at, const BlockExtent& block,
 
 // The value of a key in a block of names, whose offset and length `handle` has.
 std::string look_up_name(DamagedFile& file, std::string_view handle, std::string_view name) {
-  FieldReader place(handle);
-  const uint64_t at = place.number();
-  const uint64_t bytes = place.number();
-  if (!place.ok() || bytes > kLastEntryAtMax) return {};
+  FieldReader location(handle);
+  const uint64_t at = location.number();
+  const uint64_t bytes = location.number();
+  if (!location.ok() || bytes > kLastEntryAtMax) return {};
   const std::string_view block = file.read(at, bytes + kTrailerBytes);
   if (block.size() != bytes + kTrailerBytes || !has_good_sum(block)) return {};
   FieldReader fields(block);

@@ -30,10 +30,10 @@ JobList::~JobList() {
 async::Task<Result<uint64_t>> JobList::next_number() {
   const std::string name = kLastJobName;
   for (int attempt = 0; attempt < kSwapsMax; ++attempt) {
-    CO_TRY_ASSIGN(const std::optional<Record> last, co_await board_.find(name));
+    CO_TRY_ASSIGN(const std::optional<Record> last, co_await kv_store_.find(name));
     const uint64_t number = (last ? parse_u64(last->text).value_or(0) : 0) + 1;
     const std::optional<std::string> text = std::to_string(number);
-    CO_TRY_ASSIGN(const bool taken, co_await board_.swap(name, last, text));
+    CO_TRY_ASSIGN(const bool taken, co_await kv_store_.swap(name, last, text));
     if (taken) co_return number;
   }
   co_return too_many_swaps();
@@ -65,20 +65,20 @@ Result<std::vector<Job>> JobList::list() {
 async::Task<Result<std::vector<Job>>> JobList::read() {
   const std::string names(kJobNames);
   const std::optional<std::string> nothing;
-  CO_TRY_ASSIGN(const std::vector<Record> records, co_await board_.list(names));
+  CO_TRY_ASSIGN(const std::vector<Record> records, co_await kv_store_.list(names));
   std::vector<Job> jobs;
   for (const Record& record : records | std::views::reverse) {
     if (record.text.empty()) continue;
     Job job{parse_u64(record.name.substr(names.size())).value_or(0),
             static_cast<JobState>(record.text.front()), record.text.substr(1)};
-    if (job.state == JobState::kRunning && board_.now() - record.written > kLostAfter) {
+    if (job.state == JobState::kRunning && kv_store_.now() - record.written > kLostAfter) {
       job.state = JobState::kLost;
     }
     if (jobs.size() < kKeptMax || job.state == JobState::kRunning) {
       jobs.push_back(std::move(job));
     } else {
       const std::optional<Record> seen = record;
-      (void)co_await board_.swap(record.name, seen, nothing);
+      (void)co_await kv_store_.swap(record.name, seen, nothing);
     }
   }
   co_return std::move(jobs);
@@ -89,8 +89,8 @@ Status JobList::write_own() {
   std::set<uint64_t> running;
   for (const Job& job : own_()) {
     if (!open_.contains(job.number)) continue;
-    TRY(loops_.run(board_.set(fmt::format("{}{:016}", kJobNames, job.number),
-                              static_cast<char>(job.state) + job.text)));
+    TRY(loops_.run(kv_store_.set(fmt::format("{}{:016}", kJobNames, job.number),
+                                 static_cast<char>(job.state) + job.text)));
     if (job.state == JobState::kRunning) running.insert(job.number);
   }
   open_ = std::move(running);

@@ -13,7 +13,7 @@
 
 #include "common/async/loop_threads.h"
 #include "common/base/mutex.h"
-#include "objstore/sessions/board.h"
+#include "objstore/sessions/key_value_store.h"
 
 namespace strata::sessions {
 
@@ -35,8 +35,8 @@ class JobList {
   static constexpr std::chrono::seconds kLostAfter{30};
 
   // own: the jobs of this server as they are now. The store and loops outlive this.
-  JobList(Board& board, async::LoopThreads& loops, std::function<std::vector<Job>()> own)
-      : board_(board), loops_(loops), own_(std::move(own)) {}
+  JobList(KeyValueStore& kv_store, async::LoopThreads& loops, std::function<std::vector<Job>()> own)
+      : kv_store_(kv_store), loops_(loops), own_(std::move(own)) {}
   // Publishes the final state of this server's jobs.
   ~JobList();
   JobList(const JobList&) = delete;
@@ -53,7 +53,7 @@ class JobList {
   [[nodiscard]] Status write_own() REQUIRES(mutex_);
   void keep_writing();
 
-  Board& board_;
+  KeyValueStore& kv_store_;
   async::LoopThreads& loops_;
   const std::function<std::vector<Job>()> own_;
 

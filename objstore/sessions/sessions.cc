@@ -60,10 +60,10 @@ async::Task<Result<std::string>> Sessions::open(SignedIn who) {
   std::string token = codec::to_hex(Bytes(bytes));
   const std::string name = name_of(token);
   const std::optional<std::string> sealed = seal_session(std::move(who), derive(token, "key"));
-  CO_TRY(co_await board_.set(name, sealed));
+  CO_TRY(co_await kv_store_.set(name, sealed));
   // Afterwards, so that of sign-ins at the same time the last one counts them all.
   const std::string names = kSessionNames;
-  CO_TRY(co_await board_.trim(names, kIdleMax, kSessionsMax));
+  CO_TRY(co_await kv_store_.trim(names, kIdleMax, kSessionsMax));
   co_return std::move(token);
 }
 
@@ -72,17 +72,17 @@ async::Task<Result<std::shared_ptr<const SignedIn>>> Sessions::find(std::string 
   std::shared_ptr<const SignedIn> who;
   if (token.size() != 2 * kTokenBytes) co_return who;
   const std::string name = name_of(token);
-  CO_TRY_ASSIGN(const std::optional<Record> record, co_await board_.find(name));
+  CO_TRY_ASSIGN(const std::optional<Record> record, co_await kv_store_.find(name));
   if (!record) co_return who;
   std::optional<std::string> kept;
-  if (board_.now() - record->written <= kIdleMax) {
+  if (kv_store_.now() - record->written <= kIdleMax) {
     who = unseal_session(record->text, derive(token, "key"));
     if (!who || !in_use) co_return who;
     kept = record->text;
   }
   // Failure is harmless: a concurrent request has refreshed or closed the session, and a store that
   // rejects writes should not lock readers out.
-  (void)co_await board_.swap(name, record, kept);
+  (void)co_await kv_store_.swap(name, record, kept);
   co_return who;
 }
 
@@ -90,7 +90,7 @@ async::Task<Status> Sessions::close(std::string token) {
   if (token.size() != 2 * kTokenBytes) co_return Status();
   const std::string name = name_of(token);
   const std::optional<std::string> nothing;
-  co_return co_await board_.set(name, nothing);
+  co_return co_await kv_store_.set(name, nothing);
 }
 
 }  // namespace strata::sessions

@@ -10,7 +10,7 @@
 
 #include "common/base/random.h"
 #include "common/sigv4/client.h"
-#include "objstore/sessions/board.h"
+#include "objstore/sessions/key_value_store.h"
 
 namespace strata::sessions {
 
@@ -30,8 +30,8 @@ class Sessions {
 
   // The store and random outlive this; random is safe from any thread and cryptographically secure.
   // A session is valid only with the `secret` under which it was opened.
-  Sessions(Board& board, RandomSource& random, std::string secret)
-      : board_(board), random_(random), secret_(std::move(secret)) {}
+  Sessions(KeyValueStore& kv_store, RandomSource& random, std::string secret)
+      : kv_store_(kv_store), random_(random), secret_(std::move(secret)) {}
 
   // The token that the browser keeps in its cookie.
   [[nodiscard]] async::Task<Result<std::string>> open(SignedIn who);
@@ -46,7 +46,7 @@ class Sessions {
   [[nodiscard]] std::string derive(std::string_view token, std::string_view purpose) const;
   [[nodiscard]] std::string name_of(std::string_view token) const;
 
-  Board& board_;
+  KeyValueStore& kv_store_;
   RandomSource& random_;
   const std::string secret_;
 };

@@ -53,13 +53,13 @@ bool is_cors_method(std::string_view method) noexcept {
   return std::find(std::begin(kMethods), std::end(kMethods), method) != std::end(kMethods);
 }
 
-std::vector<std::string> split_header_names(std::string_view field) {
+std::vector<std::string> split_header_names(std::string_view header) {
   std::vector<std::string> names;
-  while (!field.empty() && names.size() <= kCorsRequestHeadersMax) {
-    const size_t comma = field.find(',');
-    const std::string_view name = trim(field.substr(0, comma));
+  while (!header.empty() && names.size() <= kCorsRequestHeadersMax) {
+    const size_t comma = header.find(',');
+    const std::string_view name = trim(header.substr(0, comma));
     if (!name.empty()) names.push_back(ascii_lower(name));
-    field = comma == std::string_view::npos ? std::string_view() : field.substr(comma + 1);
+    header = comma == std::string_view::npos ? std::string_view() : header.substr(comma + 1);
   }
   return names;
 }
@@ -84,25 +84,25 @@ std::string_view allowed_origin(const CorsRule& rule, std::string_view origin) n
   return origin;
 }
 
-std::vector<std::pair<std::string, std::string>> cors_fields(const CorsRule& rule,
-                                                             const CorsRequest& request) {
+std::vector<std::pair<std::string, std::string>> cors_headers(const CorsRule& rule,
+                                                              const CorsRequest& request) {
   const std::string_view origin = allowed_origin(rule, request.origin);
-  std::vector<std::pair<std::string, std::string>> fields = {
+  std::vector<std::pair<std::string, std::string>> headers = {
       {"access-control-allow-origin", std::string(origin)},
       {"access-control-allow-methods", joined_names(rule.methods)}};
   if (!request.headers.empty()) {
-    fields.emplace_back("access-control-allow-headers", joined_names(request.headers));
+    headers.emplace_back("access-control-allow-headers", joined_names(request.headers));
   }
   if (!rule.expose_headers.empty()) {
-    fields.emplace_back("access-control-expose-headers", joined_names(rule.expose_headers));
+    headers.emplace_back("access-control-expose-headers", joined_names(rule.expose_headers));
   }
   if (rule.max_age_seconds) {
-    fields.emplace_back("access-control-max-age", std::to_string(*rule.max_age_seconds));
+    headers.emplace_back("access-control-max-age", std::to_string(*rule.max_age_seconds));
   }
-  if (origin != "*") fields.emplace_back("access-control-allow-credentials", "true");
-  fields.emplace_back("vary",
-                      "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
-  return fields;
+  if (origin != "*") headers.emplace_back("access-control-allow-credentials", "true");
+  headers.emplace_back("vary",
+                       "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
+  return headers;
 }
 
 }  // namespace strata::settings

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "common/base/result.h"
-#include "objstore/settings/document.h"
+#include "objstore/settings/xml_reading.h"
 
 namespace strata::settings {
 
@@ -48,7 +48,7 @@ struct CorsRequest {
 [[nodiscard]] bool is_cors_method(std::string_view method) noexcept;
 
 // "a, B" as {"a", "b"}; empty names are left out. At most kCorsRequestHeadersMax + 1 of them.
-[[nodiscard]] std::vector<std::string> split_header_names(std::string_view field);
+[[nodiscard]] std::vector<std::string> split_header_names(std::string_view header);
 
 // The first rule that allows origin, method and every header; null if none does. Points into the
 // configuration.
@@ -56,7 +56,7 @@ struct CorsRequest {
                                              const CorsRequest& request) noexcept;
 
 // The CORS response headers for a request that the rule allows.
-[[nodiscard]] std::vector<std::pair<std::string, std::string>> cors_fields(
+[[nodiscard]] std::vector<std::pair<std::string, std::string>> cors_headers(
     const CorsRule& rule, const CorsRequest& request);
 
 // The value of Access-Control-Allow-Origin under a rule that fits: "*" where the rule's first

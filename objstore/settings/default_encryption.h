@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
-#include "objstore/settings/document.h"
+#include "objstore/settings/xml_reading.h"
 
 namespace strata::settings {
 

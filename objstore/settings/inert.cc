@@ -177,7 +177,7 @@ Status check_destinations(const XmlElement& element) {
   return Error(Code::kInvalidArgument, "InvalidS3DestinationBucket", "Invalid bucket ARN.");
 }
 
-std::pair<std::string_view, std::string_view> place_of(const XmlElement& configuration) {
+std::pair<std::string_view, std::string_view> sort_key(const XmlElement& configuration) {
   return {configuration.name, configuration.child_text("Id")};
 }
 
@@ -235,13 +235,13 @@ std::string InertSet::render() const {
 }
 
 const XmlElement* InertSet::find(const InertKind& kind, std::string_view id) const {
-  const auto found = std::ranges::find(all_, std::pair(kind.root, id), place_of);
+  const auto found = std::ranges::find(all_, std::pair(kind.root, id), sort_key);
   return found == all_.end() ? nullptr : &*found;
 }
 
 Status InertSet::put(XmlElement configuration) {
-  const auto at = std::ranges::lower_bound(all_, place_of(configuration), {}, place_of);
-  if (at != all_.end() && place_of(*at) == place_of(configuration)) {
+  const auto at = std::ranges::lower_bound(all_, sort_key(configuration), {}, sort_key);
+  if (at != all_.end() && sort_key(*at) == sort_key(configuration)) {
     *at = std::move(configuration);
     return {};
   }
@@ -253,7 +253,7 @@ Status InertSet::put(XmlElement configuration) {
 
 bool InertSet::erase(const InertKind& kind, std::string_view id) {
   const auto is_it = [&](const XmlElement& one) {
-    return place_of(one) == std::pair(kind.root, id);
+    return sort_key(one) == std::pair(kind.root, id);
   };
   return std::erase_if(all_, is_it) != 0;
 }

@@ -13,7 +13,7 @@
 
 #include "common/base/result.h"
 #include "common/codec/http_date.h"
-#include "objstore/settings/document.h"
+#include "objstore/settings/xml_reading.h"
 
 namespace strata::settings {
 

@@ -5,7 +5,7 @@
 
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
-#include "objstore/settings/document.h"
+#include "objstore/settings/xml_reading.h"
 
 namespace strata::settings {
 namespace {
@@ -85,7 +85,7 @@ bool is_before(const std::optional<Time>& bound, Time time) {
   return !bound || time < *bound;
 }
 
-bool version_fits(const ConditionRule& rule, const VersionFacts& version, Time now, DayLength day) {
+bool version_fits(const ConditionRule& rule, const VersionInfo& version, Time now, DayLength day) {
   if (rule.live && *rule.live != (version.current && !version.delete_marker)) return false;
   if (!days_are_over(rule.age_days, version.modified, now, day)) return false;
   if (!is_before(rule.created_before, version.modified)) return false;
@@ -111,7 +111,7 @@ bool one_fits(const std::vector<std::string>& texts, Fits fits) {
   return texts.empty() || std::any_of(texts.begin(), texts.end(), fits);
 }
 
-bool name_fits(const ConditionRule& rule, const VersionFacts& version) {
+bool name_fits(const ConditionRule& rule, const VersionInfo& version) {
   const std::string_view key = version.key;
   const std::string_view kept =
       version.storage_class.empty() ? std::string_view("STANDARD") : version.storage_class;
@@ -120,7 +120,7 @@ bool name_fits(const ConditionRule& rule, const VersionFacts& version) {
          one_fits(rule.storage_classes, [kept](const std::string& one) { return kept == one; });
 }
 
-DueAction way_to_delete(const VersionFacts& version) {
+DueAction way_to_delete(const VersionInfo& version) {
   if (!version.current) return DueAction::kDelete;
   return version.delete_marker ? DueAction::kRemoveMarker : DueAction::kExpire;
 }
@@ -162,7 +162,7 @@ std::string render_conditions(const ConditionLifecycle& lifecycle) {
   return xml.finish();
 }
 
-Due due_now(const ConditionLifecycle& lifecycle, const VersionFacts& version, Time now,
+Due due_now(const ConditionLifecycle& lifecycle, const VersionInfo& version, Time now,
             DayLength day) {
   Due due;
   for (const ConditionRule& rule : lifecycle.rules) {

@@ -42,7 +42,7 @@ struct ConditionLifecycle {
 [[nodiscard]] std::string render_conditions(const ConditionLifecycle& lifecycle);
 
 // As due_now of S3's rules, but to the moment, not to the next midnight. Deleting wins over moving.
-[[nodiscard]] Due due_now(const ConditionLifecycle& lifecycle, const VersionFacts& version,
-                          Time now, DayLength day);
+[[nodiscard]] Due due_now(const ConditionLifecycle& lifecycle, const VersionInfo& version, Time now,
+                          DayLength day);
 
 }  // namespace strata::settings

@@ -19,7 +19,7 @@ bool has_tag(std::span<const Tag> tags, const Tag& wanted) {
   return std::find(tags.begin(), tags.end(), wanted) != tags.end();
 }
 
-bool rule_fits(const LifecycleRule& rule, const VersionFacts& version) {
+bool rule_fits(const LifecycleRule& rule, const VersionInfo& version) {
   if (!rule.enabled || !version.key.starts_with(rule.prefix())) return false;
   const LifecycleFilter& filter = rule.filter;
   if (filter.size_above_bytes && version.size_bytes <= *filter.size_above_bytes) return false;
@@ -28,7 +28,7 @@ bool rule_fits(const LifecycleRule& rule, const VersionFacts& version) {
                      [&version](const Tag& tag) { return has_tag(version.tags, tag); });
 }
 
-std::optional<Time> expiration_time(const LifecycleRule& rule, const VersionFacts& version,
+std::optional<Time> expiration_time(const LifecycleRule& rule, const VersionInfo& version,
                                     DayLength day) {
   if (!rule.expiration) return std::nullopt;
   if (rule.expiration->date) return rule.expiration->date;
@@ -45,7 +45,7 @@ int temperature(std::string_view storage_class) {
   return static_cast<int>(at - std::begin(kOrder));
 }
 
-bool may_transition(const LifecycleRule& rule, const VersionFacts& version,
+bool may_transition(const LifecycleRule& rule, const VersionInfo& version,
                     std::string_view storage_class, bool archives_small) {
   const bool any_size = archives_small && temperature(storage_class) >= temperature("GLACIER");
   const bool sized = rule.filter.size_above_bytes || rule.filter.size_below_bytes;
@@ -54,7 +54,7 @@ bool may_transition(const LifecycleRule& rule, const VersionFacts& version,
   return temperature(version.storage_class) < temperature(storage_class);
 }
 
-void current_due(const LifecycleRule& rule, const VersionFacts& version, Time now, DayLength day,
+void current_due(const LifecycleRule& rule, const VersionInfo& version, Time now, DayLength day,
                  bool archives_small, Due& due) {
   if (version.delete_marker) {
     if (!version.only_version || !rule.expiration) return;
@@ -80,14 +80,14 @@ void current_due(const LifecycleRule& rule, const VersionFacts& version, Time no
 }
 
 bool noncurrent_is_due(int64_t days, const std::optional<int64_t>& newer_versions,
-                       const VersionFacts& version, Time now, DayLength day) {
+                       const VersionInfo& version, Time now, DayLength day) {
   if (newer_versions && version.newer_noncurrent_versions < static_cast<size_t>(*newer_versions)) {
     return false;
   }
   return after_days(version.noncurrent_since, days, day) <= now;
 }
 
-void noncurrent_due(const LifecycleRule& rule, const VersionFacts& version, Time now, DayLength day,
+void noncurrent_due(const LifecycleRule& rule, const VersionInfo& version, Time now, DayLength day,
                     bool archives_small, Due& due) {
   if (rule.noncurrent_expiration &&
       noncurrent_is_due(rule.noncurrent_expiration->days,
@@ -113,7 +113,7 @@ void prefer_class(Due& due, std::string_view from, std::string_view to, std::str
   if (colder && !second) due = {DueAction::kTransition, to, rule_id};
 }
 
-Due due_now(const LifecycleConfiguration& configuration, const VersionFacts& version, Time now,
+Due due_now(const LifecycleConfiguration& configuration, const VersionInfo& version, Time now,
             DayLength day) {
   Due due;
   for (const LifecycleRule& rule : configuration.rules) {
@@ -129,7 +129,7 @@ Due due_now(const LifecycleConfiguration& configuration, const VersionFacts& ver
 }
 
 std::optional<Expiry> expiry_of(const LifecycleConfiguration& configuration,
-                                const VersionFacts& version, DayLength day) {
+                                const VersionInfo& version, DayLength day) {
   std::optional<Expiry> soonest;
   if (!version.current || version.delete_marker) return soonest;
   for (const LifecycleRule& rule : configuration.rules) {

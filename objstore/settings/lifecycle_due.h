@@ -23,7 +23,7 @@ inline constexpr DayLength kRealDay = std::chrono::hours(24);
 inline constexpr uint64_t kTransitionBytesMin = 128 * kKiB;
 
 // One version as the rules see it.
-struct VersionFacts {
+struct VersionInfo {
   std::string_view key;
   uint64_t size_bytes = 0;
   Time modified{};
@@ -57,7 +57,7 @@ struct Due {
 void prefer_class(Due& due, std::string_view from, std::string_view to, std::string_view rule_id);
 
 // Views point into the configuration.
-[[nodiscard]] Due due_now(const LifecycleConfiguration& configuration, const VersionFacts& version,
+[[nodiscard]] Due due_now(const LifecycleConfiguration& configuration, const VersionInfo& version,
                           Time now, DayLength day);
 
 // When the current version expires, and by which rule: x-amz-expiration.
@@ -66,7 +66,7 @@ struct Expiry {
   std::string_view rule_id;
 };
 [[nodiscard]] std::optional<Expiry> expiry_of(const LifecycleConfiguration& configuration,
-                                              const VersionFacts& version, DayLength day);
+                                              const VersionInfo& version, DayLength day);
 // expiry-date="Fri, 23 Dec 2012 00:00:00 GMT", rule-id="..."
 [[nodiscard]] std::string expiration_header(const Expiry& expiry);
 

@@ -186,7 +186,7 @@ Status parse_action(const XmlElement& element, LifecycleRule& rule) {
   return malformed();
 }
 
-Result<LifecycleRule> parse_rule(const XmlElement& element, uint64_t id_seed, size_t place) {
+Result<LifecycleRule> parse_rule(const XmlElement& element, uint64_t id_seed, size_t position) {
   LifecycleRule rule;
   std::optional<std::string> id;
   std::optional<std::string> status;
@@ -212,7 +212,7 @@ Result<LifecycleRule> parse_rule(const XmlElement& element, uint64_t id_seed, si
   if (id && !id->empty()) {
     rule.id = std::move(*id);
   } else {
-    rule.id = fmt::format("rule-{:016x}-{}", id_seed, place + 1);
+    rule.id = fmt::format("rule-{:016x}-{}", id_seed, position + 1);
   }
   return rule;
 }

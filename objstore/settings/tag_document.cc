@@ -1,7 +1,7 @@
 // Converts between TagList and Tagging XML.
 #include "objstore/settings/tag_document.h"
 
-#include "objstore/settings/document.h"
+#include "objstore/settings/xml_reading.h"
 
 namespace strata::settings {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/base/result.h"
-#include "objstore/settings/document.h"
+#include "objstore/settings/xml_reading.h"
 
 namespace strata::settings {
 

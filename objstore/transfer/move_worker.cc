@@ -13,7 +13,7 @@ namespace {
 
 using State = MoveStatus::State;
 
-constexpr Duration kInStepEvery = std::chrono::seconds(5);
+constexpr Duration kInSyncEvery = std::chrono::seconds(5);
 constexpr Duration kNothingToDo = std::chrono::seconds(1);
 constexpr Duration kShortPass = std::chrono::seconds(3);
 constexpr Duration kSettlePatience = std::chrono::seconds(15);
@@ -26,44 +26,45 @@ std::string_view move_state_name(State state) noexcept {
   return kNames[static_cast<size_t>(state)];
 }
 
-MoveWorker::MoveWorker(Ground ground)
-    : ground_(std::move(ground)),
-      departure_({ground_.store, ground_.loops, ground_.pool, ground_.refuse_changes,
-                  [this] { return settle(); }}) {}
+MoveWorker::MoveWorker(Deps deps)
+    : deps_(std::move(deps)),
+      fence_({deps_.store, deps_.loops, deps_.pool, deps_.refuse_changes,
+              [this] { return settle(); }}) {}
 
 MoveWorker::~MoveWorker() = default;
 
 Status MoveWorker::settle() const {
   const Deadline deadline = Deadline::after(kSettlePatience);
-  while (ground_.commits_under_way()) {
+  while (deps_.commits_in_flight()) {
     if (deadline.passed(std::chrono::steady_clock::now())) {
       return Error(Code::kTimeout, "a change that was taken before has not ended yet");
     }
     std::this_thread::sleep_for(kCommitsLook);
   }
-  return ground_.settle(deadline);
+  return deps_.settle(deadline);
 }
 
 MoveStatus MoveWorker::status() const {
   const bool ending = ending_;
-  const std::optional<Leaving> leaving = departure_.now();
+  const std::optional<CutoverMarker> cutover = fence_.now();
   const MutexLock lock(status_mutex_);
   MoveStatus now = status_;
-  if (!leaving) return now;
-  now.to = leaving->to;
-  now.state = leaving->stage == Leaving::Stage::kFinished ? State::kFinished : State::kFinishing;
+  if (!cutover) return now;
+  now.to = cutover->to;
+  now.state =
+      cutover->stage == CutoverMarker::Stage::kFinished ? State::kFinished : State::kFinishing;
   now.interrupted = now.state == State::kFinishing && !ending;
   if (now.state == State::kFinished) now.error.clear();
   return now;
 }
 
 std::string MoveWorker::notice() const {
-  const std::optional<Leaving> leaving = departure_.now();
-  if (!leaving) return {};
-  const bool finished = leaving->stage == Leaving::Stage::kFinished;
+  const std::optional<CutoverMarker> cutover = fence_.now();
+  if (!cutover) return {};
+  const bool finished = cutover->stage == CutoverMarker::Stage::kFinished;
   return fmt::format(
       "everything {} to {}, and no change is taken here: {}, or `strata move --cancel`",
-      finished ? "was moved" : "is being moved", leaving->to,
+      finished ? "was moved" : "is being moved", cutover->to,
       finished ? "serve from there" : "`strata move --finish`");
 }
 
@@ -77,13 +78,13 @@ Status MoveWorker::start(const std::string& to, const std::string& data_pool) {
   }
   if (now.state == State::kFinishing) ending_ = true;
   if (now.state != State::kNone) return {};
-  TRY(ground_.check_can_move(to));
+  TRY(deps_.check_can_move(to));
   const MutexLock lock(mutex_);
   forget();
-  TRY_ASSIGN(auto target, ground_.open(to));
+  TRY_ASSIGN(auto target, deps_.open(to));
   TRY(target->claim(data_pool));
   target_ = std::move(target);
-  pass_began_ = ground_.clock.steady_now();
+  pass_began_ = deps_.clock.steady_now();
   last_pass_ = Duration::max();
   const MutexLock status_lock(status_mutex_);
   status_.state = State::kCopying;
@@ -103,18 +104,18 @@ Status MoveWorker::finish() {
         "most is not copied yet, and changes would be refused for long: wait until `strata "
         "move` says that the copy is in step");
   }
-  if (now.state == State::kInStep) {
-    const std::optional<replica::ClusterStatus> cluster = ground_.store.status().cluster;
-    if (cluster && cluster->gateways > 1) {
+  if (now.state == State::kInSync) {
+    const std::optional<replica::ClusterStatus> cluster = deps_.store.status().cluster;
+    if (cluster && cluster->servers > 1) {
       return Error(Code::kConflict,
                    fmt::format("{} other servers still change this pool: stop them first",
-                               cluster->gateways - 1));
+                               cluster->servers - 1));
     }
-    TRY(ground_.check_can_move(now.to));
-    const Status packed = ground_.pack();
-    const auto closed = packed.ok() ? departure_.change(std::nullopt, Leaving{.to = now.to})
-                                    : Result<std::optional<Leaving>>(packed.error());
-    if (!departure_.now()) ground_.unpack();
+    TRY(deps_.check_can_move(now.to));
+    const Status packed = deps_.pack();
+    const auto closed = packed.ok() ? fence_.change(std::nullopt, CutoverMarker{.to = now.to})
+                                    : Result<std::optional<CutoverMarker>>(packed.error());
+    if (!fence_.now()) deps_.unpack();
     TRY(closed);
   }
   if (now.state != State::kFinished) ending_ = true;
@@ -130,12 +131,12 @@ void MoveWorker::forget() {
 }
 
 // Only warns, so that the source can resume even if the target is broken.
-std::string MoveWorker::take_back(const std::string& to) {
+std::string MoveWorker::close_to_servers(const std::string& to) {
   const auto unused = [&]() REQUIRES(mutex_) -> Result<bool> {
     if (!target_) {
-      TRY_ASSIGN(target_, ground_.reopen(to));
+      TRY_ASSIGN(target_, deps_.reopen(to));
     }
-    return target_ ? target_->take_back() : Result<bool>(false);
+    return target_ ? target_->close_to_servers() : Result<bool>(false);
   }();
   if (unused.ok() && *unused) return {};
   if (unused.ok()) {
@@ -153,15 +154,15 @@ Result<std::string> MoveWorker::cancel() {
   cancelling_ = true;
   const MutexLock lock(mutex_);
   cancelling_ = false;
-  TRY(departure_.refresh(true));
-  const std::optional<Leaving> leaving = departure_.now();
-  std::string warning = leaving || target_ ? take_back(status().to) : std::string();
+  TRY(fence_.refresh(true));
+  const std::optional<CutoverMarker> cutover = fence_.now();
+  std::string warning = cutover || target_ ? close_to_servers(status().to) : std::string();
   // Before that stage no server can have started there.
-  if (!leaving || leaving->stage == Leaving::Stage::kClosed) warning.clear();
+  if (!cutover || cutover->stage == CutoverMarker::Stage::kClosed) warning.clear();
   forget();
-  if (leaving) TRY(departure_.change(leaving, std::nullopt));
-  TRY(departure_.settle());
-  TRY(ground_.clean_up());
+  if (cutover) TRY(fence_.change(cutover, std::nullopt));
+  TRY(fence_.settle());
+  TRY(deps_.clean_up());
   const MutexLock status_lock(status_mutex_);
   status_.failures = 0;
   return warning;
@@ -169,16 +170,16 @@ Result<std::string> MoveWorker::cancel() {
 
 Result<worker::Step> MoveWorker::step() {
   worker::Step next{.bytes = 0, .more = false, .wait = kNothingToDo};
-  if (cancelling_ || !departure_.refresh(false).ok()) return next;
+  if (cancelling_ || !fence_.refresh(false).ok()) return next;
   const MutexLock lock(mutex_);
   const bool ending = ending_;
-  const std::optional<Leaving> leaving = departure_.now();
+  const std::optional<CutoverMarker> cutover = fence_.now();
   Status outcome;
-  if (ending && !leaving) {
+  if (ending && !cutover) {
     forget();  // through another server
-  } else if (ending && leaving->stage != Leaving::Stage::kFinished) {
-    outcome = end(*leaving, next);
-  } else if (!leaving && target_) {
+  } else if (ending && cutover->stage != CutoverMarker::Stage::kFinished) {
+    outcome = end(*cutover, next);
+  } else if (!cutover && target_) {
     outcome = copy(next);
   }
   if (outcome.ok()) return next;
@@ -205,47 +206,47 @@ Result<bool> MoveWorker::step_target(worker::Step& next) {
 Status MoveWorker::copy(worker::Step& next) {
   TRY_ASSIGN(const bool ended, step_target(next));
   if (!ended) return {};
-  const SteadyTime now = ground_.clock.steady_now();
+  const SteadyTime now = deps_.clock.steady_now();
   const Duration took = now - std::exchange(pass_began_, now);
   const bool shrinks = took < std::exchange(last_pass_, took) / 4 * 3;
   const MutexLock lock(status_mutex_);
   // The pause at the end is about as long as the next pass would be.
-  if (took <= kShortPass || !shrinks) status_.state = State::kInStep;
-  if (status_.state != State::kInStep) return {};
+  if (took <= kShortPass || !shrinks) status_.state = State::kInSync;
+  if (status_.state != State::kInSync) return {};
   // The target is in sync, so the next pass can wait.
   next.more = false;
-  next.wait = kInStepEvery;
+  next.wait = kInSyncEvery;
   return {};
 }
 
-Status MoveWorker::end(const Leaving& leaving, worker::Step& next) {
-  const bool copied = leaving.stage == Leaving::Stage::kCopied;
+Status MoveWorker::end(const CutoverMarker& cutover, worker::Step& next) {
+  const bool copied = cutover.stage == CutoverMarker::Stage::kCopied;
   if (!target_) {
-    TRY_ASSIGN(auto target, ground_.open(leaving.to));
+    TRY_ASSIGN(auto target, deps_.open(cutover.to));
     if (!copied) TRY(target->claim({}));
     target_ = std::move(target);
   }
   if (copied) {
-    TRY(ground_.clean_up());
+    TRY(deps_.clean_up());
     TRY(target_->open_to_servers());
     const auto finished =
-        departure_.change(leaving, Leaving{Leaving::Stage::kFinished, leaving.to});
+        fence_.change(cutover, CutoverMarker{CutoverMarker::Stage::kFinished, cutover.to});
     // Cancelled through another server, which may have found the target still closed.
-    if (!departure_.now()) TRY(target_->take_back());
+    if (!fence_.now()) TRY(target_->close_to_servers());
     TRY(finished);
     target_.reset();
-    log::info("move.finished", {{"to", leaving.to}});
+    log::info("move.finished", {{"to", cutover.to}});
     return {};
   }
-  if (settled_ != leaving) {
-    TRY(departure_.settle());
+  if (settled_ != cutover) {
+    TRY(fence_.settle());
     target_->begin_again();
-    settled_ = leaving;
+    settled_ = cutover;
   }
   TRY_ASSIGN(const bool ended, step_target(next));
-  if (!ended || !target_->alike()) return {};
-  TRY(target_->hand_over());
-  TRY(departure_.change(leaving, Leaving{Leaving::Stage::kCopied, leaving.to}));
+  if (!ended || !target_->in_sync()) return {};
+  TRY(target_->finalize());
+  TRY(fence_.change(cutover, CutoverMarker{CutoverMarker::Stage::kCopied, cutover.to}));
   return {};
 }
 

@@ -1,5 +1,5 @@
 // MoveWorker: live migration of a server's store and volumes. It keeps the target in sync until the
-// cutover is requested, then rejects writes and copies the last changes. move_marks.h has the
+// cutover is requested, then rejects writes and copies the last changes. move_markers.h has the
 // stages.
 //
 // An interrupted move resumes when start() or finish() is called again.
@@ -15,12 +15,12 @@
 #include "common/base/mutex.h"
 #include "common/io/clock.h"
 #include "common/worker/worker.h"
-#include "objstore/transfer/departure.h"
+#include "objstore/transfer/cutover_fence.h"
 
 namespace strata::transfer {
 
 struct MoveStatus {
-  enum class State { kNone, kCopying, kInStep, kFinishing, kFinished };
+  enum class State { kNone, kCopying, kInSync, kFinishing, kFinished };
   State state = State::kNone;
   std::string to;
   std::string error;  // the last failure, until a pass has come to its end
@@ -44,26 +44,26 @@ class MoveTarget {
   [[nodiscard]] virtual Result<bool> step() = 0;
   virtual void begin_again() = 0;
   // The last pass has found nothing to do.
-  [[nodiscard]] virtual bool alike() const = 0;
+  [[nodiscard]] virtual bool in_sync() const = 0;
   // Sets the counts; gives the bytes that were read.
   [[nodiscard]] virtual uint64_t count(MoveStatus& status) const = 0;
   // After the data is copied: writes the items that go last, such as the master keys.
-  [[nodiscard]] virtual Status hand_over() = 0;
+  [[nodiscard]] virtual Status finalize() = 0;
   [[nodiscard]] virtual Status open_to_servers() = 0;
   // Stops servers from starting on the target. False if one already has.
-  [[nodiscard]] virtual Result<bool> take_back() = 0;
+  [[nodiscard]] virtual Result<bool> close_to_servers() = 0;
 };
 
 class MoveWorker final : public worker::Worker {
  public:
   using Opened = Result<std::unique_ptr<MoveTarget>>;
   // What a move needs of the server; what it refers to outlives this.
-  struct Ground {
+  struct Deps {
     replica::Store& store;
     async::LoopThreads& loops;
     async::BlockingPool& pool;
     const io::Clock& clock;
-    std::function<bool()> commits_under_way;
+    std::function<bool()> commits_in_flight;
     // These two change nothing in the target. The second never creates one, and gives null if a
     // server runs there.
     std::function<Opened(const std::string& to)> open;
@@ -78,11 +78,11 @@ class MoveWorker final : public worker::Worker {
     std::function<Status()> pack;
     std::function<void()> unpack;
   };
-  explicit MoveWorker(Ground ground);
+  explicit MoveWorker(Deps deps);
   ~MoveWorker() override;
 
   // Call before serving, so that a source that has been cut over rejects writes.
-  [[nodiscard]] Status open() { return departure_.open(); }
+  [[nodiscard]] Status open() { return fence_.open(); }
   // to: "ceph:POOL", or a folder that gets drives as a new data folder does.
   [[nodiscard]] Status start(const std::string& to, const std::string& data_pool);
   // Starts the cutover: rejects new writes and copies the remaining changes.
@@ -104,19 +104,20 @@ class MoveWorker final : public worker::Worker {
  private:
   [[nodiscard]] Status settle() const;
   [[nodiscard]] Status copy(worker::Step& next) REQUIRES(mutex_);
-  [[nodiscard]] Status end(const Leaving& leaving, worker::Step& next) REQUIRES(mutex_);
+  [[nodiscard]] Status end(const CutoverMarker& cutover, worker::Step& next) REQUIRES(mutex_);
   [[nodiscard]] Result<bool> step_target(worker::Step& next) REQUIRES(mutex_);
-  [[nodiscard]] std::string take_back(const std::string& to) REQUIRES(mutex_);
+  [[nodiscard]] std::string close_to_servers(const std::string& to) REQUIRES(mutex_);
   void forget() REQUIRES(mutex_);
 
-  const Ground ground_;
-  Departure departure_;
+  const Deps deps_;
+  CutoverFence fence_;
   Mutex commands_ ACQUIRED_BEFORE(mutex_);      // one at a time
   std::atomic<bool> ending_{false};             // this process was told to end the move
   std::atomic<bool> cancelling_{false};         // steps leave mutex_ alone
   Mutex mutex_ ACQUIRED_BEFORE(status_mutex_);  // held during a step
   std::unique_ptr<MoveTarget> target_ GUARDED_BY(mutex_);
-  std::optional<Leaving> settled_ GUARDED_BY(mutex_);  // nothing has changed since the pass began
+  std::optional<CutoverMarker> settled_
+      GUARDED_BY(mutex_);  // nothing has changed since the pass began
   SteadyTime pass_began_ GUARDED_BY(mutex_);
   Duration last_pass_ GUARDED_BY(mutex_) = Duration::max();
 

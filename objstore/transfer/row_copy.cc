@@ -107,7 +107,7 @@ std::string placement_of_row(std::string_view key) {
   }
   const std::optional<rows::RowName> name = rows::parse(key);
   if (!name) return {};
-  if (name->kind == Kind::kNote) return std::string(rows::kNotesPlacement);
+  if (name->kind == Kind::kMetadataRecord) return std::string(rows::kMetadataPlacement);
   return name->kind == Kind::kBucket ? std::string(name->bucket)
                                      : rows::placement(name->bucket, name->key);
 }
@@ -121,7 +121,7 @@ Result<bool> same_row(const replica::Row& source, const replica::Row& target) {
   return one == other;
 }
 
-Result<bool> goes_with_family(const replica::Row& row) {
+Result<bool> copied_with_version_set(const replica::Row& row) {
   const std::optional<rows::RowName> name = rows::parse(row.key);
   if (!name || !is_object(*name)) return false;
   TRY_ASSIGN(const object::ObjectRecord record,
@@ -138,7 +138,7 @@ async::Task<Status> copy_row(Stores stores, const replica::Row& row,
   CO_TRY_ASSIGN(const std::optional<replica::Row> now,
                 co_await stores.from.get(mutation.placement, row.key));
   if (!now) co_return Status();  // the next pass handles it
-  CO_TRY_ASSIGN(const bool shares_now, goes_with_family(*now));
+  CO_TRY_ASSIGN(const bool shares_now, copied_with_version_set(*now));
   if (shares_now) co_return Status();
   if (before) {
     CO_TRY_ASSIGN(mutation.drops, blobs_of(*before));

@@ -16,9 +16,9 @@ namespace strata::transfer {
 // Whether the rows are equal apart from their store-specific blob ids.
 [[nodiscard]] Result<bool> same_row(const replica::Row& source, const replica::Row& target);
 
-// Whether the row is copied and removed with its version set (family_copy.h), and not by the
+// Whether the row is copied and removed with its version set (version_set_copy.h), and not by the
 // functions below.
-[[nodiscard]] Result<bool> goes_with_family(const replica::Row& row);
+[[nodiscard]] Result<bool> copied_with_version_set(const replica::Row& row);
 
 // Puts the row into the target, replacing `before` if there is one.
 [[nodiscard]] async::Task<Status> copy_row(Stores stores, const replica::Row& row,

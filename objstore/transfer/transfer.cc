@@ -6,7 +6,7 @@
 
 #include "common/async/when_all.h"
 #include "common/base/description.h"
-#include "objstore/transfer/family_copy.h"
+#include "objstore/transfer/version_set_copy.h"
 
 namespace strata::transfer {
 namespace {
@@ -82,10 +82,10 @@ async::Task<Result<std::optional<Transfer::Change>>> Transfer::next_change(bool&
     if (same) co_return Found();
   }
   if (change.source) {
-    CO_TRY_ASSIGN(change.with_family, goes_with_family(*change.source));
+    CO_TRY_ASSIGN(change.with_version_set, copied_with_version_set(*change.source));
   }
-  if (takes_target && !change.with_family) {
-    CO_TRY_ASSIGN(change.with_family, goes_with_family(*change.target));
+  if (takes_target && !change.with_version_set) {
+    CO_TRY_ASSIGN(change.with_version_set, copied_with_version_set(*change.target));
   }
   co_return Found(std::move(change));
 }
@@ -119,12 +119,12 @@ async::Task<Result<bool>> Transfer::step() {
     if (changes.size() + families.size() == kChangesAtOnce) break;
     CO_TRY_ASSIGN(std::optional<Change> change, co_await next_change(ended));
     if (!change) continue;
-    if (!change->with_family) {
+    if (!change->with_version_set) {
       changes.push_back(apply(std::move(*change)));
     } else if (placements.insert(placement_of_row(last_row_)).second) {
       const object::rows::RowName name = *object::rows::parse(last_row_);
-      families.push_back(copy_family({from_, to_, counts_}, std::string(name.bucket),
-                                     std::string(name.key), recent_));
+      families.push_back(copy_version_set({from_, to_, counts_}, std::string(name.bucket),
+                                          std::string(name.key), recent_));
     }
   }
   differences_ += changes.size() + families.size();

@@ -35,7 +35,7 @@ class Transfer {
   struct Change {
     std::optional<replica::Row> source;  // absent: it goes from the target
     std::optional<replica::Row> target;
-    bool with_family = false;
+    bool with_version_set = false;
   };
   [[nodiscard]] static async::Task<Status> fill(replica::Store& store, Side& side);
   [[nodiscard]] async::Task<Result<std::optional<Change>>> next_change(bool& ended);

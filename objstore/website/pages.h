@@ -4,13 +4,13 @@
 #include <string>
 #include <string_view>
 
-#include "common/front/answer.h"
+#include "common/front/response.h"
 
 namespace strata::website {
 
 // An S3 error with an optional detail.
 struct Failure {
-  front::WireError error;
+  front::ApiError error;
   std::string detail_name{};  // "Key", "BucketName"; empty: none
   std::string detail{};
 };

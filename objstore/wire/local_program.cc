@@ -32,14 +32,14 @@ std::string why_not_local(const LocalPrograms& local, const http::RequestHead& h
            ". Sign it, or start the server with --weak-credentials anywhere.";
   }
   for (const char* name : {"forwarded", "x-forwarded-for", "via"}) {
-    if (head.fields.find(name) == nullptr) continue;
+    if (head.headers.find(name) == nullptr) continue;
     return lead + "came through a proxy (it has the header " + name + "). Sign it.";
   }
-  std::string_view origin = head.fields.get("origin");
+  std::string_view origin = head.headers.get("origin");
   const size_t scheme = origin.find("://");
   if (!origin.empty() && scheme == std::string_view::npos) return lead + "came from a web page.";
   if (!origin.empty()) origin.remove_prefix(scheme + 3);
-  for (const std::string_view host : {head.fields.get("host"), origin}) {
+  for (const std::string_view host : {head.headers.get("host"), origin}) {
     const std::string name = ascii_lower(http::without_port(host).substr(0, kNameShownMax + 1));
     if (name.size() <= kNameShownMax && is_local_name(local, name)) continue;
     std::string why = lead;

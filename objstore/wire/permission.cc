@@ -10,7 +10,7 @@
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
 #include "objstore/iam/state.h"
-#include "objstore/rules/bucket_guards.h"
+#include "objstore/rules/bucket_restrictions.h"
 
 namespace strata::wire {
 namespace {
@@ -47,35 +47,37 @@ bool depends_on_object(const access::Caller& caller, const rules::BucketRules& r
          reads_object_tags(who.session_policies);
 }
 
-std::string_view action_of(const Question& question) {
+std::string_view action_of(const AccessQuery& question) {
   if (!question.version) return question.action;
   const auto* const row =
       std::ranges::find(kVersionedActions, question.action, &VersionedAction::action);
   return row == std::end(kVersionedActions) ? question.action : row->of_version;
 }
 
-bool is_outside(const Asker& asker, const rules::BucketRules& rules) {
-  return rules.guards != nullptr && !rules.guards->admits(asker.facts.client);
+bool is_outside(const Requester& requester, const rules::BucketRules& rules) {
+  return rules.restrictions != nullptr &&
+         !rules.restrictions->admits(requester.request_info.client);
 }
 
 // The owner's root is exempt for bucket settings, as for the policy, so it can always repair them.
-bool is_filtered(const Asker& asker, const Question& question) {
-  if (!is_outside(asker, question.rules)) return false;
-  const bool owner = access::is_owner(*asker.caller.principal, question.rules.owner);
+bool is_filtered(const Requester& requester, const AccessQuery& question) {
+  if (!is_outside(requester, question.rules)) return false;
+  const bool owner = access::is_owner(*requester.caller.principal, question.rules.owner);
   return !owner || !question.key.empty() || question.action.starts_with("s3:List");
 }
 
 // Whether a grantee such as "group-team@example.com" means this user of the bucket's account. An
 // address is the user or group of that whole name, or else of what stands before its @.
-bool is_meant_by(const Asker& asker, const rules::BucketRules& rules, std::string_view grantee) {
-  const access::Principal& who = *asker.caller.principal;
+bool is_meant_by(const Requester& requester, const rules::BucketRules& rules,
+                 std::string_view grantee) {
+  const access::Principal& who = *requester.caller.principal;
   if (who.username.empty() || who.account != rules.owner) return false;
   const std::string_view name = grantee.substr(grantee.find('-') + 1);
   if (grantee.starts_with("domain-")) {
     return ascii_lower(who.username).ends_with("@" + ascii_lower(name));
   }
   const std::string_view local = name.substr(0, name.find('@'));
-  const std::shared_ptr<const iam::State> state = asker.service.directory.state();
+  const std::shared_ptr<const iam::State> state = requester.service.directory.state();
   if (grantee.starts_with("user-")) {
     return ascii_iequals(who.username, state->user(who.account, name) != nullptr ? name : local);
   }
@@ -88,27 +90,28 @@ bool is_meant_by(const Asker& asker, const rules::BucketRules& rules, std::strin
 // The keys that begin with "s3:", beside those of every service.
 class ObjectContext final : public access::GlobalContext {
  public:
-  ObjectContext(const Asker& asker, const access::RequestFacts& facts, const Question& question,
-                const object::Extras* object)
-      : GlobalContext(*asker.caller.principal, facts),
-        asker_(asker),
+  ObjectContext(const Requester& requester, const access::RequestInfo& request_info,
+                const AccessQuery& question, const object::Extras* object)
+      : GlobalContext(*requester.caller.principal, request_info),
+        requester_(requester),
         question_(question),
         object_(object) {}
 
   [[nodiscard]] Values find(std::string_view key) const override {
     constexpr std::string_view kExistingTag = "existingobjecttag/";
     constexpr std::string_view kRequestTag = "requestobjecttag/";
-    if (Values found = asker_.imagined == nullptr ? Values() : asker_.imagined->find(key)) {
+    if (Values found =
+            requester_.overrides == nullptr ? Values() : requester_.overrides->find(key)) {
       return found;
     }
     if (key.starts_with(access::kGranteeKey)) {
       key.remove_prefix(access::kGranteeKey.size());
-      return is_meant_by(asker_, question_.rules, key) ? one("true") : Values();
+      return is_meant_by(requester_, question_.rules, key) ? one("true") : Values();
     }
     if (Values found = of_bucket_tags(key)) return found;
     if (!key.starts_with("s3:")) return GlobalContext::find(key);
     key.remove_prefix(3);
-    if (key == "resourceaccount") return if_any(facts().resource_account);
+    if (key == "resourceaccount") return if_any(request_info().resource_account);
     if (key == "versionid" && question_.version) return one(*question_.version);
     if (key.starts_with(kExistingTag)) {
       return object_ == nullptr ? Values() : tag_of(object_->tags, key.substr(kExistingTag.size()));
@@ -152,34 +155,35 @@ class ObjectContext final : public access::GlobalContext {
   [[nodiscard]] Values remaining_days() const {
     const auto until = codec::parse_iso8601(terms().values.get("object-lock-retain-until-date"));
     if (!until) return std::nullopt;
-    const auto left = until->time_since_epoch() - std::chrono::milliseconds(facts().now_ms);
+    const auto left = until->time_since_epoch() - std::chrono::milliseconds(request_info().now_ms);
     const int64_t days = std::chrono::ceil<std::chrono::days>(left).count();
     return one(std::to_string(std::max<int64_t>(days, 0)));
   }
 
-  [[nodiscard]] const Terms& terms() const {
+  [[nodiscard]] const ConditionValues& terms() const {
     if (terms_) return *terms_;
-    Terms& all = terms_.emplace(asker_.terms ? asker_.terms() : Terms());
+    ConditionValues& all =
+        terms_.emplace(requester_.terms ? requester_.terms() : ConditionValues());
     if (question_.stated == nullptr) return all;
     for (const auto& [key, value] : question_.stated->values.all()) all.values.set(key, value);
     all.tags.insert(all.tags.end(), question_.stated->tags.begin(), question_.stated->tags.end());
     return all;
   }
 
-  const Asker& asker_;
-  const Question& question_;
+  const Requester& requester_;
+  const AccessQuery& question_;
   const object::Extras* const object_;
-  mutable std::optional<Terms> terms_;
+  mutable std::optional<ConditionValues> terms_;
 };
 
 }  // namespace
 
-void Terms::add(std::string_view key, const std::string* value) {
+void ConditionValues::add(std::string_view key, const std::string* value) {
   if (value != nullptr) values.set(key, *value);
 }
 
-void Terms::add_protection(const std::optional<object::Retention>& retention,
-                           std::optional<bool> legal_hold) {
+void ConditionValues::add_protection(const std::optional<object::Retention>& retention,
+                                     std::optional<bool> legal_hold) {
   if (legal_hold) values.set("object-lock-legal-hold", *legal_hold ? "ON" : "OFF");
   if (!retention) return;
   const bool governance = retention->mode == object::RetentionMode::kGovernance;
@@ -187,113 +191,118 @@ void Terms::add_protection(const std::optional<object::Retention>& retention,
   values.set("object-lock-retain-until-date", codec::format_iso8601(retention->until));
 }
 
-void Terms::add_url_age(std::optional<io::WallTime> signed_at, io::WallTime now) {
+void ConditionValues::add_url_age(std::optional<io::WallTime> signed_at, io::WallTime now) {
   values.set("authtype", "REST-QUERY-STRING");
   values.set("signatureage", std::to_string((now - signed_at.value_or(io::WallTime())).count()));
 }
 
-bool owns(const Asker& asker, const rules::BucketRules& rules) noexcept {
-  return !rules.name.empty() && access::owner_decides(asker.caller, rules.owner, *rules.access) &&
-         !is_outside(asker, rules);
+bool owns(const Requester& requester, const rules::BucketRules& rules) noexcept {
+  return !rules.name.empty() &&
+         access::owner_decides(requester.caller, rules.owner, *rules.access) &&
+         !is_outside(requester, rules);
 }
 
-async::Task<Result<std::optional<object::Extras>>> look_up(const Asker& asker,
-                                                           const Question& question) {
+async::Task<Result<std::optional<object::Extras>>> look_up(const Requester& requester,
+                                                           const AccessQuery& question) {
   const rules::BucketRules& rules = question.rules;
   if (rules.name.empty() || question.key.empty() ||
-      !depends_on_object(asker.caller, rules, action_of(question))) {
+      !depends_on_object(requester.caller, rules, action_of(question))) {
     co_return std::optional<object::Extras>();
   }
   object::VersionName name{rules.name, std::string(question.key), question.version};
-  Result<object::ObjectInfo> info = co_await asker.service.store.describe(std::move(name));
+  Result<object::ObjectInfo> info = co_await requester.service.store.describe(std::move(name));
   if (info.ok()) co_return std::optional<object::Extras>(std::move(info->extras));
   const Code why = info.error().code;
   if (why != Code::kNotFound && why != Code::kInvalidArgument) co_return std::move(info).error();
   co_return std::optional<object::Extras>();
 }
 
-Result<access::Decision> decide(const Asker& asker, const Question& question,
+Result<access::Decision> decide(const Requester& requester, const AccessQuery& question,
                                 const object::Extras* object, access::Trace* trace) {
   const rules::BucketRules& rules = question.rules;
   const std::string_view action = action_of(question);
-  if (trace == nullptr && owns(asker, rules)) {
+  if (trace == nullptr && owns(requester, rules)) {
     access::Decision yes;
     yes.allowed = true;
     return yes;
   }
-  if (is_filtered(asker, question)) {
+  if (is_filtered(requester, question)) {
     access::Decision no;
     no.reason = "the bucket's IP filter does not admit the client's address";
     return no;
   }
-  access::RequestFacts facts = asker.facts;
-  facts.now_ms = asker.service.clock.wall_now().time_since_epoch().count();
-  if (facts.region.empty()) facts.region = asker.service.region;
-  facts.resource_account = rules.owner;
-  const ObjectContext context(asker, facts, question, object);
+  access::RequestInfo request_info = requester.request_info;
+  request_info.now_ms = requester.service.clock.wall_now().time_since_epoch().count();
+  if (request_info.region.empty()) request_info.region = requester.service.region;
+  request_info.resource_account = rules.owner;
+  const ObjectContext context(requester, request_info, question, object);
   if (rules.name.empty()) {
     const std::string arn = access::Resource{question.new_bucket, question.key}.arn();
-    return access::authorize_own(asker.caller, action, arn, context, trace);
+    return access::authorize_own(requester.caller, action, arn, context, trace);
   }
   access::ObjectSide side;
   if (object != nullptr) side.owner = object->owner;
   if (object != nullptr && !object->acl.empty()) {
     TRY_ASSIGN(side.acl, access::decode_acl(object->acl));
   }
-  return access::authorize(asker.caller, action, {rules.name, question.key}, context,
+  return access::authorize(requester.caller, action, {rules.name, question.key}, context,
                            {rules.owner, *rules.access, object == nullptr ? nullptr : &side},
                            trace);
 }
 
-Status require_of(const Asker& asker, const Question& question, const object::Extras* object) {
-  TRY_ASSIGN(const access::Decision decision, decide(asker, question, object));
+Status require_of(const Requester& requester, const AccessQuery& question,
+                  const object::Extras* object) {
+  TRY_ASSIGN(const access::Decision decision, decide(requester, question, object));
   if (decision.allowed) {
     // There is no versioned write action, so writing a version requires permission to read it.
     if (!question.version || question.action != "s3:PutObject") return {};
-    return require_of(asker, {question.rules, "s3:GetObject", question.key, question.version},
+    return require_of(requester, {question.rules, "s3:GetObject", question.key, question.version},
                       object);
   }
   const std::string_view action = action_of(question);
   if (log::enabled(log::Level::kDebug)) {
-    log::debug(asker.denied_event, {{"action", action}, {"why", decision.explain()}});
+    log::debug(requester.denied_event, {{"action", action}, {"why", decision.explain()}});
   }
-  if (asker.denied != nullptr) return asker.denied(asker.caller, question.rules, action);
+  if (requester.denied != nullptr)
+    return requester.denied(requester.caller, question.rules, action);
   return Error(Code::kPermissionDenied, "Access Denied");
 }
 
-async::Task<Status> require(Asker asker, Question question) {
-  if (owns(asker, question.rules)) co_return Status();
-  Question seen = question;
+async::Task<Status> require(Requester requester, AccessQuery question) {
+  if (owns(requester, question.rules)) co_return Status();
+  AccessQuery seen = question;
   if (seen.version && seen.action == "s3:PutObject") seen.action = "s3:GetObject";
-  CO_TRY_ASSIGN(const std::optional<object::Extras> object, co_await look_up(asker, seen));
-  co_return require_of(asker, question, object ? &*object : nullptr);
+  CO_TRY_ASSIGN(const std::optional<object::Extras> object, co_await look_up(requester, seen));
+  co_return require_of(requester, question, object ? &*object : nullptr);
 }
 
-async::Task<Status> require_match(Asker asker, const rules::BucketRules& rules,
+async::Task<Status> require_match(Requester requester, const rules::BucketRules& rules,
                                   std::string_view key, const std::string* if_match) {
   if (if_match == nullptr || *if_match == "*") co_return Status();
-  Question read{rules, "s3:GetObject", key};
-  Status allowed = co_await require(std::move(asker), std::move(read));
+  AccessQuery read{rules, "s3:GetObject", key};
+  Status allowed = co_await require(std::move(requester), std::move(read));
   co_return allowed;
 }
 
-async::Task<bool> may_copy_tags(const Asker& asker, const rules::BucketRules& rules,
+async::Task<bool> may_copy_tags(const Requester& requester, const rules::BucketRules& rules,
                                 const object::CopyRequest& copy,
                                 const rules::BucketRules& source_rules) {
-  if (!require_of(asker, {rules, "s3:PutObjectTagging", copy.key}, nullptr).ok()) co_return false;
-  const Question read{source_rules, "s3:GetObjectTagging", copy.source_key, copy.source_version_id};
-  const Status allowed = co_await require(asker, read);
+  if (!require_of(requester, {rules, "s3:PutObjectTagging", copy.key}, nullptr).ok())
+    co_return false;
+  const AccessQuery read{source_rules, "s3:GetObjectTagging", copy.source_key,
+                         copy.source_version_id};
+  const Status allowed = co_await require(requester, read);
   co_return allowed.ok();
 }
 
-void hide_from(const Asker& asker, const rules::BucketRules& rules, Seen seen,
-               object::ObjectInfo& info) {
-  if (owns(asker, rules)) return;
+void redact_for(const Requester& requester, const rules::BucketRules& rules, Seen seen,
+                object::ObjectInfo& info) {
+  if (owns(requester, rules)) return;
   const object::Extras whole = info.extras;
   const auto hidden = [&](std::string_view action) {
-    Question question{rules, action, info.key};
+    AccessQuery question{rules, action, info.key};
     if (seen == Seen::kListedVersion) question.version = info.version_id;
-    const Result<access::Decision> decision = decide(asker, question, &whole);
+    const Result<access::Decision> decision = decide(requester, question, &whole);
     return !decision.ok() || !decision->allowed;
   };
   auto& metadata = info.attributes.user_metadata;

@@ -10,9 +10,9 @@
 
 namespace strata::wire {
 
-void ask_for_range(const std::string* range, const http::Fields& fields, object::GetRequest& get) {
+void apply_range(const std::string* range, const http::Headers& headers, object::GetRequest& get) {
   if (range != nullptr) get.range = object::parse_range(*range);
-  const std::string* const if_range = get.range ? fields.find("if-range") : nullptr;
+  const std::string* const if_range = get.range ? headers.find("if-range") : nullptr;
   if (if_range == nullptr) return;
   // An entity tag in quotes, or a date. A weak tag, and what is neither, never matches.
   object::IfRange& condition = get.if_range.emplace();
@@ -34,25 +34,25 @@ async::Task<void> translate_if_range(object::ObjectStore& store,
   etag = holds ? std::optional('"' + info->etag + '"') : std::nullopt;
 }
 
-front::Answer ranged_answer(object::OpenObject& open) {
+front::Response ranged_response(object::OpenObject& open) {
   const uint64_t size = open.info.size_bytes;
   const bool partial = open.partial && size > 0;
-  front::Answer answer = front::empty_answer(partial ? 206 : 200);
+  front::Response response = front::empty_response(partial ? 206 : 200);
   if (partial) {
-    answer.head.fields.add("content-range", "bytes " + std::to_string(open.first) + "-" +
-                                                std::to_string(open.first + open.length - 1) + "/" +
-                                                std::to_string(size));
+    response.head.headers.add("content-range", "bytes " + std::to_string(open.first) + "-" +
+                                                   std::to_string(open.first + open.length - 1) +
+                                                   "/" + std::to_string(size));
   }
-  answer.length = open.length;
-  answer.stream = std::move(open.body);
-  return answer;
+  response.length = open.length;
+  response.stream = std::move(open.body);
+  return response;
 }
 
-front::Answer no_such_range(const object::ObjectInfo& info, Error error) {
-  front::Answer answer;
-  answer.head.fields.add("content-range", "bytes */" + std::to_string(info.size_bytes));
-  answer.error = std::move(error);
-  return answer;
+front::Response no_such_range(const object::ObjectInfo& info, Error error) {
+  front::Response response;
+  response.head.headers.add("content-range", "bytes */" + std::to_string(info.size_bytes));
+  response.error = std::move(error);
+  return response;
 }
 
 }  // namespace strata::wire

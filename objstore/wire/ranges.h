@@ -4,13 +4,13 @@
 
 #include <string>
 
-#include "common/front/answer.h"
+#include "common/front/response.h"
 #include "objstore/object/object_store.h"
 
 namespace strata::wire {
 
 // Copies the range and If-Range into `get`. range: the header's value, or null if absent.
-void ask_for_range(const std::string* range, const http::Fields& fields, object::GetRequest& get);
+void apply_range(const std::string* range, const http::Headers& headers, object::GetRequest& get);
 
 // Translates the ETag in If-Range for an API whose ETags differ from the store's. The arguments
 // outlive the task.
@@ -19,9 +19,9 @@ void ask_for_range(const std::string* range, const http::Fields& fields, object:
     object::GetRequest& get);
 
 // 200, or 206 with Content-Range; takes the bytes out of `open`.
-[[nodiscard]] front::Answer ranged_answer(object::OpenObject& open);
+[[nodiscard]] front::Response ranged_response(object::OpenObject& open);
 
 // A 416 with the object's size, from which clients that read in ranges learn that it is empty.
-[[nodiscard]] front::Answer no_such_range(const object::ObjectInfo& info, Error error);
+[[nodiscard]] front::Response no_such_range(const object::ObjectInfo& info, Error error);
 
 }  // namespace strata::wire

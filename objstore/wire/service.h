@@ -38,7 +38,7 @@ struct Service {
   std::string region = "us-east-1";     // of new buckets, as S3 tells it
   encryption::KeyRing* keys = nullptr;  // null: only customers' keys encrypt
   MemoryAccount* memory = nullptr;      // for documents and listings; null: no limit
-  rules::KeyHabits key_habits{};
+  rules::KeyOptions key_options{};
   std::shared_ptr<rules::BucketRulesCache> rules =
       std::make_shared<rules::BucketRulesCache>(directory.owner_account());
   std::shared_ptr<rules::SettingsCache> settings = std::make_shared<rules::SettingsCache>();
@@ -50,8 +50,8 @@ struct Service {
   // arguments outlive the task.
   [[nodiscard]] async::Task<Status> check_now(const std::string& bucket, const std::string& key,
                                               const object::Conditions& conditions) const;
-  [[nodiscard]] rules::KeyPlace key_place() const {
-    return {keys, region, directory.owner_account(), key_habits};
+  [[nodiscard]] rules::KeyContext key_context() const {
+    return {keys, region, directory.owner_account(), key_options};
   }
   // An account as stored in records: empty for the server's owner account.
   [[nodiscard]] std::string owner_in_record(const std::string& account) const {

@@ -2,7 +2,7 @@
 #include "objstore/wire/storage_use.h"
 
 #include "common/base/parse.h"
-#include "common/http/under_way.h"
+#include "common/http/in_flight_request.h"
 
 namespace strata::wire {
 namespace {
@@ -24,20 +24,21 @@ constexpr std::pair<std::string_view, std::string_view> kClassWords[] = {
 
 }  // namespace
 
-void note_storage_use(const front::Request& request, const front::Answer& answer) noexcept {
+void record_storage_use(const front::Request& request, const front::Response& response) noexcept {
   using namespace std::string_view_literals;
-  if (answer.head.status >= 300) return;
+  if (response.head.status >= 300) return;
   const bool reads = request.head.method == "GET"sv;
   const std::string_view api = request.summary.api;
-  const std::string_view field = api == "gcs"     ? "x-goog-storage-class"sv
-                                 : api == "azure" ? "x-ms-access-tier"sv
-                                                  : "x-amz-storage-class"sv;
-  const std::string* const word = (reads ? answer.head.fields : request.head.fields).find(field);
+  const std::string_view header = api == "gcs"     ? "x-goog-storage-class"sv
+                                  : api == "azure" ? "x-ms-access-tier"sv
+                                                   : "x-amz-storage-class"sv;
+  const std::string* const word =
+      (reads ? response.head.headers : request.head.headers).find(header);
   if (word == nullptr) return;
   for (const auto& [known, stored] : kClassWords) {
     if (!ascii_iequals(*word, known)) continue;
-    const uint64_t bytes = reads ? answer.length.value_or(answer.body.size()) : 0;
-    http::UnderWay::note_storage(request.summary, {stored, bytes});
+    const uint64_t bytes = reads ? response.length.value_or(response.body.size()) : 0;
+    http::InFlightRequest::record_storage(request.summary, {stored, bytes});
     return;
   }
 }

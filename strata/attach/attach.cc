@@ -82,7 +82,7 @@ Result<Attached> attach_volume(io::FileSystem& files, const AttachRequest& given
   AttachJob job(files, request.data, request.volume);
   TRY(job.begin());
   TRY_ASSIGN(const nlohmann::json volume,
-             ask_server(request.data, "GET", "/v1/volumes/" + request.volume, ""));
+             call_server(request.data, "GET", "/v1/volumes/" + request.volume, ""));
   TRY(check_usable(volume));
   request.read_only = request.read_only || volume.value("read_only", false);
   if (request.read_only && !request.mkfs.empty()) {
@@ -174,7 +174,7 @@ Result<bool> detach_volume(io::FileSystem& files, const std::string& data,
   AttachJob job(files, data, volume);
   TRY(job.begin());
   if (!job.known()) return false;
-  const auto shown = ask_server(data, "GET", "/v1/volumes/" + volume, "");
+  const auto shown = call_server(data, "GET", "/v1/volumes/" + volume, "");
   // A server that is only busy still serves the device: that is no reason to force it away.
   if (!shown.ok() && shown.error().code != Code::kClosed && shown.error().code != Code::kNotFound) {
     return shown.error();

@@ -56,7 +56,7 @@ class AttachJob {
   [[nodiscard]] Status undo_ublk(bool force);
   // Whether the known attachment has a lease of the volume, as the server shows that.
   [[nodiscard]] bool connected(const nlohmann::json& shown) const;
-  [[nodiscard]] bool server_answers() const;
+  [[nodiscard]] bool server_responds() const;
   [[nodiscard]] Status release_device(const std::string& device, bool force);
   // The FUSE process exits when the server has released the volume.
   [[nodiscard]] Status wait_for_file_server();

@@ -10,7 +10,7 @@ namespace strata::roof {
 
 Result<std::string> choose_method(const std::string& wanted, std::string& why,
                                   std::string no_ublk) {
-  if (no_ublk.empty()) no_ublk = ublk_lacks();
+  if (no_ublk.empty()) no_ublk = missing_ublk_support();
   if (wanted == "ublk" || wanted == "auto") {
     if (no_ublk.empty()) {
       why = "the kernel's ublk is here";

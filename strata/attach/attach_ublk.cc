@@ -19,7 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 Result<nlohmann::json> served(const std::string& data) {
-  return ask_server(data, "GET", "/v1/ublk", "");
+  return call_server(data, "GET", "/v1/ublk", "");
 }
 
 Result<std::optional<exports::UblkRecord>> listed(io::FileSystem& files, const std::string& data,
@@ -33,7 +33,7 @@ Result<std::optional<exports::UblkRecord>> listed(io::FileSystem& files, const s
 
 }  // namespace
 
-std::string ublk_lacks() {
+std::string missing_ublk_support() {
   if (fs::exists(ublk::kControlPath)) return {};
   return "this kernel has no ublk (try: modprobe ublk_drv; Linux 6.0 or newer, Debian 12: "
          "linux-image-6.12-amd64)";
@@ -43,13 +43,13 @@ Result<std::string> connect_ublk(const std::string& data, const host::Attachment
                                  const UblkOptions& options, uint32_t sector_bytes,
                                  std::string& why) {
   TRY_ASSIGN(const nlohmann::json made,
-             ask_server(data, "POST", "/v1/ublk",
-                        codec::dump_json({{"volume", attachment.volume},
-                                          {"token", attachment.token},
-                                          {"read_only", attachment.read_only},
-                                          {"queues", options.queues},
-                                          {"sector_bytes", sector_bytes},
-                                          {"copy", options.copy}})));
+             call_server(data, "POST", "/v1/ublk",
+                         codec::dump_json({{"volume", attachment.volume},
+                                           {"token", attachment.token},
+                                           {"read_only", attachment.read_only},
+                                           {"queues", options.queues},
+                                           {"sector_bytes", sector_bytes},
+                                           {"copy", options.copy}})));
   why += made.value("zero_copy", false) ? "; zero copy" : "; data is copied";
   if (!made.value("recoverable", false)) why += "; the device ends with the server";
   return codec::json_string(made, "device");
@@ -57,14 +57,14 @@ Result<std::string> connect_ublk(const std::string& data, const host::Attachment
 
 Result<std::string> find_ublk(io::FileSystem& files, const std::string& data,
                               const std::string& volume) {
-  const Result<nlohmann::json> answer = served(data);
-  if (answer.ok()) {
-    for (const nlohmann::json& one : answer->value("devices", nlohmann::json::array())) {
+  const Result<nlohmann::json> response = served(data);
+  if (response.ok()) {
+    for (const nlohmann::json& one : response->value("devices", nlohmann::json::array())) {
       if (one.value("volume", "") == volume) return codec::json_string(one, "device");
     }
     return std::string();
   }
-  if (answer.error().code != Code::kClosed) return answer.error();
+  if (response.error().code != Code::kClosed) return response.error();
   TRY_ASSIGN(const auto record, listed(files, data, volume));
   if (!record) return std::string();
   TRY_ASSIGN(const auto driver, ublk::open_kernel_driver());
@@ -74,7 +74,7 @@ Result<std::string> find_ublk(io::FileSystem& files, const std::string& data,
 
 Status release_ublk(io::FileSystem& files, const std::string& data, const std::string& volume,
                     bool force) {
-  const Result<nlohmann::json> ended = ask_server(
+  const Result<nlohmann::json> ended = call_server(
       data, "POST", fmt::format("/v1/ublk/{}/end", volume), codec::dump_json({{"force", force}}));
   if (ended.ok() || ended.error().code == Code::kNotFound) return {};
   if (ended.error().code != Code::kClosed) return ended.error();

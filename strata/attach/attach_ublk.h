@@ -16,7 +16,7 @@ struct UblkOptions {
 };
 
 // What this kernel lacks for ublk; empty: nothing that can be seen from here.
-[[nodiscard]] std::string ublk_lacks();
+[[nodiscard]] std::string missing_ublk_support();
 
 // Has the data folder's server create the volume's device, and returns its path. Appends remarks
 // for the user to `why`.

@@ -93,14 +93,14 @@ Status AttachJob::undo_ublk(bool force) {
     return release_ublk(files_, data_, volume_, false);
   }
   // I/O on a device without a server blocks, and continues when the server is back.
-  if (const Status unused = host::check_unused(device, false); !unused.ok() && !server_answers()) {
+  if (const Status unused = host::check_unused(device, false); !unused.ok() && !server_responds()) {
     return Error(Code::kConflict,
                  fmt::format("{}. It waits for the server: start that, and it goes on",
                              unused.error().message));
   }
   // After a power cut the device is served, with errors. It cannot be flushed, and the kernel keeps
   // it while it is mounted.
-  const auto shown = ask_server(data_, "GET", "/v1/volumes/" + volume_, "");
+  const auto shown = call_server(data_, "GET", "/v1/volumes/" + volume_, "");
   if (shown.ok() && connected(*shown)) {
     for (const std::string& point : host::mounts_of(device)) TRY(unmount(point, false));
     TRY(host::check_unused(device, true));
@@ -117,8 +117,8 @@ Status AttachJob::undo_ublk(bool force) {
   return {};
 }
 
-bool AttachJob::server_answers() const {
-  return ask_server(data_, "GET", "/v1/status", "").ok();
+bool AttachJob::server_responds() const {
+  return call_server(data_, "GET", "/v1/status", "").ok();
 }
 
 Status AttachJob::release_device(const std::string& device, bool force) {
@@ -158,8 +158,8 @@ pid_t AttachJob::stopped_file_server() const {
 // Without a server there are none. While a disk that hangs holds their requests, the server gives
 // the volume to no other writer, so that is no reason to keep an attachment without a device.
 void AttachJob::end_connections() const {
-  (void)ask_server(data_, "POST", fmt::format("{}/end", kAttachmentsPath),
-                   codec::dump_json({{"volume", volume_}, {"token", known_->token}}));
+  (void)call_server(data_, "POST", fmt::format("{}/end", kAttachmentsPath),
+                    codec::dump_json({{"volume", volume_}, {"token", known_->token}}));
 }
 
 pid_t AttachJob::process_with_argument(const std::string& argument) {

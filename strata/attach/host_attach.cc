@@ -19,7 +19,7 @@ namespace fs = std::filesystem;
 constexpr std::chrono::seconds kAttachTime{55};  // clients wait for a minute
 
 // A separate process does the work, so that the programs it starts are not the server's children.
-Result<std::string> run_verb(const std::vector<std::string>& words) {
+Result<std::string> run_command(const std::vector<std::string>& words) {
   std::vector<std::string> command = {own_program(), "volume"};
   command.insert(command.end(), words.begin(), words.end());
   TRY_ASSIGN(const host::CommandOutput done, host::run_command(command, kAttachTime));
@@ -48,18 +48,18 @@ void name_device(const std::string& name, const std::string& device) {
 
 }  // namespace
 
-Result<std::string> attach_to_host(const HostAttachment& wish) {
-  std::vector<std::string> words = {"attach", wish.volume, "--json", "--data", wish.data};
-  if (wish.read_only) words.emplace_back("--read-only");
-  TRY_ASSIGN(const std::string said, run_verb(words));
-  TRY_ASSIGN(const nlohmann::json answer, codec::parse_json(said, codec::kJsonRequestBytesMax));
-  TRY_ASSIGN(std::string device, codec::json_string(answer, "device"));
-  name_device(wish.link, device);
+Result<std::string> attach_to_host(const HostAttachment& spec) {
+  std::vector<std::string> words = {"attach", spec.volume, "--json", "--data", spec.data};
+  if (spec.read_only) words.emplace_back("--read-only");
+  TRY_ASSIGN(const std::string said, run_command(words));
+  TRY_ASSIGN(const nlohmann::json response, codec::parse_json(said, codec::kJsonRequestBytesMax));
+  TRY_ASSIGN(std::string device, codec::json_string(response, "device"));
+  name_device(spec.link, device);
   return device;
 }
 
 Status detach_from_host(const HostAttachment& there) {
-  TRY(run_verb({"detach", there.volume, "--data", there.data}));
+  TRY(run_command({"detach", there.volume, "--data", there.data}));
   std::error_code ignored;
   fs::remove(link_path(there.link), ignored);
   return {};

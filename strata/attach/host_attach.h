@@ -18,7 +18,7 @@ struct HostAttachment {
 };
 
 // Returns the device's path, or IncorrectState with the command's error message.
-[[nodiscard]] Result<std::string> attach_to_host(const HostAttachment& wish);
+[[nodiscard]] Result<std::string> attach_to_host(const HostAttachment& spec);
 [[nodiscard]] Status detach_from_host(const HostAttachment& there);
 
 }  // namespace strata::roof

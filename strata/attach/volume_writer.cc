@@ -12,7 +12,7 @@ Result<std::string> writer_of(const std::string& data, const std::string& volume
   constexpr std::chrono::seconds kLeaveTime{2};
   Result<std::string> writer = std::string();
   const auto is_settled = [&] {
-    const auto shown = ask_server(data, "GET", "/v1/volumes/" + volume, "");
+    const auto shown = call_server(data, "GET", "/v1/volumes/" + volume, "");
     writer = shown.ok() ? Result<std::string>(shown->value("writer", "")) : shown.error();
     return !writer.ok() || writer->empty();
   };

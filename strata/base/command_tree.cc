@@ -8,7 +8,7 @@
 #include <array>
 #include <utility>
 
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 
 namespace strata::roof {
 namespace {
@@ -91,8 +91,8 @@ Command describe(const CLI::App& program) {
   return out;
 }
 
-std::optional<std::string> advise_on_verb(const Command& program,
-                                          const std::vector<std::string>& words) {
+std::optional<std::string> suggest_correction(const Command& program,
+                                              const std::vector<std::string>& words) {
   const Command* at = &program;
   std::string path = program.name;
   for (const std::string& word : words) {

@@ -33,7 +33,7 @@ struct Command {
 
 // If the words (without the program's name) contain an unknown command, action or option, returns
 // an error message that suggests the nearest match.
-[[nodiscard]] std::optional<std::string> advise_on_verb(const Command& program,
-                                                        const std::vector<std::string>& words);
+[[nodiscard]] std::optional<std::string> suggest_correction(const Command& program,
+                                                            const std::vector<std::string>& words);
 
 }  // namespace strata::roof

@@ -41,9 +41,9 @@ Code code_from_name(std::string_view name) {
 
 }  // namespace
 
-Result<nlohmann::json> ask_server(const std::string& data, std::string_view method,
-                                  std::string_view target, std::string_view body,
-                                  std::chrono::seconds timeout) {
+Result<nlohmann::json> call_server(const std::string& data, std::string_view method,
+                                   std::string_view target, std::string_view body,
+                                   std::chrono::seconds timeout) {
   const std::string socket = control_socket_path(data);
   const Result<http::ClientResponse> response =
       http::request_over_unix(socket, method, target, body, timeout);
@@ -56,28 +56,28 @@ Result<nlohmann::json> ask_server(const std::string& data, std::string_view meth
                              "STRATA_DATA, or its file with --config",
                              socket, response.error().message, data));
   }
-  TRY_ASSIGN(nlohmann::json answer, codec::parse_json(response->body, codec::kJsonBytesMax));
-  if (response->status < 300) return answer;
-  if (!answer.is_object() || !answer.contains("error")) {
+  TRY_ASSIGN(nlohmann::json reply, codec::parse_json(response->body, codec::kJsonBytesMax));
+  if (response->status < 300) return reply;
+  if (!reply.is_object() || !reply.contains("error")) {
     return Error(Code::kInternal, fmt::format("the server answered {} without saying why; its log "
                                               "may say more",
                                               response->status));
   }
-  TRY_ASSIGN(const std::string code, codec::json_string(answer["error"], "code"));
-  TRY_ASSIGN(std::string message, codec::json_string(answer["error"], "message"));
+  TRY_ASSIGN(const std::string code, codec::json_string(reply["error"], "code"));
+  TRY_ASSIGN(std::string message, codec::json_string(reply["error"], "message"));
   return Error(code_from_name(code), std::move(message));
 }
 
-ExitCode print_answer(const nlohmann::json& answer, Reader reader,
-                      const std::function<std::string(const nlohmann::json&)>& text) {
+ExitCode print_response(const nlohmann::json& reply, Reader reader,
+                        const std::function<std::string(const nlohmann::json&)>& text) {
   constexpr const char* kAdvice =
       "the server's answer is not understood: use the client of the server's own version";
-  if (!answer.is_object()) return report(Error(Code::kInternal, kAdvice));
+  if (!reply.is_object()) return report(Error(Code::kInternal, kAdvice));
   try {
     if (reader == Reader::kProgram) {
-      print_exact(text(answer));
+      print_exact(text(reply));
     } else {
-      print(text(shown_json(answer)));
+      print(text(shown_json(reply)));
     }
   } catch (const nlohmann::json::exception& error) {
     return report(Error(Code::kInternal, fmt::format("{} ({})", kAdvice, error.what())));

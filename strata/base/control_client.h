@@ -12,12 +12,12 @@
 
 namespace strata::roof {
 
-inline constexpr std::chrono::seconds kAnswerTimeout{60};
+inline constexpr std::chrono::seconds kResponseTimeout{60};
 
 // Calls the data folder's server. kClosed if none responds; other errors are the server's.
-[[nodiscard]] Result<nlohmann::json> ask_server(const std::string& data, std::string_view method,
-                                                std::string_view target, std::string_view body,
-                                                std::chrono::seconds timeout = kAnswerTimeout);
+[[nodiscard]] Result<nlohmann::json> call_server(const std::string& data, std::string_view method,
+                                                 std::string_view target, std::string_view body,
+                                                 std::chrono::seconds timeout = kResponseTimeout);
 
 // The audience of the output. Programs get text verbatim; for people, user-supplied text is escaped
 // (terminal.h).
@@ -25,8 +25,9 @@ enum class Reader { kPerson, kProgram };
 
 // Formats the response, which must be an object, with `text` and prints it. Catches nlohmann's type
 // errors.
-[[nodiscard]] ExitCode print_answer(const nlohmann::json& answer, Reader reader,
-                                    const std::function<std::string(const nlohmann::json&)>& text);
+[[nodiscard]] ExitCode print_response(
+    const nlohmann::json& response, Reader reader,
+    const std::function<std::string(const nlohmann::json&)>& text);
 
 // Prints "strata: message" to standard error and gives the exit status that fits.
 [[nodiscard]] ExitCode report(const Error& error);

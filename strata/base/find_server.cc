@@ -6,8 +6,8 @@
 
 #include "common/base/log.h"
 #include "common/io/posix_file_system.h"
+#include "strata/options/normalize.h"
 #include "strata/options/options.h"
-#include "strata/options/typed_values.h"
 
 namespace strata::roof {
 namespace {
@@ -18,24 +18,24 @@ constexpr const char* kServerFileVariable = "STRATA_SERVER_FILE";
 
 std::string path_in_variable(const char* name) {
   const char* const value = std::getenv(name);
-  return value == nullptr ? std::string() : usual_path(value);
+  return value == nullptr ? std::string() : normalize_path(value);
 }
 
 Result<std::string> data_folder_in(io::FileSystem& files, const std::string& config) {
   OptionValues values;
   TRY(read_config_file(files, config, values));
   const std::vector<std::string>& given = values.given("data");
-  std::string data = given.empty() ? kDefaultDataFolder : usual_path(given.front());
+  std::string data = given.empty() ? kDefaultDataFolder : normalize_path(given.front());
   if (data.starts_with('/') || files.info(data).ok()) return data;
   // A relative path was meant from where the server started, which is often beside the file.
-  std::string beside = io::join_path(io::parent_path(usual_path(config)), data);
+  std::string beside = io::join_path(io::parent_path(normalize_path(config)), data);
   return files.info(beside).ok() ? beside : data;
 }
 
 }  // namespace
 
 Result<std::string> find_data_folder(const std::string& data, const std::string& config) {
-  if (!data.empty()) return usual_path(data);
+  if (!data.empty()) return normalize_path(data);
   io::PosixFileSystem files;
   if (const std::string note = path_in_variable(kServerFileVariable); !note.empty()) {
     const Result<ByteVector> noted = io::read_file(files, note, kOptionBytesMax);
@@ -51,7 +51,7 @@ Result<std::string> find_data_folder(const std::string& data, const std::string&
   return std::string(kDefaultDataFolder);
 }
 
-void note_data_folder(const std::string& data) {
+void record_data_folder(const std::string& data) {
   const std::string note = path_in_variable(kServerFileVariable);
   if (note.empty()) return;
   io::PosixFileSystem files;

@@ -16,6 +16,6 @@ namespace strata::roof {
 
 // Writes the server's data folder into the file that STRATA_SERVER_FILE names, if it names one. The
 // container images set it, so that a health check finds a server whose command names its folder.
-void note_data_folder(const std::string& data);
+void record_data_folder(const std::string& data);
 
 }  // namespace strata::roof

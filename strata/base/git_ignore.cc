@@ -8,8 +8,8 @@
 #include <filesystem>
 
 #include "common/base/log.h"
-#include "common/base/typed.h"
-#include "common/io/set_aside.h"
+#include "common/base/user_input.h"
+#include "common/io/quarantine.h"
 
 namespace strata::roof {
 namespace {
@@ -60,7 +60,7 @@ std::vector<std::string> servers_patterns(const std::string& data,
 }
 
 bool is_servers(std::string name, const std::vector<std::string>& patterns) {
-  for (const std::string_view ending : {io::kTemporarySuffix, io::kSetAsideEnding}) {
+  for (const std::string_view ending : {io::kTemporarySuffix, io::kQuarantineSuffix}) {
     if (name.ends_with(ending)) name.resize(name.size() - ending.size());
   }
   return name == "lost+found" || std::ranges::any_of(patterns, [&name](const std::string& pattern) {
@@ -110,7 +110,7 @@ Status settle_ignore_file(io::FileSystem& files, const std::string& data,
 
 }  // namespace
 
-void keep_out_of_git(io::FileSystem& files, const std::string& data,
+void write_gitignore(io::FileSystem& files, const std::string& data,
                      const std::vector<std::string>& named) {
   const Status settled = settle_ignore_file(files, data, named);
   if (settled.ok()) return;

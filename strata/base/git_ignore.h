@@ -14,7 +14,7 @@ namespace strata::roof {
 // the folder are passed over.
 //
 // Never fails: the log warns if the file cannot be written, and of one that does not name the keys.
-void keep_out_of_git(io::FileSystem& files, const std::string& data,
+void write_gitignore(io::FileSystem& files, const std::string& data,
                      const std::vector<std::string>& named);
 
 }  // namespace strata::roof

@@ -51,7 +51,7 @@ Result<NbdAddress> NbdAddress::of_socket(std::string path) {
 }
 
 Result<NbdAddress> NbdAddress::find(const std::string& data) {
-  TRY_ASSIGN(const nlohmann::json status, ask_server(data, "GET", "/v1/status", ""));
+  TRY_ASSIGN(const nlohmann::json status, call_server(data, "GET", "/v1/status", ""));
   if (std::string socket = socket_of(status); !socket.empty()) return of_socket(std::move(socket));
   const nlohmann::json listeners = status.value("listeners", nlohmann::json::object());
   if (const std::string address = listeners.value("nbd", ""); !address.empty()) {

@@ -34,9 +34,9 @@ class ShortHelp final : public CLI::Formatter {
 
 }  // namespace
 
-void shorten_help(CLI::App& verb) {
-  verb.set_help_all_flag("--help-all", "Print this help message with every option and exit");
-  verb.formatter(std::make_shared<ShortHelp>());
+void shorten_help(CLI::App& command) {
+  command.set_help_all_flag("--help-all", "Print this help message with every option and exit");
+  command.formatter(std::make_shared<ShortHelp>());
 }
 
 }  // namespace strata::roof

@@ -11,6 +11,6 @@ namespace strata::roof {
 inline constexpr const char* kMoreOptions = "More options";
 
 // Gives the command --help-all.
-void shorten_help(CLI::App& verb);
+void shorten_help(CLI::App& command);
 
 }  // namespace strata::roof

@@ -9,13 +9,13 @@
 namespace strata::roof {
 
 nlohmann::json shown_json(const nlohmann::json& value) {
-  if (value.is_string()) return shown(value.get_ref<const std::string&>());
+  if (value.is_string()) return escape_text(value.get_ref<const std::string&>());
   nlohmann::json out = value;
   if (value.is_array()) {
     for (nlohmann::json& one : out) one = shown_json(one);
   } else if (value.is_object()) {
     out.clear();
-    for (const auto& [name, member] : value.items()) out[shown(name)] = shown_json(member);
+    for (const auto& [name, member] : value.items()) out[escape_text(name)] = shown_json(member);
   }
   return out;
 }
@@ -23,7 +23,7 @@ nlohmann::json shown_json(const nlohmann::json& value) {
 void print(std::string_view lines) {
   while (!lines.empty()) {
     const size_t end = lines.find('\n');
-    std::cout << shown(lines.substr(0, end));
+    std::cout << escape_text(lines.substr(0, end));
     if (end == std::string_view::npos) break;
     std::cout << '\n';
     lines.remove_prefix(end + 1);
@@ -36,15 +36,15 @@ void print_exact(std::string_view text) {
 }
 
 void print_note(std::string_view line) {
-  std::cerr << shown(line) << '\n';
+  std::cerr << escape_text(line) << '\n';
 }
 
 void print_error(std::string_view message) {
-  std::cerr << "strata: " << shown(message) << '\n';
+  std::cerr << "strata: " << escape_text(message) << '\n';
 }
 
 void print_progress(std::string_view line) {
-  if (isatty(STDERR_FILENO) != 0) std::cerr << '\r' << shown(line) << "   " << std::flush;
+  if (isatty(STDERR_FILENO) != 0) std::cerr << '\r' << escape_text(line) << "   " << std::flush;
 }
 
 void end_progress() {

@@ -2,7 +2,7 @@
 // other files here.
 //
 // Names, keys, paths and messages of the server are untrusted, so their line breaks and control
-// characters are escaped (common/base/shown.h). Output for programs is printed verbatim.
+// characters are escaped (common/base/escape.h). Output for programs is printed verbatim.
 #pragma once
 
 #include <fmt/format.h>
@@ -12,7 +12,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "common/base/shown.h"
+#include "common/base/escape.h"
 
 namespace strata::roof {
 
@@ -38,7 +38,7 @@ using InLine =
 template <typename T>
 [[nodiscard]] InLine<T> in_line(const T& value) {
   if constexpr (std::is_convertible_v<const T&, std::string_view>) {
-    return shown(value);
+    return escape_text(value);
   } else {
     return value;
   }

@@ -9,7 +9,7 @@
 
 #include "blockdev/host/attachment.h"
 #include "blockdev/volume/catalog.h"
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/io/posix_file_system.h"
 #include "strata/base/control_client.h"
 #include "strata/base/control_paths.h"
@@ -48,7 +48,7 @@ Result<AttachTarget> find_attach_target(const std::string& data, const std::stri
     return is_name.error().with_context(
         fmt::format("there is no file {}, and no such volume", path));
   }
-  if (const auto listed = ask_server(data, "GET", kVolumesPath, ""); listed.ok()) {
+  if (const auto listed = call_server(data, "GET", kVolumesPath, ""); listed.ok()) {
     for (const nlohmann::json& one : listed->value("volumes", nlohmann::json::array())) {
       names.insert(one.value("name", ""));
       const bool is_it = one.value("in_place", false) && one.value("image_path", "") == path;

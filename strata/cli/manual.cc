@@ -63,24 +63,24 @@ std::string section_of(const Command& action, const std::string& path) {
 
 }  // namespace
 
-Result<std::string> manual_page(const Command& program, const std::string& verb,
+Result<std::string> manual_page(const Command& program, const std::string& command,
                                 std::string_view version) {
-  const Command* const subject = verb.empty() ? &program : program.find(verb);
+  const Command* const subject = command.empty() ? &program : program.find(command);
   if (subject == nullptr)
-    return Error(Code::kNotFound, fmt::format("there is no command '{}'", verb));
-  const std::string path = verb.empty() ? program.name : program.name + " " + verb;
-  const std::string page = verb.empty() ? program.name : program.name + "-" + verb;
+    return Error(Code::kNotFound, fmt::format("there is no command '{}'", command));
+  const std::string path = command.empty() ? program.name : program.name + " " + command;
+  const std::string page = command.empty() ? program.name : program.name + "-" + command;
   std::string out = fmt::format(
       ".TH \"{}\" 1 \"\" \"{} {}\" \"User Commands\"\n.SH NAME\n{} \\- {}\n.SH SYNOPSIS\n{}", page,
       program.name, version, plain(page), plain(subject->help), synopsis(*subject, path));
   if (const std::string options = options_of(*subject); !options.empty()) {
     out += ".SH OPTIONS\n" + options;
   }
-  if (!subject->actions.empty()) out += verb.empty() ? ".SH VERBS\n" : ".SH ACTIONS\n";
+  if (!subject->actions.empty()) out += command.empty() ? ".SH VERBS\n" : ".SH ACTIONS\n";
   for (const Command& action : subject->actions) {
-    out += verb.empty() ? fmt::format(".TP\n.BR {}\\-{} (1)\n{}\n", plain(program.name),
-                                      plain(action.name), plain(action.help))
-                        : section_of(action, path + " " + action.name);
+    out += command.empty() ? fmt::format(".TP\n.BR {}\\-{} (1)\n{}\n", plain(program.name),
+                                         plain(action.name), plain(action.help))
+                           : section_of(action, path + " " + action.name);
   }
   if (!subject->footer.empty()) {
     out += fmt::format(".SH NOTES\n.nf\n{}\n.fi\n", plain(subject->footer));

@@ -10,7 +10,7 @@ namespace strata::roof {
 
 // In troff's man macros. `command`: one of the program's actions, or empty for the program itself.
 // kNotFound for an unknown command.
-[[nodiscard]] Result<std::string> manual_page(const Command& program, const std::string& verb,
+[[nodiscard]] Result<std::string> manual_page(const Command& program, const std::string& command,
                                               std::string_view version);
 
 }  // namespace strata::roof

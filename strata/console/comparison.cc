@@ -67,7 +67,7 @@ Status Comparison::start(bool quick) {
 void Comparison::stop() {
   const MutexLock lock(mutex_);
   stopped_ = stopped_ || program_.runs();
-  program_.ask_to_end();
+  program_.request_stop();
 }
 
 void Comparison::end() {

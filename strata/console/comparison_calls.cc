@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/codec/json.h"
-#include "strata/console/console_answer.h"
+#include "strata/console/console_response.h"
 
 namespace strata::roof {
 namespace {
@@ -33,8 +33,8 @@ std::string_view type_of_report_file(std::string_view name) {
   return "text/plain; charset=utf-8";
 }
 
-front::AnswerTask show_report(std::string_view path, Comparison& comparison,
-                              async::BlockingPool& pool) {
+front::ResponseTask show_report(std::string_view path, Comparison& comparison,
+                                async::BlockingPool& pool) {
   const std::string_view rest = path.substr(kReportsPath.size());
   const size_t slash = rest.find('/');
   const std::string id(rest.substr(0, slash));
@@ -42,9 +42,9 @@ front::AnswerTask show_report(std::string_view path, Comparison& comparison,
   if (file.empty()) file = "report.html";
   auto work = [&comparison, &id, &file] { return comparison.read(id, file); };
   CO_TRY_ASSIGN(std::string text, co_await pool.run(std::move(work)));
-  front::Answer answer = front::text_answer(200, type_of_report_file(file), std::move(text));
-  answer.head.fields.add("content-security-policy", kReportMayLoad);
-  co_return std::move(answer);
+  front::Response response = front::text_response(200, type_of_report_file(file), std::move(text));
+  response.head.headers.add("content-security-policy", kReportMayLoad);
+  co_return std::move(response);
 }
 
 Status start_as_asked(Comparison& comparison, const std::string& body) {
@@ -53,8 +53,8 @@ Status start_as_asked(Comparison& comparison, const std::string& body) {
   return comparison.start(quick);
 }
 
-front::AnswerTask steer(const front::Request& request, Comparison& comparison,
-                        async::BlockingPool& pool) {
+front::ResponseTask steer(const front::Request& request, Comparison& comparison,
+                          async::BlockingPool& pool) {
   CO_TRY_ASSIGN(const std::string body,
                 co_await http::read_all(request.body, codec::kJsonRequestBytesMax));
   auto work = [&]() -> Result<ComparisonState> {
@@ -63,13 +63,13 @@ front::AnswerTask steer(const front::Request& request, Comparison& comparison,
     return comparison.state();
   };
   CO_TRY_ASSIGN(const ComparisonState state, co_await pool.run(std::move(work)));
-  co_return json_answer(200, state_json(state));
+  co_return json_response(200, state_json(state));
 }
 
 }  // namespace
 
-front::AnswerTask answer_comparison(const front::Request& request, Comparison& comparison,
-                                    async::BlockingPool& pool) {
+front::ResponseTask handle_comparison(const front::Request& request, Comparison& comparison,
+                                      async::BlockingPool& pool) {
   const std::string_view path = request.head.path;
   return path.starts_with(kReportsPath) ? show_report(path, comparison, pool)
                                         : steer(request, comparison, pool);

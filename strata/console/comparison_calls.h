@@ -7,7 +7,7 @@
 #pragma once
 
 #include "common/async/blocking_pool.h"
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 #include "strata/console/comparison.h"
 
 namespace strata::roof {
@@ -15,8 +15,8 @@ namespace strata::roof {
 inline constexpr std::string_view kComparePath = "/console/compare";
 
 // All outlive the task.
-[[nodiscard]] front::AnswerTask answer_comparison(const front::Request& request,
-                                                  Comparison& comparison,
-                                                  async::BlockingPool& pool);
+[[nodiscard]] front::ResponseTask handle_comparison(const front::Request& request,
+                                                    Comparison& comparison,
+                                                    async::BlockingPool& pool);
 
 }  // namespace strata::roof

@@ -17,7 +17,7 @@ namespace {
 constexpr size_t kSaidBytesMax = 64 * kKiB;
 
 // The process's last message, without the program name in front.
-std::string last_words(std::string_view text) {
+std::string last_message(std::string_view text) {
   constexpr std::string_view kOwnName = "strata: ";
   while (text.ends_with('\n')) text.remove_suffix(1);
   std::string_view line = text.substr(text.rfind('\n') + 1);
@@ -37,53 +37,54 @@ Status check_image_volume(std::string_view name) {
 
 }  // namespace
 
-Result<ImageWish> read_image_wish(std::string_view json) {
+Result<ImageJobSpec> parse_image_job(std::string_view json) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(json, codec::kJsonRequestBytesMax));
-  ImageWish wish;
+  ImageJobSpec spec;
   TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   if (action != "import" && action != "export") {
     return Error(Code::kInvalidArgument, "an action is import or export");
   }
-  wish.is_export = action == "export";
-  TRY_ASSIGN(wish.volume, codec::json_string(request, "volume"));
-  TRY(check_image_volume(wish.volume));
-  TRY_ASSIGN(wish.place, codec::json_string(request, wish.is_export ? "file" : "source"));
-  const bool is_url = wish.place.starts_with("http://") || wish.place.starts_with("https://");
-  if (!wish.place.starts_with('/') && (wish.is_export || !is_url)) {
-    return Error(Code::kInvalidArgument, wish.is_export
+  spec.is_export = action == "export";
+  TRY_ASSIGN(spec.volume, codec::json_string(request, "volume"));
+  TRY(check_image_volume(spec.volume));
+  TRY_ASSIGN(spec.location, codec::json_string(request, spec.is_export ? "file" : "source"));
+  const bool is_url = spec.location.starts_with("http://") || spec.location.starts_with("https://");
+  if (!spec.location.starts_with('/') && (spec.is_export || !is_url)) {
+    return Error(Code::kInvalidArgument, spec.is_export
                                              ? "the path of a file begins with /"
                                              : "a source is a path that begins with /, or a URL");
   }
   if (request.contains("format")) {
-    TRY_ASSIGN(wish.format, codec::json_string(request, "format"));
+    TRY_ASSIGN(spec.format, codec::json_string(request, "format"));
   }
-  const bool only_read = !wish.is_export && (wish.format == "vhd" || wish.format == "vmdk");
-  if (!only_read && wish.format != "auto" && wish.format != "raw" && wish.format != "qcow2") {
+  const bool only_read = !spec.is_export && (spec.format == "vhd" || spec.format == "vmdk");
+  if (!only_read && spec.format != "auto" && spec.format != "raw" && spec.format != "qcow2") {
     return Error(Code::kInvalidArgument,
                  "a format is auto, raw or qcow2; of an import also vhd or vmdk");
   }
   if (request.contains("size_bytes")) {
-    TRY_ASSIGN(wish.size_bytes, codec::json_u64(request, "size_bytes"));
+    TRY_ASSIGN(spec.size_bytes, codec::json_u64(request, "size_bytes"));
   }
-  TRY_ASSIGN(wish.on_ceph, wants_ceph(request));
-  TRY_ASSIGN(wish.while_in_use, codec::json_flag(request, "while_in_use"));
-  return wish;
+  TRY_ASSIGN(spec.on_ceph, wants_ceph(request));
+  TRY_ASSIGN(spec.while_in_use, codec::json_flag(request, "while_in_use"));
+  return spec;
 }
 
-std::vector<std::string> ImageJobs::command(const ImageWish& wish) const {
-  std::vector<std::string> words = {own_program(), "volume",   wish.is_export ? "export" : "import",
-                                    wish.volume,   wish.place, "--format",
-                                    wish.format,   "--data",   data_};
-  if (wish.is_export && wish.while_in_use) words.emplace_back("--while-in-use");
-  if (!wish.is_export && wish.on_ceph) words.emplace_back("--on=ceph");
-  if (!wish.is_export && wish.size_bytes > 0) {
+std::vector<std::string> ImageJobs::command(const ImageJobSpec& spec) const {
+  std::vector<std::string> words = {
+      own_program(), "volume",      spec.is_export ? "export" : "import",
+      spec.volume,   spec.location, "--format",
+      spec.format,   "--data",      data_};
+  if (spec.is_export && spec.while_in_use) words.emplace_back("--while-in-use");
+  if (!spec.is_export && spec.on_ceph) words.emplace_back("--on=ceph");
+  if (!spec.is_export && spec.size_bytes > 0) {
     words.emplace_back("--size");
-    words.push_back(std::to_string(wish.size_bytes));
+    words.push_back(std::to_string(spec.size_bytes));
   }
   return words;
 }
 
-Status ImageJobs::start(uint64_t number, ImageWish wish) {
+Status ImageJobs::start(uint64_t number, ImageJobSpec spec) {
   const MutexLock lock(mutex_);
   for (Running& one : jobs_) look_at(one);
   const auto running =
@@ -91,16 +92,16 @@ Status ImageJobs::start(uint64_t number, ImageWish wish) {
   if (static_cast<size_t>(running) >= kRunningMax) {
     return Error(Code::kBusy, fmt::format("{} images are being copied; wait for one", running));
   }
-  if (!wish.is_export && wish.total_bytes == 0) {
-    const Result<io::FileInfo> source = files_.info(wish.place);
-    if (source.ok()) wish.total_bytes = source->size_bytes;
+  if (!spec.is_export && spec.total_bytes == 0) {
+    const Result<io::FileInfo> source = files_.info(spec.location);
+    if (source.ok()) spec.total_bytes = source->size_bytes;
   }
   Running next;
   next.job.number = number;
   next.log = io::join_path(data_, fmt::format("image-job-{}.log", next.job.number));
   (void)files_.remove_file(next.log);  // of a server that was killed
-  TRY_ASSIGN(next.program, host::ChildProgram::start(command(wish), next.log));
-  next.job.wish = std::move(wish);
+  TRY_ASSIGN(next.program, host::ChildProgram::start(command(spec), next.log));
+  next.job.spec = std::move(spec);
   jobs_.push_front(std::move(next));
   if (jobs_.size() > sessions::JobList::kKeptMax && jobs_.back().job.ended) jobs_.pop_back();
   return {};
@@ -111,16 +112,16 @@ void ImageJobs::look_at(Running& one) {
   const std::optional<int> status = one.program.status();
   if (!status) {
     one.job.done_bytes = one.program.bytes_written();
-    if (one.job.wish.total_bytes > 0) {
-      one.job.done_bytes = std::min(one.job.done_bytes, one.job.wish.total_bytes);
+    if (one.job.spec.total_bytes > 0) {
+      one.job.done_bytes = std::min(one.job.done_bytes, one.job.spec.total_bytes);
     }
     return;
   }
   one.job.ended = true;
   one.job.failed = *status != 0;
-  if (!one.job.failed) one.job.done_bytes = one.job.wish.total_bytes;
+  if (!one.job.failed) one.job.done_bytes = one.job.spec.total_bytes;
   const Result<ByteVector> said = io::read_file(files_, one.log, kSaidBytesMax);
-  if (said.ok()) one.job.message = last_words(as_text(*said));
+  if (said.ok()) one.job.message = last_message(as_text(*said));
   // It was killed, or the disk had no space for its message.
   if (one.job.failed && one.job.message.empty()) {
     one.job.message = fmt::format("the copy ended with status {}", *status);
@@ -137,21 +138,21 @@ std::vector<sessions::Job> ImageJobs::list() {
     out.push_back({job.number,
                    job.ended ? sessions::JobState::kEnded : sessions::JobState::kRunning,
                    codec::dump_json({{"job", job.number},
-                                     {"what", job.wish.is_export ? "Export" : "Import"},
-                                     {"volume", job.wish.volume},
+                                     {"what", job.spec.is_export ? "Export" : "Import"},
+                                     {"volume", job.spec.volume},
                                      {"ended", job.ended},
                                      {"failed", job.failed},
                                      {"message", job.message},
                                      {"done_bytes", job.done_bytes},
-                                     {"total_bytes", job.wish.total_bytes}})});
+                                     {"total_bytes", job.spec.total_bytes}})});
   }
   return out;
 }
 
-Status ImageJobs::import_now(const ImageWish& wish) const {
-  TRY_ASSIGN(const host::CommandOutput done, host::run_command(command(wish), host::kCopyTime));
+Status ImageJobs::import_now(const ImageJobSpec& spec) const {
+  TRY_ASSIGN(const host::CommandOutput done, host::run_command(command(spec), host::kCopyTime));
   if (done.status == 0) return {};
-  return Error(Code::kInvalidArgument, last_words(done.errors));
+  return Error(Code::kInvalidArgument, last_message(done.errors));
 }
 
 void ImageJobs::stop() {

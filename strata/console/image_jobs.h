@@ -16,10 +16,10 @@
 
 namespace strata::roof {
 
-struct ImageWish {
+struct ImageJobSpec {
   bool is_export = false;
   std::string volume;
-  std::string place;  // a file of the server's, absolute; an import may also come from a URL
+  std::string location;  // a file of the server's, absolute; an import may also come from a URL
   std::string format = "auto";
   bool while_in_use = false;
   bool on_ceph = false;      // an imported volume
@@ -28,11 +28,11 @@ struct ImageWish {
 };
 // {"action": "import", "volume", "source", "format", "on"} or {"action": "export", "volume",
 // "file", "format", "while_in_use"}; kInvalidArgument says what is wrong.
-[[nodiscard]] Result<ImageWish> read_image_wish(std::string_view json);
+[[nodiscard]] Result<ImageJobSpec> parse_image_job(std::string_view json);
 
 struct ImageJob {
   uint64_t number = 0;
-  ImageWish wish;
+  ImageJobSpec spec;
   bool ended = false;
   bool failed = false;
   std::string message;  // the last message of its process
@@ -47,11 +47,11 @@ class ImageJobs {
   ImageJobs(io::FileSystem& files, std::string data) : files_(files), data_(std::move(data)) {}
 
   // kBusy while kRunningMax jobs are running.
-  [[nodiscard]] Status start(uint64_t number, ImageWish wish);
+  [[nodiscard]] Status start(uint64_t number, ImageJobSpec spec);
   // Each with its JSON for the page.
   [[nodiscard]] std::vector<sessions::Job> list();
   // Runs an import and waits for it.
-  [[nodiscard]] Status import_now(const ImageWish& wish) const;
+  [[nodiscard]] Status import_now(const ImageJobSpec& spec) const;
   void stop();
 
  private:
@@ -60,7 +60,7 @@ class ImageJobs {
     host::ChildProgram program;
     std::string log;
   };
-  [[nodiscard]] std::vector<std::string> command(const ImageWish& wish) const;
+  [[nodiscard]] std::vector<std::string> command(const ImageJobSpec& spec) const;
   void look_at(Running& one) REQUIRES(mutex_);
 
   io::FileSystem& files_;

@@ -22,24 +22,24 @@ std::string_view page_type(std::string_view name) {
 
 }  // namespace
 
-front::Answer Page::answer(std::string_view path) const {
-  front::Answer out;
+front::Response Page::handle(std::string_view path) const {
+  front::Response out;
   const bool front = path == "/";
   if (path.starts_with(kFolder)) path.remove_prefix(kFolder.size());
   const auto file = std::ranges::find(files_, front ? "index.html" : path, &PageFile::name);
-  out.head.fields.add("referrer-policy", "no-referrer");
-  out.head.fields.add("content-security-policy", std::string(kMayLoad));
+  out.head.headers.add("referrer-policy", "no-referrer");
+  out.head.headers.add("content-security-policy", std::string(kMayLoad));
   if (file == files_.end()) {
     out.head.status = 404;
-    out.head.fields.add("content-type", "text/plain; charset=utf-8");
+    out.head.headers.add("content-type", "text/plain; charset=utf-8");
     out.body = front ? std::string(page_missing()) + "\n" : "not found\n";
     return out;
   }
-  out.head.fields.add("content-type", std::string(page_type(file->name)));
-  out.head.fields.add("content-encoding", "gzip");
+  out.head.headers.add("content-type", std::string(page_type(file->name)));
+  out.head.headers.add("content-encoding", "gzip");
   // The names of all others change with their content.
-  out.head.fields.add("cache-control",
-                      file->name == "index.html" ? "no-cache" : "max-age=31536000, immutable");
+  out.head.headers.add("cache-control",
+                       file->name == "index.html" ? "no-cache" : "max-age=31536000, immutable");
   out.body = file->gzip;
   return out;
 }

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/front/answer.h"
+#include "common/front/response.h"
 #include "strata/console/page_files.h"
 
 namespace strata::roof {
@@ -15,7 +15,7 @@ class Page {
  public:
   explicit Page(std::vector<PageFile> files = page_files()) : files_(std::move(files)) {}
   // path: "/", or "/console/NAME"; 404 for what is not there.
-  [[nodiscard]] front::Answer answer(std::string_view path) const;
+  [[nodiscard]] front::Response handle(std::string_view path) const;
 
  private:
   std::vector<PageFile> files_;

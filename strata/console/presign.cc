@@ -15,13 +15,13 @@ constexpr uint64_t kLinkSecondsMax = uint64_t{7} * 24 * 3600;
 
 }  // namespace
 
-Result<LinkWish> read_link_wish(std::string_view json) {
+Result<PresignSpec> parse_presign_spec(std::string_view json) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(json, codec::kJsonRequestBytesMax));
-  LinkWish wish;
+  PresignSpec spec;
   if (request.contains("method")) {
-    TRY_ASSIGN(wish.method, codec::json_string(request, "method"));
+    TRY_ASSIGN(spec.method, codec::json_string(request, "method"));
   }
-  if (wish.method != "GET" && wish.method != "PUT" && wish.method != "HEAD") {
+  if (spec.method != "GET" && spec.method != "PUT" && spec.method != "HEAD") {
     return Error(Code::kInvalidArgument, "a link is for GET, HEAD or PUT");
   }
   TRY_ASSIGN(const std::string bucket, codec::json_string(request, "bucket"));
@@ -29,31 +29,31 @@ Result<LinkWish> read_link_wish(std::string_view json) {
   if (bucket.empty() || key.empty()) {
     return Error(Code::kInvalidArgument, "a link needs a bucket and a key");
   }
-  wish.path = fmt::format("/{}/{}", codec::uri_encode(bucket, true), codec::uri_encode(key, false));
+  spec.path = fmt::format("/{}/{}", codec::uri_encode(bucket, true), codec::uri_encode(key, false));
   if (request.contains("version") && !request["version"].is_null()) {
     TRY_ASSIGN(const std::string version, codec::json_string(request, "version"));
-    if (!version.empty()) wish.query = "versionId=" + codec::uri_encode(version, true);
+    if (!version.empty()) spec.query = "versionId=" + codec::uri_encode(version, true);
   }
   if (request.contains("seconds")) {
     TRY_ASSIGN(const uint64_t seconds, codec::json_u64(request, "seconds"));
     if (seconds == 0 || seconds > kLinkSecondsMax) {
       return Error(Code::kInvalidArgument, "a link is valid for 1 second to 7 days");
     }
-    wish.validity = std::chrono::seconds(seconds);
+    spec.validity = std::chrono::seconds(seconds);
   }
-  return wish;
+  return spec;
 }
 
-Result<std::string> presigned_link(const LinkWish& wish, const std::string& base,
+Result<std::string> presigned_link(const PresignSpec& spec, const std::string& base,
                                    const sigv4::Keys& keys, std::string_view region,
                                    sigv4::Time now) {
-  const sigv4::ClientRequest request{.method = wish.method,
-                                     .path = wish.path,
-                                     .query = wish.query,
+  const sigv4::ClientRequest request{.method = spec.method,
+                                     .path = spec.path,
+                                     .query = spec.query,
                                      .headers = {{"host", base.substr(base.find("//") + 2)}}};
   TRY_ASSIGN(const std::string query,
-             sigv4::presign_query(request, keys, region, now, wish.validity));
-  return fmt::format("{}{}?{}", base, wish.path, query);
+             sigv4::presign_query(request, keys, region, now, spec.validity));
+  return fmt::format("{}{}?{}", base, spec.path, query);
 }
 
 }  // namespace strata::roof

@@ -8,17 +8,17 @@
 
 namespace strata::roof {
 
-struct LinkWish {
+struct PresignSpec {
   std::string method = "GET";
   std::string path;   // encoded
   std::string query;  // encoded
   std::chrono::seconds validity{3600};
 };
 // {"method", "bucket", "key", "version", "seconds"}; kInvalidArgument says what is wrong.
-[[nodiscard]] Result<LinkWish> read_link_wish(std::string_view json);
+[[nodiscard]] Result<PresignSpec> parse_presign_spec(std::string_view json);
 
 // base: "http://HOST:PORT", where clients reach S3.
-[[nodiscard]] Result<std::string> presigned_link(const LinkWish& wish, const std::string& base,
+[[nodiscard]] Result<std::string> presigned_link(const PresignSpec& spec, const std::string& base,
                                                  const sigv4::Keys& keys, std::string_view region,
                                                  sigv4::Time now);
 

@@ -51,8 +51,8 @@ Result<S3Target> read_s3_target(std::string_view query) {
   return target;
 }
 
-http::Fields fields_for_s3(const http::Fields& from_browser) {
-  http::Fields out;
+http::Headers headers_for_s3(const http::Headers& from_browser) {
+  http::Headers out;
   for (const auto& [name, value] : from_browser.all()) {
     const bool of_s3 =
         name.starts_with("x-amz-") && std::ranges::find(kSigning, name) == kSigning.end();
@@ -67,18 +67,18 @@ std::string attachment_named(std::string_view decoded_path) {
   return "attachment; filename*=UTF-8''" + codec::uri_encode(name, true);
 }
 
-void make_harmless(const S3Target& target, std::string_view method, http::ResponseHead& head) {
-  head.fields.set("x-content-type-options", "nosniff");
-  head.fields.set("content-security-policy", std::string(kObjectMayLoad));
-  head.fields.set("referrer-policy", "no-referrer");
+void sanitize_response(const S3Target& target, std::string_view method, http::ResponseHead& head) {
+  head.headers.set("x-content-type-options", "nosniff");
+  head.headers.set("content-security-policy", std::string(kObjectMayLoad));
+  head.headers.set("referrer-policy", "no-referrer");
   // HEAD reports the stored headers.
   if (method != "GET") return;
-  const std::string_view given = head.fields.get("content-disposition");
+  const std::string_view given = head.headers.get("content-disposition");
   if (given.starts_with("attachment")) return;
   const bool asked = target.query.find(kInlineParameter) != std::string::npos;
-  if (asked && may_be_shown(head.fields.get("content-type"))) return;
+  if (asked && may_be_shown(head.headers.get("content-type"))) return;
   const auto path = codec::uri_decode(target.path);
-  head.fields.set("content-disposition", attachment_named(path ? *path : std::string()));
+  head.headers.set("content-disposition", attachment_named(path ? *path : std::string()));
 }
 
 }  // namespace strata::roof

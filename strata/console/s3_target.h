@@ -20,12 +20,12 @@ struct S3Target {
 [[nodiscard]] Result<S3Target> read_s3_target(std::string_view query);
 
 // The headers to forward to S3: all but signature headers and those that browsers add.
-[[nodiscard]] http::Fields fields_for_s3(const http::Fields& from_browser);
+[[nodiscard]] http::Headers headers_for_s3(const http::Headers& from_browser);
 
 // Objects are untrusted content on the console's origin, so their scripts must not run. Only
 // images, video, audio, PDF and plain text are displayed, and only on request
 // (response-content-disposition=inline). Everything else is downloaded.
-void make_harmless(const S3Target& target, std::string_view method, http::ResponseHead& head);
+void sanitize_response(const S3Target& target, std::string_view method, http::ResponseHead& head);
 
 // "attachment" with the last part of the path as the file's name (RFC 6266).
 [[nodiscard]] std::string attachment_named(std::string_view decoded_path);

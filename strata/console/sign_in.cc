@@ -8,7 +8,7 @@
 #include "common/base/log.h"
 #include "common/codec/json.h"
 #include "common/codec/xml.h"
-#include "strata/console/console_answer.h"
+#include "strata/console/console_response.h"
 #include "strata/console/web_origin.h"
 
 namespace strata::roof {
@@ -19,7 +19,7 @@ constexpr const char* kWhoAmI = "Action=GetCallerIdentity&Version=2011-06-15";
 // Marks a request as background polling by an open page.
 constexpr std::string_view kOnlyNews = "news";
 
-std::string session_field(const http::RequestHead& request, std::string_view token) {
+std::string session_header(const http::RequestHead& request, std::string_view token) {
   const bool secure = http::address_of_request(request).starts_with("https:");
   return fmt::format("{}={}; Path=/; HttpOnly; SameSite=Strict{}{}", session_cookie(request), token,
                      secure ? "; Secure" : "", token.empty() ? "; Max-Age=0" : "");
@@ -43,42 +43,42 @@ Result<sigv4::Keys> read_sign_in(std::string_view json) {
 
 async::Task<Result<std::shared_ptr<const SignedIn>>> SignIn::who(const http::RequestHead& request) {
   return sessions_.find(session_token(request, shared_),
-                        request.fields.get(kConsoleField) != kOnlyNews);
+                        request.headers.get(kConsoleHeader) != kOnlyNews);
 }
 
-front::Answer SignIn::tell(const SignedIn& who, const http::RequestHead& head) const {
-  return json_answer(200, {{"user", who.user},
-                           {"account", who.account},
-                           {"root", who.is_root()},
-                           {"administrator", is_administrator(who, head)}});
+front::Response SignIn::session_response(const SignedIn& who, const http::RequestHead& head) const {
+  return json_response(200, {{"user", who.user},
+                             {"account", who.account},
+                             {"root", who.is_root()},
+                             {"administrator", is_administrator(who, head)}});
 }
 
-front::AnswerTask SignIn::answer(const front::Request& request) {
+front::ResponseTask SignIn::handle(const front::Request& request) {
   const http::RequestHead& head = request.head;
   if (head.method == "POST") {
-    Result<front::Answer> answer = co_await sign_in(request);
-    co_return std::move(answer);
+    Result<front::Response> response = co_await sign_in(request);
+    co_return std::move(response);
   }
   if (head.method == "DELETE") {
     const std::string token = session_token(head, shared_);
     CO_TRY(co_await sessions_.close(token));
-    front::Answer answer = json_answer(200, nlohmann::json::object());
-    answer.head.fields.add("set-cookie", session_field(head, ""));
-    co_return std::move(answer);
+    front::Response response = json_response(200, nlohmann::json::object());
+    response.head.headers.add("set-cookie", session_header(head, ""));
+    co_return std::move(response);
   }
   CO_TRY_ASSIGN(const std::shared_ptr<const SignedIn> known, co_await who(head));
   if (!known) co_return Error(Code::kUnauthenticated, kSignedOutReason, "nobody is signed in");
-  co_return tell(*known, head);
+  co_return session_response(*known, head);
 }
 
 async::Task<Result<SignedIn>> SignIn::identify(const front::Request& request,
                                                sigv4::Keys keys) const {
-  const OwnCall call{.method = "POST", .body = kWhoAmI, .service = "sts"};
-  CO_TRY_ASSIGN(const front::Answer answer, co_await calls_.ask(request, keys, call));
-  if (answer.head.status != 200) {
+  const InternalCall call{.method = "POST", .body = kWhoAmI, .service = "sts"};
+  CO_TRY_ASSIGN(const front::Response response, co_await calls_.ask(request, keys, call));
+  if (response.head.status != 200) {
     co_return Error(Code::kPermissionDenied, "the access key or its secret is wrong");
   }
-  CO_TRY_ASSIGN(const codec::XmlElement xml, codec::parse_xml(answer.body));
+  CO_TRY_ASSIGN(const codec::XmlElement xml, codec::parse_xml(response.body));
   const codec::XmlElement* const result = xml.child("GetCallerIdentityResult");
   if (result == nullptr) co_return Error(Code::kInternal, "the server does not say who that is");
   SignedIn who;
@@ -89,18 +89,18 @@ async::Task<Result<SignedIn>> SignIn::identify(const front::Request& request,
   co_return std::move(who);
 }
 
-front::AnswerTask SignIn::sign_in(const front::Request& request) {
+front::ResponseTask SignIn::sign_in(const front::Request& request) {
   const std::string& address = request.head.client;
   CO_TRY_ASSIGN(const std::string body, co_await http::read_all(request.body, kSignInBytesMax));
-  const async::KeyMutex::Guard turn = co_await tries_.turn_of(address);
-  CO_TRY_ASSIGN(const std::chrono::seconds wait, co_await tries_.wait_of(address));
+  const async::KeyMutex::Guard turn = co_await tries_.lock_address(address);
+  CO_TRY_ASSIGN(const std::chrono::seconds wait, co_await tries_.delay_for(address));
   if (wait.count() > 0) {
-    front::Answer answer;
-    answer.head.fields.add("retry-after", std::to_string(wait.count()));
-    answer.error = Error(
+    front::Response response;
+    response.head.headers.add("retry-after", std::to_string(wait.count()));
+    response.error = Error(
         Code::kBusy, kTooManyTriesReason,
         fmt::format("too many wrong secrets came from here: try again in {} s", wait.count()));
-    co_return std::move(answer);
+    co_return std::move(response);
   }
   CO_TRY_ASSIGN(sigv4::Keys keys, read_sign_in(body));
   const std::string access_key = keys.access_key;
@@ -113,9 +113,9 @@ front::AnswerTask SignIn::sign_in(const front::Request& request) {
   CO_TRY(co_await tries_.succeeded(address));
   CO_TRY_ASSIGN(const std::string token, co_await sessions_.open(*who));
   log::info("console.signed_in", {{"peer", address}, {"who", who->arn}});
-  front::Answer answer = tell(*who, request.head);
-  answer.head.fields.add("set-cookie", session_field(request.head, token));
-  co_return std::move(answer);
+  front::Response response = session_response(*who, request.head);
+  response.head.headers.add("set-cookie", session_header(request.head, token));
+  co_return std::move(response);
 }
 
 }  // namespace strata::roof

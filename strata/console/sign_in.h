@@ -14,7 +14,7 @@
 
 #include "common/http/server.h"
 #include "objstore/sessions/sessions.h"
-#include "objstore/sessions/sign_in_tries.h"
+#include "objstore/sessions/sign_in_throttle.h"
 #include "strata/console/signed_calls.h"
 
 namespace strata::roof {
@@ -22,18 +22,18 @@ namespace strata::roof {
 using sessions::SignedIn;
 
 // Whether the key may administer the server. Must not block.
-using Administers =
+using AdminCheck =
     std::function<bool(const std::string& access_key, const http::RequestHead& head)>;
 
 class SignIn {
  public:
   // calls outlives this; the next three as for Sessions.
-  SignIn(const SignedCalls& calls, sessions::Board& board, RandomSource& random, std::string secret,
-         Administers administers)
+  SignIn(const SignedCalls& calls, sessions::KeyValueStore& kv_store, RandomSource& random,
+         std::string secret, AdminCheck administers)
       : calls_(calls),
-        shared_(board.is_shared()),
-        sessions_(board, random, std::move(secret)),
-        tries_(board),
+        shared_(kv_store.is_shared()),
+        sessions_(kv_store, random, std::move(secret)),
+        tries_(kv_store),
         administers_(std::move(administers)) {}
 
   // The user of the request's session cookie, or null.
@@ -43,20 +43,21 @@ class SignIn {
     return administers_(who.keys.access_key, head);
   }
   // The request outlives the task.
-  [[nodiscard]] front::AnswerTask answer(const front::Request& request);
+  [[nodiscard]] front::ResponseTask handle(const front::Request& request);
 
  private:
-  [[nodiscard]] front::AnswerTask sign_in(const front::Request& request);
+  [[nodiscard]] front::ResponseTask sign_in(const front::Request& request);
   // Resolves the keys to an identity by calling this server; kPermissionDenied if they are invalid.
   [[nodiscard]] async::Task<Result<SignedIn>> identify(const front::Request& request,
                                                        sigv4::Keys keys) const;
-  [[nodiscard]] front::Answer tell(const SignedIn& who, const http::RequestHead& head) const;
+  [[nodiscard]] front::Response session_response(const SignedIn& who,
+                                                 const http::RequestHead& head) const;
 
   const SignedCalls& calls_;
   const bool shared_;  // with other servers, which may have other ports
   sessions::Sessions sessions_;
-  sessions::SignInTries tries_;
-  const Administers administers_;
+  sessions::SignInThrottle tries_;
+  const AdminCheck administers_;
 };
 
 // The keys of the JSON above; kInvalidArgument says what is wrong.

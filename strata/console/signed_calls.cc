@@ -4,7 +4,7 @@
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
 #include "common/front/parameters.h"
-#include "strata/console/console_answer.h"
+#include "strata/console/console_response.h"
 #include "strata/console/s3_target.h"
 
 namespace strata::roof {
@@ -16,10 +16,10 @@ constexpr std::string_view kFormType = "application/x-www-form-urlencoded; chars
 }  // namespace
 
 Result<http::RequestHead> SignedCalls::signed_head(const http::RequestHead& outer,
-                                                   const OwnCall& call, http::Fields fields,
+                                                   const InternalCall& call, http::Headers headers,
                                                    const sigv4::Keys& keys) const {
   sigv4::ClientRequest request{
-      .method = call.method, .path = call.path, .query = call.query, .headers = fields.all()};
+      .method = call.method, .path = call.path, .query = call.query, .headers = headers.all()};
   request.headers.emplace_back("host", kOwnHost);
   const auto now = std::chrono::floor<std::chrono::seconds>(clock_.wall_now());
   const std::string payload = call.service == "s3"
@@ -29,48 +29,49 @@ Result<http::RequestHead> SignedCalls::signed_head(const http::RequestHead& oute
   http::RequestHead head;
   head.method = call.method;
   head.set_target(call.query.empty() ? call.path : call.path + "?" + call.query);
-  head.take_sender_of(outer);
-  for (auto& [name, value] : request.headers) head.fields.add(std::move(name), std::move(value));
+  head.copy_client_from(outer);
+  for (auto& [name, value] : request.headers) head.headers.add(std::move(name), std::move(value));
   return head;
 }
 
-front::AnswerTask SignedCalls::pass(front::Request& outer, const sigv4::Keys& keys) const {
+front::ResponseTask SignedCalls::pass(front::Request& outer, const sigv4::Keys& keys) const {
   const http::RequestHead& from = outer.head;
   const Result<S3Target> target = read_s3_target(from.query);
   if (!target.ok()) {
     co_return Error(Code::kInvalidArgument, kInvalidRequestReason, target.error().message);
   }
-  const OwnCall call{.method = from.method, .path = target->path, .query = target->query};
-  CO_TRY_ASSIGN(http::RequestHead head, signed_head(from, call, fields_for_s3(from.fields), keys));
+  const InternalCall call{.method = from.method, .path = target->path, .query = target->query};
+  CO_TRY_ASSIGN(http::RequestHead head,
+                signed_head(from, call, headers_for_s3(from.headers), keys));
   // A user of one bucket must find it on the first screen.
-  if (call.path == "/") head.fields.add("x-strata-list-buckets", "usable");
+  if (call.path == "/") head.headers.add("x-strata-list-buckets", "usable");
   head.content_length = from.content_length;
   head.chunked = from.chunked;
   head.expect_continue = from.expect_continue;
-  if (from.content_length) head.fields.add("content-length", std::to_string(*from.content_length));
-  front::Answer answer = co_await s3_.answer_within(outer, head, outer.body, outer.summary);
-  make_harmless(*target, from.method, answer.head);
-  co_return std::move(answer);
+  if (from.content_length) head.headers.add("content-length", std::to_string(*from.content_length));
+  front::Response response = co_await s3_.handle_nested(outer, head, outer.body, outer.summary);
+  sanitize_response(*target, from.method, response.head);
+  co_return std::move(response);
 }
 
-front::AnswerTask SignedCalls::pass_form(front::Request& outer, const sigv4::Keys& keys) const {
-  OwnCall call{.method = "POST", .service = "iam"};
+front::ResponseTask SignedCalls::pass_form(front::Request& outer, const sigv4::Keys& keys) const {
+  InternalCall call{.method = "POST", .service = "iam"};
   CO_TRY_ASSIGN(call.body, co_await http::read_all(outer.body, front::kFormBytesMax));
-  Result<front::Answer> answer = co_await ask(outer, keys, call, &outer.summary);
-  co_return std::move(answer);
+  Result<front::Response> response = co_await ask(outer, keys, call, &outer.summary);
+  co_return std::move(response);
 }
 
-front::AnswerTask SignedCalls::ask(const front::Request& outer, const sigv4::Keys& keys,
-                                   const OwnCall& call, http::Summary* summary) const {
-  http::Fields fields;
-  if (call.service != "s3") fields.add("content-type", std::string(kFormType));
-  CO_TRY_ASSIGN(http::RequestHead head, signed_head(outer.head, call, std::move(fields), keys));
+front::ResponseTask SignedCalls::ask(const front::Request& outer, const sigv4::Keys& keys,
+                                     const InternalCall& call, http::Summary* summary) const {
+  http::Headers headers;
+  if (call.service != "s3") headers.add("content-type", std::string(kFormType));
+  CO_TRY_ASSIGN(http::RequestHead head, signed_head(outer.head, call, std::move(headers), keys));
   head.content_length = call.body.size();
   async::MemorySource body(as_bytes(call.body));
   http::Summary unrecorded;
   http::Summary& noted = summary != nullptr ? *summary : unrecorded;
-  front::Answer answer = co_await s3_.answer_within(outer, head, body, noted);
-  co_return std::move(answer);
+  front::Response response = co_await s3_.handle_nested(outer, head, body, noted);
+  co_return std::move(response);
 }
 
 }  // namespace strata::roof

@@ -14,7 +14,7 @@
 
 namespace strata::roof {
 
-struct OwnCall {
+struct InternalCall {
   std::string method = "GET";
   std::string path = "/";  // encoded
   std::string query{};     // encoded
@@ -25,22 +25,24 @@ struct OwnCall {
 class SignedCalls {
  public:
   // s3 and clock outlive this.
-  SignedCalls(front::Dialect& s3, const io::Clock& clock, std::string region)
+  SignedCalls(front::Protocol& s3, const io::Clock& clock, std::string region)
       : s3_(s3), clock_(clock), region_(std::move(region)) {}
 
   // Forwards a request to /console/s3, streaming both ways.
-  [[nodiscard]] front::AnswerTask pass(front::Request& outer, const sigv4::Keys& keys) const;
+  [[nodiscard]] front::ResponseTask pass(front::Request& outer, const sigv4::Keys& keys) const;
   // Forwards an IAM or STS form.
-  [[nodiscard]] front::AnswerTask pass_form(front::Request& outer, const sigv4::Keys& keys) const;
+  [[nodiscard]] front::ResponseTask pass_form(front::Request& outer, const sigv4::Keys& keys) const;
   // A call of the console's own. summary: where it is recorded; null: nowhere.
-  [[nodiscard]] front::AnswerTask ask(const front::Request& outer, const sigv4::Keys& keys,
-                                      const OwnCall& call, http::Summary* summary = nullptr) const;
+  [[nodiscard]] front::ResponseTask ask(const front::Request& outer, const sigv4::Keys& keys,
+                                        const InternalCall& call,
+                                        http::Summary* summary = nullptr) const;
 
   [[nodiscard]] const std::string& region() const noexcept { return region_; }
 
  private:
   [[nodiscard]] Result<http::RequestHead> signed_head(const http::RequestHead& outer,
-                                                      const OwnCall& call, http::Fields fields,
+                                                      const InternalCall& call,
+                                                      http::Headers headers,
                                                       const sigv4::Keys& keys) const;
 
   const front::Pipeline s3_;

@@ -10,7 +10,7 @@
 #include "common/io/space_ledger.h"
 #include "strata/base/control_paths.h"
 #include "strata/base/data_folder.h"
-#include "strata/console/console_answer.h"
+#include "strata/console/console_response.h"
 #include "strata/console/s3_target.h"
 
 namespace strata::roof {
@@ -55,24 +55,24 @@ std::string volume_in_path(std::string_view path) {
 }
 
 // What the control API says of a volume. All outlive the task.
-async::Task<Result<nlohmann::json>> describe_volume(const ImageGround& ground,
+async::Task<Result<nlohmann::json>> describe_volume(const ImageDeps& deps,
                                                     const std::string& name) {
   async::MemorySource nothing{Bytes()};
-  front::AnswerTask asked =
-      ground.control.call("GET", fmt::format("{}/{}", kVolumesPath, name), nothing);
-  CO_TRY_ASSIGN(const front::Answer answer, co_await std::move(asked));
-  if (answer.head.status >= 500) {
+  front::ResponseTask asked =
+      deps.control.call("GET", fmt::format("{}/{}", kVolumesPath, name), nothing);
+  CO_TRY_ASSIGN(const front::Response response, co_await std::move(asked));
+  if (response.head.status >= 500) {
     co_return Error(Code::kBusy, fmt::format("the volume '{}' cannot be looked up now", name));
   }
-  if (answer.head.status != 200) {
+  if (response.head.status != 200) {
     co_return Error(Code::kNotFound, fmt::format("there is no volume '{}'", name));
   }
-  co_return codec::parse_json(answer.body, codec::kJsonBytesMax);
+  co_return codec::parse_json(response.body, codec::kJsonBytesMax);
 }
 
-front::AnswerTask send_image(const front::Request& request, const ImageGround& ground,
-                             std::string name) {
-  CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(ground, name));
+front::ResponseTask send_image(const front::Request& request, const ImageDeps& deps,
+                               std::string name) {
+  CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(deps, name));
   const std::string writer = volume.value("writer", "");
   if (!writer.empty() && request.head.query != "while_in_use=1") {
     co_return Error(
@@ -80,81 +80,81 @@ front::AnswerTask send_image(const front::Request& request, const ImageGround& g
         fmt::format("the volume is in use for writing by {}: the copy would be of no one moment",
                     writer));
   }
-  auto open = [&ground, &name] { return ground.open_volume(name); };
-  CO_TRY_ASSIGN(std::unique_ptr<io::File> file, co_await ground.pool.run(std::move(open)));
-  front::Answer answer = front::text_answer(200, "application/octet-stream", {});
-  answer.head.fields.add("content-disposition", attachment_named(name + ".raw"));
-  answer.head.fields.add("cache-control", "no-store");
-  answer.length = volume.value("size_bytes", uint64_t{0});
-  answer.stream = std::make_unique<FileSource>(ground.pool, std::move(file), *answer.length);
-  co_return std::move(answer);
+  auto open = [&deps, &name] { return deps.open_volume(name); };
+  CO_TRY_ASSIGN(std::unique_ptr<io::File> file, co_await deps.pool.run(std::move(open)));
+  front::Response response = front::text_response(200, "application/octet-stream", {});
+  response.head.headers.add("content-disposition", attachment_named(name + ".raw"));
+  response.head.headers.add("cache-control", "no-store");
+  response.length = volume.value("size_bytes", uint64_t{0});
+  response.stream = std::make_unique<FileSource>(deps.pool, std::move(file), *response.length);
+  co_return std::move(response);
 }
 
 // Writes the body to the file, as long as the filesystem has space.
-async::Task<Status> receive_image(async::ByteSource& body, const ImageGround& ground,
+async::Task<Status> receive_image(async::ByteSource& body, const ImageDeps& deps,
                                   const host::UnnamedFile& file) {
   uint64_t at = 0;
   while (true) {
     CO_TRY_ASSIGN(const Bytes piece, co_await body.next());
     if (piece.empty()) co_return Status();
-    auto work = [&ground, &file, piece, at]() -> Status {
-      TRY_ASSIGN(const io::Space space, ground.files.space(ground.data));
+    auto work = [&deps, &file, piece, at]() -> Status {
+      TRY_ASSIGN(const io::Space space, deps.files.space(deps.data));
       if (space.available_bytes < io::kReserveBytes + piece.size()) {
         return Error(Code::kNoSpace, "the server's disk has no room for the image");
       }
-      TRY_ASSIGN(const auto target, ground.files.open(file.path(), {.write = true}));
+      TRY_ASSIGN(const auto target, deps.files.open(file.path(), {.write = true}));
       return target->write_at(at, piece);
     };
-    CO_TRY(co_await ground.pool.run(std::move(work)));
+    CO_TRY(co_await deps.pool.run(std::move(work)));
     at += piece.size();
   }
 }
 
-front::AnswerTask import_body(const front::Request& request, const ImageGround& ground,
-                              std::string name) {
+front::ResponseTask import_body(const front::Request& request, const ImageDeps& deps,
+                                std::string name) {
   constexpr mode_t kOwnerOnly = 0600;
   constexpr std::string_view kSize = "size_bytes=";
-  const std::string folder = volumes_path(ground.data);
+  const std::string folder = volumes_path(deps.data);
   CO_TRY_ASSIGN(
       const host::UnnamedFile file,
       host::UnnamedFile::create(folder, fmt::format(".incoming-{}.part", request.id), kOwnerOnly));
-  CO_TRY(co_await receive_image(request.body, ground, file));
-  ImageWish wish;
-  wish.volume = name;
-  wish.place = file.path();
+  CO_TRY(co_await receive_image(request.body, deps, file));
+  ImageJobSpec spec;
+  spec.volume = name;
+  spec.location = file.path();
   const std::string_view query = request.head.query;
   if (query.starts_with(kSize)) {
-    wish.size_bytes = parse_u64(query.substr(0, query.find('&')).substr(kSize.size())).value_or(0);
+    spec.size_bytes = parse_u64(query.substr(0, query.find('&')).substr(kSize.size())).value_or(0);
   }
-  wish.on_ceph = query.find("on=ceph") != std::string_view::npos;
+  spec.on_ceph = query.find("on=ceph") != std::string_view::npos;
   // Only its name tells a fixed VHD that is cut short from a raw image.
-  if (query.ends_with("format=vhd")) wish.format = "vhd";
-  auto work = [&ground, &wish] { return ground.jobs.import_now(wish); };
-  CO_TRY(co_await ground.pool.run(std::move(work)));
-  CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(ground, name));
-  co_return json_answer(201, volume);
+  if (query.ends_with("format=vhd")) spec.format = "vhd";
+  auto work = [&deps, &spec] { return deps.jobs.import_now(spec); };
+  CO_TRY(co_await deps.pool.run(std::move(work)));
+  CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(deps, name));
+  co_return json_response(201, volume);
 }
 
-front::AnswerTask begin_job(const front::Request& request, const ImageGround& ground) {
+front::ResponseTask begin_job(const front::Request& request, const ImageDeps& deps) {
   CO_TRY_ASSIGN(const std::string body,
                 co_await http::read_all(request.body, codec::kJsonRequestBytesMax));
-  CO_TRY_ASSIGN(ImageWish wish, read_image_wish(body));
-  if (wish.is_export) {
-    CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(ground, wish.volume));
-    wish.total_bytes = volume.value("size_bytes", uint64_t{0});
+  CO_TRY_ASSIGN(ImageJobSpec spec, parse_image_job(body));
+  if (spec.is_export) {
+    CO_TRY_ASSIGN(const nlohmann::json volume, co_await describe_volume(deps, spec.volume));
+    spec.total_bytes = volume.value("size_bytes", uint64_t{0});
   }
   auto work = [&] {
-    return ground.all_jobs.add([&](uint64_t number) { return ground.jobs.start(number, wish); });
+    return deps.all_jobs.add([&](uint64_t number) { return deps.jobs.start(number, spec); });
   };
-  CO_TRY_ASSIGN(const uint64_t job, co_await ground.pool.run(std::move(work)));
+  CO_TRY_ASSIGN(const uint64_t job, co_await deps.pool.run(std::move(work)));
   nlohmann::json told;
   told["job"] = job;
-  co_return json_answer(202, told);
+  co_return json_response(202, told);
 }
 
-front::AnswerTask list_jobs(const ImageGround& ground) {
-  auto work = [&ground] { return ground.all_jobs.list(); };
-  CO_TRY_ASSIGN(const std::vector<sessions::Job> jobs, co_await ground.pool.run(std::move(work)));
+front::ResponseTask list_jobs(const ImageDeps& deps) {
+  auto work = [&deps] { return deps.all_jobs.list(); };
+  CO_TRY_ASSIGN(const std::vector<sessions::Job> jobs, co_await deps.pool.run(std::move(work)));
   nlohmann::json told;
   told["jobs"] = nlohmann::json::array();
   for (const sessions::Job& job : jobs) {
@@ -165,22 +165,22 @@ front::AnswerTask list_jobs(const ImageGround& ground) {
     }
     told["jobs"].push_back(std::move(one));
   }
-  co_return json_answer(200, told);
+  co_return json_response(200, told);
 }
 
 }  // namespace
 
-front::AnswerTask answer_image_jobs(const front::Request& request, const ImageGround& ground) {
-  return request.head.method == "POST" ? begin_job(request, ground) : list_jobs(ground);
+front::ResponseTask handle_image_jobs(const front::Request& request, const ImageDeps& deps) {
+  return request.head.method == "POST" ? begin_job(request, deps) : list_jobs(deps);
 }
 
-front::AnswerTask answer_volume_image(const front::Request& request, const ImageGround& ground) {
+front::ResponseTask handle_volume_image(const front::Request& request, const ImageDeps& deps) {
   const std::string name = volume_in_path(request.head.path);
   if (name.empty()) co_return Error(Code::kNotFound, "a volume has an image and nothing else");
-  front::AnswerTask work = request.head.method == "PUT" ? import_body(request, ground, name)
-                                                        : send_image(request, ground, name);
-  Result<front::Answer> answer = co_await std::move(work);
-  co_return std::move(answer);
+  front::ResponseTask work = request.head.method == "PUT" ? import_body(request, deps, name)
+                                                          : send_image(request, deps, name);
+  Result<front::Response> response = co_await std::move(work);
+  co_return std::move(response);
 }
 
 }  // namespace strata::roof

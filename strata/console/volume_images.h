@@ -24,8 +24,8 @@ inline constexpr std::string_view kVolumeImagesPath = "/console/volumes";
 using OpenVolume = std::function<Result<std::unique_ptr<io::File>>(const std::string& volume)>;
 
 // The routes' dependencies, which outlive the requests.
-struct ImageGround {
-  const ControlHandler& control;  // describes volumes
+struct ImageDeps {
+  const ControlApi& control;  // describes volumes
   io::FileSystem& files;
   async::BlockingPool& pool;
   ImageJobs& jobs;  // of this server
@@ -34,9 +34,9 @@ struct ImageGround {
   OpenVolume open_volume;
 };
 
-[[nodiscard]] front::AnswerTask answer_image_jobs(const front::Request& request,
-                                                  const ImageGround& ground);
-[[nodiscard]] front::AnswerTask answer_volume_image(const front::Request& request,
-                                                    const ImageGround& ground);
+[[nodiscard]] front::ResponseTask handle_image_jobs(const front::Request& request,
+                                                    const ImageDeps& deps);
+[[nodiscard]] front::ResponseTask handle_volume_image(const front::Request& request,
+                                                      const ImageDeps& deps);
 
 }  // namespace strata::roof

@@ -23,7 +23,7 @@ bool only_reads(const http::RequestHead& request) noexcept {
 bool is_own_origin(const http::RequestHead& request, std::string_view origin) {
   // A browser on this machine may come past the proxy.
   const std::string direct =
-      (request.secure ? "https://" : "http://") + std::string(request.fields.get("host"));
+      (request.secure ? "https://" : "http://") + std::string(request.headers.get("host"));
   return ascii_iequals(origin, direct) || ascii_iequals(origin, http::address_of_request(request));
 }
 
@@ -35,13 +35,13 @@ bool names_this_machine(std::string_view host) noexcept {
 }
 
 bool is_safe(const http::RequestHead& request) noexcept {
-  return request.secure || names_this_machine(request.fields.get("host"));
+  return request.secure || names_this_machine(request.headers.get("host"));
 }
 
 bool is_from_own_page(const http::RequestHead& request, SentBy sender) {
   // Browsers send this over TLS and to their own machine; other programs don't.
-  const std::string_view site = request.fields.get("sec-fetch-site");
-  const std::string_view origin = request.fields.get("origin");
+  const std::string_view site = request.headers.get("sec-fetch-site");
+  const std::string_view origin = request.headers.get("origin");
   if (!site.empty()) {
     const bool typed_in = site == "none" && only_reads(request);
     if (site != "same-origin" && !typed_in) return false;
@@ -49,12 +49,13 @@ bool is_from_own_page(const http::RequestHead& request, SentBy sender) {
     return false;
   }
   if (only_reads(request)) return true;
-  if (sender == SentBy::kScript) return request.fields.find(kConsoleField) != nullptr;
+  if (sender == SentBy::kScript) return request.headers.find(kConsoleHeader) != nullptr;
   return !site.empty() || !origin.empty();
 }
 
-std::string_view cookie_value(const http::Fields& fields, std::string_view name, bool any_ending) {
-  for (const auto& [field, value] : fields.all()) {
+std::string_view cookie_value(const http::Headers& headers, std::string_view name,
+                              bool any_ending) {
+  for (const auto& [field, value] : headers.all()) {
     if (field != "cookie") continue;
     std::string_view left = value;
     while (!left.empty()) {
@@ -73,7 +74,7 @@ std::string_view cookie_value(const http::Fields& fields, std::string_view name,
 }
 
 std::string session_cookie(const http::RequestHead& request) {
-  const std::string_view host = request.fields.get("host");
+  const std::string_view host = request.headers.get("host");
   std::string name(kSessionCookie);
   const std::string_view port = host.substr(http::without_port(host).size());
   if (port.size() > 1 && parse_u64(port.substr(1))) name.append("_").append(port.substr(1));
@@ -81,9 +82,9 @@ std::string session_cookie(const http::RequestHead& request) {
 }
 
 std::string session_token(const http::RequestHead& request, bool any_port) {
-  const std::string_view own = cookie_value(request.fields, session_cookie(request));
+  const std::string_view own = cookie_value(request.headers, session_cookie(request));
   if (!own.empty() || !any_port) return std::string(own);
-  return std::string(cookie_value(request.fields, kSessionCookie, true));
+  return std::string(cookie_value(request.headers, kSessionCookie, true));
 }
 
 }  // namespace strata::roof

@@ -13,7 +13,7 @@
 namespace strata::roof {
 
 // A header that pages of other origins cannot set without a CORS preflight.
-inline constexpr std::string_view kConsoleField = "x-strata-console";
+inline constexpr std::string_view kConsoleHeader = "x-strata-console";
 
 // Whether the Host means the browser's own machine: localhost, 127.x.y.z or [::1], with any port.
 [[nodiscard]] bool names_this_machine(std::string_view host) noexcept;
@@ -28,7 +28,7 @@ enum class SentBy { kScript, kForm };
 [[nodiscard]] bool is_from_own_page(const http::RequestHead& request, SentBy sender);
 
 // A cookie's value, or empty. any_ending: match the first cookie whose name has this prefix.
-[[nodiscard]] std::string_view cookie_value(const http::Fields& fields, std::string_view name,
+[[nodiscard]] std::string_view cookie_value(const http::Headers& headers, std::string_view name,
                                             bool any_ending = false);
 
 // The name of the session's cookie. Cookies are shared by the ports of a host, so it has the port.

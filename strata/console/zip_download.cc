@@ -29,13 +29,13 @@ struct KeyPage {
   std::string next;  // the token of the next page; empty: this was the last
 };
 
-Result<KeyPage> read_key_page(const front::Answer& answer) {
-  if (answer.head.status != 200) {
-    return Error(answer.head.status == 403 ? Code::kPermissionDenied : Code::kNotFound,
+Result<KeyPage> read_key_page(const front::Response& response) {
+  if (response.head.status != 200) {
+    return Error(response.head.status == 403 ? Code::kPermissionDenied : Code::kNotFound,
                  "the bucket cannot be listed");
   }
   TRY_ASSIGN(const codec::XmlElement xml,
-             codec::parse_xml(answer.body, {.bytes_max = kListingBytesMax}));
+             codec::parse_xml(response.body, {.bytes_max = kListingBytesMax}));
   KeyPage page;
   for (const codec::XmlElement& one : xml.children) {
     if (one.name != "Contents") continue;
@@ -49,8 +49,9 @@ Result<KeyPage> read_key_page(const front::Answer& answer) {
   return page;
 }
 
-OwnCall list_call(const std::string& bucket, const std::string& prefix, const std::string& token) {
-  OwnCall call{.path = "/" + codec::uri_encode(bucket, true)};
+InternalCall list_call(const std::string& bucket, const std::string& prefix,
+                       const std::string& token) {
+  InternalCall call{.path = "/" + codec::uri_encode(bucket, true)};
   call.query =
       "encoding-type=url&list-type=2&max-keys=1000&prefix=" + codec::uri_encode(prefix, true);
   if (!token.empty()) call.query += "&continuation-token=" + codec::uri_encode(token, true);
@@ -61,9 +62,9 @@ OwnCall list_call(const std::string& bucket, const std::string& prefix, const st
 class ZipSource final : public async::ByteSource {
  public:
   ZipSource(const front::Request& request, const SignedCalls& calls, const sigv4::Keys& keys,
-            ZipWish wish)
-      : request_(request), calls_(calls), keys_(keys), wish_(std::move(wish)) {
-    page_.keys = std::move(wish_.keys);
+            ZipSpec spec)
+      : request_(request), calls_(calls), keys_(keys), spec_(std::move(spec)) {
+    page_.keys = std::move(spec_.keys);
   }
 
   [[nodiscard]] async::Task<Result<Bytes>> next() override {
@@ -72,7 +73,7 @@ class ZipSource final : public async::ByteSource {
       const Status stepped = co_await step();
       if (stepped.ok()) continue;
       log::warning("console.zip_failed",
-                   {{"bucket", wish_.bucket}, {"error", stepped.error().message}});
+                   {{"bucket", spec_.bucket}, {"error", stepped.error().message}});
       co_return stepped.error();
     }
     co_return as_bytes(piece_);
@@ -87,7 +88,7 @@ class ZipSource final : public async::ByteSource {
   }
 
   [[nodiscard]] async::Task<Status> turn_page() {
-    if (next_prefix_ == wish_.prefixes.size()) {
+    if (next_prefix_ == spec_.prefixes.size()) {
       if (!unread_.empty()) {
         piece_ += zip_.begin_file(kUnreadName, kNoTime);
         add(as_bytes(unread_));
@@ -97,32 +98,32 @@ class ZipSource final : public async::ByteSource {
       finished_ = true;
       co_return Status();
     }
-    const OwnCall call = list_call(wish_.bucket, wish_.prefixes[next_prefix_], page_.next);
-    CO_TRY_ASSIGN(const front::Answer answer, co_await calls_.ask(request_, keys_, call));
-    CO_TRY_ASSIGN(page_, read_key_page(answer));
+    const InternalCall call = list_call(spec_.bucket, spec_.prefixes[next_prefix_], page_.next);
+    CO_TRY_ASSIGN(const front::Response response, co_await calls_.ask(request_, keys_, call));
+    CO_TRY_ASSIGN(page_, read_key_page(response));
     next_key_ = 0;
     if (page_.next.empty()) ++next_prefix_;
     co_return Status();
   }
 
   [[nodiscard]] async::Task<Status> open_object(std::string_view key) {
-    const OwnCall call{.path = fmt::format("/{}/{}", codec::uri_encode(wish_.bucket, true),
-                                           codec::uri_encode(key, false))};
-    CO_TRY_ASSIGN(front::Answer answer, co_await calls_.ask(request_, keys_, call));
-    if (const int status = answer.head.status; status != 200) {
+    const InternalCall call{.path = fmt::format("/{}/{}", codec::uri_encode(spec_.bucket, true),
+                                                codec::uri_encode(key, false))};
+    CO_TRY_ASSIGN(front::Response response, co_await calls_.ask(request_, keys_, call));
+    if (const int status = response.head.status; status != 200) {
       const char* const why = status == 403   ? "may not be read"
                               : status == 404 ? "was not there any more"
                                               : "failed";
       if (unread_.size() <= kUnreadBytesMax) unread_ += fmt::format("{}: {}\r\n", key, why);
       co_return Status();
     }
-    if (key.starts_with(wish_.folder)) key.remove_prefix(wish_.folder.size());
-    const auto modified = codec::parse_http_date(answer.head.fields.get("last-modified"));
+    if (key.starts_with(spec_.folder)) key.remove_prefix(spec_.folder.size());
+    const auto modified = codec::parse_http_date(response.head.headers.get("last-modified"));
     piece_ +=
         zip_.begin_file(zip::zip_name(key),
                         modified ? std::chrono::floor<std::chrono::seconds>(*modified) : kNoTime);
-    add(as_bytes(answer.body));
-    object_ = std::move(answer);
+    add(as_bytes(response.body));
+    object_ = std::move(response);
     co_return Status();
   }
 
@@ -147,11 +148,11 @@ class ZipSource final : public async::ByteSource {
   const front::Request& request_;
   const SignedCalls& calls_;
   const sigv4::Keys& keys_;
-  ZipWish wish_;
+  ZipSpec spec_;
   KeyPage page_;  // first the keys that were named
   size_t next_key_ = 0;
   size_t next_prefix_ = 0;
-  std::optional<front::Answer> object_;  // that is being read
+  std::optional<front::Response> object_;  // that is being read
   zip::ZipWriter zip_;
   std::string piece_;
   std::string unread_;
@@ -159,17 +160,17 @@ class ZipSource final : public async::ByteSource {
 };
 
 // "photos.zip" of the folder "2026/photos/", else of the bucket.
-std::string archive_name(const ZipWish& wish) {
-  std::string_view folder = wish.folder;
+std::string archive_name(const ZipSpec& spec) {
+  std::string_view folder = spec.folder;
   while (folder.ends_with('/')) folder.remove_suffix(1);
   folder = folder.substr(folder.rfind('/') + 1);
-  return attachment_named(fmt::format("{}.zip", folder.empty() ? wish.bucket : folder));
+  return attachment_named(fmt::format("{}.zip", folder.empty() ? spec.bucket : folder));
 }
 
 }  // namespace
 
-Result<ZipWish> read_zip_wish(std::string_view form) {
-  ZipWish wish;
+Result<ZipSpec> parse_zip_spec(std::string_view form) {
+  ZipSpec spec;
   while (!form.empty()) {
     const size_t end = form.find('&');
     const std::string_view field = form.substr(0, end);
@@ -182,27 +183,27 @@ Result<ZipWish> read_zip_wish(std::string_view form) {
     const auto once = codec::uri_decode(field.substr(equals + 1), true);
     auto value = once ? codec::uri_decode(*once) : std::nullopt;
     if (!value) return Error(Code::kInvalidArgument, "a field of the form is not encoded well");
-    if (name == "bucket") wish.bucket = std::move(*value);
-    if (name == "folder") wish.folder = std::move(*value);
-    if (name == "prefix") wish.prefixes.push_back(std::move(*value));
-    if (name == "key") wish.keys.push_back(std::move(*value));
+    if (name == "bucket") spec.bucket = std::move(*value);
+    if (name == "folder") spec.folder = std::move(*value);
+    if (name == "prefix") spec.prefixes.push_back(std::move(*value));
+    if (name == "key") spec.keys.push_back(std::move(*value));
   }
-  if (wish.bucket.empty()) return Error(Code::kInvalidArgument, "the form names no bucket");
-  if (wish.prefixes.empty() && wish.keys.empty()) {
+  if (spec.bucket.empty()) return Error(Code::kInvalidArgument, "the form names no bucket");
+  if (spec.prefixes.empty() && spec.keys.empty()) {
     return Error(Code::kInvalidArgument, "the form names no key and no prefix");
   }
-  return wish;
+  return spec;
 }
 
-front::AnswerTask answer_zip(const front::Request& request, const SignedCalls& calls,
-                             const sigv4::Keys& keys) {
+front::ResponseTask handle_zip(const front::Request& request, const SignedCalls& calls,
+                               const sigv4::Keys& keys) {
   CO_TRY_ASSIGN(const std::string form, co_await http::read_all(request.body, kZipFormBytesMax));
-  CO_TRY_ASSIGN(ZipWish wish, read_zip_wish(form));
-  front::Answer answer = front::text_answer(200, "application/zip", {});
-  answer.head.fields.add("content-disposition", archive_name(wish));
-  answer.head.fields.add("cache-control", "no-store");
-  answer.stream = std::make_unique<ZipSource>(request, calls, keys, std::move(wish));
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(ZipSpec spec, parse_zip_spec(form));
+  front::Response response = front::text_response(200, "application/zip", {});
+  response.head.headers.add("content-disposition", archive_name(spec));
+  response.head.headers.add("cache-control", "no-store");
+  response.stream = std::make_unique<ZipSource>(request, calls, keys, std::move(spec));
+  co_return std::move(response);
 }
 
 }  // namespace strata::roof

@@ -16,7 +16,7 @@
 
 namespace strata::roof {
 
-struct ZipWish {
+struct ZipSpec {
   std::string bucket;
   std::string folder;                 // names in the archive begin after it
   std::vector<std::string> prefixes;  // each means all keys that begin so
@@ -25,10 +25,10 @@ struct ZipWish {
 // A form with bucket, folder, and any number of prefix and key. Each value is percent-encoded once
 // more than forms are, because browsers change line ends in fields. kInvalidArgument says what is
 // wrong.
-[[nodiscard]] Result<ZipWish> read_zip_wish(std::string_view form);
+[[nodiscard]] Result<ZipSpec> parse_zip_spec(std::string_view form);
 
 // All outlive the response.
-[[nodiscard]] front::AnswerTask answer_zip(const front::Request& request, const SignedCalls& calls,
-                                           const sigv4::Keys& keys);
+[[nodiscard]] front::ResponseTask handle_zip(const front::Request& request,
+                                             const SignedCalls& calls, const sigv4::Keys& keys);
 
 }  // namespace strata::roof

@@ -3,20 +3,20 @@
 
 #include "common/access/authorize.h"
 #include "common/access/global_context.h"
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 
 namespace strata::roof {
 
-bool may_administer(const AccessGround& ground, const std::string& access_key,
+bool may_administer(const AccessDeps& deps, const std::string& access_key,
                     const http::RequestHead& head) {
-  const std::shared_ptr<const access::Credential> credential = ground.directory.find(access_key);
-  if (!credential || credential->caller.account != ground.directory.owner_account()) return false;
-  access::RequestFacts facts = front::facts_of(head);
-  facts.now_ms = ground.clock.wall_now().time_since_epoch().count();
-  if (credential->expires_ms != 0 && credential->expires_ms <= facts.now_ms) return false;
-  facts.region = ground.region;
-  facts.resource_account = ground.directory.owner_account();
-  const access::GlobalContext context(*credential->caller.principal, facts);
+  const std::shared_ptr<const access::Credential> credential = deps.directory.find(access_key);
+  if (!credential || credential->caller.account != deps.directory.owner_account()) return false;
+  access::RequestInfo info = front::request_info_of(head);
+  info.now_ms = deps.clock.wall_now().time_since_epoch().count();
+  if (credential->expires_ms != 0 && credential->expires_ms <= info.now_ms) return false;
+  info.region = deps.region;
+  info.resource_account = deps.directory.owner_account();
+  const access::GlobalContext context(*credential->caller.principal, info);
   return access::authorize_own(credential->caller, kAdministerAction, "*", context).allowed;
 }
 

@@ -14,7 +14,7 @@ inline constexpr const char* kAdministerAction = "strata:Administer";
 // Whether the key may administer the server: it must be a key of the account that the server's own
 // keys belong to, whose policies allow kAdministerAction under the conditions of this request.
 // False for a key that is unknown or switched off. Does not block.
-[[nodiscard]] bool may_administer(const AccessGround& ground, const std::string& access_key,
+[[nodiscard]] bool may_administer(const AccessDeps& deps, const std::string& access_key,
                                   const http::RequestHead& head);
 
 }  // namespace strata::roof

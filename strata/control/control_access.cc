@@ -36,9 +36,9 @@ Result<access::Caller> find_caller(const iam::Directory& directory, const std::s
 using Stated = std::map<std::string, std::vector<std::string>, std::less<>>;
 
 // The condition values that the caller supplies for a simulated request.
-class ImaginedContext final : public access::Context {
+class SimulatedContext final : public access::Context {
  public:
-  explicit ImaginedContext(Stated stated) : stated_(std::move(stated)) {}
+  explicit SimulatedContext(Stated stated) : stated_(std::move(stated)) {}
 
   [[nodiscard]] std::optional<std::vector<std::string>> find(std::string_view key) const override {
     const auto found = stated_.find(key);
@@ -71,10 +71,10 @@ Result<Stated> stated_context(const nlohmann::json& request) {
 }
 
 // The existing object's attributes; empty if there is no such object.
-object::Extras object_of(const AccessGround& ground, const access::Resource& target) {
+object::Extras object_of(const AccessDeps& deps, const access::Resource& target) {
   if (target.key.empty()) return {};
   object::VersionName name{std::string(target.bucket), std::string(target.key), {}};
-  Result<object::ObjectInfo> info = ground.loops.run(ground.objects.describe(std::move(name)));
+  Result<object::ObjectInfo> info = deps.loops.run(deps.objects.describe(std::move(name)));
   return info.ok() ? std::move(info->extras) : object::Extras();
 }
 
@@ -88,23 +88,23 @@ access::Resource resource_of(std::string_view named) {
 }
 
 // The same decision as for a request.
-Result<access::Decision> decide(const AccessGround& ground, const access::Caller& caller,
+Result<access::Decision> decide(const AccessDeps& deps, const access::Caller& caller,
                                 const std::string& action, const access::Resource& target,
-                                const access::Context& imagined, access::Trace& trace) {
-  const wire::Service service{ground.objects, ground.directory, ground.clock, ground.region};
+                                const access::Context& overrides, access::Trace& trace) {
+  const wire::Service service{deps.objects, deps.directory, deps.clock, deps.region};
   wire::Bucket bucket;
   object::Extras object;
   if (!target.bucket.empty() && action != "s3:CreateBucket") {
-    TRY_ASSIGN(bucket, ground.loops.run(service.find_bucket(std::string(target.bucket))));
-    object = object_of(ground, target);
+    TRY_ASSIGN(bucket, deps.loops.run(service.find_bucket(std::string(target.bucket))));
+    object = object_of(deps, target);
   }
   return wire::decide(
-      {.service = service, .caller = caller, .imagined = &imagined},
+      {.service = service, .caller = caller, .overrides = &overrides},
       {.rules = bucket.rules, .action = action, .key = target.key, .new_bucket = target.bucket},
       &object, &trace);
 }
 
-Result<nlohmann::json> explain(const AccessGround& ground, const std::string& text) {
+Result<nlohmann::json> explain(const AccessDeps& deps, const std::string& text) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const std::string user, codec::json_string(request, "user"));
   TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
@@ -113,28 +113,28 @@ Result<nlohmann::json> explain(const AccessGround& ground, const std::string& te
   if (request.contains("account")) {
     TRY_ASSIGN(account, codec::json_string(request, "account"));
   }
-  TRY_ASSIGN(account, account_id(ground.directory, account));
-  TRY_ASSIGN(const access::Caller caller, find_caller(ground.directory, account, user));
+  TRY_ASSIGN(account, account_id(deps.directory, account));
+  TRY_ASSIGN(const access::Caller caller, find_caller(deps.directory, account, user));
   TRY_ASSIGN(Stated stated, stated_context(request));
-  const ImaginedContext imagined(std::move(stated));
+  const SimulatedContext overrides(std::move(stated));
 
   access::Trace trace;
   TRY_ASSIGN(const access::Decision decision,
-             decide(ground, caller, action, resource_of(named), imagined, trace));
+             decide(deps, caller, action, resource_of(named), overrides, trace));
   return nlohmann::json{
       {"allowed", decision.allowed}, {"decision", decision.explain()}, {"trace", trace}};
 }
 
 }  // namespace
 
-ControlRoute explain_access_route(AccessGround ground) {
-  return [ground](const std::string& method, const std::string& path, const std::string& body) {
+ControlRoute explain_access_route(AccessDeps deps) {
+  return [deps](const std::string& method, const std::string& path, const std::string& body) {
     if (method != "POST") {
       return control_error(Error(Code::kUnsupported, path + " takes POST"));
     }
-    const Result<nlohmann::json> answer = explain(ground, body);
-    if (!answer.ok()) return control_error(answer.error());
-    return ControlAnswer{200, codec::dump_json(*answer)};
+    const Result<nlohmann::json> response = explain(deps, body);
+    if (!response.ok()) return control_error(response.error());
+    return ControlResponse{200, codec::dump_json(*response)};
   };
 }
 

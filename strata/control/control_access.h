@@ -29,7 +29,7 @@
 namespace strata::roof {
 
 // The routes' dependencies, which outlive them.
-struct AccessGround {
+struct AccessDeps {
   iam::Directory& directory;
   object::ObjectStore& objects;
   async::LoopThreads& loops;
@@ -38,8 +38,8 @@ struct AccessGround {
   std::string region;
 };
 
-[[nodiscard]] ControlRoute explain_access_route(AccessGround ground);
-[[nodiscard]] ControlRoute accounts_route(AccessGround ground);
-[[nodiscard]] ControlRoute users_route(AccessGround ground);
+[[nodiscard]] ControlRoute explain_access_route(AccessDeps deps);
+[[nodiscard]] ControlRoute accounts_route(AccessDeps deps);
+[[nodiscard]] ControlRoute users_route(AccessDeps deps);
 
 }  // namespace strata::roof

@@ -13,13 +13,13 @@
 namespace strata::roof {
 namespace {
 
-ControlAnswer access_answer(const Result<nlohmann::json>& result, int status = 200) {
+ControlResponse access_response(const Result<nlohmann::json>& result, int status = 200) {
   if (!result.ok()) return control_error(result.error());
   return {status, codec::dump_json(*result)};
 }
 
-ControlAnswer access_answer(const Status& status) {
-  return status.ok() ? ControlAnswer{200, "{}"} : control_error(status.error());
+ControlResponse access_response(const Status& status) {
+  return status.ok() ? ControlResponse{200, "{}"} : control_error(status.error());
 }
 
 // What follows the prefix of a route: "/-/alice" gives "-" and "alice".
@@ -59,31 +59,31 @@ nlohmann::json account_json(const iam::Account& account) {
           {"created_ms", account.created_ms}};
 }
 
-Result<nlohmann::json> make_account(const AccessGround& ground, const std::string& text) {
+Result<nlohmann::json> make_account(const AccessDeps& deps, const std::string& text) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   iam::NewAccount wanted;
   TRY_ASSIGN(wanted.name, codec::json_string(request, "name"));
   TRY(read_keys(request, wanted));
   TRY_ASSIGN(const iam::Account account,
-             ground.loops.run(iam::create_account(ground.directory, std::move(wanted),
-                                                  ground.clock.wall_now(), ground.random)));
+             deps.loops.run(iam::create_account(deps.directory, std::move(wanted),
+                                                deps.clock.wall_now(), deps.random)));
   nlohmann::json out = account_json(account);
   out["access_key"] = account.root_key.id;
   out["secret"] = account.root_key.secret;
   return out;
 }
 
-Status delete_account(const AccessGround& ground, const std::string& name) {
-  const auto account = iam::find_account(*ground.directory.state(), name);
+Status delete_account(const AccessDeps& deps, const std::string& name) {
+  const auto account = iam::find_account(*deps.directory.state(), name);
   if (!account) return Error(Code::kNotFound, "there is no account " + name);
   TRY_ASSIGN(const std::vector<object::BucketInfo> buckets,
-             ground.loops.run(ground.objects.list_buckets()));
+             deps.loops.run(deps.objects.list_buckets()));
   for (const object::BucketInfo& bucket : buckets) {
     if (bucket.owner != account->id) continue;
     return Error(Code::kConflict,
                  fmt::format("the account owns the bucket {}: delete it first", bucket.name));
   }
-  TRY(ground.loops.run(iam::delete_account(ground.directory, account->id)));
+  TRY(deps.loops.run(iam::delete_account(deps.directory, account->id)));
   return {};
 }
 
@@ -122,16 +122,16 @@ Result<std::vector<std::string>> policies_in(const nlohmann::json& request) {
   return policies;
 }
 
-Result<nlohmann::json> attach_to(const AccessGround& ground, const std::string& account,
+Result<nlohmann::json> attach_to(const AccessDeps& deps, const std::string& account,
                                  const std::string& name, const std::string& text) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(std::vector<std::string> policies, policies_in(request));
-  TRY_ASSIGN(const iam::User user, ground.loops.run(iam::attach_policies(
-                                       ground.directory, account, name, std::move(policies))));
+  TRY_ASSIGN(const iam::User user, deps.loops.run(iam::attach_policies(deps.directory, account,
+                                                                       name, std::move(policies))));
   return user_json(user);
 }
 
-Result<nlohmann::json> make_user(const AccessGround& ground, const std::string& account,
+Result<nlohmann::json> make_user(const AccessDeps& deps, const std::string& account,
                                  const std::string& text) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   iam::NewUser wanted;
@@ -140,8 +140,8 @@ Result<nlohmann::json> make_user(const AccessGround& ground, const std::string& 
   TRY(read_keys(request, wanted));
   TRY_ASSIGN(wanted.policies, policies_in(request));
   TRY_ASSIGN(const iam::User user,
-             ground.loops.run(iam::make_user(ground.directory, std::move(wanted),
-                                             ground.clock.wall_now(), ground.random)));
+             deps.loops.run(iam::make_user(deps.directory, std::move(wanted), deps.clock.wall_now(),
+                                           deps.random)));
   nlohmann::json out = user_json(user);
   out["access_key"] = user.keys.at(0).id;
   out["secret"] = user.keys.at(0).secret;
@@ -167,34 +167,34 @@ Result<std::string> account_id(const iam::Directory& directory, const std::strin
   return found->id;
 }
 
-ControlRoute accounts_route(AccessGround ground) {
-  return [ground](const std::string& method, const std::string& path, const std::string& body) {
+ControlRoute accounts_route(AccessDeps deps) {
+  return [deps](const std::string& method, const std::string& path, const std::string& body) {
     const std::string name = rest_of(path, kAccountsPath).first;
     if (name.empty() && method == "GET") {
-      return ControlAnswer{200, codec::dump_json(accounts_json(ground.directory))};
+      return ControlResponse{200, codec::dump_json(accounts_json(deps.directory))};
     }
-    if (name.empty() && method == "POST") return access_answer(make_account(ground, body), 201);
-    if (!name.empty() && method == "DELETE") return access_answer(delete_account(ground, name));
+    if (name.empty() && method == "POST") return access_response(make_account(deps, body), 201);
+    if (!name.empty() && method == "DELETE") return access_response(delete_account(deps, name));
     return control_error(
         wrong_access_method(path, name.empty() ? std::string_view("GET and POST") : "DELETE"));
   };
 }
 
-ControlRoute users_route(AccessGround ground) {
-  return [ground](const std::string& method, const std::string& path, const std::string& body) {
+ControlRoute users_route(AccessDeps deps) {
+  return [deps](const std::string& method, const std::string& path, const std::string& body) {
     const PathRest rest = rest_of(path, kUsersPath);
-    const Result<std::string> account = account_id(ground.directory, rest.first);
+    const Result<std::string> account = account_id(deps.directory, rest.first);
     if (!account.ok()) return control_error(account.error());
     if (rest.second.empty() && method == "GET") {
-      return ControlAnswer{200, codec::dump_json(users_json(ground.directory, *account))};
+      return ControlResponse{200, codec::dump_json(users_json(deps.directory, *account))};
     }
     if (rest.second.empty() && method == "POST") {
-      return access_answer(make_user(ground, *account, body), 201);
+      return access_response(make_user(deps, *account, body), 201);
     }
-    if (method == "POST") return access_answer(attach_to(ground, *account, rest.second, body));
+    if (method == "POST") return access_response(attach_to(deps, *account, rest.second, body));
     if (!rest.second.empty() && method == "DELETE") {
-      return access_answer(
-          ground.loops.run(iam::remove_user(ground.directory, *account, rest.second)));
+      return access_response(
+          deps.loops.run(iam::remove_user(deps.directory, *account, rest.second)));
     }
     return control_error(wrong_access_method(
         path, rest.second.empty() ? std::string_view("GET and POST") : "POST and DELETE"));

@@ -11,22 +11,22 @@ namespace strata::roof {
 namespace {
 
 // The socket's mode has decided who may call.
-class SocketSteps final : public ControlSteps {
+class ControlSocketHandler final : public ControlApiHandler {
  public:
-  SocketSteps(front::Request& request, const ControlHandler& handler)
-      : ControlSteps(request, "control"), handler_(handler) {}
+  ControlSocketHandler(front::Request& request, const ControlApi& handler)
+      : ControlApiHandler(request, "control"), handler_(handler) {}
 
   async::Task<Status> identify() override {
     request_.summary.operation = "Control";
     request_.is_public = true;
     co_return Status();
   }
-  front::AnswerTask run() override {
+  front::ResponseTask run() override {
     return handler_.call(request_.head.method, request_.head.path, request_.body);
   }
 
  private:
-  const ControlHandler& handler_;
+  const ControlApi& handler_;
 };
 
 // Whether the path is the prefix or below it.
@@ -36,19 +36,19 @@ bool is_under(std::string_view path, std::string_view prefix) {
 
 }  // namespace
 
-ControlHandler::ControlHandler(async::BlockingPool& pool, std::function<nlohmann::json()> status)
+ControlApi::ControlApi(async::BlockingPool& pool, std::function<nlohmann::json()> status)
     : pool_(pool), status_(std::move(status)) {}
 
-void ControlHandler::mount(std::string prefix, ControlRoute route) {
+void ControlApi::mount(std::string prefix, ControlRoute route) {
   routes_.emplace_back(std::move(prefix), std::move(route));
 }
 
-void ControlHandler::mount_waiting(std::string prefix, front::WaitingRoute route) {
+void ControlApi::mount_waiting(std::string prefix, front::AsyncControlRoute route) {
   waiting_routes_.emplace_back(std::move(prefix), std::move(route));
 }
 
-ControlAnswer ControlHandler::answer(const std::string& method, const std::string& path,
-                                     const std::string& body) const {
+ControlResponse ControlApi::handle(const std::string& method, const std::string& path,
+                                   const std::string& body) const {
   if (path == "/v1/status") {
     if (method == "GET") return {200, codec::dump_json(status_())};
   } else {
@@ -60,32 +60,32 @@ ControlAnswer ControlHandler::answer(const std::string& method, const std::strin
   return control_error(Error(Code::kUnsupported, path + " does not take " + method));
 }
 
-std::unique_ptr<front::Steps> ControlHandler::begin(front::Request& request) {
-  return std::make_unique<SocketSteps>(request, *this);
+std::unique_ptr<front::Handler> ControlApi::begin(front::Request& request) {
+  return std::make_unique<ControlSocketHandler>(request, *this);
 }
 
-front::AnswerTask ControlHandler::call(std::string method, std::string path,
-                                       async::ByteSource& body) const {
+front::ResponseTask ControlApi::call(std::string method, std::string path,
+                                     async::ByteSource& body) const {
   CO_TRY_ASSIGN(const std::string text, co_await http::read_all(body, codec::kJsonRequestBytesMax));
   for (const auto& waiting : waiting_routes_) {
     if (!is_under(path, waiting.first)) continue;
-    async::Task<ControlAnswer> task = waiting.second(method, path, text);
-    ControlAnswer told = co_await std::move(task);
-    co_return front::text_answer(told.status, "application/json", std::move(told.body));
+    async::Task<ControlResponse> task = waiting.second(method, path, text);
+    ControlResponse told = co_await std::move(task);
+    co_return front::text_response(told.status, "application/json", std::move(told.body));
   }
-  auto work = [&] { return answer(method, path, text); };
-  ControlAnswer out = co_await pool_.run(std::move(work));
-  co_return front::text_answer(out.status, "application/json", std::move(out.body));
+  auto work = [&] { return handle(method, path, text); };
+  ControlResponse out = co_await pool_.run(std::move(work));
+  co_return front::text_response(out.status, "application/json", std::move(out.body));
 }
 
-front::WireError ControlSteps::word(const Error& error) const {
+front::ApiError ControlApiHandler::map_error(const Error& error) const {
   return {control_status(error.code), code_name(error.code), error.message};
 }
 
-front::Answer ControlSteps::render(const front::WireError& error,
-                                   const http::Fields& /*told*/) const {
-  return front::text_answer(error.status, "application/json",
-                            front::control_error_body(error.code, error.message));
+front::Response ControlApiHandler::render(const front::ApiError& error,
+                                          const http::Headers& /*told*/) const {
+  return front::text_response(error.status, "application/json",
+                              front::control_error_body(error.code, error.message));
 }
 
 }  // namespace strata::roof

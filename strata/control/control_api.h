@@ -15,50 +15,50 @@
 
 #include "common/async/blocking_pool.h"
 #include "common/front/control_route.h"
-#include "common/front/dialect.h"
 #include "common/front/journal_route.h"
+#include "common/front/protocol.h"
 
 namespace strata::roof {
 
 using front::control_error;
 using front::control_status;
-using front::ControlAnswer;
+using front::ControlResponse;
 using front::ControlRoute;
 
 // A base handler that renders errors in this API's format. The console uses it too.
-class ControlSteps : public front::Steps {
+class ControlApiHandler : public front::Handler {
  public:
-  using Steps::Steps;
-  [[nodiscard]] front::WireError word(const Error& error) const override;
-  [[nodiscard]] front::Answer render(const front::WireError& error,
-                                     const http::Fields& told) const override;
+  using Handler::Handler;
+  [[nodiscard]] front::ApiError map_error(const Error& error) const override;
+  [[nodiscard]] front::Response render(const front::ApiError& error,
+                                       const http::Headers& told) const override;
 };
 
-// Thread rule: mounted before it serves; then as front::Dialect; `status` is called on a pool
+// Thread rule: mounted before it serves; then as front::Protocol; `status` is called on a pool
 // thread.
-class ControlHandler final : public front::Dialect {
+class ControlApi final : public front::Protocol {
  public:
   // pool outlives the handler.
-  ControlHandler(async::BlockingPool& pool, std::function<nlohmann::json()> status);
+  ControlApi(async::BlockingPool& pool, std::function<nlohmann::json()> status);
 
   // The route handles `prefix` and everything below it ("/v1/workers", "/v1/workers/scrub").
   void mount(std::string prefix, ControlRoute route);
-  void mount_waiting(std::string prefix, front::WaitingRoute route);
+  void mount_waiting(std::string prefix, front::AsyncControlRoute route);
 
-  [[nodiscard]] std::unique_ptr<front::Steps> begin(front::Request& request) override;
+  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
   // Runs a request that the caller has already authorized. The body outlives the task.
-  [[nodiscard]] front::AnswerTask call(std::string method, std::string path,
-                                       async::ByteSource& body) const;
+  [[nodiscard]] front::ResponseTask call(std::string method, std::string path,
+                                         async::ByteSource& body) const;
 
  private:
   // Blocks on files.
-  [[nodiscard]] ControlAnswer answer(const std::string& method, const std::string& path,
-                                     const std::string& body) const;
+  [[nodiscard]] ControlResponse handle(const std::string& method, const std::string& path,
+                                       const std::string& body) const;
 
   async::BlockingPool& pool_;
   const std::function<nlohmann::json()> status_;
   std::vector<std::pair<std::string, ControlRoute>> routes_;  // fixed once it serves
-  std::vector<std::pair<std::string, front::WaitingRoute>> waiting_routes_;
+  std::vector<std::pair<std::string, front::AsyncControlRoute>> waiting_routes_;
 };
 
 }  // namespace strata::roof

@@ -46,7 +46,7 @@ ControlRoute attachments_route(const volume::Catalog& volumes, DisconnectExport 
           Error(Code::kUnsupported, "attachments take POST at /v1/attachments/end"));
     }
     const Status ended = end_attachment(volumes, disconnect, body);
-    return ended.ok() ? ControlAnswer{200, "{}"} : control_error(ended.error());
+    return ended.ok() ? ControlResponse{200, "{}"} : control_error(ended.error());
   };
 }
 

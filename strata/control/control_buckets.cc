@@ -45,12 +45,12 @@ std::string access_text(const object::BucketInfo& bucket) {
   return "custom";
 }
 
-Result<nlohmann::json> list_all(const BucketGround& ground) {
+Result<nlohmann::json> list_all(const BucketDeps& deps) {
   TRY_ASSIGN(const std::vector<object::BucketInfo> buckets,
-             ground.loops.run(ground.objects.list_buckets()));
+             deps.loops.run(deps.objects.list_buckets()));
   nlohmann::json out = {{"buckets", nlohmann::json::array()}};
   for (const object::BucketInfo& bucket : buckets) {
-    if (bucket.owner == kProgramAccount) continue;
+    if (bucket.owner == kSystemAccount) continue;
     out["buckets"].push_back({{"name", bucket.name},
                               {"region", bucket.region},
                               {"created_ms", bucket.created.time_since_epoch().count()},
@@ -59,45 +59,44 @@ Result<nlohmann::json> list_all(const BucketGround& ground) {
   return out;
 }
 
-ControlAnswer answer_with(const Result<nlohmann::json>& result, int status = 200) {
-  return result.ok() ? ControlAnswer{status, codec::dump_json(*result)}
+ControlResponse respond_with(const Result<nlohmann::json>& result, int status = 200) {
+  return result.ok() ? ControlResponse{status, codec::dump_json(*result)}
                      : control_error(result.error());
 }
 
-ControlAnswer answer_with(const Status& status) {
-  return status.ok() ? ControlAnswer{200, "{}"} : control_error(status.error());
+ControlResponse respond_with(const Status& status) {
+  return status.ok() ? ControlResponse{200, "{}"} : control_error(status.error());
 }
 
-Result<nlohmann::json> make_new(const BucketGround& ground, const std::string& text) {
+Result<nlohmann::json> make_new(const BucketDeps& deps, const std::string& text) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   object::CreateBucketRequest create;
   TRY_ASSIGN(create.name, codec::json_string(request, "name"));
-  create.region = ground.region;
-  create.settings = s3::settings_of_new(ground.new_buckets);
+  create.region = deps.region;
+  create.settings = s3::settings_of_new(deps.new_buckets);
   if (request.contains("access")) {
     TRY_ASSIGN(const PublicAccess access, read_access(request));
     open_to_public(create.settings, create.name, access);
   }
   TRY_ASSIGN(const bool if_absent, codec::json_flag(request, "if_absent"));
   const std::string name = create.name;
-  const Status made = ground.loops.run(ground.objects.create_bucket(std::move(create)));
+  const Status made = deps.loops.run(deps.objects.create_bucket(std::move(create)));
   // An existing bucket of another account is still an error.
   const bool there = !made.ok() && made.error().reason == object::reason::kBucketExists;
   if (!made.ok() && !(there && if_absent)) return made.error();
   return nlohmann::json{{"name", name}, {"made", made.ok()}};
 }
 
-Status change_access(const BucketGround& ground, const std::string& bucket,
-                     const std::string& text) {
+Status change_access(const BucketDeps& deps, const std::string& bucket, const std::string& text) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const PublicAccess access, read_access(request));
-  return ground.loops.run(set_public_access(ground.objects, bucket, access));
+  return deps.loops.run(set_public_access(deps.objects, bucket, access));
 }
 
 // Snapshots are deleted by their own command.
-Status require_users_own(const BucketGround& ground, const std::string& bucket) {
-  TRY_ASSIGN(const object::BucketInfo info, ground.loops.run(ground.objects.bucket(bucket)));
-  if (info.owner != kProgramAccount) return {};
+Status require_users_own(const BucketDeps& deps, const std::string& bucket) {
+  TRY_ASSIGN(const object::BucketInfo info, deps.loops.run(deps.objects.bucket(bucket)));
+  if (info.owner != kSystemAccount) return {};
   return Error(Code::kPermissionDenied, "snapshots are kept in this bucket: it stays");
 }
 
@@ -129,35 +128,35 @@ async::Task<Result<nlohmann::json>> empty_some(object::ObjectStore& objects, std
   co_return std::move(done);
 }
 
-ControlAnswer answer_for_one(const BucketGround& ground, const std::string& method,
-                             const std::string& rest, const std::string& body) {
+ControlResponse handle_bucket(const BucketDeps& deps, const std::string& method,
+                              const std::string& rest, const std::string& body) {
   const size_t slash = rest.find('/');
   const std::string bucket = rest.substr(0, slash);
   const std::string what = slash == std::string::npos ? std::string() : rest.substr(slash + 1);
-  if (method == "POST" && what == "access") return answer_with(change_access(ground, bucket, body));
+  if (method == "POST" && what == "access") return respond_with(change_access(deps, bucket, body));
   const bool empty = method == "POST" && what == "empty";
   if (!empty && (method != "DELETE" || !what.empty())) {
     return control_error(Error(Code::kUnsupported, "a bucket takes DELETE, or POST to /access"));
   }
-  const Status may = require_users_own(ground, bucket);
+  const Status may = require_users_own(deps, bucket);
   if (!may.ok()) return control_error(may.error());
-  if (empty) return answer_with(ground.loops.run(empty_some(ground.objects, bucket)));
-  return answer_with(ground.loops.run(ground.objects.delete_bucket(bucket)));
+  if (empty) return respond_with(deps.loops.run(empty_some(deps.objects, bucket)));
+  return respond_with(deps.loops.run(deps.objects.delete_bucket(bucket)));
 }
 
 }  // namespace
 
-ControlRoute buckets_route(BucketGround ground) {
-  return [ground = std::move(ground)](const std::string& method, const std::string& path,
-                                      const std::string& body) {
+ControlRoute buckets_route(BucketDeps deps) {
+  return [deps = std::move(deps)](const std::string& method, const std::string& path,
+                                  const std::string& body) {
     const std::string_view head = kBucketsPath;
     if (path.size() > head.size() + 1) {
-      return answer_for_one(ground, method, path.substr(head.size() + 1), body);
+      return handle_bucket(deps, method, path.substr(head.size() + 1), body);
     }
-    if (method == "GET") return answer_with(list_all(ground));
+    if (method == "GET") return respond_with(list_all(deps));
     if (method == "POST") {
-      const Result<nlohmann::json> made = make_new(ground, body);
-      return answer_with(made, made.ok() && made->value("made", false) ? 201 : 200);
+      const Result<nlohmann::json> made = make_new(deps, body);
+      return respond_with(made, made.ok() && made->value("made", false) ? 201 : 200);
     }
     return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
   };

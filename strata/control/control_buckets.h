@@ -22,13 +22,13 @@
 namespace strata::roof {
 
 // The route's dependencies; objects and loops outlive it.
-struct BucketGround {
+struct BucketDeps {
   object::ObjectStore& objects;
   async::LoopThreads& loops;
   std::string region;  // of new buckets
   s3::NewBuckets new_buckets;
 };
 
-[[nodiscard]] ControlRoute buckets_route(BucketGround ground);
+[[nodiscard]] ControlRoute buckets_route(BucketDeps deps);
 
 }  // namespace strata::roof

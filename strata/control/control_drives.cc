@@ -10,7 +10,7 @@
 namespace strata::roof {
 namespace {
 
-struct Rooms {
+struct DriveRouteDeps {
   replica::ReplicaSet& store;
   io::FileSystem& files;
   DriveList& list;
@@ -26,15 +26,15 @@ nlohmann::json drives_json(const replica::StoreStatus& status) {
 }
 
 // Whether a drive is listed by that very path.
-bool names_a_drive(const Rooms& rooms, const std::string& path) {
-  const replica::StoreStatus status = rooms.store.status();
+bool names_a_drive(const DriveRouteDeps& deps, const std::string& path) {
+  const replica::StoreStatus status = deps.store.status();
   return std::ranges::find(status.drives, path, &replica::DriveStatus::path) != status.drives.end();
 }
 
 // The store knows a drive by the path that it was opened with, which may be a relative one.
-std::string name_in_store(const Rooms& rooms, const std::string& given) {
+std::string name_in_store(const DriveRouteDeps& deps, const std::string& given) {
   const std::string wanted = absolute_path(given);
-  for (const replica::DriveStatus& drive : rooms.store.status().drives) {
+  for (const replica::DriveStatus& drive : deps.store.status().drives) {
     if (!drive.path.empty() && absolute_path(drive.path) == wanted) return drive.path;
   }
   return given;
@@ -42,48 +42,48 @@ std::string name_in_store(const Rooms& rooms, const std::string& given) {
 
 // A folder that is to become a drive is remembered first: a crash in between leaves a name too
 // many, which the next start passes over.
-Status with_new_folder(const Rooms& rooms, const std::string& path, bool& remembered,
+Status with_new_folder(const DriveRouteDeps& deps, const std::string& path, bool& remembered,
                        const std::function<Status(replica::DriveFolderOption)>& begin) {
   TRY(check_one_drive(path));
-  TRY_ASSIGN(remembered, rooms.list.remember(path));
-  Status begun = begin({.files = &rooms.files, .path = name_in_store(rooms, path)});
+  TRY_ASSIGN(remembered, deps.list.remember(path));
+  Status begun = begin({.files = &deps.files, .path = name_in_store(deps, path)});
   if (begun.ok() || !remembered) return begun;
   remembered = false;
-  TRY(rooms.list.forget(path));
+  TRY(deps.list.forget(path));
   return begun;
 }
 
-Status tell_drives(const Rooms& rooms, const std::string& text, bool& remembered) {
+Status apply_drive_action(const DriveRouteDeps& deps, const std::string& text, bool& remembered) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   if (action == "drain") {
     TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
-    return rooms.store.drain_drive(name_in_store(rooms, drive));
+    return deps.store.drain_drive(name_in_store(deps, drive));
   }
   if (action == "accept_loss") {
     TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
-    return rooms.store.accept_drive_loss(name_in_store(rooms, drive));
+    return deps.store.accept_drive_loss(name_in_store(deps, drive));
   }
   TRY_ASSIGN(std::string path, codec::json_string(request, "path"));
-  if (!path.starts_with('/') && names_a_drive(rooms, path)) path = absolute_path(path);
+  if (!path.starts_with('/') && names_a_drive(deps, path)) path = absolute_path(path);
   if (!path.starts_with('/')) {
     return Error(Code::kInvalidArgument, "the path of a drive begins with /");
   }
   if (action == "add") {
-    return with_new_folder(rooms, path, remembered, [&](replica::DriveFolderOption folder) {
-      return rooms.store.add_drive(std::move(folder));
+    return with_new_folder(deps, path, remembered, [&](replica::DriveFolderOption folder) {
+      return deps.store.add_drive(std::move(folder));
     });
   }
   if (action == "replace") {
     TRY_ASSIGN(const std::string drive, codec::json_string(request, "drive"));
-    const std::string old = name_in_store(rooms, drive);
-    return with_new_folder(rooms, path, remembered, [&](replica::DriveFolderOption folder) {
-      return rooms.store.replace_drive(old, std::move(folder));
+    const std::string old = name_in_store(deps, drive);
+    return with_new_folder(deps, path, remembered, [&](replica::DriveFolderOption folder) {
+      return deps.store.replace_drive(old, std::move(folder));
     });
   }
   if (action == "return") {
-    return with_new_folder(rooms, path, remembered, [&](const replica::DriveFolderOption& folder) {
-      return rooms.store.return_drive(folder);
+    return with_new_folder(deps, path, remembered, [&](const replica::DriveFolderOption& folder) {
+      return deps.store.return_drive(folder);
     });
   }
   return Error(Code::kInvalidArgument, "an action is add, drain, replace, return or accept_loss");
@@ -109,21 +109,21 @@ nlohmann::json drive_json(const replica::DriveStatus& drive) {
 }
 
 ControlRoute drives_route(replica::ReplicaSet& store, io::FileSystem& files, DriveList& list) {
-  const Rooms rooms{store, files, list};
-  return [rooms](const std::string& method, const std::string& path, const std::string& body) {
+  const DriveRouteDeps deps{store, files, list};
+  return [deps](const std::string& method, const std::string& path, const std::string& body) {
     if (path != kDrivesPath) {
       return control_error(Error(Code::kNotFound, "the control socket has no " + path));
     }
     bool remembered = false;
     if (method == "POST") {
-      const Status told = tell_drives(rooms, body, remembered);
+      const Status told = apply_drive_action(deps, body, remembered);
       if (!told.ok()) return control_error(told.error());
     } else if (method != "GET") {
       return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
     }
-    nlohmann::json answer = drives_json(rooms.store.status());
-    if (method == "POST") answer["remembered"] = remembered;
-    return ControlAnswer{200, codec::dump_json(answer)};
+    nlohmann::json response = drives_json(deps.store.status());
+    if (method == "POST") response["remembered"] = remembered;
+    return ControlResponse{200, codec::dump_json(response)};
   };
 }
 

@@ -36,8 +36,8 @@ Status end_export(exports::VhostExports& exports, const std::string& volume,
   return exports.remove(volume, socket, in_use);
 }
 
-ControlAnswer answer_exports(exports::VhostExports& exports, const std::string& method,
-                             std::string_view rest, const std::string& text) {
+ControlResponse handle_exports(exports::VhostExports& exports, const std::string& method,
+                               std::string_view rest, const std::string& text) {
   if (rest.empty() && method == "GET") {
     nlohmann::json body;
     body["exports"] = nlohmann::json::array();
@@ -54,7 +54,7 @@ ControlAnswer answer_exports(exports::VhostExports& exports, const std::string& 
   if (rest.ends_with(kEnd) && method == "POST") {
     const std::string volume(rest.substr(1, rest.size() - kEnd.size() - 1));
     const Status ended = end_export(exports, volume, text);
-    return ended.ok() ? ControlAnswer{200, "{}"} : control_error(ended.error());
+    return ended.ok() ? ControlResponse{200, "{}"} : control_error(ended.error());
   }
   return control_error(
       Error(Code::kUnsupported, "exports take GET and POST, and POST at /v1/exports/NAME/end"));
@@ -64,7 +64,7 @@ ControlAnswer answer_exports(exports::VhostExports& exports, const std::string& 
 
 ControlRoute exports_route(exports::VhostExports& exports) {
   return [&exports](const std::string& method, const std::string& path, const std::string& body) {
-    return answer_exports(exports, method, std::string_view(path).substr(std::strlen(kExportsPath)),
+    return handle_exports(exports, method, std::string_view(path).substr(std::strlen(kExportsPath)),
                           body);
   };
 }

@@ -12,10 +12,10 @@ ControlRoute health_route(std::function<Readiness()> readiness) {
                                             const std::string&) {
     if (method != "GET") return control_error(Error(Code::kUnsupported, "health takes GET"));
     const Readiness now = readiness();
-    return ControlAnswer{200, codec::dump_json({{"ready", now.ready},
-                                                {"state", now.why},
-                                                {"drives_away", now.drives_away},
-                                                {"volumes_failed", now.volumes_failed}})};
+    return ControlResponse{200, codec::dump_json({{"ready", now.ready},
+                                                  {"state", now.why},
+                                                  {"drives_away", now.drives_away},
+                                                  {"volumes_failed", now.volumes_failed}})};
   };
 }
 

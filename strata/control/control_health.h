@@ -9,7 +9,7 @@
 #include <functional>
 
 #include "strata/base/control_paths.h"
-#include "strata/control/admin_handler.h"
+#include "strata/control/admin_api.h"
 #include "strata/control/control_api.h"
 
 namespace strata::roof {

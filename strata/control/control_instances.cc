@@ -54,7 +54,7 @@ ControlRoute instances_route(exports::Instances& instances, const volume::Catalo
              const std::string& method, const std::string& path, const std::string& body) {
     const std::string rest = path.substr(std::strlen(kInstancesPath));
     if (const Status fresh = instances.refresh(); !fresh.ok()) return control_error(fresh.error());
-    if (instances.is_shared()) (void)volumes.catch_up(volume::kClusterGlance);
+    if (instances.is_shared()) (void)volumes.catch_up(volume::kClusterShortTimeout);
     const std::vector<volume::VolumeKey> all = volumes.keys();
     if (rest.empty() && method == "GET") {
       nlohmann::json out;
@@ -62,16 +62,16 @@ ControlRoute instances_route(exports::Instances& instances, const volume::Catalo
       for (const exports::Instance& one : instances.list()) {
         out["instances"].push_back(shown_instance(one, instances, all));
       }
-      return ControlAnswer{200, codec::dump_json(out)};
+      return ControlResponse{200, codec::dump_json(out)};
     }
     if (rest.empty() && method == "POST") {
       const auto made = add_instance(instances, owner, body);
       if (!made.ok()) return control_error(made.error());
-      return ControlAnswer{201, codec::dump_json(shown_instance(*made, instances, all))};
+      return ControlResponse{201, codec::dump_json(shown_instance(*made, instances, all))};
     }
     if (!rest.empty() && method == "DELETE") {
       const Status ended = end_instance(instances, volumes, owner, rest.substr(1));
-      return ended.ok() ? ControlAnswer{200, "{}"} : control_error(ended.error());
+      return ended.ok() ? ControlResponse{200, "{}"} : control_error(ended.error());
     }
     return control_error(
         Error(Code::kUnsupported, "instances take GET and POST, and one of them DELETE"));

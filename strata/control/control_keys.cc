@@ -15,7 +15,7 @@ nlohmann::json key_json(const encryption::KeyInfo& key) {
           {"created_ms", key.created.time_since_epoch().count()}};
 }
 
-ControlAnswer list_keys(encryption::KeyRing& keys) {
+ControlResponse list_keys(encryption::KeyRing& keys) {
   Status read = keys.reload();
   if (read.ok()) read = keys.check_not_lost();
   if (!read.ok()) return control_error(read.error());
@@ -26,7 +26,7 @@ ControlAnswer list_keys(encryption::KeyRing& keys) {
 }
 
 // The key that was made or rotated, as it is now.
-Result<nlohmann::json> tell_keys(encryption::KeyRing& keys, const std::string& text) {
+Result<nlohmann::json> apply_key_action(encryption::KeyRing& keys, const std::string& text) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
   TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
@@ -52,8 +52,8 @@ ControlRoute keys_route(encryption::KeyRing& keys) {
     if (method != "POST") {
       return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
     }
-    const Result<nlohmann::json> told = tell_keys(keys, body);
-    return told.ok() ? ControlAnswer{200, codec::dump_json(*told)} : control_error(told.error());
+    const Result<nlohmann::json> told = apply_key_action(keys, body);
+    return told.ok() ? ControlResponse{200, codec::dump_json(*told)} : control_error(told.error());
   };
 }
 

@@ -9,8 +9,8 @@
 namespace strata::roof {
 namespace {
 
-ControlAnswer show_scrub(const worker::Crew& crew, const replica::Scrub& scrub) {
-  const Result<worker::WorkerStatus> status = crew.show(scrub.name());
+ControlResponse show_scrub(const worker::Scheduler& scheduler, const replica::Scrub& scrub) {
+  const Result<worker::WorkerStatus> status = scheduler.show(scrub.name());
   if (!status.ok()) return control_error(status.error());
   const replica::ScrubCounts& counts = scrub.counts();
   nlohmann::json body = {
@@ -29,24 +29,24 @@ ControlAnswer show_scrub(const worker::Crew& crew, const replica::Scrub& scrub) 
 
 }  // namespace
 
-ControlRoute scrub_route(worker::Crew& crew, const replica::Scrub& scrub) {
-  return [&crew, &scrub](const std::string& method, const std::string&, const std::string&) {
+ControlRoute scrub_route(worker::Scheduler& scheduler, const replica::Scrub& scrub) {
+  return [&scheduler, &scrub](const std::string& method, const std::string&, const std::string&) {
     if (method == "POST") {
-      const Status begun = crew.begin(scrub.name());
+      const Status begun = scheduler.begin(scrub.name());
       if (!begun.ok()) return control_error(begun.error());
     } else if (method != "GET") {
       return control_error(Error(Code::kUnsupported, "the scrub takes GET and POST"));
     }
-    return show_scrub(crew, scrub);
+    return show_scrub(scheduler, scrub);
   };
 }
 
-void add_worker_gauges(metrics::Registry& registry, const worker::Crew& crew,
+void add_worker_gauges(metrics::Registry& registry, const worker::Scheduler& scheduler,
                        const replica::Scrub* scrub) {
-  for (const worker::WorkerStatus& status : crew.list()) {
+  for (const worker::WorkerStatus& status : scheduler.list()) {
     const metrics::Labels labels = {{"worker", status.name}};
-    const auto ask = [&crew, name = status.name] {
-      const Result<worker::WorkerStatus> now = crew.show(name);
+    const auto ask = [&scheduler, name = status.name] {
+      const Result<worker::WorkerStatus> now = scheduler.show(name);
       return now.ok() ? *now : worker::WorkerStatus{};
     };
     registry.gauge("strata_worker_bytes", "Read and written by the worker since the start.", labels,

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "common/metrics/metrics.h"
-#include "common/worker/crew.h"
+#include "common/worker/scheduler.h"
 #include "objstore/replica/scrub/scrub.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
@@ -15,10 +15,10 @@
 namespace strata::roof {
 
 // Both outlive the route.
-[[nodiscard]] ControlRoute scrub_route(worker::Crew& crew, const replica::Scrub& scrub);
+[[nodiscard]] ControlRoute scrub_route(worker::Scheduler& scheduler, const replica::Scrub& scrub);
 
 // Registers the workers' gauges. Both sources outlive the registry's last scrape.
-void add_worker_gauges(metrics::Registry& registry, const worker::Crew& crew,
+void add_worker_gauges(metrics::Registry& registry, const worker::Scheduler& scheduler,
                        const replica::Scrub* scrub);  // or null
 
 }  // namespace strata::roof

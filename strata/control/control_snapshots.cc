@@ -15,13 +15,13 @@ using nlohmann::json;
 // Ranges that one response lists.
 constexpr size_t kRangesMax = 10'000;
 
-struct SnapshotRooms {
+struct SnapshotRouteDeps {
   snapshot::SnapshotService& snapshots;
-  worker::Crew& crew;
+  worker::Scheduler& scheduler;
 
   // Starts the worker now, unless an operator has paused it.
-  void hurry(const char* worker) const {
-    const Status begun = crew.begin(worker);
+  void wake_worker(const char* worker) const {
+    const Status begun = scheduler.begin(worker);
     if (!begun.ok() && begun.error().code != Code::kConflict) {
       log::warning("snapshot.worker", {{"worker", worker}, {"error", begun.error().message}});
     }
@@ -33,8 +33,8 @@ Result<std::string> string_or(const json& request, const char* name, std::string
   return codec::json_string(request, name);
 }
 
-Result<std::string> place_of(const json& request) {
-  return string_or(request, "place", std::string(snapshot::kOwnPlace));
+Result<std::string> location_of(const json& request) {
+  return string_or(request, "place", std::string(snapshot::kOwnLocation));
 }
 
 json snapshot_json(const snapshot::SnapshotInfo& info) {
@@ -47,21 +47,21 @@ json snapshot_json(const snapshot::SnapshotInfo& info) {
               {"created_ms", info.created_ms},
               {"data_bytes", info.data_bytes},
               {"new_bytes", info.new_bytes}};
-  tell_encryption(out, info.data_key);
+  add_encryption_json(out, info.data_key);
   return out;
 }
 
-using Answer = Result<ControlAnswer>;
+using ActionResult = Result<ControlResponse>;
 
-Answer job_begun(const Result<uint64_t>& job) {
+ActionResult job_begun(const Result<uint64_t>& job) {
   if (!job.ok()) return job.error();
-  return ControlAnswer{202, codec::dump_json({{"job", *job}})};
+  return ControlResponse{202, codec::dump_json({{"job", *job}})};
 }
 
-Answer answer_create(const SnapshotRooms& rooms, const json& request) {
+ActionResult handle_create(const SnapshotRouteDeps& deps, const json& request) {
   TRY_ASSIGN(const std::string volume, codec::json_string(request, "volume"));
   TRY_ASSIGN(const std::string name, string_or(request, "name", ""));
-  TRY_ASSIGN(const std::string place, place_of(request));
+  TRY_ASSIGN(const std::string location, location_of(request));
   uint64_t rate = 0;
   if (request.contains("rate")) {
     TRY_ASSIGN(rate, codec::json_u64(request, "rate"));
@@ -69,38 +69,38 @@ Answer answer_create(const SnapshotRooms& rooms, const json& request) {
   TRY_ASSIGN(const bool full, codec::json_flag(request, "full"));
   TRY_ASSIGN(const bool urgent, codec::json_flag(request, "urgent"));
   return job_begun(
-      rooms.snapshots.create(volume, name, place, rate, {.full = full, .urgent = urgent}));
+      deps.snapshots.create(volume, name, location, rate, {.full = full, .urgent = urgent}));
 }
 
-Answer answer_list(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const std::string place, place_of(request));
-  TRY_ASSIGN(const auto all, rooms.snapshots.list(place));
+ActionResult handle_list(const SnapshotRouteDeps& deps, const json& request) {
+  TRY_ASSIGN(const std::string location, location_of(request));
+  TRY_ASSIGN(const auto all, deps.snapshots.list(location));
   json body;
   body["snapshots"] = json::array();
   for (const snapshot::SnapshotInfo& one : all) body["snapshots"].push_back(snapshot_json(one));
-  return ControlAnswer{200, codec::dump_json(body)};
+  return ControlResponse{200, codec::dump_json(body)};
 }
 
-Answer show(const SnapshotRooms& rooms, const json& request) {
+ActionResult show(const SnapshotRouteDeps& deps, const json& request) {
   TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
-  TRY_ASSIGN(const std::string place, place_of(request));
-  TRY_ASSIGN(const auto info, rooms.snapshots.show(name, place));
-  return ControlAnswer{200, codec::dump_json(snapshot_json(info))};
+  TRY_ASSIGN(const std::string location, location_of(request));
+  TRY_ASSIGN(const auto info, deps.snapshots.show(name, location));
+  return ControlResponse{200, codec::dump_json(snapshot_json(info))};
 }
 
-Answer remove(const SnapshotRooms& rooms, const json& request) {
+ActionResult remove(const SnapshotRouteDeps& deps, const json& request) {
   TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
-  TRY_ASSIGN(const std::string place, place_of(request));
-  TRY(rooms.snapshots.remove(name, place));
-  if (place == snapshot::kOwnPlace) rooms.hurry("snapshot-gc");
-  return ControlAnswer{200, "{}"};
+  TRY_ASSIGN(const std::string location, location_of(request));
+  TRY(deps.snapshots.remove(name, location));
+  if (location == snapshot::kOwnLocation) deps.wake_worker("snapshot-gc");
+  return ControlResponse{200, "{}"};
 }
 
-Answer diff(const SnapshotRooms& rooms, const json& request) {
+ActionResult diff(const SnapshotRouteDeps& deps, const json& request) {
   TRY_ASSIGN(const std::string from, codec::json_string(request, "from"));
   TRY_ASSIGN(const std::string to, codec::json_string(request, "to"));
-  TRY_ASSIGN(const std::string place, place_of(request));
-  TRY_ASSIGN(const auto ranges, rooms.snapshots.diff(from, to, place));
+  TRY_ASSIGN(const std::string location, location_of(request));
+  TRY_ASSIGN(const auto ranges, deps.snapshots.diff(from, to, location));
   json body;
   uint64_t bytes = 0;
   body["ranges"] = json::array();
@@ -111,13 +111,13 @@ Answer diff(const SnapshotRooms& rooms, const json& request) {
   }
   body["changed_bytes"] = bytes;
   body["complete"] = ranges.size() <= kRangesMax;
-  return ControlAnswer{200, codec::dump_json(body)};
+  return ControlResponse{200, codec::dump_json(body)};
 }
 
-Answer restore(const SnapshotRooms& rooms, const json& request) {
+ActionResult restore(const SnapshotRouteDeps& deps, const json& request) {
   TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
   TRY_ASSIGN(const std::string volume, codec::json_string(request, "volume"));
-  TRY_ASSIGN(const std::string place, place_of(request));
+  TRY_ASSIGN(const std::string location, location_of(request));
   snapshot::RestoreOptions options;
   if (request.contains("size_bytes")) {
     TRY_ASSIGN(options.size_bytes, codec::json_u64(request, "size_bytes"));
@@ -125,41 +125,41 @@ Answer restore(const SnapshotRooms& rooms, const json& request) {
   TRY_ASSIGN(const auto limits, limits_change(request));
   TRY_ASSIGN(options.provision, volume::apply_change({}, limits));
   TRY_ASSIGN(options.in_cluster, wants_ceph(request));
-  TRY_ASSIGN(options.data_key, wanted_data_key(request, rooms.snapshots.data_keys()));
-  TRY_ASSIGN(const auto made, rooms.snapshots.restore(name, place, volume, options));
-  rooms.hurry("hydration");
-  return ControlAnswer{201, codec::dump_json(volume_json(made))};
+  TRY_ASSIGN(options.data_key, wanted_data_key(request, deps.snapshots.data_keys()));
+  TRY_ASSIGN(const auto made, deps.snapshots.restore(name, location, volume, options));
+  deps.wake_worker("hydration");
+  return ControlResponse{201, codec::dump_json(volume_json(made))};
 }
 
-Answer answer_verify(const SnapshotRooms& rooms, const json& request) {
+ActionResult handle_verify(const SnapshotRouteDeps& deps, const json& request) {
   TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
-  TRY_ASSIGN(const std::string place, place_of(request));
-  return job_begun(rooms.snapshots.verify(name, place));
+  TRY_ASSIGN(const std::string location, location_of(request));
+  return job_begun(deps.snapshots.verify(name, location));
 }
 
-Answer collect(const SnapshotRooms& rooms, const json& request) {
-  TRY_ASSIGN(const std::string place, place_of(request));
+ActionResult collect(const SnapshotRouteDeps& deps, const json& request) {
+  TRY_ASSIGN(const std::string location, location_of(request));
   TRY_ASSIGN(const bool forget_missing, codec::json_flag(request, "forget_missing"));
-  return job_begun(rooms.snapshots.collect(place, forget_missing));
+  return job_begun(deps.snapshots.collect(location, forget_missing));
 }
 
-Answer hydration(const SnapshotRooms& rooms, const json& /*request*/) {
+ActionResult hydration(const SnapshotRouteDeps& deps, const json& /*request*/) {
   json body;
   body["volumes"] = json::array();
-  for (const snapshot::HydrationInfo& one : rooms.snapshots.hydrating()) {
+  for (const snapshot::HydrationInfo& one : deps.snapshots.hydrating()) {
     body["volumes"].push_back({{"volume", one.volume},
                                {"snapshot", one.snapshot},
-                               {"place", one.place},
+                               {"place", one.location},
                                {"absent_bytes", one.absent_bytes},
                                {"total_bytes", one.total_bytes},
                                {"error", one.error}});
   }
-  return ControlAnswer{200, codec::dump_json(body)};
+  return ControlResponse{200, codec::dump_json(body)};
 }
 
-Answer job(const SnapshotRooms& rooms, const json& request) {
+ActionResult job(const SnapshotRouteDeps& deps, const json& request) {
   TRY_ASSIGN(const uint64_t id, codec::json_u64(request, "job"));
-  TRY_ASSIGN(const snapshot::JobStatus status, rooms.snapshots.jobs().show(id));
+  TRY_ASSIGN(const snapshot::JobStatus status, deps.snapshots.jobs().show(id));
   const json body = {{"job", status.id},
                      {"what", status.what},
                      {"ended", status.ended},
@@ -168,50 +168,50 @@ Answer job(const SnapshotRooms& rooms, const json& request) {
                      {"code", status.failed ? std::string(code_name(status.code)) : ""},
                      {"done_bytes", status.done_bytes},
                      {"total_bytes", status.total_bytes}};
-  return ControlAnswer{200, codec::dump_json(body)};
+  return ControlResponse{200, codec::dump_json(body)};
 }
 
-Answer cancel(const SnapshotRooms& rooms, const json& request) {
+ActionResult cancel(const SnapshotRouteDeps& deps, const json& request) {
   TRY_ASSIGN(const uint64_t id, codec::json_u64(request, "job"));
-  TRY(rooms.snapshots.jobs().cancel(id));
-  return ControlAnswer{200, "{}"};
+  TRY(deps.snapshots.jobs().cancel(id));
+  return ControlResponse{200, "{}"};
 }
 
 struct Action {
   std::string_view name;
-  Answer (*answer)(const SnapshotRooms& rooms, const json& request);
+  ActionResult (*handle)(const SnapshotRouteDeps& deps, const json& request);
 };
-constexpr Action kActions[] = {{"create", answer_create},
-                               {"list", answer_list},
+constexpr Action kActions[] = {{"create", handle_create},
+                               {"list", handle_list},
                                {"show", show},
                                {"delete", remove},
                                {"diff", diff},
                                {"restore", restore},
-                               {"verify", answer_verify},
+                               {"verify", handle_verify},
                                {"collect", collect},
                                {"hydration", hydration},
                                {"job", job},
                                {"cancel", cancel}};
 
-Answer answer_snapshots(const SnapshotRooms& rooms, const std::string& body) {
+ActionResult handle_snapshots(const SnapshotRouteDeps& deps, const std::string& body) {
   TRY_ASSIGN(const json request, codec::parse_json(body, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const std::string wanted, codec::json_string(request, "action"));
   for (const Action& action : kActions) {
-    if (action.name == wanted) return action.answer(rooms, request);
+    if (action.name == wanted) return action.handle(deps, request);
   }
   return Error(Code::kInvalidArgument, "there is no such action on snapshots");
 }
 
 }  // namespace
 
-ControlRoute snapshots_route(snapshot::SnapshotService& snapshots, worker::Crew& crew) {
-  return [rooms = SnapshotRooms{snapshots, crew}](
+ControlRoute snapshots_route(snapshot::SnapshotService& snapshots, worker::Scheduler& scheduler) {
+  return [deps = SnapshotRouteDeps{snapshots, scheduler}](
              const std::string& method, const std::string& path, const std::string& body) {
     if (path != kSnapshotsPath) {
       return control_error(Error(Code::kNotFound, "the control socket has no " + path));
     }
     if (method != "POST") return control_error(Error(Code::kUnsupported, path + " takes POST"));
-    const Answer out = answer_snapshots(rooms, body);
+    const ActionResult out = handle_snapshots(deps, body);
     return out.ok() ? *out : control_error(out.error());
   };
 }

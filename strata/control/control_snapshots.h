@@ -19,7 +19,7 @@
 #pragma once
 
 #include "blockdev/snapshot/service.h"
-#include "common/worker/crew.h"
+#include "common/worker/scheduler.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
@@ -27,6 +27,6 @@ namespace strata::roof {
 
 // Both outlive the route.
 [[nodiscard]] ControlRoute snapshots_route(snapshot::SnapshotService& snapshots,
-                                           worker::Crew& crew);
+                                           worker::Scheduler& scheduler);
 
 }  // namespace strata::roof

@@ -22,7 +22,7 @@ nlohmann::json device_json(const exports::UblkStatus& one) {
 
 Result<exports::UblkStatus> make_device(exports::UblkDevices& devices, const std::string& text) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
-  exports::UblkWish wanted;
+  exports::UblkSpec wanted;
   TRY_ASSIGN(wanted.volume, codec::json_string(request, "volume"));
   TRY_ASSIGN(wanted.read_only, codec::json_flag(request, "read_only"));
   TRY_ASSIGN(wanted.copy, codec::json_flag(request, "copy"));
@@ -47,8 +47,8 @@ Status end_device(exports::UblkDevices& devices, const std::string& volume,
   return devices.remove(volume, force);
 }
 
-ControlAnswer answer_ublk(exports::UblkDevices& devices, const std::string& method,
-                          std::string_view rest, const std::string& text) {
+ControlResponse handle_ublk(exports::UblkDevices& devices, const std::string& method,
+                            std::string_view rest, const std::string& text) {
   if (rest.empty() && method == "GET") {
     nlohmann::json body;
     body["devices"] = nlohmann::json::array();
@@ -65,7 +65,7 @@ ControlAnswer answer_ublk(exports::UblkDevices& devices, const std::string& meth
   if (rest.ends_with(kEnd) && method == "POST") {
     const std::string volume(rest.substr(1, rest.size() - kEnd.size() - 1));
     const Status ended = end_device(devices, volume, text);
-    return ended.ok() ? ControlAnswer{200, "{}"} : control_error(ended.error());
+    return ended.ok() ? ControlResponse{200, "{}"} : control_error(ended.error());
   }
   return control_error(
       Error(Code::kUnsupported, "ublk devices take GET and POST, and POST at /v1/ublk/NAME/end"));
@@ -75,7 +75,7 @@ ControlAnswer answer_ublk(exports::UblkDevices& devices, const std::string& meth
 
 ControlRoute ublk_route(exports::UblkDevices& devices) {
   return [&devices](const std::string& method, const std::string& path, const std::string& body) {
-    return answer_ublk(devices, method, std::string_view(path).substr(std::strlen(kUblkPath)),
+    return handle_ublk(devices, method, std::string_view(path).substr(std::strlen(kUblkPath)),
                        body);
   };
 }

@@ -70,7 +70,8 @@ nlohmann::json failed_receipt(const std::string& bucket, const std::string& key,
 }
 
 Result<nlohmann::json> verify_bucket(replica::Inspector& inspector, const std::string& bucket,
-                                     const std::string& after, const object::GoOn& go_on) {
+                                     const std::string& after,
+                                     const object::ShouldContinue& go_on) {
   TRY_ASSIGN(const std::vector<std::string> keys,
              object::keys_for_receipts(inspector, bucket, after, kReceiptsMax));
   nlohmann::json body = {{"objects", nlohmann::json::array()}, {"next", nullptr}};
@@ -97,7 +98,7 @@ Result<nlohmann::json> verify_bucket(replica::Inspector& inspector, const std::s
 }
 
 Result<nlohmann::json> verify(replica::Inspector& inspector, const std::string& text,
-                              const object::GoOn& go_on) {
+                              const object::ShouldContinue& go_on) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const std::string bucket, codec::json_string(request, "bucket"));
   if (request.contains("key")) {
@@ -130,7 +131,7 @@ ControlRoute verify_route(replica::Inspector& inspector, const std::atomic<bool>
   // It holds a thread of the pool and reads as fast as the drives give: one at a time.
   const auto busy = std::make_shared<Mutex>();
   return [&inspector, &stopping, busy](const std::string& method, const std::string&,
-                                       const std::string& body) -> ControlAnswer {
+                                       const std::string& body) -> ControlResponse {
     if (method != "POST") {
       return control_error(Error(Code::kUnsupported, "a receipt is asked for with POST"));
     }
@@ -138,10 +139,10 @@ ControlRoute verify_route(replica::Inspector& inspector, const std::atomic<bool>
       return control_error(Error(Code::kBusy, "another verification is under way; try again"));
     }
     const MutexLock lock(*busy, std::adopt_lock);
-    const object::GoOn go_on = [&stopping] { return !stopping.load(); };
-    const Result<nlohmann::json> answer = verify(inspector, body, go_on);
-    if (!answer.ok()) return control_error(answer.error());
-    return {200, codec::dump_json(*answer)};
+    const object::ShouldContinue go_on = [&stopping] { return !stopping.load(); };
+    const Result<nlohmann::json> response = verify(inspector, body, go_on);
+    if (!response.ok()) return control_error(response.error());
+    return {200, codec::dump_json(*response)};
   };
 }
 

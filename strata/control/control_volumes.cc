@@ -54,7 +54,7 @@ Result<volume::VolumeInfo> make(volume::Catalog& catalog, const std::string& tex
   volume::CreateOptions options;
   uint64_t size = 0;
   if (request.contains("device")) {
-    volume::DeviceWish device;
+    volume::DeviceSpec device;
     TRY_ASSIGN(device.path, codec::json_string(request, "device"));
     TRY_ASSIGN(device.adopt, codec::json_flag(request, "adopt"));
     options.device = std::move(device);
@@ -72,7 +72,7 @@ Result<volume::VolumeInfo> make_in_place(volume::Catalog& catalog, const std::st
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const std::string name, codec::json_string(request, "name"));
   TRY_ASSIGN(const bool read_only, codec::json_flag(request, "read_only"));
-  volume::DeviceWish file;
+  volume::DeviceSpec file;
   TRY_ASSIGN(file.path, codec::json_string(request, "path"));
   file.kind = read_only ? volume::DiskKind::kReadOnlyImage : volume::DiskKind::kImage;
   volume::CreateOptions options;
@@ -141,13 +141,13 @@ Result<nlohmann::json> act(const exports::VolumeService& volumes, const std::str
   return volume_json(info);
 }
 
-ControlAnswer answer_of(const Result<nlohmann::json>& result) {
+ControlResponse response_of(const Result<nlohmann::json>& result) {
   if (!result.ok()) return control_error(result.error());
   return {200, codec::dump_json(*result)};
 }
 
-ControlAnswer answer_volumes(volume::Catalog& catalog, const std::string& method,
-                             const std::string& text) {
+ControlResponse handle_volumes(volume::Catalog& catalog, const std::string& method,
+                               const std::string& text) {
   if (method == "GET") {
     nlohmann::json body;
     body["volumes"] = nlohmann::json::array();
@@ -162,8 +162,8 @@ ControlAnswer answer_volumes(volume::Catalog& catalog, const std::string& method
   return {201, codec::dump_json(volume_json(*made))};
 }
 
-ControlAnswer answer_volume(const exports::VolumeService& volumes, const std::string& method,
-                            const std::string& rest, const std::string& text) {
+ControlResponse handle_volume(const exports::VolumeService& volumes, const std::string& method,
+                              const std::string& rest, const std::string& text) {
   // Names hold no character that a path would have to encode, so this is the name itself.
   const size_t slash = rest.find('/');
   const std::string name = rest.substr(0, slash);
@@ -172,10 +172,10 @@ ControlAnswer answer_volume(const exports::VolumeService& volumes, const std::st
   }
   if (slash != std::string::npos) {
     if (rest.substr(slash + 1) == "power-cut" && volumes.power_cuts() != nullptr) {
-      return answer_of(exports::answer_power_cut(*volumes.power_cuts(), method, name, text));
+      return response_of(exports::handle_power_cut(*volumes.power_cuts(), method, name, text));
     }
     if (method != "POST") return control_error(wrong_method("an action of a volume", "POST"));
-    return answer_of(act(volumes, name, rest.substr(slash + 1), text));
+    return response_of(act(volumes, name, rest.substr(slash + 1), text));
   }
   if (method == "GET") {
     const Result<volume::VolumeInfo> info = volumes.catalog().show(name);
@@ -184,7 +184,7 @@ ControlAnswer answer_volume(const exports::VolumeService& volumes, const std::st
   }
   if (method == "DELETE") {
     const Status removed = volumes.remove(name);
-    return removed.ok() ? ControlAnswer{200, "{}"} : control_error(removed.error());
+    return removed.ok() ? ControlResponse{200, "{}"} : control_error(removed.error());
   }
   return control_error(wrong_method("a volume", "GET and DELETE"));
 }
@@ -214,8 +214,8 @@ nlohmann::json meter_json(const volume::VolumeInfo& info) {
 
 Result<bool> wants_ceph(const nlohmann::json& request) {
   if (!request.contains("on")) return false;
-  TRY_ASSIGN(const std::string place, codec::json_string(request, "on"));
-  if (place == "ceph" || place == "host") return place == "ceph";
+  TRY_ASSIGN(const std::string location, codec::json_string(request, "on"));
+  if (location == "ceph" || location == "host") return location == "ceph";
   return Error(Code::kInvalidArgument, "a volume is on \"host\" or on \"ceph\"");
 }
 
@@ -238,7 +238,7 @@ Result<std::optional<crypto::SealedKey>> wanted_data_key(const nlohmann::json& r
   return std::optional(std::move(made));
 }
 
-void tell_encryption(nlohmann::json& out, const std::optional<crypto::SealedKey>& data_key) {
+void add_encryption_json(nlohmann::json& out, const std::optional<crypto::SealedKey>& data_key) {
   out["encrypted"] = data_key.has_value();
   if (data_key) out["key"] = data_key->master;
 }
@@ -288,7 +288,7 @@ nlohmann::json volume_json(const volume::VolumeInfo& info) {
                         {"limits", limits_json(info)}};
   out["state"] = info.health.state_name();
   if (!info.health.ok()) out["problem"] = info.health.problem;
-  tell_encryption(out, info.data_key);
+  add_encryption_json(out, info.data_key);
   if (info.device && info.device->is_image()) {
     out["in_place"] = true;
     out["read_only"] = info.device->read_only();
@@ -319,16 +319,16 @@ ControlRoute image_files_route(volume::Catalog& catalog) {
     if (method != "POST") return control_error(wrong_method(path, "POST"));
     const Result<volume::VolumeInfo> made = make_in_place(catalog, body);
     if (!made.ok()) return control_error(made.error());
-    return ControlAnswer{201, codec::dump_json(volume_json(*made))};
+    return ControlResponse{201, codec::dump_json(volume_json(*made))};
   };
 }
 
 ControlRoute volumes_route(const exports::VolumeService& volumes) {
   return [volumes](const std::string& method, const std::string& path, const std::string& body) {
-    (void)volumes.catalog().catch_up(volume::kClusterGlance);
+    (void)volumes.catalog().catch_up(volume::kClusterShortTimeout);
     const std::string_view prefix = kVolumesPath;
-    if (path.size() == prefix.size()) return answer_volumes(volumes.catalog(), method, body);
-    return answer_volume(volumes, method, path.substr(prefix.size() + 1), body);
+    if (path.size() == prefix.size()) return handle_volumes(volumes.catalog(), method, body);
+    return handle_volume(volumes, method, path.substr(prefix.size() + 1), body);
   };
 }
 

@@ -45,7 +45,7 @@ namespace strata::roof {
 [[nodiscard]] Result<std::optional<crypto::SealedKey>> wanted_data_key(
     const nlohmann::json& request, crypto::DataKeys* keys);
 // Adds "encrypted" and, if it is, "key", the name of the master key.
-void tell_encryption(nlohmann::json& out, const std::optional<crypto::SealedKey>& data_key);
+void add_encryption_json(nlohmann::json& out, const std::optional<crypto::SealedKey>& data_key);
 
 // The limits that a request asks for.
 [[nodiscard]] Result<volume::ProvisionChange> limits_change(const nlohmann::json& request);

@@ -8,29 +8,31 @@
 namespace strata::roof {
 namespace {
 
-ControlAnswer list_workers(const worker::Crew& crew) {
+ControlResponse list_workers(const worker::Scheduler& scheduler) {
   nlohmann::json body;
   nlohmann::json& workers = body["workers"] = nlohmann::json::array();
-  for (const worker::WorkerStatus& status : crew.list()) workers.push_back(worker_json(status));
+  for (const worker::WorkerStatus& status : scheduler.list())
+    workers.push_back(worker_json(status));
   return {200, codec::dump_json(body)};
 }
 
-ControlAnswer show_worker(const worker::Crew& crew, const std::string& name) {
-  const Result<worker::WorkerStatus> status = crew.show(name);
+ControlResponse show_worker(const worker::Scheduler& scheduler, const std::string& name) {
+  const Result<worker::WorkerStatus> status = scheduler.show(name);
   if (!status.ok()) return control_error(status.error());
   return {200, codec::dump_json(worker_json(*status))};
 }
 
-Status tell_worker(worker::Crew& crew, const std::string& name, const std::string& body) {
+Status apply_worker_action(worker::Scheduler& scheduler, const std::string& name,
+                           const std::string& body) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(body, codec::kJsonRequestBytesMax));
   TRY_ASSIGN(const std::string action, codec::json_string(request, "action"));
-  if (action == "start") return crew.begin(name);
-  if (action == "pause") return crew.pause(name);
-  if (action == "resume") return crew.resume(name);
+  if (action == "start") return scheduler.begin(name);
+  if (action == "pause") return scheduler.pause(name);
+  if (action == "resume") return scheduler.resume(name);
   if (action == "rate") {
-    if (!request.contains("rate")) return crew.set_rate(name, std::nullopt);
+    if (!request.contains("rate")) return scheduler.set_rate(name, std::nullopt);
     TRY_ASSIGN(const uint64_t rate, codec::json_u64(request, "rate"));
-    return crew.set_rate(name, rate);
+    return scheduler.set_rate(name, rate);
   }
   return Error(Code::kInvalidArgument, "an action is start, pause, resume or rate");
 }
@@ -60,17 +62,17 @@ nlohmann::json worker_json(const worker::WorkerStatus& status) {
   return out;
 }
 
-ControlRoute workers_route(worker::Crew& crew) {
-  return [&crew](const std::string& method, const std::string& path, const std::string& body) {
+ControlRoute workers_route(worker::Scheduler& scheduler) {
+  return [&scheduler](const std::string& method, const std::string& path, const std::string& body) {
     const std::string below = path.substr(std::string_view(kWorkersPath).size());
-    if (below.empty() && method == "GET") return list_workers(crew);
+    if (below.empty() && method == "GET") return list_workers(scheduler);
     if (below.empty()) return control_error(Error(Code::kUnsupported, path + " takes GET"));
     const std::string name = below.substr(1);
     if (method == "POST") {
-      const Status told = tell_worker(crew, name, body);
-      return told.ok() ? show_worker(crew, name) : control_error(told.error());
+      const Status told = apply_worker_action(scheduler, name, body);
+      return told.ok() ? show_worker(scheduler, name) : control_error(told.error());
     }
-    if (method == "GET") return show_worker(crew, name);
+    if (method == "GET") return show_worker(scheduler, name);
     return control_error(Error(Code::kUnsupported, "a worker takes GET and POST"));
   };
 }

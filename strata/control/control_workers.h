@@ -9,14 +9,14 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "common/worker/crew.h"
+#include "common/worker/scheduler.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 
 namespace strata::roof {
 
 // The scheduler outlives the route.
-[[nodiscard]] ControlRoute workers_route(worker::Crew& crew);
+[[nodiscard]] ControlRoute workers_route(worker::Scheduler& scheduler);
 
 // Members: name, purpose, state, rate, rate_is_default, bytes, failures, reason, next_ms (null
 // while it steps or is paused) and progress: {done, total, unit, findings, pass_started_ms,

@@ -48,7 +48,7 @@ void open_to_public(object::BucketSettings& settings, const std::string& bucket,
 async::Task<Status> set_public_access(object::ObjectStore& objects, std::string bucket,
                                       PublicAccess access) {
   object::BucketCheck check = [&bucket](const object::BucketInfo& info) -> Status {
-    if (info.owner == kProgramAccount) {
+    if (info.owner == kSystemAccount) {
       return Error(Code::kPermissionDenied, "snapshots are kept in this bucket: it stays closed");
     }
     if (is_ours(info.settings->find(BucketSetting::kPolicy), bucket)) return {};

@@ -31,12 +31,13 @@ nlohmann::json cluster_json(const replica::ClusterStatus& cluster) {
           {"drives_up", cluster.drives_up},
           {"stored_bytes", cluster.stored_bytes},
           {"available_bytes", cluster.available_bytes},
-          {"gateways", cluster.gateways}};
+          {"gateways", cluster.servers}};
 }
 
 std::string cluster_text(const nlohmann::json& cluster) {
   const std::string findings = cluster.value("findings", "");
-  const auto room = cluster.value("available_bytes", uint64_t{0});  // 0: full, or not known yet
+  const auto available =
+      cluster.value("available_bytes", uint64_t{0});  // 0: full, or not known yet
   return fmt::format(
       "cluster\n"
       "  {}  {}{}{}\n"
@@ -46,16 +47,17 @@ std::string cluster_text(const nlohmann::json& cluster) {
       cluster.value("name", ""), cluster.value("state", ""), findings.empty() ? "" : ": ", findings,
       cluster.value("drives_up", uint64_t{0}), cluster.value("drives", uint64_t{0}),
       format_size(cluster.value("stored_bytes", uint64_t{0})),
-      room == 0 ? "" : ", " + format_size(room) + " free", cluster.value("gateways", uint64_t{0}));
+      available == 0 ? "" : ", " + format_size(available) + " free",
+      cluster.value("gateways", uint64_t{0}));
 }
 
 }  // namespace
 
-std::string engine_words(const ring::EngineInUse& io) {
+std::string engine_description(const ring::EngineInUse& io) {
   return fmt::format("{} ({})", ring::engine_name(io.engine), io.reason);
 }
 
-std::string_view durability_words(const replica::StoreStatus& store) noexcept {
+std::string_view durability_description(const replica::StoreStatus& store) noexcept {
   if (store.cluster) return "strict: a success is flushed to the drives of the Ceph cluster";
   return store.relaxed ? "relaxed: a success is in the logs of the drives, and flushed within 1 s; "
                          "a power cut may take what is not flushed yet"
@@ -98,9 +100,9 @@ nlohmann::json status_json(const ServerStatus& status) {
   out["warnings"] = status.warnings;
   nlohmann::json& listeners = out["listeners"] = nlohmann::json::object();
   for (const ListenerStatus& listener : status.listeners) {
-    listeners[listener.wire] = listener.address;
+    listeners[listener.api] = listener.address;
     // JSON holds Unicode only, and a path may be anything.
-    if (listener.wire == "nbd_socket") {
+    if (listener.api == "nbd_socket") {
       out["nbd_socket_encoded"] = codec::uri_encode(listener.address, false);
     }
   }
@@ -138,8 +140,8 @@ std::string status_text(const nlohmann::json& status) {
   }
   out += "listeners\n";
   const nlohmann::json listeners = member(status, "listeners", nlohmann::json::object());
-  for (const auto& [wire, address] : listeners.items()) {
-    out += fmt::format("  {:<11}  {}\n", wire, address.get<std::string>());
+  for (const auto& [api, address] : listeners.items()) {
+    out += fmt::format("  {:<11}  {}\n", api, address.get<std::string>());
   }
   const nlohmann::json cluster = member(store, "cluster", nlohmann::json::object());
   out += cluster.empty() ? "drives\n" : cluster_text(cluster);

@@ -14,7 +14,7 @@
 namespace strata::roof {
 
 struct ListenerStatus {
-  std::string wire;     // "s3", "admin", "nbd", "nbd_socket", "control"
+  std::string api;      // "s3", "admin", "nbd", "nbd_socket", "control"
   std::string address;  // HOST:PORT or a path
 };
 
@@ -42,9 +42,9 @@ struct ServerStatus {
 };
 
 // "threads (why)".
-[[nodiscard]] std::string engine_words(const ring::EngineInUse& io);
+[[nodiscard]] std::string engine_description(const ring::EngineInUse& io);
 // Describes the guarantee for acknowledged writes; begins with "strict" or "relaxed".
-[[nodiscard]] std::string_view durability_words(const replica::StoreStatus& store) noexcept;
+[[nodiscard]] std::string_view durability_description(const replica::StoreStatus& store) noexcept;
 
 // Members: version, pid, data, resident_bytes, "memory": {limit_bytes, used_bytes, requests_bytes},
 // ready_ms, uptime_ms, durability, connections, nbd_tls, nbd_socket_encoded (the path,

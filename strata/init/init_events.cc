@@ -11,7 +11,7 @@
 #include "objstore/events/hub.h"
 #include "objstore/gcs/call/notifications.h"
 #include "objstore/queues/aws/service.h"
-#include "strata/init/init_keys.h"
+#include "strata/init/init_fields.h"
 
 namespace strata::roof {
 namespace {
@@ -44,33 +44,33 @@ Result<InitNotification> read_notification(const std::string& what, const json& 
   return read;
 }
 
-Result<json> ask_queues(const InitGround& ground, const char* service, const char* operation,
+Result<json> ask_queues(const InitDeps& deps, const char* service, const char* operation,
                         json input) {
-  return ground.access.loops.run(ground.queues.call_as_owner(service, operation, std::move(input)));
+  return deps.access.loops.run(deps.queues.call_as_owner(service, operation, std::move(input)));
 }
 
-Status make_queue(const InitGround& ground, const InitQueue& queue) {
-  TRY_ASSIGN(json made, ask_queues(ground, "sqs", "CreateQueue", {{"QueueName", queue.name}}));
+Status make_queue(const InitDeps& deps, const InitQueue& queue) {
+  TRY_ASSIGN(json made, ask_queues(deps, "sqs", "CreateQueue", {{"QueueName", queue.name}}));
   if (queue.attributes.empty()) return {};
   made["Attributes"] = queue.attributes;
-  TRY(ask_queues(ground, "sqs", "SetQueueAttributes", std::move(made)));
+  TRY(ask_queues(deps, "sqs", "SetQueueAttributes", std::move(made)));
   return {};
 }
 
-Status make_topic(const InitGround& ground, const InitTopic& topic) {
-  TRY_ASSIGN(json call, ask_queues(ground, "sns", "CreateTopic", {{"Name", topic.name}}));
+Status make_topic(const InitDeps& deps, const InitTopic& topic) {
+  TRY_ASSIGN(json call, ask_queues(deps, "sns", "CreateTopic", {{"Name", topic.name}}));
   call["Attributes"]["RawMessageDelivery"] = topic.raw ? "true" : "false";
   for (const std::string& subscriber : topic.subscribers) {
     const size_t scheme = subscriber.find("://");
     const bool is_queue = scheme == std::string::npos;
     call["Protocol"] = is_queue ? "sqs" : subscriber.substr(0, scheme);
-    call["Endpoint"] = is_queue ? ground.queues.own_arn("sqs", subscriber) : subscriber;
-    TRY(ask_queues(ground, "sns", "Subscribe", call));
+    call["Endpoint"] = is_queue ? deps.queues.own_arn("sqs", subscriber) : subscriber;
+    TRY(ask_queues(deps, "sns", "Subscribe", call));
   }
   return {};
 }
 
-void add_s3_rule(json& document, const InitGround& ground, const InitNotification& wanted) {
+void add_s3_rule(json& document, const InitDeps& deps, const InitNotification& wanted) {
   json rule;
   rule["Events"] = wanted.events.empty()
                        ? std::vector<std::string>{"s3:ObjectCreated:*", "s3:ObjectRemoved:*"}
@@ -82,13 +82,13 @@ void add_s3_rule(json& document, const InitGround& ground, const InitNotificatio
         {{"Name", name}, {"Value", codec::uri_encode(value, false)}});
   }
   if (wanted.kind == "topic") {
-    rule["Topic"] = ground.queues.own_arn("sns", wanted.name);
+    rule["Topic"] = deps.queues.own_arn("sns", wanted.name);
     document["TopicConfigurations"].push_back(std::move(rule));
     return;
   }
   rule["Queue"] = wanted.kind == "webhook" ? fmt::format("arn:minio:sqs::{}:webhook", wanted.name)
                   : wanted.name.starts_with("arn:") ? wanted.name
-                                                    : ground.queues.own_arn("sqs", wanted.name);
+                                                    : deps.queues.own_arn("sqs", wanted.name);
   document["QueueConfigurations"].push_back(std::move(rule));
 }
 
@@ -114,18 +114,18 @@ Status add_event_grid(std::vector<Subscription>& into, const events::Hub& hub,
   return {};
 }
 
-Status set_notifications(const InitGround& ground, const InitNotifications& wanted,
+Status set_notifications(const InitDeps& deps, const InitNotifications& wanted,
                          const std::function<Status(const InitCall&)>& carry_out) {
   json document = json::object();
   std::vector<Subscription> google;
   std::vector<Subscription> grid;
   for (const InitNotification& one : wanted.list) {
     if (one.kind == "pubsub") {
-      TRY(add_pubsub(google, ground.events, one));
+      TRY(add_pubsub(google, deps.events, one));
     } else if (one.kind == "event_grid") {
-      TRY(add_event_grid(grid, ground.events, one));
+      TRY(add_event_grid(grid, deps.events, one));
     } else {
-      add_s3_rule(document, ground, one);
+      add_s3_rule(document, deps, one);
     }
   }
   InitCall call;
@@ -135,7 +135,7 @@ Status set_notifications(const InitGround& ground, const InitNotifications& want
   TRY_ASSIGN(call.body, codec::aws_json_to_xml("NotificationConfiguration", document));
   TRY(carry_out(call));
 
-  async::LoopThreads& loops = ground.access.loops;
+  async::LoopThreads& loops = deps.access.loops;
   object::BucketInfo bucket;
   const auto edit = [&](const object::BucketInfo& info,
                         object::BucketSettings& settings) -> Status {
@@ -143,9 +143,8 @@ Status set_notifications(const InitGround& ground, const InitNotifications& want
     TRY(object::replace_subscriptions(settings, {PayloadFormat::kGcs}, google));
     return object::replace_subscriptions(settings, {PayloadFormat::kAzure}, grid);
   };
-  TRY(loops.run(ground.access.objects.edit_bucket(wanted.bucket, edit)));
-  for (const Subscription& one : grid)
-    TRY(loops.run(ground.events.send_test(bucket, one, nullptr)));
+  TRY(loops.run(deps.access.objects.edit_bucket(wanted.bucket, edit)));
+  for (const Subscription& one : grid) TRY(loops.run(deps.events.send_test(bucket, one, nullptr)));
   return {};
 }
 
@@ -187,18 +186,18 @@ Status plan_notifications(InitPlan& plan, const std::string& bucket, const json&
   return {};
 }
 
-Status set_up_events(const InitPlan& plan, const InitGround& ground,
+Status set_up_events(const InitPlan& plan, const InitDeps& deps,
                      const std::function<Status(const InitCall&)>& carry_out) {
   for (const InitQueue& queue : plan.queues) {
-    const Status made = make_queue(ground, queue);
+    const Status made = make_queue(deps, queue);
     if (!made.ok()) return made.error().with_context("queue " + queue.name);
   }
   for (const InitTopic& topic : plan.topics) {
-    const Status made = make_topic(ground, topic);
+    const Status made = make_topic(deps, topic);
     if (!made.ok()) return made.error().with_context("topic " + topic.name);
   }
   for (const InitNotifications& wanted : plan.notifications) {
-    const Status set = set_notifications(ground, wanted, carry_out);
+    const Status set = set_notifications(deps, wanted, carry_out);
     if (!set.ok()) return set.error().with_context("bucket " + wanted.bucket);
   }
   return {};

@@ -15,7 +15,7 @@ namespace strata::roof {
                                         const nlohmann::json& list);
 
 // The buckets must exist. carry_out: sends an S3 request.
-[[nodiscard]] Status set_up_events(const InitPlan& plan, const InitGround& ground,
+[[nodiscard]] Status set_up_events(const InitPlan& plan, const InitDeps& deps,
                                    const std::function<Status(const InitCall&)>& carry_out);
 
 }  // namespace strata::roof

@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "common/base/parse.h"
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/codec/json.h"
 #include "common/codec/json_as_xml.h"
 #include "common/codec/json_reader.h"
@@ -18,7 +18,7 @@
 #include "common/codec/toml_reader.h"
 #include "strata/control/control_volumes.h"
 #include "strata/init/init_events.h"
-#include "strata/init/init_keys.h"
+#include "strata/init/init_fields.h"
 
 namespace strata::roof {
 namespace {
@@ -31,7 +31,7 @@ constexpr codec::JsonLimits kInitJson{.bytes_max = kInitBytesMax,
 
 // The parser's own text is left out: it may quote a secret.
 std::string json_syntax_error(std::string_view text, const Error& error) {
-  const std::optional<size_t> fault = codec::find_json_fault(text, kInitJson);
+  const std::optional<size_t> fault = codec::find_json_error(text, kInitJson);
   if (!fault) return error.message;
   const std::string_view before = text.substr(0, *fault);
   return fmt::format("line {}: not valid JSON{}", std::ranges::count(before, '\n') + 1,
@@ -49,7 +49,7 @@ Result<json> parse_document(std::string_view text, std::string_view name) {
     return bad_init(fmt::format("{}: {}", name, json_syntax_error(text, document.error())));
   }
   const auto parsed = codec::parse_toml(text);
-  if (const auto* const fault = std::get_if<codec::TomlFault>(&parsed)) {
+  if (const auto* const fault = std::get_if<codec::TomlError>(&parsed)) {
     return bad_init(fmt::format("{}, line {}: {}", name, fault->line, fault->why));
   }
   std::ostringstream as_json;

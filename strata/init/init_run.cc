@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "common/base/log.h"
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/codec/text.h"
 #include "common/codec/xml.h"
 #include "common/digest/checksum.h"
@@ -16,7 +16,7 @@
 #include "common/io/text_file.h"
 #include "common/sigv4/client.h"
 #include "objstore/iam/user_admin.h"
-#include "objstore/object/once.h"
+#include "objstore/object/run_once.h"
 #include "strata/init/init_events.h"
 #include "strata/init/init_plan.h"
 #include "strata/init/init_uploads.h"
@@ -30,8 +30,7 @@ constexpr std::string_view kHost = "localhost";
 
 class Init {
  public:
-  Init(const InitGround& ground, std::string socket)
-      : ground_(ground), socket_(std::move(socket)) {}
+  Init(const InitDeps& deps, std::string socket) : deps_(deps), socket_(std::move(socket)) {}
 
   [[nodiscard]] Status run(const InitPlan& plan, const std::string& folder,
                            bool done_elsewhere) const {
@@ -40,7 +39,7 @@ class Init {
     }
     if (done_elsewhere) return {};
     for (const InitCall& call : plan.buckets) TRY(carry_out(call));
-    TRY(set_up_events(plan, ground_, [this](const InitCall& call) { return carry_out(call); }));
+    TRY(set_up_events(plan, deps_, [this](const InitCall& call) { return carry_out(call); }));
     for (const InitUser& user : plan.users) TRY(add_user(user, folder));
     for (const InitCall& call : plan.user_policies) TRY(carry_out(call));
     for (const InitUpload& upload : plan.uploads) {
@@ -55,7 +54,7 @@ class Init {
   [[nodiscard]] Status add_user(const InitUser& user, const std::string& folder) const;
   [[nodiscard]] Status add_volume(const InitVolume& volume) const;
 
-  const InitGround& ground_;
+  const InitDeps& deps_;
   const std::string socket_;
 };
 
@@ -67,15 +66,15 @@ Result<http::ClientResponse> Init::send(const InitCall& call) const {
   if (call.service == "s3" && !call.body.empty()) {
     request.headers.emplace_back("x-amz-checksum-sha256", codec::to_base64(digest));
   }
-  const auto now = std::chrono::floor<std::chrono::seconds>(io::real_now(ground_.access.clock));
-  const sigv4::Keys keys{ground_.owner.user, ground_.owner.password, ""};
-  TRY(sigv4::sign_request(request, keys, ground_.region, now, codec::to_hex(digest), call.service));
+  const auto now = std::chrono::floor<std::chrono::seconds>(io::real_now(deps_.access.clock));
+  const sigv4::Keys keys{deps_.owner.user, deps_.owner.password, ""};
+  TRY(sigv4::sign_request(request, keys, deps_.region, now, codec::to_hex(digest), call.service));
   TRY_ASSIGN(UniqueFd socket, async::connect_unix(socket_));
   const std::string target =
       call.query.empty() ? call.target : fmt::format("{}?{}", call.target, call.query);
   return http::call_over(std::move(socket), {.method = call.method,
                                              .target = target,
-                                             .fields = request.headers,
+                                             .headers = request.headers,
                                              .body = as_bytes(call.body),
                                              .deadline = Deadline::after(kInitCallTimeout)});
 }
@@ -89,9 +88,9 @@ Status Init::carry_out(const InitCall& call) const {
     TRY_ASSIGN(const http::ClientResponse now, send(look));
     if (now.status < 300 && now.body.find(call.only_if) == std::string::npos) return {};
   }
-  TRY_ASSIGN(const http::ClientResponse answer, send(call));
-  if (answer.status < 300) return {};
-  const auto xml = codec::parse_xml(answer.body);
+  TRY_ASSIGN(const http::ClientResponse response, send(call));
+  if (response.status < 300) return {};
+  const auto xml = codec::parse_xml(response.body);
   std::string code;
   std::string message = "no reason given";
   if (xml.ok()) {
@@ -106,7 +105,7 @@ Status Init::carry_out(const InitCall& call) const {
 
 Status Init::add_user(const InitUser& user, const std::string& folder) const {
   iam::NewUser wanted;
-  wanted.account = ground_.access.directory.owner_account();
+  wanted.account = deps_.access.directory.owner_account();
   wanted.name = user.name;
   wanted.policies = user.policies;
   wanted.access_key = user.access_key;
@@ -114,18 +113,18 @@ Status Init::add_user(const InitUser& user, const std::string& folder) const {
   if (!user.secret_key_file.empty()) {
     const std::filesystem::path file =
         folder / std::filesystem::path(expand_home(user.secret_key_file));
-    TRY_ASSIGN(wanted.secret, io::read_secret_file(ground_.files, file.string()));
+    TRY_ASSIGN(wanted.secret, io::read_secret_file(deps_.files, file.string()));
   }
-  const Result<iam::User> made = ground_.access.loops.run(
-      iam::make_user(ground_.access.directory, std::move(wanted), ground_.access.clock.wall_now(),
-                     ground_.access.random));
+  const Result<iam::User> made =
+      deps_.access.loops.run(iam::make_user(deps_.access.directory, std::move(wanted),
+                                            deps_.access.clock.wall_now(), deps_.access.random));
   if (made.ok() || made.error().code == Code::kAlreadyExists) return {};
   return made.error().with_context("user " + user.name);
 }
 
 Status Init::add_volume(const InitVolume& volume) const {
   const auto made =
-      ground_.volumes.create(volume.name, volume.size_bytes, {.in_cluster = volume.in_cluster});
+      deps_.volumes.create(volume.name, volume.size_bytes, {.in_cluster = volume.in_cluster});
   if (made.ok() || made.error().code == Code::kAlreadyExists) return {};
   return made.error().with_context("volume " + volume.name);
 }
@@ -136,40 +135,40 @@ bool is_document(const std::string& init) {
 
 }  // namespace
 
-Status run_init(const std::string& init, const InitGround& ground) {
+Status run_init(const std::string& init, const InitDeps& deps) {
   std::string text = init;
   std::string name = "the document of --init";
   std::string folder = ".";
   if (!is_document(init)) {
-    TRY_ASSIGN(const ByteVector bytes, io::read_file(ground.files, init, kInitBytesMax));
+    TRY_ASSIGN(const ByteVector bytes, io::read_file(deps.files, init, kInitBytesMax));
     text = to_string(bytes);
     name = init;
     folder = io::parent_path(init);
   }
   const std::string digest = codec::to_hex(digest::sha256(as_bytes(text)));
-  const std::string done_path = io::join_path(ground.data, kDoneFile);
-  const auto done = io::read_file(ground.files, done_path, 2 * digest.size());
-  const object::Once once{ground.access.objects, ground.access.loops, "set-up", digest};
-  if (done.ok() && as_text(*done) == digest && !ground.again) {
-    once.note_if_missing();
+  const std::string done_path = io::join_path(deps.data, kDoneFile);
+  const auto done = io::read_file(deps.files, done_path, 2 * digest.size());
+  const object::RunOnce once{deps.access.objects, deps.access.loops, "set-up", digest};
+  if (done.ok() && as_text(*done) == digest && !deps.again) {
+    once.record_if_missing();
     return {};
   }
 
   TRY_ASSIGN(const InitPlan plan, read_init_document(decode_text_file(text), name));
-  const std::string socket = io::join_path(ground.data, "init.sock");
+  const std::string socket = io::join_path(deps.data, "init.sock");
   TRY_ASSIGN(async::Listener listener, async::Listener::unix_socket(socket, 0600));
   metrics::Registry registry;  // not the server's, which would outlive the listener's gauges
-  front::WebServer server("init", ground.access.loops, std::move(listener), ground.s3, registry,
+  front::WebServer server("init", deps.access.loops, std::move(listener), deps.s3, registry,
                           http::ServerLimits{});
   server.start();
-  const Status made = once.run(std::bind_front(&Init::run, Init(ground, socket), plan, folder));
+  const Status made = once.run(std::bind_front(&Init::run, Init(deps, socket), plan, folder));
   server.stop(Deadline::after(kInitCallTimeout));
-  (void)ground.files.remove_file(socket);  // the next start would replace it
+  (void)deps.files.remove_file(socket);  // the next start would replace it
   if (!made.ok()) return made.error().with_context(name);
   log::info("init.done", {{"buckets", plan.buckets.size()},
                           {"users", plan.users.size()},
                           {"volumes", plan.volumes.size()}});
-  return io::write_file_atomic(ground.files, done_path, as_bytes(digest));
+  return io::write_file_atomic(deps.files, done_path, as_bytes(digest));
 }
 
 }  // namespace strata::roof

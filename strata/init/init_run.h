@@ -5,7 +5,7 @@
 #include <string>
 
 #include "blockdev/volume/catalog.h"
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 #include "strata/control/control_access.h"
 #include "strata/options/credentials.h"
 
@@ -18,11 +18,11 @@ class Service;
 
 namespace strata::roof {
 
-struct InitGround {
+struct InitDeps {
   io::FileSystem& files;
-  AccessGround access;
+  AccessDeps access;
   volume::Catalog& volumes;
-  front::Dialect& s3;  // a listener of its own serves it meanwhile, on a Unix socket in `data`
+  front::Protocol& s3;  // a listener of its own serves it meanwhile, on a Unix socket in `data`
   events::Hub& events;
   queues::Service& queues;
   const Credentials& owner;
@@ -33,6 +33,6 @@ struct InitGround {
 
 // `init`: a file's path, or the document itself if it has a line break or begins with a brace. What
 // is there already stays as it is, but for settings that the document names.
-[[nodiscard]] Status run_init(const std::string& init, const InitGround& ground);
+[[nodiscard]] Status run_init(const std::string& init, const InitDeps& deps);
 
 }  // namespace strata::roof

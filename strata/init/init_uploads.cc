@@ -74,11 +74,11 @@ class Upload {
     if (static_cast<uint64_t>(in_.gcount()) == bytes) return out;
     return Error(Code::kIo, file_.string() + " became shorter while it was read");
   }
-  [[nodiscard]] Status succeeded(const Result<http::ClientResponse>& answer) const {
-    if (!answer.ok()) return answer.error();
-    if (answer->status < 300) return {};
+  [[nodiscard]] Status succeeded(const Result<http::ClientResponse>& response) const {
+    if (!response.ok()) return response.error();
+    if (response->status < 300) return {};
     return Error(Code::kInvalidArgument,
-                 fmt::format("{} could not be stored: {}", file_.string(), answer->body));
+                 fmt::format("{} could not be stored: {}", file_.string(), response->body));
   }
   Status in_parts(uint64_t size);
 
@@ -91,8 +91,8 @@ class Upload {
 Status Upload::in_parts(uint64_t size) {
   const Result<http::ClientResponse> begun = call("POST", "uploads=", "");
   TRY(succeeded(begun));
-  TRY_ASSIGN(const codec::XmlElement answer, codec::parse_xml(begun->body));
-  const std::string id = codec::uri_encode(answer.child_text("UploadId"), true);
+  TRY_ASSIGN(const codec::XmlElement response, codec::parse_xml(begun->body));
+  const std::string id = codec::uri_encode(response.child_text("UploadId"), true);
   codec::XmlWriter list("CompleteMultipartUpload", "http://s3.amazonaws.com/doc/2006-03-01/");
   uint64_t number = 0;
   for (uint64_t at = 0; at < size; at += kPartBytes) {

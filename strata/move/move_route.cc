@@ -12,12 +12,12 @@ namespace {
 using transfer::MoveStatus;
 using transfer::MoveWorker;
 
-void describe_new_server(const MoveGround& ground, const std::string& to, nlohmann::json& out) {
-  const ServeOptions& options = ground.options;
-  std::vector<std::string> words = {to.starts_with(kCephPlace) ? "--store" : "--data", to};
-  const transfer::Staying staying = volumes_staying(to, options);
-  if (options.rbd_pool_given &&
-      (staying == transfer::Staying::kInCluster || staying == transfer::Staying::kAll)) {
+void describe_new_server(const MoveDeps& deps, const std::string& to, nlohmann::json& out) {
+  const ServeOptions& options = deps.options;
+  std::vector<std::string> words = {to.starts_with(kCephPrefix) ? "--store" : "--data", to};
+  const transfer::SkippedVolumes skipped = volumes_staying(to, options);
+  if (options.rbd_pool_given && (skipped == transfer::SkippedVolumes::kInCluster ||
+                                 skipped == transfer::SkippedVolumes::kAll)) {
     words.insert(words.end(), {"--rbd-pool", options.rbd_pool});
   }
   // These files are the operator's secrets, so they are never copied automatically.
@@ -28,17 +28,17 @@ void describe_new_server(const MoveGround& ground, const std::string& to, nlohma
   }
   for (const char* const name : {"google-accounts", "azure-token-key.pem"}) {
     const std::string path = io::join_path(absolute_path(options.data), name);
-    if (ground.files.info(path).ok()) out["files"].push_back(path);
+    if (deps.files.info(path).ok()) out["files"].push_back(path);
   }
   out["options"] = words;
   out["volumes"] = nlohmann::json::object();
-  for (const volume::VolumeKey& volume : ground.catalog.keys())
+  for (const volume::VolumeKey& volume : deps.catalog.keys())
     out["volumes"][volume.name] = volume.id;
 }
 
-ControlAnswer show_move(const MoveWorker& worker, const MoveGround& ground,
-                        const worker::Crew& crew, const std::string& warning) {
-  const Result<worker::WorkerStatus> shift = crew.show(worker.name());
+ControlResponse show_move(const MoveWorker& worker, const MoveDeps& deps,
+                          const worker::Scheduler& scheduler, const std::string& warning) {
+  const Result<worker::WorkerStatus> shift = scheduler.show(worker.name());
   const MoveStatus status = worker.status();
   nlohmann::json body = {{"state", move_state_name(status.state)},
                          {"to", status.to},
@@ -52,18 +52,18 @@ ControlAnswer show_move(const MoveWorker& worker, const MoveGround& ground,
                          {"paused", shift.ok() && shift->state == worker::State::kPaused}};
   if (!warning.empty()) body["warning"] = warning;
   if (status.state == MoveStatus::State::kFinished) {
-    describe_new_server(ground, status.to, body);
+    describe_new_server(deps, status.to, body);
   }
   return {200, codec::dump_json(body)};
 }
 
-Status tell_move(MoveWorker& worker, const std::string& text, std::string& warning) {
+Status apply_move_action(MoveWorker& worker, const std::string& text, std::string& warning) {
   TRY_ASSIGN(const nlohmann::json request, codec::parse_json(text, codec::kJsonRequestBytesMax));
   if (request.contains("to")) {
     TRY_ASSIGN(const std::string to, codec::json_string(request, "to"));
     if (!request.contains("data_pool")) return worker.start(to, {});
     TRY_ASSIGN(const std::string data_pool, codec::json_string(request, "data_pool"));
-    if (!to.starts_with(kCephPlace) || to.substr(kCephPlace.size()) == data_pool) {
+    if (!to.starts_with(kCephPrefix) || to.substr(kCephPrefix.size()) == data_pool) {
       return Error(Code::kInvalidArgument, "--data-pool needs --to ceph:POOL with another pool");
     }
     return worker.start(to, data_pool);
@@ -77,20 +77,20 @@ Status tell_move(MoveWorker& worker, const std::string& text, std::string& warni
 
 }  // namespace
 
-ControlRoute move_route(MoveWorker& worker, const MoveGround& ground, worker::Crew& crew) {
-  return [&worker, ground, &crew](const std::string& method, const std::string& path,
-                                  const std::string& body) {
+ControlRoute move_route(MoveWorker& worker, const MoveDeps& deps, worker::Scheduler& scheduler) {
+  return [&worker, deps, &scheduler](const std::string& method, const std::string& path,
+                                     const std::string& body) {
     std::string warning;
     if (method == "POST") {
-      const Status told = tell_move(worker, body, warning);
+      const Status told = apply_move_action(worker, body, warning);
       if (!told.ok()) return control_error(told.error());
       // Somebody waits for it now.
-      const Status begun = crew.begin(worker.name());
+      const Status begun = scheduler.begin(worker.name());
       if (!begun.ok()) return control_error(begun.error());
     } else if (method != "GET") {
       return control_error(Error(Code::kUnsupported, path + " takes GET and POST"));
     }
-    return show_move(worker, ground, crew, warning);
+    return show_move(worker, deps, scheduler, warning);
   };
 }
 

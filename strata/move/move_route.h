@@ -8,14 +8,14 @@
 // "volumes" that it has.
 #pragma once
 
-#include "common/worker/crew.h"
+#include "common/worker/scheduler.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_api.h"
 #include "strata/move/move_target.h"
 
 namespace strata::roof {
 
-[[nodiscard]] ControlRoute move_route(transfer::MoveWorker& worker, const MoveGround& ground,
-                                      worker::Crew& crew);
+[[nodiscard]] ControlRoute move_route(transfer::MoveWorker& worker, const MoveDeps& deps,
+                                      worker::Scheduler& scheduler);
 
 }  // namespace strata::roof

@@ -18,105 +18,106 @@ namespace {
 
 bool is_own_folder(const std::string& to, const ServeOptions& options) {
   std::error_code absent;
-  return !to.starts_with(kCephPlace) && std::filesystem::equivalent(to, options.data, absent);
+  return !to.starts_with(kCephPrefix) && std::filesystem::equivalent(to, options.data, absent);
 }
 
 // The name of the migration's source.
 std::string source_name(const ServeOptions& options) {
   return options.store_pool.empty() ? absolute_path(options.data)
-                                    : std::string(kCephPlace) + options.store_pool;
+                                    : std::string(kCephPrefix) + options.store_pool;
 }
 
 class Target final : public transfer::MoveTarget {
  public:
-  Target(std::string to, const MoveGround& ground) : to_(std::move(to)), ground_(ground) {}
+  Target(std::string to, const MoveDeps& deps) : to_(std::move(to)), deps_(deps) {}
   [[nodiscard]] Status open_cluster(const std::string& data_pool = {});
   [[nodiscard]] Status open_drives();
 
   [[nodiscard]] Status claim(const std::string& data_pool) override;
   [[nodiscard]] Result<bool> step() override;
   void begin_again() override;
-  [[nodiscard]] bool alike() const override;
+  [[nodiscard]] bool in_sync() const override;
   [[nodiscard]] uint64_t count(transfer::MoveStatus& status) const override;
-  [[nodiscard]] Status hand_over() override;
+  [[nodiscard]] Status finalize() override;
   [[nodiscard]] Status open_to_servers() override;
-  [[nodiscard]] Result<bool> take_back() override;
+  [[nodiscard]] Result<bool> close_to_servers() override;
 
  private:
   [[nodiscard]] Status open_volumes();
 
   const std::string to_;
-  const MoveGround ground_;
+  const MoveDeps deps_;
   std::unique_ptr<DataFolder> data_folder_;  // of drives, unless it is this server's own
   std::unique_ptr<replica::Store> store_;
-  std::unique_ptr<transfer::VolumePlace> place_;
+  std::unique_ptr<transfer::VolumeDestination> destination_;
   std::optional<transfer::Transfer> rows_;
-  std::optional<transfer::VolumeTransfer> volumes_;
+  std::optional<transfer::VolumeMigration> volumes_;
   bool at_volumes_ = false;  // a pass goes over the rows first
 };
 
 Status Target::open_cluster(const std::string& data_pool) {
   cluster::ClusterStoreOptions options;
   options.data_pool = data_pool;
-  options.pool = to_.substr(kCephPlace.size());
-  options.memory = &ground_.memory;
-  TRY_ASSIGN(store_, cluster::ClusterStore::open(std::move(options), ground_.pool, ground_.clock));
+  options.pool = to_.substr(kCephPrefix.size());
+  options.memory = &deps_.memory;
+  TRY_ASSIGN(store_, cluster::ClusterStore::open(std::move(options), deps_.pool, deps_.clock));
   return {};
 }
 
 Status Target::open_drives() {
   const std::string folder = absolute_path(to_);
-  if (!is_own_folder(to_, ground_.options)) {
-    TRY_ASSIGN(data_folder_, DataFolder::open(ground_.files, folder, getpid()));
-    keep_out_of_git(ground_.files, folder, {});
+  if (!is_own_folder(to_, deps_.options)) {
+    TRY_ASSIGN(data_folder_, DataFolder::open(deps_.files, folder, getpid()));
+    write_gitignore(deps_.files, folder, {});
   }
   replica::ReplicaSetOptions options;
-  options.workers.clock = &ground_.clock;
-  options.memory = &ground_.memory;
+  options.workers.clock = &deps_.clock;
+  options.memory = &deps_.memory;
   for (const char* const name : {"drive1", "drive2", "drive3"}) {
-    options.drives.push_back({&ground_.files, io::join_path(folder, name)});
+    options.drives.push_back({&deps_.files, io::join_path(folder, name)});
   }
-  TRY_ASSIGN(store_, replica::ReplicaSet::open(std::move(options), ground_.pool, ground_.random));
+  TRY_ASSIGN(store_, replica::ReplicaSet::open(std::move(options), deps_.pool, deps_.random));
   return {};
 }
 
 Status Target::open_volumes() {
   if (volumes_) return {};
-  const ServeOptions& options = ground_.options;
-  if (to_.starts_with(kCephPlace)) {
+  const ServeOptions& options = deps_.options;
+  if (to_.starts_with(kCephPrefix)) {
     const std::string pool =
-        options.rbd_pool_given ? options.rbd_pool : to_.substr(kCephPlace.size());
+        options.rbd_pool_given ? options.rbd_pool : to_.substr(kCephPrefix.size());
     TRY_ASSIGN(auto cluster, rbd::RbdVolumes::open(pool));
-    place_ = transfer::place_in_cluster(std::move(cluster));
+    destination_ = transfer::cluster_destination(std::move(cluster));
   } else {
-    TRY_ASSIGN(place_, transfer::place_in_folder(ground_.files, volumes_path(absolute_path(to_)),
-                                                 data_folder_ == nullptr));
+    TRY_ASSIGN(destination_,
+               transfer::folder_destination(deps_.files, volumes_path(absolute_path(to_)),
+                                            data_folder_ == nullptr));
   }
-  TRY_ASSIGN(std::string copies, ground_.loops.run(transfer::read_copied_volumes(*store_)));
+  TRY_ASSIGN(std::string copies, deps_.loops.run(transfer::read_copied_volumes(*store_)));
   const auto remember = [this](std::string ids) {
-    return ground_.loops.run(transfer::write_copied_volumes(*store_, std::move(ids)));
+    return deps_.loops.run(transfer::write_copied_volumes(*store_, std::move(ids)));
   };
-  volumes_.emplace(transfer::VolumeTransfer::Ground{
-      ground_.catalog, *place_, volumes_staying(to_, options), std::move(copies), remember});
+  volumes_.emplace(transfer::VolumeMigration::Deps{
+      deps_.catalog, *destination_, volumes_staying(to_, options), std::move(copies), remember});
   return {};
 }
 
 Status Target::claim(const std::string& data_pool) {
-  TRY(ground_.loops.run(transfer::claim_target(*store_, source_name(ground_.options))));
+  TRY(deps_.loops.run(transfer::claim_target(*store_, source_name(deps_.options))));
   // Opening records it, so only in a pool that is ours.
   if (!data_pool.empty()) TRY(open_cluster(data_pool));
-  rows_.emplace(ground_.store, *store_);
+  rows_.emplace(deps_.store, *store_);
   // Objects alone do without librbd.
-  TRY_ASSIGN(const std::string copies, ground_.loops.run(transfer::read_copied_volumes(*store_)));
+  TRY_ASSIGN(const std::string copies, deps_.loops.run(transfer::read_copied_volumes(*store_)));
   return copies.empty() ? Status() : open_volumes();
 }
 
 Result<bool> Target::step() {
   if (!at_volumes_) {
-    TRY_ASSIGN(at_volumes_, ground_.loops.run(rows_->step()));
+    TRY_ASSIGN(at_volumes_, deps_.loops.run(rows_->step()));
     return false;
   }
-  if (!ground_.catalog.keys().empty()) TRY(open_volumes());
+  if (!deps_.catalog.keys().empty()) TRY(open_volumes());
   TRY_ASSIGN(const bool ended, volumes_ ? volumes_->step() : Result<bool>(true));
   at_volumes_ = !ended;
   return ended;
@@ -128,7 +129,7 @@ void Target::begin_again() {
   if (volumes_) volumes_->begin_again();
 }
 
-bool Target::alike() const {
+bool Target::in_sync() const {
   return rows_->differences() == 0 && (!volumes_ || volumes_->differences() == 0);
 }
 
@@ -140,24 +141,24 @@ uint64_t Target::count(transfer::MoveStatus& status) const {
   return rows_->counts().bytes + volumes.read_bytes;
 }
 
-Status Target::hand_over() {
-  if (!is_own_folder(to_, ground_.options)) TRY(ground_.catalog.tie_to_store(true));
-  if (ground_.options.kms_key_file_given) return {};
-  if (to_.starts_with(kCephPlace)) return ground_.keys.copy_to(*store_);
-  return ground_.keys.copy_to(ground_.files, io::join_path(absolute_path(to_), "keys"));
+Status Target::finalize() {
+  if (!is_own_folder(to_, deps_.options)) TRY(deps_.catalog.tie_to_store(true));
+  if (deps_.options.kms_key_file_given) return {};
+  if (to_.starts_with(kCephPrefix)) return deps_.keys.copy_to(*store_);
+  return deps_.keys.copy_to(deps_.files, io::join_path(absolute_path(to_), "keys"));
 }
 
 Status Target::open_to_servers() {
-  return ground_.loops.run(transfer::open_target(*store_, source_name(ground_.options)));
+  return deps_.loops.run(transfer::open_target(*store_, source_name(deps_.options)));
 }
 
-Result<bool> Target::take_back() {
+Result<bool> Target::close_to_servers() {
   TRY_ASSIGN(const bool unused,
-             ground_.loops.run(transfer::close_target(*store_, source_name(ground_.options))));
+             deps_.loops.run(transfer::close_target(*store_, source_name(deps_.options))));
   if (!unused) return false;
-  TRY(ground_.catalog.tie_to_store(false));
+  TRY(deps_.catalog.tie_to_store(false));
   // In the pool that this server uses, a copy would replace a volume that is deleted.
-  if (volumes_staying(to_, ground_.options) == transfer::Staying::kInCluster) {
+  if (volumes_staying(to_, deps_.options) == transfer::SkippedVolumes::kInCluster) {
     TRY(open_volumes());
     TRY(volumes_->remove_copies());
   }
@@ -166,24 +167,24 @@ Result<bool> Target::take_back() {
 
 }  // namespace
 
-transfer::Staying volumes_staying(const std::string& to, const ServeOptions& options) {
-  using transfer::Staying;
-  if (to.starts_with(kCephPlace)) {
-    return options.rbd_pool_given ? Staying::kInCluster : Staying::kNone;
+transfer::SkippedVolumes volumes_staying(const std::string& to, const ServeOptions& options) {
+  using transfer::SkippedVolumes;
+  if (to.starts_with(kCephPrefix)) {
+    return options.rbd_pool_given ? SkippedVolumes::kInCluster : SkippedVolumes::kNone;
   }
-  if (!is_own_folder(to, options)) return Staying::kNone;
-  return options.store_pool.empty() ? Staying::kAll : Staying::kOnHost;
+  if (!is_own_folder(to, options)) return SkippedVolumes::kNone;
+  return options.store_pool.empty() ? SkippedVolumes::kAll : SkippedVolumes::kOnHost;
 }
 
-transfer::MoveWorker::Opened open_move_target(const MoveGround& ground, const std::string& to) {
-  auto target = std::make_unique<Target>(to, ground);
-  TRY(to.starts_with(kCephPlace) ? target->open_cluster() : target->open_drives());
+transfer::MoveWorker::Opened open_move_target(const MoveDeps& deps, const std::string& to) {
+  auto target = std::make_unique<Target>(to, deps);
+  TRY(to.starts_with(kCephPrefix) ? target->open_cluster() : target->open_drives());
   return std::unique_ptr<transfer::MoveTarget>(std::move(target));
 }
 
-transfer::MoveWorker::Opened reopen_move_target(const MoveGround& ground, const std::string& to) {
-  if (!to.starts_with(kCephPlace)) TRY(ground.files.info(to));
-  auto target = open_move_target(ground, to);
+transfer::MoveWorker::Opened reopen_move_target(const MoveDeps& deps, const std::string& to) {
+  if (!to.starts_with(kCephPrefix)) TRY(deps.files.info(to));
+  auto target = open_move_target(deps, to);
   if (target.ok() || target.error().reason != kDataInUseReason) return target;
   return std::unique_ptr<transfer::MoveTarget>();
 }

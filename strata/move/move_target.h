@@ -3,17 +3,17 @@
 
 #include <string>
 
-#include "blockdev/transfer/volume_transfer.h"
+#include "blockdev/transfer/volume_migration.h"
 #include "objstore/object/store_keys.h"
 #include "objstore/transfer/move_worker.h"
 #include "strata/options/options.h"
 
 namespace strata::roof {
 
-inline constexpr std::string_view kCephPlace = "ceph:";
+inline constexpr std::string_view kCephPrefix = "ceph:";
 
 // The source server's services; they outlive the targets.
-struct MoveGround {
+struct MoveDeps {
   const ServeOptions& options;
   replica::Store& store;
   object::StoreKeys& keys;
@@ -27,12 +27,13 @@ struct MoveGround {
 };
 
 // Which volumes need no copy, because the destination's server finds them where they are.
-[[nodiscard]] transfer::Staying volumes_staying(const std::string& to, const ServeOptions& options);
+[[nodiscard]] transfer::SkippedVolumes volumes_staying(const std::string& to,
+                                                       const ServeOptions& options);
 
 // The callbacks for transfer::MoveWorker::Deps.
-[[nodiscard]] transfer::MoveWorker::Opened open_move_target(const MoveGround& ground,
+[[nodiscard]] transfer::MoveWorker::Opened open_move_target(const MoveDeps& deps,
                                                             const std::string& to);
-[[nodiscard]] transfer::MoveWorker::Opened reopen_move_target(const MoveGround& ground,
+[[nodiscard]] transfer::MoveWorker::Opened reopen_move_target(const MoveDeps& deps,
                                                               const std::string& to);
 
 }  // namespace strata::roof

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "common/base/shown.h"
+#include "common/base/escape.h"
 #include "strata/offline/inspection.h"
 
 namespace strata::roof {
@@ -14,15 +14,16 @@ std::string text_of(const Description& description) {
   std::string out = description.what + "\n";
   size_t width = 0;
   for (const Description::Field& field : description.fields) {
-    width = std::max(width, columns(shown(field.name)));
+    width = std::max(width, columns(escape_text(field.name)));
   }
   for (const Description::Field& field : description.fields) {
-    out += fmt::format("  {}  {}\n", in_columns(shown(field.name), width), shown(field.value));
+    out += fmt::format("  {}  {}\n", pad_to_columns(escape_text(field.name), width),
+                       escape_text(field.value));
   }
   for (const Description::Damage& damage : description.damage) {
     out += damage.length > 0 ? fmt::format("  DAMAGED at offset {}, {} bytes: {}\n", damage.offset,
-                                           damage.length, shown(damage.what))
-                             : fmt::format("  DAMAGED: {}\n", shown(damage.what));
+                                           damage.length, escape_text(damage.what))
+                             : fmt::format("  DAMAGED: {}\n", escape_text(damage.what));
   }
   if (description.damage_not_listed > 0) {
     out += fmt::format("  and {} more damaged places\n", description.damage_not_listed);

@@ -7,10 +7,10 @@
 #include <array>
 #include <cstdlib>
 
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/io/posix_file_system.h"
 #include "common/io/text_file.h"
-#include "strata/options/typed_values.h"
+#include "strata/options/normalize.h"
 
 namespace strata::roof {
 namespace {
@@ -119,7 +119,7 @@ Result<std::string> secret_variable(const std::string& name) {
   const char* const path = std::getenv((name + "_FILE").c_str());
   if (path != nullptr && *path != '\0') {
     io::PosixFileSystem files;
-    Result<std::string> secret = io::read_secret_file(files, usual_path(path));
+    Result<std::string> secret = io::read_secret_file(files, normalize_path(path));
     if (secret.ok()) return secret;
     // Not kNotFound: nothing that a request named is missing.
     return Error(Code::kInvalidArgument, fmt::format("{}_FILE: {}", name, secret.error().message));

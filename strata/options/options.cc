@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "blockdev/nbd/protocol.h"
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/io/file_system.h"
 #include "common/io/text_file.h"
 #include "strata/options/memory_bound.h"
-#include "strata/options/typed_values.h"
+#include "strata/options/normalize.h"
 
 namespace strata::roof {
 namespace {
@@ -244,7 +244,7 @@ Status OptionValues::read_secret_files(io::FileSystem& files) {
     const size_t twin = find_option_by_key(option_table()[i].key() + "_file").value();
     const Entry& file = entries_.at(twin);
     if (file.values.empty() || entries_.at(i).layer > file.layer) continue;
-    Result<std::string> secret = io::read_secret_file(files, usual_path(file.values.front()));
+    Result<std::string> secret = io::read_secret_file(files, normalize_path(file.values.front()));
     if (!secret.ok()) return secret.error().with_context(origin(twin));
     set(i, file.layer, {std::move(*secret)});
   }
@@ -300,7 +300,7 @@ Result<ServeOptions> OptionValues::resolve() const {
         return bad_options(fmt::format("{}: the value is longer than {} bytes or holds a zero byte",
                                        origin(i), kOptionBytesMax));
       }
-      value = usual_spelling(option_table()[i], value);
+      value = normalize_value(option_table()[i], value);
     }
     if (const Status applied = option_table()[i].apply(options, values); !applied.ok()) {
       return applied.error().with_context(origin(i));

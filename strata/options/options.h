@@ -52,7 +52,7 @@ enum class PublicAccess : uint8_t { kNone, kRead, kWrite, kUpload };  // kUpload
 // the owner's are the built-in ones.
 enum class LocalClients : uint8_t { kAuto, kLocal, kKeys };
 
-struct VolumeWish {
+struct VolumeOption {
   std::string name;
   uint64_t size_bytes = 0;
 };
@@ -109,7 +109,7 @@ struct ServeOptions {
   uint32_t nbd_export_connections = 0;   // of one; 0: those of all
   uint64_t nbd_memory_bytes = 0;         // buffers of all connections
   uint64_t nbd_export_memory_bytes = 0;  // of those of one export; 0: that of all
-  std::vector<VolumeWish> memory_volumes;
+  std::vector<VolumeOption> memory_volumes;
   bool volumes_direct = true;   // images bypass the page cache
   std::string rbd_pool;         // of a Ceph cluster, for volumes; empty: none
   bool rbd_pool_given = false;  // else it is that of the objects
@@ -128,7 +128,7 @@ struct ServeOptions {
   std::vector<std::string> buckets;
   std::map<std::string, PublicAccess, std::less<>> public_buckets;  // of those that will be made
   std::string init;  // a file's path, or the document itself; empty: none
-  std::vector<VolumeWish> volumes;
+  std::vector<VolumeOption> volumes;
   std::string prices;  // a file's path; empty: the built-in prices
   std::optional<std::chrono::milliseconds> scrub_period;      // absent: only when asked
   uint64_t event_backlog = 0;                                 // of one target

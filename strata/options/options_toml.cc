@@ -3,11 +3,11 @@
 
 #include <toml++/toml.h>
 
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/codec/toml_reader.h"
 #include "common/io/text_file.h"
+#include "strata/options/normalize.h"
 #include "strata/options/options.h"
-#include "strata/options/typed_values.h"
 
 namespace strata::roof {
 namespace {
@@ -70,7 +70,7 @@ Status read_toml(std::string_view text, std::string_view name, OptionValues& int
                              format_size(kConfigBytesMax)));
   }
   const auto parsed = codec::parse_toml(text);
-  if (const auto* const fault = std::get_if<codec::TomlFault>(&parsed)) {
+  if (const auto* const fault = std::get_if<codec::TomlError>(&parsed)) {
     return Error(Code::kInvalidArgument,
                  fmt::format("{}, line {}: not valid TOML: {}", name, fault->line, fault->why));
   }
@@ -86,7 +86,7 @@ Status read_toml(std::string_view text, std::string_view name, OptionValues& int
 }
 
 Status read_config_file(io::FileSystem& files, const std::string& path, OptionValues& into) {
-  const Result<std::string> text = io::read_text_file(files, usual_path(path), kConfigBytesMax);
+  const Result<std::string> text = io::read_text_file(files, normalize_path(path), kConfigBytesMax);
   if (!text.ok()) return text.error().with_context("cannot read the configuration file");
   return read_toml(*text, path, into);
 }

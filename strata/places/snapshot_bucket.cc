@@ -16,8 +16,8 @@ std::string reading_policy(const std::string& reader) {
 
 }  // namespace
 
-async::Task<Status> keep_snapshot_bucket(object::ObjectStore& objects, std::string region,
-                                         std::string reader) {
+async::Task<Status> ensure_snapshot_bucket(object::ObjectStore& objects, std::string region,
+                                           std::string reader) {
   const std::string policy = reading_policy(reader);
   const Result<object::BucketInfo> found = co_await objects.bucket(kSnapshotBucket);
   if (!found.ok()) {
@@ -25,15 +25,15 @@ async::Task<Status> keep_snapshot_bucket(object::ObjectStore& objects, std::stri
     object::CreateBucketRequest create;
     create.name = kSnapshotBucket;
     create.region = std::move(region);
-    create.owner = kProgramAccount;
+    create.owner = kSystemAccount;
     create.settings.set(object::BucketSetting::kPolicy, policy);
     Status made = co_await objects.create_bucket(std::move(create));
     // Another server of the same store was quicker.
     if (!made.ok() && made.error().reason == object::reason::kBucketExists) co_return Status();
     co_return made;
   }
-  if (found->owner != kProgramAccount) {
-    CO_TRY(co_await objects.give_bucket(kSnapshotBucket, kProgramAccount));
+  if (found->owner != kSystemAccount) {
+    CO_TRY(co_await objects.set_bucket_owner(kSnapshotBucket, kSystemAccount));
   }
   const std::string* const now = found->settings->find(object::BucketSetting::kPolicy);
   if (now != nullptr && *now == policy) co_return Status();

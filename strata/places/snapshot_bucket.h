@@ -13,11 +13,11 @@ namespace strata::roof {
 
 inline constexpr const char* kSnapshotBucket = "strata-snapshots";
 // Cannot clash with an account id, which has twelve digits.
-inline constexpr const char* kProgramAccount = "strata";
+inline constexpr const char* kSystemAccount = "strata";
 
 // Creates the bucket, or takes over, with its content, the one that an older release created for
 // the root user. reader: the account with read access. `objects` outlives the task.
-[[nodiscard]] async::Task<Status> keep_snapshot_bucket(object::ObjectStore& objects,
-                                                       std::string region, std::string reader);
+[[nodiscard]] async::Task<Status> ensure_snapshot_bucket(object::ObjectStore& objects,
+                                                         std::string region, std::string reader);
 
 }  // namespace strata::roof

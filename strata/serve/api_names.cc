@@ -8,7 +8,7 @@
 #include "objstore/gcs/operation_table.h"
 #include "objstore/iam/operation_table.h"
 #include "objstore/queues/aws/operation_table.h"
-#include "objstore/s3/control_dialect.h"
+#include "objstore/s3/control_protocol.h"
 #include "objstore/s3/operation_table.h"
 
 namespace strata::roof {

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "common/base/description.h"
-#include "objstore/cluster/status_words.h"
+#include "objstore/cluster/status_text.h"
 #include "strata/base/nbd_address.h"
 #include "strata/base/terminal.h"
 #include "strata/control/server_status.h"
@@ -21,8 +21,8 @@ std::string reachable(const HostPort& address) {
   return address.to_string();
 }
 
-std::string_view scheme(const BannerFacts& facts) {
-  return facts.s3_tls ? "https://" : "http://";
+std::string_view scheme(const BannerInfo& info) {
+  return info.s3_tls ? "https://" : "http://";
 }
 
 // Quotes text for a shell: in single quotes if needed, or in bash's $'...' if it is unprintable.
@@ -30,7 +30,7 @@ std::string shell_word(const std::string& text) {
   constexpr std::string_view kPlain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:@%+=,";
   if (!text.empty() && text.find_first_not_of(kPlain) == std::string::npos) return text;
-  if (shown(text) != text) {
+  if (escape_text(text) != text) {
     std::string escaped = printable(text);
     for (size_t at = 0; (at = escaped.find('\'', at)) != std::string::npos; at += 2) {
       escaped.insert(at, 1, '\\');
@@ -49,62 +49,62 @@ std::string shell_word(const std::string& text) {
 }
 
 // Emulator-style client settings are shown only where they work.
-std::string other_clouds(const BannerFacts& facts) {
+std::string other_clouds(const BannerInfo& info) {
   const auto url = [&](const HostPort& address) {
-    return std::string(scheme(facts)) + reachable(address);
+    return std::string(scheme(info)) + reachable(address);
   };
   const auto google = [&](std::string setting) {
-    return facts.google_open ? std::move(setting) : "needs a key; without: --gcs-clients local";
+    return info.google_open ? std::move(setting) : "needs a key; without: --gcs-clients local";
   };
   std::string out;
-  if (facts.gcs) {
-    out += fmt::format("  Google       {}  ({})\n", url(*facts.gcs),
-                       google("STORAGE_EMULATOR_HOST=" + url(*facts.gcs)));
+  if (info.gcs) {
+    out += fmt::format("  Google       {}  ({})\n", url(*info.gcs),
+                       google("STORAGE_EMULATOR_HOST=" + url(*info.gcs)));
   }
-  if (facts.azure && facts.azure_open) {
+  if (info.azure && info.azure_open) {
     // The short connection string stands for exactly this address.
-    const bool usual = url(*facts.azure) == "http://127.0.0.1:10000";
-    out += fmt::format("  Azure        {}/devstoreaccount1  ({})\n", url(*facts.azure),
+    const bool usual = url(*info.azure) == "http://127.0.0.1:10000";
+    out += fmt::format("  Azure        {}/devstoreaccount1  ({})\n", url(*info.azure),
                        usual ? "UseDevelopmentStorage=true" : "with the development account's key");
-  } else if (facts.azure) {
+  } else if (info.azure) {
     out += fmt::format(
         "  Azure        {}/{}  (its key is the secret key in base64; for the development "
         "account: --azure-clients local)\n",
-        url(*facts.azure), facts.credentials.user);
+        url(*info.azure), info.credentials.user);
   }
-  if (facts.gce) {
+  if (info.gce) {
     out += fmt::format(
-        "  Google disks {}  ({})\n", url(*facts.gce),
-        google("CLOUDSDK_API_ENDPOINT_OVERRIDES_COMPUTE=" + url(*facts.gce) + "/compute/v1/"));
+        "  Google disks {}  ({})\n", url(*info.gce),
+        google("CLOUDSDK_API_ENDPOINT_OVERRIDES_COMPUTE=" + url(*info.gce) + "/compute/v1/"));
   }
   return out;
 }
 
-std::string endpoints(const BannerFacts& facts) {
+std::string endpoints(const BannerInfo& info) {
   std::string out;
-  out += facts.s3 ? fmt::format("  S3           {}{}  (region {})\n", scheme(facts),
-                                reachable(*facts.s3), facts.any_region ? "any" : facts.region)
-                  : "  S3           off\n";
-  if (facts.website) {
+  out += info.s3 ? fmt::format("  S3           {}{}  (region {})\n", scheme(info),
+                               reachable(*info.s3), info.any_region ? "any" : info.region)
+                 : "  S3           off\n";
+  if (info.website) {
     out +=
         fmt::format("  Websites     http://{}/  (a bucket by the Host header: BUCKET.localhost)\n",
-                    reachable(*facts.website));
+                    reachable(*info.website));
   }
-  out += other_clouds(facts);
-  const bool tls = facts.nbd_tls == nbd::TlsMode::kRequired;
-  out += facts.nbd ? fmt::format("  NBD          {}://{}/NAME\n", tls ? "nbds" : "nbd",
-                                 reachable(*facts.nbd))
-                   : "  NBD          TCP off\n";
-  if (facts.nbd_socket) {
-    out += lines("               {}\n", nbd_unix_uri("NAME", *facts.nbd_socket));
+  out += other_clouds(info);
+  const bool tls = info.nbd_tls == nbd::TlsMode::kRequired;
+  out += info.nbd ? fmt::format("  NBD          {}://{}/NAME\n", tls ? "nbds" : "nbd",
+                                reachable(*info.nbd))
+                  : "  NBD          TCP off\n";
+  if (info.nbd_socket) {
+    out += lines("               {}\n", nbd_unix_uri("NAME", *info.nbd_socket));
   }
-  if (facts.console) {
-    out += fmt::format("  Console      {}{}/  (in a browser)\n", scheme(facts),
-                       reachable(*facts.admin));
+  if (info.console) {
+    out +=
+        fmt::format("  Console      {}{}/  (in a browser)\n", scheme(info), reachable(*info.admin));
   }
-  out += facts.admin ? fmt::format("  Admin        http://{0}/health/ready  http://{0}/metrics\n",
-                                   reachable(*facts.admin))
-                     : "  Admin        off\n";
+  out += info.admin ? fmt::format("  Admin        http://{0}/health/ready  http://{0}/metrics\n",
+                                  reachable(*info.admin))
+                    : "  Admin        off\n";
   return out;
 }
 
@@ -140,64 +140,63 @@ std::string shared_disk_lines(const replica::StoreStatus& store) {
       store.replicas);
 }
 
-std::string drive_lines(const BannerFacts& facts) {
-  std::string out = fmt::format("  I/O          {}\n", engine_words(facts.io));
-  out += lines("  Data         {}\n", facts.data);
-  if (!facts.testing.empty()) out += fmt::format("  Testing      {}\n", facts.testing);
-  for (const std::string& warning : facts.warnings) out += lines("  Warning      {}\n", warning);
-  if (facts.store.cluster)
-    return out + "  Objects      in " + cluster::summary_words(facts.store) + "\n";
+std::string drive_lines(const BannerInfo& info) {
+  std::string out = fmt::format("  I/O          {}\n", engine_description(info.io));
+  out += lines("  Data         {}\n", info.data);
+  if (!info.testing.empty()) out += fmt::format("  Testing      {}\n", info.testing);
+  for (const std::string& warning : info.warnings) out += lines("  Warning      {}\n", warning);
+  if (info.store.cluster)
+    return out + "  Objects      in " + cluster::summary_text(info.store) + "\n";
   out += fmt::format("  Drives       {} of {} in service, {} {} of each object\n",
-                     facts.store.drives_in_service(), facts.store.members(), facts.store.replicas,
-                     facts.store.replicas == 1 ? "copy" : "copies");
-  for (const replica::DriveStatus& drive : facts.store.drives) {
+                     info.store.drives_in_service(), info.store.members(), info.store.replicas,
+                     info.store.replicas == 1 ? "copy" : "copies");
+  for (const replica::DriveStatus& drive : info.store.drives) {
     out += lines("               {}  {}", drive.path, drive.state);
     out += drive.capacity_bytes == 0
                ? "\n"
                : fmt::format(", {} free\n", format_size(drive.available_bytes));
   }
-  out += shared_disk_lines(facts.store);
-  out += fmt::format("  Durability   {}\n", durability_words(facts.store));
-  for (const std::string& missing : facts.missing_promises) {
+  out += shared_disk_lines(info.store);
+  out += fmt::format("  Durability   {}\n", durability_description(info.store));
+  for (const std::string& missing : info.durability_warnings) {
     out += fmt::format("  Warning      {}\n", missing);
   }
   return out;
 }
 
-std::string paste_lines(const BannerFacts& facts) {
+std::string paste_lines(const BannerInfo& info) {
   std::string out = "\nTry:\n";
-  const std::string program = shell_word(facts.program);
-  const bool default_folder = facts.data == "./strata-data" || facts.data == "strata-data";
-  const std::string data = default_folder ? "" : " --data " + shell_word(facts.data);
-  if (facts.s3) {
+  const std::string program = shell_word(info.program);
+  const bool default_folder = info.data == "./strata-data" || info.data == "strata-data";
+  const std::string data = default_folder ? "" : " --data " + shell_word(info.data);
+  if (info.s3) {
     const std::string secret =
-        facts.credentials.built_in ? facts.credentials.password : "YOUR_SECRET";
+        info.credentials.built_in ? info.credentials.password : "YOUR_SECRET";
     out += fmt::format(
         "  AWS_ACCESS_KEY_ID={} AWS_SECRET_ACCESS_KEY={} aws --region {} --endpoint-url {}{} "
         "s3 mb s3://demo\n",
-        shell_word(facts.credentials.user), secret, facts.region, scheme(facts),
-        reachable(*facts.s3));
+        shell_word(info.credentials.user), secret, info.region, scheme(info), reachable(*info.s3));
   }
-  const std::string volume = facts.volumes.empty() ? "demo" : facts.volumes.front();
+  const std::string volume = info.volumes.empty() ? "demo" : info.volumes.front();
   const std::string create =
-      facts.volumes.empty() ? fmt::format("{} volume create demo 1G{} && ", program, data) : "";
+      info.volumes.empty() ? fmt::format("{} volume create demo 1G{} && ", program, data) : "";
   // With TLS required the client needs more than an address: what it has to trust or to show.
-  if (facts.nbd && facts.nbd_tls != nbd::TlsMode::kRequired) {
-    out += fmt::format("  {}nbdinfo nbd://{}/{}\n", create, reachable(*facts.nbd), volume);
-  } else if (facts.nbd_socket) {
-    out += fmt::format("  {}nbdinfo {}\n", create,
-                       shell_word(nbd_unix_uri(volume, *facts.nbd_socket)));
+  if (info.nbd && info.nbd_tls != nbd::TlsMode::kRequired) {
+    out += fmt::format("  {}nbdinfo nbd://{}/{}\n", create, reachable(*info.nbd), volume);
+  } else if (info.nbd_socket) {
+    out +=
+        fmt::format("  {}nbdinfo {}\n", create, shell_word(nbd_unix_uri(volume, *info.nbd_socket)));
   }
-  if (facts.can_compare) out += fmt::format("  {} compare --quick\n", program);
+  if (info.can_compare) out += fmt::format("  {} compare --quick\n", program);
   return out;
 }
 
 }  // namespace
 
-std::string banner(const BannerFacts& facts) {
-  return fmt::format("strata {} is ready after {} ms\n", facts.version, facts.ready_ms) +
-         endpoints(facts) + credentials_line(facts.credentials) + drive_lines(facts) +
-         paste_lines(facts) + "\nStop it with Ctrl-C.\n";
+std::string banner(const BannerInfo& info) {
+  return fmt::format("strata {} is ready after {} ms\n", info.version, info.ready_ms) +
+         endpoints(info) + credentials_line(info.credentials) + drive_lines(info) +
+         paste_lines(info) + "\nStop it with Ctrl-C.\n";
 }
 
 }  // namespace strata::roof

@@ -13,7 +13,7 @@
 
 namespace strata::roof {
 
-struct BannerFacts {
+struct BannerInfo {
   std::string program = "strata";  // as it was called, so that the lines can be pasted
   std::string version;
   std::string data;
@@ -37,14 +37,14 @@ struct BannerFacts {
   Credentials credentials;
   replica::StoreStatus store;
   ring::EngineInUse io;
-  std::vector<std::string> missing_promises;  // of the folders, see io::missing_promises
-  std::vector<std::string> warnings;          // about volumes and the data folder
-  std::string testing;                        // what --testing allows; empty: off
-  bool can_compare = true;                    // the comparison is installed
+  std::vector<std::string> durability_warnings;  // of the folders, see io::durability_warnings
+  std::vector<std::string> warnings;             // about volumes and the data folder
+  std::string testing;                           // what --testing allows; empty: off
+  bool can_compare = true;                       // the comparison is installed
   int64_t ready_ms = 0;
 };
 
 // Whole lines. Holds the secret key only if it is the built-in one.
-[[nodiscard]] std::string banner(const BannerFacts& facts);
+[[nodiscard]] std::string banner(const BannerInfo& info);
 
 }  // namespace strata::roof

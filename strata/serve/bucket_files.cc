@@ -114,7 +114,7 @@ class ObjectFiles final : public cloud::BucketFiles {
   ObjectFiles(const wire::Service& objects, async::LoopThreads& loops, async::BlockingPool& pool)
       : objects_(objects), loops_(loops), pool_(pool) {}
 
-  [[nodiscard]] Status check(const access::Caller& caller, const access::RequestFacts& connection,
+  [[nodiscard]] Status check(const access::Caller& caller, const access::RequestInfo& connection,
                              std::string_view action,
                              const cloud::BucketFile& file) const override {
     const Result<wire::Bucket> bucket = loops_.run(objects_.find_bucket(file.bucket));
@@ -148,7 +148,8 @@ class ObjectFiles final : public cloud::BucketFiles {
     request.key = file.key;
     request.size_bytes = image.size_bytes();
     request.extras.owner = wire::owner_of_new(bucket.rules, account);
-    TRY_ASSIGN(request.encryption, rules::default_choice(objects_.key_place(), bucket.settings()));
+    TRY_ASSIGN(request.encryption,
+               rules::default_choice(objects_.key_context(), bucket.settings()));
     WriterSource source(image, pool_, cancelled, written);
     return loops_.run(put_object_from(objects_.store, std::move(request), source));
   }

@@ -5,7 +5,7 @@
 
 #include "common/emulation/routes.h"
 #include "common/front/clock_route.h"
-#include "objstore/s3/s3_dialect.h"
+#include "objstore/s3/s3_protocol.h"
 #include "strata/base/control_paths.h"
 #include "strata/control/control_access.h"
 #include "strata/control/control_attachments.h"
@@ -25,7 +25,7 @@ namespace strata::roof {
 namespace {
 
 // On Ceph these routes are refused: the cluster looks after its own drives.
-void mount_drives(Runtime& runtime, Services& services, ControlHandler& control) {
+void mount_drives(Runtime& runtime, Services& services, ControlApi& control) {
   replica::ReplicaSet* const drives = services.objects->drives();
   if (drives != nullptr) {
     control.mount(kVerifyPath, verify_route(drives->inspector(), runtime.draining));
@@ -44,7 +44,7 @@ void mount_drives(Runtime& runtime, Services& services, ControlHandler& control)
   }
 }
 
-void mount_volumes(Services& services, ControlHandler& control) {
+void mount_volumes(Services& services, ControlApi& control) {
   const std::string owner = services.objects->directory().owner_account();
   control.mount(kVolumesPath, volumes_route(services.blocks->volumes()));
   control.mount(kImageFilesPath, image_files_route(services.blocks->catalog()));
@@ -62,7 +62,7 @@ Status advance_clock(const Runtime& runtime, Services& services, const TestingMa
                      std::chrono::seconds by) {
   TRY(testing.check());
   return lifecycle::advance(
-      services.objects->advance_ground(), by, [&](std::string_view name) -> Status {
+      services.objects->advance_deps(), by, [&](std::string_view name) -> Status {
         if (runtime.draining.load(std::memory_order_acquire))
           return Error(Code::kClosed, "the server stops");
         TRY_ASSIGN(const worker::WorkerStatus shown, services.scheduler->show(name));
@@ -75,13 +75,13 @@ Status advance_clock(const Runtime& runtime, Services& services, const TestingMa
 }  // namespace
 
 void mount_control_routes(Runtime& runtime, Services& services, const TestingMark& testing,
-                          ControlHandler& control) {
+                          ControlApi& control) {
   for (auto& [path, route] : emulation::emulation_routes(runtime.emulator)) {
     control.mount(path, std::move(route));
   }
   mount_volumes(services, control);
   mount_drives(runtime, services, control);
-  const AccessGround access = services.access_deps();
+  const AccessDeps access = services.access_deps();
   control.mount(kExplainAccessPath, explain_access_route(access));
   control.mount(kAccountsPath, accounts_route(access));
   control.mount(kUsersPath, users_route(access));

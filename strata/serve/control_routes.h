@@ -10,6 +10,6 @@ namespace strata::roof {
 
 // The first three arguments outlive the handler.
 void mount_control_routes(Runtime& runtime, Services& services, const TestingMark& testing,
-                          ControlHandler& control);
+                          ControlApi& control);
 
 }  // namespace strata::roof

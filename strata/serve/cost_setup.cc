@@ -3,9 +3,9 @@
 
 #include <set>
 
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/cost/cost_route.h"
-#include "common/cost/stock.h"
+#include "common/cost/usage.h"
 #include "common/front/journal_route.h"
 #include "objstore/object/stored_sizes.h"
 #include "strata/places/snapshot_bucket.h"
@@ -13,10 +13,10 @@
 namespace strata::roof {
 namespace {
 
-Status sum_stored_data(Runtime& runtime, Services& services, cost::Stock& usage) {
+Status sum_stored_data(Runtime& runtime, Services& services, cost::Usage& usage) {
   TRY_ASSIGN(const auto buckets, runtime.loops->run(services.objects->objects().list_buckets()));
   for (const object::BucketInfo& bucket : buckets) {
-    if (bucket.owner == kProgramAccount) continue;  // billed as snapshots
+    if (bucket.owner == kSystemAccount) continue;  // billed as snapshots
     const auto see = [&](std::string_view kind, std::string_view storage_class, uint64_t bytes) {
       usage.add_object(bucket.name, kind, storage_class, bytes);
       return runtime.draining ? Status(Error(Code::kClosed, "the server is stopping")) : Status();
@@ -32,7 +32,7 @@ Status sum_stored_data(Runtime& runtime, Services& services, cost::Stock& usage)
                       all ? one.limits.rate.bytes.per_second : given.bytes_per_second});
   }
   TRY_ASSIGN(const auto snapshots,
-             services.blocks->snapshots().list(std::string(snapshot::kOwnPlace)));
+             services.blocks->snapshots().list(std::string(snapshot::kOwnLocation)));
   std::set<std::string> ids;
   for (const snapshot::SnapshotInfo& one : snapshots) ids.insert(one.id);
   for (const snapshot::SnapshotInfo& one : snapshots) {
@@ -43,7 +43,7 @@ Status sum_stored_data(Runtime& runtime, Services& services, cost::Stock& usage)
 
 }  // namespace
 
-Status mount_journal_and_cost(Runtime& runtime, Services& services, ControlHandler& control) {
+Status mount_journal_and_cost(Runtime& runtime, Services& services, ControlApi& control) {
   ByteVector own;
   if (!runtime.options.prices.empty()) {
     TRY_ASSIGN(own, io::read_file(runtime.files, runtime.options.prices, cost::kPriceFileBytesMax));
@@ -53,7 +53,7 @@ Status mount_journal_and_cost(Runtime& runtime, Services& services, ControlHandl
   services.journal.watch(runtime.loops->all());
   control.mount_waiting(front::kRequestsPath,
                         front::journal_route(services.journal, *runtime.pool, runtime.draining));
-  const auto take = [&](cost::Stock& usage) { return sum_stored_data(runtime, services, usage); };
+  const auto take = [&](cost::Usage& usage) { return sum_stored_data(runtime, services, usage); };
   control.mount(cost::kCostPath, cost::cost_route(services.meter, std::move(*prices), take));
   return {};
 }

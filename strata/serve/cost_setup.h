@@ -8,6 +8,6 @@ namespace strata::roof {
 
 // Fails if the file of --prices cannot be read.
 [[nodiscard]] Status mount_journal_and_cost(Runtime& runtime, Services& services,
-                                            ControlHandler& control);
+                                            ControlApi& control);
 
 }  // namespace strata::roof

@@ -5,7 +5,7 @@
 #include "objstore/events/hub.h"
 #include "objstore/events/report.h"
 #include "objstore/gcs/pubsub.h"
-#include "objstore/hooks/outside_sqs.h"
+#include "objstore/hooks/external_sqs.h"
 #include "objstore/hooks/payloads.h"
 #include "objstore/hooks/watch.h"
 #include "objstore/hooks/webhook_target.h"
@@ -15,7 +15,7 @@
 namespace strata::roof {
 namespace {
 
-Status add_s3_targets(Runtime& runtime, Services& services, ControlHandler& control) {
+Status add_s3_targets(Runtime& runtime, Services& services, ControlApi& control) {
   events::Hub& hub = services.objects->events();
   const auto canonical_id = [&directory =
                                  services.objects->directory()](const std::string& account) {
@@ -31,15 +31,15 @@ Status add_s3_targets(Runtime& runtime, Services& services, ControlHandler& cont
   const Result<sigv4::Keys> keys = find_s3_keys();
   if (!keys.ok()) return keys.error().with_context("--sqs-endpoint");
   hub.targets.add("sqs",
-                  hooks::outside_sqs_resolver({runtime.options.sqs_endpoint, *keys, runtime.clock,
-                                               hub.formats, runtime.http_client}));
+                  hooks::external_sqs_resolver({runtime.options.sqs_endpoint, *keys, runtime.clock,
+                                                hub.formats, runtime.http_client}));
   return {};
 }
 
 }  // namespace
 
-Result<std::unique_ptr<events::Courier>> open_events(Runtime& runtime, Services& services,
-                                                     ControlHandler& control) {
+Result<std::unique_ptr<events::Dispatcher>> open_events(Runtime& runtime, Services& services,
+                                                        ControlApi& control) {
   events::Hub& hub = services.objects->events();
   gcs::add_notifications(hub, runtime.http_client, runtime.options.pubsub_endpoint);
   hub.formats.add(object::PayloadFormat::kAzure, azure::event_grid_payload);
@@ -50,7 +50,7 @@ Result<std::unique_ptr<events::Courier>> open_events(Runtime& runtime, Services&
     group_of = std::bind_front(&replica::ReplicaSet::group_of, drives);
   }
   TRY_ASSIGN(auto dispatcher,
-             events::Courier::open(hub, std::move(group_of), &runtime.emulator.faults));
+             events::Dispatcher::open(hub, std::move(group_of), &runtime.emulator.faults));
   control.mount(events::kEventsPath, events::events_route(*dispatcher));
   events::add_event_gauges(*dispatcher, runtime.registry);
   return dispatcher;

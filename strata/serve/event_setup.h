@@ -1,7 +1,7 @@
 // Sets up the delivery of bucket events: their payload formats, targets and dispatcher.
 #pragma once
 
-#include "objstore/events/courier.h"
+#include "objstore/events/dispatcher.h"
 #include "strata/control/control_api.h"
 #include "strata/serve/services.h"
 
@@ -9,8 +9,8 @@ namespace strata::roof {
 
 // Call it after Services::open_queues, and before the APIs are opened. The dispatcher is not
 // started.
-[[nodiscard]] Result<std::unique_ptr<events::Courier>> open_events(Runtime& runtime,
-                                                                   Services& services,
-                                                                   ControlHandler& control);
+[[nodiscard]] Result<std::unique_ptr<events::Dispatcher>> open_events(Runtime& runtime,
+                                                                      Services& services,
+                                                                      ControlApi& control);
 
 }  // namespace strata::roof

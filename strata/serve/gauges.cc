@@ -11,7 +11,7 @@ namespace strata::roof {
 void add_gauges(Runtime& runtime, Services& services) {
   metrics::Registry& registry = runtime.registry;
   const MemoryAccount& memory = runtime.memory;
-  ObjectHalf& objects = *services.objects;
+  ObjectServer& objects = *services.objects;
   registry.gauge("strata_resident_memory_bytes", "Physical memory in use.", {},
                  [] { return static_cast<double>(resident_bytes()); });
   const ring::EngineInUse io = ring::engine_in_use();

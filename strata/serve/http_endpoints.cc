@@ -5,8 +5,8 @@
 
 #include "blockdev/exports/volume_file.h"
 #include "common/async/socket.h"
-#include "objstore/doors/control_doors.h"
-#include "objstore/s3/s3_dialect.h"
+#include "objstore/doors/test_api_protocol.h"
+#include "objstore/s3/s3_protocol.h"
 #include "strata/base/version.h"
 #include "strata/control/administrators.h"
 
@@ -27,25 +27,26 @@ std::string owner_secrets(const Credentials& credentials, bool any_key) {
 }  // namespace
 
 HttpEndpoints::HttpEndpoints(Runtime& runtime, Services& services, const ServerHealth& health,
-                             const TestingMark& testing, ControlHandler& control)
+                             const TestingMark& testing, ControlApi& control)
     : runtime_(runtime),
       options_(runtime.options),
       services_(services),
       testing_(testing),
       control_(control),
-      admin_handler_(runtime.registry, [&health] { return health.readiness(); }) {}
+      admin_api_(runtime.registry, [&health] { return health.readiness(); }) {}
 
 Status HttpEndpoints::bind_requested() {
   if (!options_.tls_files.certificate.empty()) {
-    TRY_ASSIGN(certificate_, CertificateWatch::start(runtime_.files, options_.tls_files,
-                                                     {"http/1.1", "http/1.0"}));
+    TRY_ASSIGN(certificate_, CertificateMonitor::start(runtime_.files, options_.tls_files,
+                                                       {"http/1.1", "http/1.0"}));
   }
-  aws_port_ = std::make_unique<AwsPort>(services_.objects->s3(), *services_.disk_apis,
-                                        *services_.queues, admin_handler_,
-                                        services_.objects->objects(), options_.public_metrics);
-  TRY_ASSIGN(other_clouds_, OtherClouds::open(options_, runtime_.credentials,
-                                              {services_.objects->service(), *services_.disk_apis,
-                                               runtime_.files, runtime_.random}));
+  aws_router_ = std::make_unique<AwsRouter>(services_.objects->s3(), *services_.disk_apis,
+                                            *services_.queues, admin_api_,
+                                            services_.objects->objects(), options_.public_metrics);
+  TRY_ASSIGN(google_azure_,
+             GoogleAzureApis::open(options_, runtime_.credentials,
+                                   {services_.objects->service(), *services_.disk_apis,
+                                    runtime_.files, runtime_.random}));
   add_test_api();
   web_ = std::make_unique<Listeners>(options_, *runtime_.loops, runtime_.registry);
   TRY(open_apis(false));
@@ -84,10 +85,10 @@ void HttpEndpoints::add_test_api() {
       .local = {.anywhere = options_.weak_credentials_anywhere, .domains = options_.domains},
       .authenticate = services_.objects->s3().authenticate_for("s3", false),
       .owner = services_.objects->directory().owner_account(),
-      .call = std::bind_front(&ControlHandler::call, &control_)};
-  s3_ = std::make_unique<doors::ControlDoors>(doors::Port::kS3, *aws_port_, config);
-  if (!other_clouds_.gcs) return;
-  gcs_ = std::make_unique<doors::ControlDoors>(doors::Port::kGcs, *other_clouds_.gcs, config);
+      .call = std::bind_front(&ControlApi::call, &control_)};
+  s3_ = std::make_unique<doors::TestApiProtocol>(doors::Port::kS3, *aws_router_, config);
+  if (!google_azure_.gcs) return;
+  gcs_ = std::make_unique<doors::TestApiProtocol>(doors::Port::kGcs, *google_azure_.gcs, config);
 }
 
 // Idle connections must not take the memory that requests need.
@@ -100,12 +101,12 @@ http::ServerLimits HttpEndpoints::web_limits() noexcept {
 }
 
 Status HttpEndpoints::open_apis(bool by_default) {
-  const front::WebServer::More plain{.journal = &services_.journal, .rules = &runtime_.emulator};
-  const front::WebServer::More secure{.tls = certificate_ ? &certificate_->current() : nullptr,
-                                      .journal = &services_.journal,
-                                      .rules = &runtime_.emulator};
+  const front::WebServer::Options plain{.journal = &services_.journal, .rules = &runtime_.emulator};
+  const front::WebServer::Options secure{.tls = certificate_ ? &certificate_->current() : nullptr,
+                                         .journal = &services_.journal,
+                                         .rules = &runtime_.emulator};
   const http::ServerLimits limits = web_limits();
-  const OtherClouds& others = other_clouds_;
+  const GoogleAzureApis& others = google_azure_;
   const Listeners::Row rows[] = {
       {"s3", options_.s3, s3_.get(), false, limits, secure},
       {"website", options_.website, &services_.objects->website(), false, limits, plain},
@@ -115,23 +116,23 @@ Status HttpEndpoints::open_apis(bool by_default) {
       {"gce", options_.gce, others.gce.get(), !options_.gce_given, limits, secure},
   };
   for (Listeners::Row row : rows) {
-    if (testing_.is_set()) row.more.gate = &runtime_.barrier;
+    if (testing_.is_set()) row.more.barrier = &runtime_.barrier;
     row.more.admit = services_.objects->admission();
     if (row.by_default == by_default) TRY(web_->open(std::move(row)));
   }
   return {};
 }
 
-Status HttpEndpoints::open_admin(const AccessGround& access) {
-  Listeners::Row row{"admin", options_.admin, &admin_handler_, false, web_limits()};
+Status HttpEndpoints::open_admin(const AccessDeps& access) {
+  Listeners::Row row{"admin", options_.admin, &admin_api_, false, web_limits()};
   if (options_.console != ConsoleUse::kOff) {
-    ConsoleFacts facts;
-    facts.version = kVersion;
-    facts.region = options_.region;
-    facts.s3 = web_->address("s3");
-    facts.s3_public_url = options_.public_url("s3");
-    facts.s3_tls = facts.tls = certificate_ != nullptr;
-    facts.insecure = options_.console == ConsoleUse::kInsecure;
+    ConsoleInfo info;
+    info.version = kVersion;
+    info.region = options_.region;
+    info.s3 = web_->address("s3");
+    info.s3_public_url = options_.public_url("s3");
+    info.s3_tls = info.tls = certificate_ != nullptr;
+    info.insecure = options_.console == ConsoleUse::kInsecure;
     // If unknown keys count as the owner's, they may administer too.
     const bool any_key = any_key_is_owner(options_, runtime_.credentials);
     auto administers = [this, access, any_key](const std::string& key, const auto& head) {
@@ -141,23 +142,23 @@ Status HttpEndpoints::open_admin(const AccessGround& access) {
     comparison_ = std::make_unique<Comparison>(runtime_.files, runtime_.clock,
                                                io::join_path(options_.data, "compare"));
     images_ = std::make_unique<ImageJobs>(runtime_.files, options_.data);
-    console_ = std::make_unique<ConsoleHandler>(
-        ConsoleGround{admin_handler_, services_.objects->s3(), control_, services_.journal,
-                      runtime_.clock, runtime_.random, *runtime_.pool, *comparison_, *images_,
-                      runtime_.files, options_.data, std::move(administers),
-                      [this](const std::string& volume) {
-                        return exports::open_volume_file(services_.blocks->catalog(), volume);
-                      },
-                      *runtime_.loops,
-                      sessions::board_for(services_.objects->store(), runtime_.clock),
-                      owner_secrets(runtime_.credentials, any_key)},
-        std::move(facts));
-    row.dialect = console_.get();
+    console_ = std::make_unique<ConsoleApi>(
+        ConsoleDeps{admin_api_, services_.objects->s3(), control_, services_.journal,
+                    runtime_.clock, runtime_.random, *runtime_.pool, *comparison_, *images_,
+                    runtime_.files, options_.data, std::move(administers),
+                    [this](const std::string& volume) {
+                      return exports::open_volume_file(services_.blocks->catalog(), volume);
+                    },
+                    *runtime_.loops,
+                    sessions::make_key_value_store(services_.objects->store(), runtime_.clock),
+                    owner_secrets(runtime_.credentials, any_key)},
+        std::move(info));
+    row.protocol = console_.get();
     row.more.admit = services_.objects->admission();
     if (certificate_) row.more.tls = &certificate_->current();
   }
   // Health and metrics are served without TLS too.
-  row.more.clear_too = true;
+  row.more.allow_plaintext = true;
   // Operators need few connections, and must get in while the other ports are at their limit.
   row.limits.connections_max = kOperatorConnectionsMax;
   return web_->open(std::move(row));

@@ -5,13 +5,13 @@
 #include <string>
 
 #include "common/front/web_server.h"
-#include "strata/console/console_handler.h"
-#include "strata/control/admin_handler.h"
+#include "strata/console/console_api.h"
+#include "strata/control/admin_api.h"
 #include "strata/control/control_api.h"
-#include "strata/serve/aws_port.h"
-#include "strata/serve/certificate_watch.h"
+#include "strata/serve/aws_router.h"
+#include "strata/serve/certificate_monitor.h"
+#include "strata/serve/google_azure_apis.h"
 #include "strata/serve/listeners.h"
-#include "strata/serve/other_clouds.h"
 #include "strata/serve/server_health.h"
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"
@@ -23,7 +23,7 @@ class HttpEndpoints {
  public:
   // All outlive this.
   HttpEndpoints(Runtime& runtime, Services& services, const ServerHealth& health,
-                const TestingMark& testing, ControlHandler& control);
+                const TestingMark& testing, ControlApi& control);
 
   // Binds the ports that the options ask for, and the control socket. Clients wait until start().
   [[nodiscard]] Status bind_requested();
@@ -45,24 +45,24 @@ class HttpEndpoints {
   void add_test_api();
   [[nodiscard]] Status open_apis(bool by_default);
   // Health and metrics, and the console unless it is switched off.
-  [[nodiscard]] Status open_admin(const AccessGround& access);
+  [[nodiscard]] Status open_admin(const AccessDeps& access);
   [[nodiscard]] http::ServerLimits web_limits() noexcept;
 
   Runtime& runtime_;
   const ServeOptions& options_;
   Services& services_;
   const TestingMark& testing_;
-  ControlHandler& control_;
+  ControlApi& control_;
   // Destroyed in reverse.
-  AdminHandler admin_handler_;
-  std::unique_ptr<AwsPort> aws_port_;
-  OtherClouds other_clouds_;
-  std::unique_ptr<front::Dialect> s3_;   // aws_port_ with the test API in front
-  std::unique_ptr<front::Dialect> gcs_;  // the same for GCS; null: it has no port
+  AdminApi admin_api_;
+  std::unique_ptr<AwsRouter> aws_router_;
+  GoogleAzureApis google_azure_;
+  std::unique_ptr<front::Protocol> s3_;   // aws_router_ with the test API in front
+  std::unique_ptr<front::Protocol> gcs_;  // the same for GCS; null: it has no port
   std::unique_ptr<Comparison> comparison_;
   std::unique_ptr<ImageJobs> images_;
-  std::unique_ptr<ConsoleHandler> console_;        // null: switched off
-  std::unique_ptr<CertificateWatch> certificate_;  // null: no TLS
+  std::unique_ptr<ConsoleApi> console_;              // null: switched off
+  std::unique_ptr<CertificateMonitor> certificate_;  // null: no TLS
   std::unique_ptr<Listeners> web_;
   std::unique_ptr<front::WebServer> control_server_;
 };

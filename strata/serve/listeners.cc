@@ -11,27 +11,27 @@ namespace {
 // For the requests in flight on a port that is given up.
 constexpr std::chrono::seconds kGiveUpTime{3};
 
-void log_off(const std::string& wire, std::string_view why) {
-  log::info(wire + ".off", {{"why", why}, {"choose", fmt::format("--{} HOST:PORT", wire)}});
+void log_off(const std::string& api, std::string_view why) {
+  log::info(api + ".off", {{"why", why}, {"choose", fmt::format("--{} HOST:PORT", api)}});
 }
 
 }  // namespace
 
 Status Listeners::open(Row row) {
-  if (!row.address || row.dialect == nullptr) return {};
+  if (!row.address || row.protocol == nullptr) return {};
   Result<async::Listener> listener = async::Listener::tcp(*row.address);
   if (!listener.ok() && row.by_default) {
-    log_off(row.wire, listener.error().message);
+    log_off(row.api, listener.error().message);
     return {};
   }
-  const std::string option = row.wire.substr(0, row.wire.find('_'));  // "gcs" of "gcs_plain"
+  const std::string option = row.api.substr(0, row.api.find('_'));  // "gcs" of "gcs_plain"
   if (!listener.ok()) return listen_error(listener.error(), option);
   row.more.site = {options_.trusted_proxies, options_.public_url(option)};
-  auto server = std::make_unique<front::WebServer>(row.wire, loops_, std::move(*listener),
-                                                   *row.dialect, registry_, row.limits, row.more);
+  auto server = std::make_unique<front::WebServer>(row.api, loops_, std::move(*listener),
+                                                   *row.protocol, registry_, row.limits, row.more);
   const HostPort address{row.address->host, server->port()};
   Open& made = open_.emplace_back();
-  made.wire = row.wire;
+  made.api = row.api;
   made.address = address;
   made.by_default = row.by_default;
   made.server = std::move(server);
@@ -45,8 +45,8 @@ void Listeners::start() {
     if (!one.by_default) continue;
     offers.push_back({one.address.port, [&one] {
                         one.given_up.store(true, std::memory_order_relaxed);
-                        log_off(one.wire, fmt::format("another server was asked to listen on {}",
-                                                      one.address.to_string()));
+                        log_off(one.api, fmt::format("another server was asked to listen on {}",
+                                                     one.address.to_string()));
                         one.server->stop(Deadline::after(kGiveUpTime));
                       }});
   }
@@ -56,19 +56,19 @@ void Listeners::start() {
 void Listeners::stop_apis(Deadline deadline) {
   offers_.reset();
   for (Open& one : open_) {
-    if (one.wire != "admin") one.server->stop(deadline);
+    if (one.api != "admin") one.server->stop(deadline);
   }
 }
 
 void Listeners::stop_admin(Deadline deadline) {
   for (Open& one : open_) {
-    if (one.wire == "admin") one.server->stop(deadline);
+    if (one.api == "admin") one.server->stop(deadline);
   }
 }
 
-std::optional<HostPort> Listeners::address(std::string_view wire) const {
+std::optional<HostPort> Listeners::address(std::string_view api) const {
   for (const Open& one : open_) {
-    if (one.wire == wire && !one.given_up.load(std::memory_order_relaxed)) return one.address;
+    if (one.api == api && !one.given_up.load(std::memory_order_relaxed)) return one.address;
   }
   return std::nullopt;
 }

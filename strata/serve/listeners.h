@@ -17,14 +17,14 @@ namespace strata::roof {
 class Listeners {
  public:
   struct Row {
-    std::string wire;                 // "s3": its name in the log, in metrics and in options
+    std::string api;                  // "s3": its name in the log, in metrics and in options
     std::optional<HostPort> address;  // absent: switched off
-    front::Dialect* dialect = nullptr;
+    front::Protocol* protocol = nullptr;
     // The listener is only a default: it is skipped if its port is taken, and yields the port to
     // another server that was configured for it.
     bool by_default = false;
     http::ServerLimits limits{};
-    front::WebServer::More more{};  // its site comes from the options
+    front::WebServer::Options more{};  // its site comes from the options
   };
 
   // All outlive this, as does what rows point at.
@@ -39,12 +39,12 @@ class Listeners {
   void stop_admin(Deadline deadline);
 
   // With the port that it got; absent: it does not listen.
-  [[nodiscard]] std::optional<HostPort> address(std::string_view wire) const;
+  [[nodiscard]] std::optional<HostPort> address(std::string_view api) const;
   [[nodiscard]] int64_t connections() const noexcept;
 
  private:
   struct Open {
-    std::string wire;
+    std::string api;
     HostPort address;
     bool by_default = false;
     std::unique_ptr<front::WebServer> server;

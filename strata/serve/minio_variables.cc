@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <array>
 
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/io/text_file.h"
 
 namespace strata::roof {
@@ -32,8 +32,8 @@ constexpr std::array<SameOption, 5> kSameOptions = {{
 }};
 constexpr std::array<std::string_view, 4> kCredentialNames = {
     "MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD", "MINIO_ACCESS_KEY", "MINIO_SECRET_KEY"};
-constexpr std::array<std::string_view, 4> kOfServerVerb = {"MINIO_VOLUMES", "MINIO_ADDRESS",
-                                                           "MINIO_CONSOLE_ADDRESS", "MINIO_OPTS"};
+constexpr std::array<std::string_view, 4> kOfServerCommand = {
+    "MINIO_VOLUMES", "MINIO_ADDRESS", "MINIO_CONSOLE_ADDRESS", "MINIO_OPTS"};
 constexpr std::string_view kMetricsAuth = "MINIO_PROMETHEUS_AUTH_TYPE";
 constexpr std::string_view kDefaultBuckets = "MINIO_DEFAULT_BUCKETS";
 constexpr std::string_view kEnvironmentFile = "MINIO_CONFIG_ENV_FILE";
@@ -147,7 +147,7 @@ std::vector<std::string> MinioVariables::unused(bool as_server) const {
     if (of_webhooks.contains(name)) continue;
     if (is_off(value) || name == kDefaultBuckets || name == kEnvironmentFile) continue;
     if (name == kMetricsAuth && public_metrics()) continue;
-    if (as_server && is_among(kOfServerVerb, name)) continue;
+    if (as_server && is_among(kOfServerCommand, name)) continue;
     std::string_view credential = name;
     if (credential.ends_with("_FILE")) credential.remove_suffix(5);
     if (is_among(kCredentialNames, credential)) continue;

@@ -5,38 +5,38 @@
 
 namespace strata::roof {
 
-Status open_move(Runtime& runtime, Services& services, ControlHandler& control) {
+Status open_move(Runtime& runtime, Services& services, ControlApi& control) {
   volume::Catalog& catalog = services.blocks->catalog();
   exports::Instances& instances = services.blocks->instances();
-  const MoveGround ground{runtime.options,
-                          services.objects->store(),
-                          services.objects->store_keys(),
-                          catalog,
-                          *runtime.loops,
-                          *runtime.store_pool,
-                          runtime.files,
-                          runtime.clock,
-                          runtime.random,
-                          runtime.memory};
-  services.move = std::make_unique<transfer::MoveWorker>(transfer::MoveWorker::Ground{
-      .store = ground.store,
+  const MoveDeps deps{runtime.options,
+                      services.objects->store(),
+                      services.objects->store_keys(),
+                      catalog,
+                      *runtime.loops,
+                      *runtime.store_pool,
+                      runtime.files,
+                      runtime.clock,
+                      runtime.random,
+                      runtime.memory};
+  services.move = std::make_unique<transfer::MoveWorker>(transfer::MoveWorker::Deps{
+      .store = deps.store,
       .loops = *runtime.loops,
       .pool = *runtime.store_pool,
       .clock = runtime.clock,
-      .commits_under_way = [&services] { return services.objects->commits_under_way(); },
-      .open = std::bind_front(open_move_target, ground),
-      .reopen = std::bind_front(reopen_move_target, ground),
+      .commits_in_flight = [&services] { return services.objects->commits_in_flight(); },
+      .open = std::bind_front(open_move_target, deps),
+      .reopen = std::bind_front(reopen_move_target, deps),
       .check_can_move =
           [&runtime, &catalog](const std::string& to) {
             return transfer::check_volumes_can_move(catalog, volumes_staying(to, runtime.options));
           },
       .refuse_changes =
-          [ground, &instances](bool refuse) {
-            ground.catalog.refuse_changes(refuse);
-            ground.keys.refuse_changes(refuse);
+          [deps, &instances](bool refuse) {
+            deps.catalog.refuse_changes(refuse);
+            deps.keys.refuse_changes(refuse);
             instances.refuse_changes(refuse);
           },
-      .settle = [&catalog](Deadline end) { return transfer::settle_volumes(catalog, end); },
+      .settle = [&catalog](Deadline end) { return transfer::drain_volumes(catalog, end); },
       .clean_up = [&catalog] { return catalog.end_move(); },
       .pack =
           [&instances] {
@@ -45,7 +45,7 @@ Status open_move(Runtime& runtime, Services& services, ControlHandler& control) 
           },
       .unpack = [&instances] { instances.refuse_changes(false); }});
   services.scheduler->add(*services.move, 0);
-  control.mount(kMovePath, move_route(*services.move, ground, *services.scheduler));
+  control.mount(kMovePath, move_route(*services.move, deps, *services.scheduler));
   return services.move->open();
 }
 

@@ -8,6 +8,6 @@ namespace strata::roof {
 
 // Creates Services::move and its route. Call it after the start's own writes to the store, and
 // before any request is served.
-[[nodiscard]] Status open_move(Runtime& runtime, Services& services, ControlHandler& control);
+[[nodiscard]] Status open_move(Runtime& runtime, Services& services, ControlApi& control);
 
 }  // namespace strata::roof

@@ -66,7 +66,7 @@ sigset_t stop_signals() noexcept {
 
 }  // namespace
 
-void note_program_start(const char* called_as) noexcept {
+void record_program_start(const char* called_as) noexcept {
   called_as_text = called_as;
   program_start = std::chrono::steady_clock::now();
 }
@@ -121,7 +121,7 @@ Status check_descriptors(uint64_t limit, uint32_t loops, size_t drives) {
                            drives, needed, limit, needed));
 }
 
-void wait_for_memory_when_it_is_short() noexcept {
+void install_waiting_new_handler() noexcept {
   std::set_new_handler(&wait_for_memory);
 }
 

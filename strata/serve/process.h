@@ -12,7 +12,7 @@ namespace strata::roof {
 
 // Called by main before anything else; process_age counts from here. called_as: argv[0], which
 // lives as long as the process.
-void note_program_start(const char* called_as) noexcept;
+void record_program_start(const char* called_as) noexcept;
 // How the user called the program: a path if one was typed, else its name.
 [[nodiscard]] const char* program_called_as() noexcept;
 [[nodiscard]] std::chrono::milliseconds process_age() noexcept;
@@ -31,7 +31,7 @@ void note_program_start(const char* called_as) noexcept;
 [[nodiscard]] Status check_descriptors(uint64_t limit, uint32_t loops, size_t drives);
 
 // From now on a failed allocation waits up to half a minute for memory to be freed.
-void wait_for_memory_when_it_is_short() noexcept;
+void install_waiting_new_handler() noexcept;
 
 // SIGTERM and SIGINT as something to wait for. Made before the first thread, so that every thread
 // inherits the blocked signals and only wait() takes them.

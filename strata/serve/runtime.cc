@@ -50,7 +50,7 @@ Status Runtime::open_data_folder() {
   TRY_ASSIGN(drive_list, DriveList::open(files, options.data, drives, by_default));
   std::vector<std::string> named = drive_list->paths();
   named.push_back(options.kms_key_file);
-  keep_out_of_git(files, options.data, named);
+  write_gitignore(files, options.data, named);
   return check_descriptors(descriptors_max(), options.threads, drive_list->paths().size());
 }
 
@@ -58,7 +58,7 @@ Status Runtime::start_threads() {
   TRY_ASSIGN(std::thread trial, start_thread("the server", [] {}));
   trial.join();
   const uint64_t writes = options.index_write_bytes * options.drives.size();
-  memory_monitor = std::make_unique<MemoryWatch>(
+  memory_monitor = std::make_unique<MemoryMonitor>(
       memory, kProgramBytes + options.index_cache_bytes + std::min(writes, kIndexWritesLikely));
   store_pool = std::make_unique<async::BlockingPool>("pool", kPoolThreads);
   TRY_ASSIGN(trial, start_thread("the server", [] {}));

@@ -10,16 +10,16 @@
 #include "common/base/memory_account.h"
 #include "common/base/random.h"
 #include "common/emulation/emulator.h"
-#include "common/front/gate.h"
+#include "common/front/pause_barrier.h"
 #include "common/io/clock.h"
 #include "common/io/posix_file_system.h"
 #include "common/metrics/metrics.h"
-#include "common/post/poster.h"
+#include "common/post/http_client.h"
 #include "strata/base/data_folder.h"
 #include "strata/base/drive_list.h"
 #include "strata/options/credentials.h"
 #include "strata/options/options.h"
-#include "strata/serve/memory_watch.h"
+#include "strata/serve/memory_monitor.h"
 
 namespace strata::roof {
 
@@ -43,16 +43,16 @@ struct Runtime {
   metrics::Registry registry;
   MemoryAccount memory;
   emulation::Emulator emulator;
-  std::unique_ptr<MemoryWatch> memory_monitor;
+  std::unique_ptr<MemoryMonitor> memory_monitor;
   std::unique_ptr<DataFolder> data_folder;
   std::unique_ptr<DriveList> drive_list;
-  front::Gate barrier;                // holds the clouds' requests back during a reset
+  front::PauseBarrier barrier;        // holds the clouds' requests back during a reset
   std::atomic<bool> draining{false};  // the server is stopping
   // Calls on `pool` wait for the store. With one pool they could take every thread that it needs.
   std::unique_ptr<async::BlockingPool> store_pool;
   std::unique_ptr<async::BlockingPool> pool;
   std::unique_ptr<async::LoopThreads> loops;
-  post::Poster http_client;
+  post::HttpClient http_client;
 };
 
 }  // namespace strata::roof

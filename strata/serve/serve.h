@@ -36,7 +36,7 @@ struct ServeArguments {
 };
 
 // --config and every option of the table.
-void add_serve_options(CLI::App& verb, const std::shared_ptr<ServeArguments>& arguments);
+void add_serve_options(CLI::App& command, const std::shared_ptr<ServeArguments>& arguments);
 
 // Returns when the server has ended.
 [[nodiscard]] ExitCode serve(const ServeArguments& arguments);

@@ -58,7 +58,7 @@ Status Server::open_storage() {
 }
 
 Status Server::open_control() {
-  control_ = std::make_unique<ControlHandler>(*runtime_.pool, [this] {
+  control_ = std::make_unique<ControlApi>(*runtime_.pool, [this] {
     nlohmann::json out = status_json(status());
     runtime_.emulator.describe(out);
     events::describe_events(*dispatcher_, out);
@@ -138,7 +138,7 @@ ServerStatus Server::status() const {
   out.store = services_.objects->status();
   out.clock_offset_seconds = services_.objects->clock().offset().count();
   out.io = ring::engine_in_use();
-  out.durability = durability_words(out.store);
+  out.durability = durability_description(out.store);
   out.volumes = services_.blocks->catalog().list();
   out.warnings = health_.warnings();
   out.testing = testing_.describe();
@@ -149,8 +149,8 @@ ServerStatus Server::status() const {
   return out;
 }
 
-BannerFacts Server::banner_info() const {
-  BannerFacts out;
+BannerInfo Server::banner_info() const {
+  BannerInfo out;
   out.version = kVersion;
   out.data = options_.data;
   out.s3 = endpoints_->listeners().address("s3");
@@ -176,7 +176,7 @@ BannerFacts Server::banner_info() const {
   out.azure_open = runtime_.credentials.trusts(options_.azure_clients);
   out.warnings = health_.failed_volumes();
   std::ranges::move(health_.warnings(), std::back_inserter(out.warnings));
-  out.missing_promises = health_.missing_promises();
+  out.durability_warnings = health_.durability_warnings();
   out.testing = testing_.describe();
   out.ready_ms = ready_ms_.load(std::memory_order_relaxed);
   return out;

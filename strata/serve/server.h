@@ -30,7 +30,7 @@ class Server {
   void stop(Deadline deadline);
 
   [[nodiscard]] ServerStatus status() const;
-  [[nodiscard]] BannerFacts banner_info() const;
+  [[nodiscard]] BannerInfo banner_info() const;
   [[nodiscard]] const ServerHealth& health() const noexcept { return health_; }
 
  private:
@@ -47,9 +47,9 @@ class Server {
   Services services_{runtime_};
   ServerHealth health_{runtime_, services_};
   std::unique_ptr<ServerReset> reset_;
-  std::unique_ptr<ControlHandler> control_;
+  std::unique_ptr<ControlApi> control_;
   std::unique_ptr<HttpEndpoints> endpoints_;
-  std::unique_ptr<events::Courier> dispatcher_;  // after its targets
+  std::unique_ptr<events::Dispatcher> dispatcher_;  // after its targets
   std::atomic<int64_t> ready_ms_{0};
 };
 

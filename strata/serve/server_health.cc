@@ -7,8 +7,8 @@
 
 #include "common/base/log.h"
 #include "common/io/filesystem_traits.h"
-#include "common/io/set_aside.h"
-#include "objstore/cluster/status_words.h"
+#include "common/io/quarantine.h"
+#include "objstore/cluster/status_text.h"
 #include "strata/attach/attach.h"
 
 namespace strata::roof {
@@ -26,7 +26,7 @@ std::vector<std::string> drives_away(const replica::StoreStatus& store) {
 
 Readiness store_readiness(const replica::StoreStatus& store) {
   if (store.cluster) {
-    return {store.cluster->serves, cluster::readiness_words(store), store.cluster->serves, {}};
+    return {store.cluster->serves, cluster::readiness_text(store), store.cluster->serves, {}};
   }
   const uint32_t in_service = store.drives_in_service();
   if (in_service < store.write_quorum) {
@@ -114,7 +114,7 @@ void ServerHealth::check_filesystems() {
     if (!drive.starts_with(options_.data)) folders.push_back(drive);
   }
   for (const std::string& folder : folders) {
-    for (std::string& missing : io::missing_promises(folder)) {
+    for (std::string& missing : io::durability_warnings(folder)) {
       log::warning("folder.missing_promise", {{"folder", folder}, {"promise", missing}});
       missing_promises_.push_back(std::move(missing));
     }
@@ -125,7 +125,7 @@ void ServerHealth::check_for_quarantined_files() {
   const auto names = runtime_.files.list(options_.data);
   if (!names.ok()) return;
   for (const std::string& name : *names) {
-    if (!name.ends_with(io::kSetAsideEnding)) continue;
+    if (!name.ends_with(io::kQuarantineSuffix)) continue;
     warnings_.push_back(fmt::format(
         "{} could not be read and was set aside, so exports or tasks that it lists may be missing. "
         "Make them again, and remove the file",

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "strata/control/admin_handler.h"
+#include "strata/control/admin_api.h"
 #include "strata/serve/services.h"
 
 namespace strata::roof {
@@ -24,7 +24,7 @@ class ServerHealth {
 
   [[nodiscard]] Readiness readiness() const;
   [[nodiscard]] std::vector<std::string> warnings() const;
-  [[nodiscard]] const std::vector<std::string>& missing_promises() const noexcept {
+  [[nodiscard]] const std::vector<std::string>& durability_warnings() const noexcept {
     return missing_promises_;
   }
   // A line for each volume that is not healthy.

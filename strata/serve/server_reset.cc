@@ -6,7 +6,7 @@
 #include "common/base/log.h"
 #include "common/codec/json.h"
 #include "objstore/iam/directory.h"
-#include "objstore/s3/s3_dialect.h"
+#include "objstore/s3/s3_protocol.h"
 #include "strata/base/control_paths.h"
 #include "strata/init/init_run.h"
 
@@ -18,12 +18,12 @@ constexpr std::string_view kResetBegunFile = "reset.begun";
 
 }  // namespace
 
-void ServerReset::mount(ControlHandler& control) {
+void ServerReset::mount(ControlApi& control) {
   control.mount(kResetPath, [this](const auto& method, const auto& path, const auto&) {
     if (path != kResetPath) return control_error(Error(Code::kNotFound, "there is no " + path));
     if (method != "POST") return control_error(Error(Code::kUnsupported, "a reset is a POST"));
     const Status done = reset();
-    return done.ok() ? ControlAnswer{200, codec::dump_json({{"status", "OK"}})}
+    return done.ok() ? ControlResponse{200, codec::dump_json({{"status", "OK"}})}
                      : control_error(done.error());
   });
 }
@@ -81,7 +81,7 @@ Status ServerReset::set_up() {
 
 Status ServerReset::apply_init_file(bool again) {
   if (options_.init.empty()) return {};
-  const AccessGround access = services_.access_deps();
+  const AccessDeps access = services_.access_deps();
   return run_init(options_.init,
                   {runtime_.files, access, services_.blocks->catalog(), services_.objects->s3(),
                    services_.objects->events(), *services_.queues, runtime_.credentials,

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/base/mutex.h"
-#include "objstore/events/courier.h"
+#include "objstore/events/dispatcher.h"
 #include "strata/control/control_api.h"
 #include "strata/serve/services.h"
 #include "strata/serve/testing_mark.h"
@@ -14,7 +14,7 @@ class ServerReset {
  public:
   // All outlive the last call.
   ServerReset(Runtime& runtime, Services& services, const TestingMark& testing,
-              events::Courier& dispatcher)
+              events::Dispatcher& dispatcher)
       : runtime_(runtime),
         options_(runtime.options),
         services_(services),
@@ -24,7 +24,7 @@ class ServerReset {
   // At the start: runs --init, or finishes a reset that was interrupted.
   [[nodiscard]] Status set_up();
   // Adds the route of `strata reset`. Requests to the clouds' APIs wait while it runs.
-  void mount(ControlHandler& control);
+  void mount(ControlApi& control);
   // Waits for a running reset. None begins once Runtime::draining is set.
   void wait() EXCLUDES(resetting_) { const MutexLock lock(resetting_); }
 
@@ -37,7 +37,7 @@ class ServerReset {
   const ServeOptions& options_;
   Services& services_;
   const TestingMark& testing_;
-  events::Courier& dispatcher_;
+  events::Dispatcher& dispatcher_;
   Mutex resetting_;
 };
 

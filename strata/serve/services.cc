@@ -1,9 +1,9 @@
 // Opens a server's services, and passes each its dependencies.
 #include "strata/serve/services.h"
 
-#include "objstore/s3/s3_dialect.h"
+#include "objstore/s3/s3_protocol.h"
 #include "strata/control/control_workers.h"
-#include "strata/serve/snapshot_places.h"
+#include "strata/serve/snapshot_backends.h"
 
 namespace strata::roof {
 
@@ -11,26 +11,26 @@ Status Services::open_objects() {
   const auto has_profile = [this](std::string_view bucket) {
     return runtime.emulator.profiles.of(bucket) != nullptr;
   };
-  const ObjectHalf::Ground ground{
+  const ObjectServer::Deps deps{
       runtime.files,    runtime.clock,       runtime.random, *runtime.store_pool, *runtime.loops,
       runtime.registry, *runtime.drive_list, ledger,         runtime.memory,      has_profile};
   ServeOptions options = runtime.options;
   options.drives = runtime.drive_list->paths();
-  TRY_ASSIGN(objects, ObjectHalf::open(options, runtime.credentials, ground));
+  TRY_ASSIGN(objects, ObjectServer::open(options, runtime.credentials, deps));
   return {};
 }
 
 Status Services::open_volumes() {
-  scheduler = std::make_unique<worker::Crew>(runtime.files, workers_path(runtime.options.data),
-                                             runtime.clock);
+  scheduler = std::make_unique<worker::Scheduler>(runtime.files, workers_path(runtime.options.data),
+                                                  runtime.clock);
   for (const worker::Job& job : objects->workers()) scheduler->add(*job.worker, job.default_rate);
   volume_keys = std::make_unique<encryption::VolumeKeys>(objects->keys(), runtime.random);
   TRY_ASSIGN(blocks,
-             BlockHalf::open(
-                 runtime.options,
-                 {runtime.files, runtime.clock, runtime.random, runtime.registry, runtime.memory,
-                  *ledger, *volume_keys, objects->peers()},
-                 snapshot_places(*objects, *runtime.loops, runtime.clock, runtime.options.region)));
+             BlockServer::open(runtime.options,
+                               {runtime.files, runtime.clock, runtime.random, runtime.registry,
+                                runtime.memory, *ledger, *volume_keys, objects->peers()},
+                               snapshot_backends(*objects, *runtime.loops, runtime.clock,
+                                                 runtime.options.region)));
   for (const worker::Job& job : blocks->snapshots().workers()) {
     scheduler->add(*job.worker, job.default_rate);
   }
@@ -39,7 +39,7 @@ Status Services::open_volumes() {
 }
 
 Status Services::open_disk_apis() {
-  const cloud::CloudGround ground{
+  const cloud::CloudDeps deps{
       blocks->catalog(),
       blocks->snapshots(),
       blocks->uploads(),
@@ -51,12 +51,12 @@ Status Services::open_disk_apis() {
       blocks->server_id(),
       objects->directory().owner_account(),
       blocks->volumes(),
-      cloud_help(objects->service().key_place(), absolute_path(runtime.options.data)),
+      server_callbacks(objects->service().key_context(), absolute_path(runtime.options.data)),
       blocks->instances(),
-      std::bind_front(&BlockHalf::disconnect, blocks.get()),
+      std::bind_front(&BlockServer::disconnect, blocks.get()),
       runtime.options.cloud_state_delay};
-  TRY_ASSIGN(disk_apis, CloudFront::open(ground, *objects, *runtime.loops, *runtime.pool,
-                                         runtime.options.region));
+  TRY_ASSIGN(disk_apis,
+             DiskApis::open(deps, *objects, *runtime.loops, *runtime.pool, runtime.options.region));
   return {};
 }
 
@@ -69,7 +69,7 @@ Status Services::open_queues(std::function<std::string()> s3_url) {
   return {};
 }
 
-AccessGround Services::access_deps() const {
+AccessDeps Services::access_deps() const {
   return {objects->directory(), objects->objects(), *runtime.loops,
           objects->clock(),     runtime.random,     runtime.options.region};
 }

@@ -6,14 +6,14 @@
 
 #include "common/cost/meter.h"
 #include "common/front/journal.h"
-#include "common/worker/crew.h"
+#include "common/worker/scheduler.h"
 #include "objstore/encryption/volume_keys.h"
 #include "objstore/queues/aws/service.h"
 #include "objstore/transfer/move_worker.h"
 #include "strata/control/control_access.h"
-#include "strata/serve/block_half.h"
-#include "strata/serve/cloud_front.h"
-#include "strata/serve/object_half.h"
+#include "strata/serve/block_server.h"
+#include "strata/serve/disk_apis.h"
+#include "strata/serve/object_server.h"
 #include "strata/serve/runtime.h"
 
 namespace strata::roof {
@@ -30,19 +30,19 @@ struct Services {
   // s3_url: the base of the queues' URLs, asked once the port is bound.
   [[nodiscard]] Status open_queues(std::function<std::string()> s3_url);
 
-  [[nodiscard]] AccessGround access_deps() const;
+  [[nodiscard]] AccessDeps access_deps() const;
 
   // Destroyed in reverse.
   Runtime& runtime;
   // Drives and volumes that share a filesystem share its free space.
   const std::shared_ptr<io::SpaceLedger> ledger = std::make_shared<io::SpaceLedger>();
-  std::unique_ptr<ObjectHalf> objects;
+  std::unique_ptr<ObjectServer> objects;
   std::unique_ptr<queues::Service> queues;
   std::unique_ptr<encryption::VolumeKeys> volume_keys;
-  std::unique_ptr<BlockHalf> blocks;
+  std::unique_ptr<BlockServer> blocks;
   std::unique_ptr<transfer::MoveWorker> move;  // set by open_move (move_setup.h)
-  std::unique_ptr<worker::Crew> scheduler;
-  std::unique_ptr<CloudFront> disk_apis;
+  std::unique_ptr<worker::Scheduler> scheduler;
+  std::unique_ptr<DiskApis> disk_apis;
   front::Journal journal;  // of requests to the clouds' APIs
   cost::Meter meter{journal, runtime.clock};
 };

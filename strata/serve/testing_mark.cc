@@ -7,8 +7,8 @@
 #include <array>
 
 #include "common/codec/text.h"
-#include "strata/serve/block_half.h"
-#include "strata/serve/object_half.h"
+#include "strata/serve/block_server.h"
+#include "strata/serve/object_server.h"
 
 namespace strata::roof {
 namespace {
@@ -38,11 +38,11 @@ Status TestingMark::settle(object::ObjectStore& objects, bool all_new) {
     std::array<std::byte, kTestingMarkBytes> raw;
     runtime_.random.fill(raw);
     const std::string mark = codec::to_hex(Bytes(raw));
-    TRY(runtime_.loops->run(objects.replace_note(kTestingMark, std::nullopt, mark)));
+    TRY(runtime_.loops->run(objects.replace_metadata_record(kTestingMark, std::nullopt, mark)));
     TRY(io::write_file_atomic(runtime_.files, path, as_bytes(mark)));
   }
   const Result<ByteVector> file = io::read_file(runtime_.files, path, kTestingMarkBytes * 2);
-  const auto note = runtime_.loops->run(objects.note(kTestingMark));
+  const auto note = runtime_.loops->run(objects.metadata_record(kTestingMark));
   const bool noted = note.ok() && !note->value_or("").empty();
   is_set_ = wanted && file.ok() && noted && as_text(*file) == **note;
   if (is_set_) return {};
@@ -51,7 +51,7 @@ Status TestingMark::settle(object::ObjectStore& objects, bool all_new) {
     TRY(runtime_.files.remove_file(path));
     TRY(runtime_.files.sync_directory(options_.data));
   }
-  if (noted) TRY(runtime_.loops->run(objects.replace_note(kTestingMark, *note, "")));
+  if (noted) TRY(runtime_.loops->run(objects.replace_metadata_record(kTestingMark, *note, "")));
   return {};
 }
 

@@ -11,7 +11,7 @@
 #include "common/async/loop_thread.h"
 #include "common/io/posix_file_system.h"
 #include "objstore/cluster/cluster_store.h"
-#include "objstore/cluster/operations.h"
+#include "objstore/cluster/rados_ops.h"
 
 namespace strata::cluster {
 namespace {

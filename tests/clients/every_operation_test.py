@@ -29,7 +29,7 @@ def s3_requests():
         query = {one: value or "1" for one in (selector, also) if one}
         request = Request(method, path, query, {header: "box/k"} if header else {})
         yield name, Request(method, path, headers=FORM, body=FORM_BODY) if name == "PostObject" else request
-    for name, method in rows("objstore/s3/control_dialect.cc", 2):
+    for name, method in rows("objstore/s3/control_protocol.cc", 2):
         yield name, Request(method, "/v20180820/tags/arn%3Aaws%3As3%3A%3A%3Abox",
                             headers={"x-amz-account-id": "000000000001"})
 

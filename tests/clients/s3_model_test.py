@@ -53,7 +53,7 @@ class Model(unittest.TestCase):
                 if member.get("location") not in ("header", "headers") or not header.startswith("x-amz-"):
                     continue
                 self.assertTrue(header in known or header.startswith(families),
-                                f"S3 has a new header, of {name}: add {header} to amz_fields.cc")
+                                f"S3 has a new header, of {name}: add {header} to amz_headers.cc")
 
     def test_every_operation_is_found_by_its_request(self):
         with StrataServer() as server:

@@ -90,7 +90,7 @@ class Volume {
  private:
   const std::optional<crypto::Secret> key_;  // of an encrypted one
   io::SystemClock clock_;
-  layers::SystemTimekeeper time_;
+  layers::SystemTimeSource time_;
   metrics::Registry registry_;
   testing::TempFolder folder_;
   testing::BlockExports exports_;

@@ -105,7 +105,7 @@ void SegmentCrash::live_and_die(uint64_t synced_of_8) {
       ASSERT_EQ(content(index), acknowledged) << "life " << life;
       GarbageCollector collector({.index = index,
                                   .capacity_bytes = kSmallDisk,
-                                  .room = [] { return kSmallDisk; },
+                                  .usable_bytes = [] { return kSmallDisk; },
                                   .usable = [] { return Status(); },
                                   .as_writer = [](const auto& work) { return work(); }});
       disk.cut_after(random_.below(kMutationsMax));

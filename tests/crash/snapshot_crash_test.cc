@@ -44,7 +44,7 @@ class Place {
   }
 
  private:
-  std::unique_ptr<chunks::ObjectPlace> make() {
+  std::unique_ptr<chunks::RepositoryBackend> make() {
     auto objects = std::make_unique<chunks::MemoryPlace>(clock_);
     objects_ = objects.get();
     return objects;
@@ -270,7 +270,7 @@ bool restore_history(io::FileSystem& files, Repository& repository, Ledger& ledg
   Client client(**device, ledger);
   return client.write(1, 20) && client.flush() && client.write(2, 21) &&
          (*device)->slow_path().ensure_present({0, 1}).ok() &&
-         (*device)->slow_path().note_hydration().ok() && client.write(0, 22) && client.flush() &&
+         (*device)->slow_path().persist_hydration().ok() && client.write(0, 22) && client.flush() &&
          (*device)->slow_path().ensure_present({0, kChunks}).ok() && client.write(3, 23) &&
          client.flush() && !(*device)->hydrating();
 }

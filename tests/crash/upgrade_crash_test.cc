@@ -47,7 +47,7 @@ class UpgradeCrash : public ::testing::Test {
     if (!index.ok()) return dropped;
     drive::GarbageCollector collector({.index = **index,
                                        .capacity_bytes = kDiskBytes,
-                                       .room = [] { return kDiskBytes; },
+                                       .usable_bytes = [] { return kDiskBytes; },
                                        .usable = [] { return Status(); },
                                        .as_writer = [](const auto& work) { return work(); }});
     for (int steps = 0; steps < 20; ++steps) {

@@ -233,7 +233,7 @@ class KnownStore {
 using Content = std::map<std::string, std::string>;
 inline Result<Content> content_of(io::FileSystem& disk, const std::string& drive) {
   Content content;
-  TRY_ASSIGN(const drive::DriveFolder folder, drive::look_at_folder(disk, drive));
+  TRY_ASSIGN(const drive::DriveFolder folder, drive::lock_folder(disk, drive));
   const auto seed = drive::RecordSeed::of_cluster(folder.identity->cluster);
   drive::IndexCache cache(kMiB);
   // Only to read: else a merge could remove a damaged file before it is verified.

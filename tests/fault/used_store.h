@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "objstore/drive/garbage.h"
-#include "objstore/events/waiting_rows.h"
+#include "objstore/events/pending_events.h"
 #include "objstore/object/records/event_record.h"
 #include "objstore/queues/catalog.h"
-#include "objstore/queues/mailboxes.h"
+#include "objstore/queues/message_store.h"
 #include "objstore/queues/rows.h"
 #include "tests/fault/known_store.h"
 #include "tests/support/event_fixture.h"
@@ -41,7 +41,7 @@ inline void clean_drive(io::FileSystem& disk, const std::string& path, bool merg
   const auto seed = drive::RecordSeed::of_cluster(drive::read_identity(disk, path).value().cluster);
   drive::GarbageCollector collector({.index = **index,
                                      .capacity_bytes = kUsedDiskBytes,
-                                     .room = [] { return kUsedDiskBytes / 2; },
+                                     .usable_bytes = [] { return kUsedDiskBytes / 2; },
                                      .usable = [] { return Status(); },
                                      .as_writer = [](const auto& work) { return work(); },
                                      .check_value = drive::small_record_check(seed)});
@@ -167,12 +167,12 @@ class UsedStore {
     Result<Lines> messages() {
       TRY_ASSIGN(const auto queue, fixture.run(catalog.find(kQueue)));
       if (!queue) return Lines();
-      const std::string head = queues::row_name(queues::RowKind::kBody, queue->mailbox);
+      const std::string head = queues::row_name(queues::RowKind::kBody, queue->queue_id);
       TRY_ASSIGN(const auto rows,
                  fixture.scan({.from = head,
                                .to = head + '\xff',
-                               .placement = queues::placement_of(queue->mailbox)}));
-      TRY_ASSIGN(const auto counts, fixture.run(mailboxes.count(queue->mailbox)));
+                               .placement = queues::placement_of(queue->queue_id)}));
+      TRY_ASSIGN(const auto counts, fixture.run(message_store.count(queue->queue_id)));
       Lines lines;
       for (const Row& row : rows) {
         TRY_ASSIGN(const queues::Message message, queues::decode_message(row.value));
@@ -186,9 +186,9 @@ class UsedStore {
     testing::StillClock clock;
     SeededRandom random{1};
     object::ObjectStore objects{fixture.store(), clock, random};
-    events::WaitingRows waiting{objects.outbox(), {}};
+    events::PendingEvents waiting{objects.outbox(), {}};
     queues::Catalog catalog{fixture.store()};
-    queues::Mailboxes mailboxes{fixture.store(), clock};
+    queues::MessageStore message_store{fixture.store(), clock};
   };
 
   template <typename T>
@@ -233,7 +233,7 @@ class UsedStore {
       return replace_subscriptions(settings, {object::PayloadFormat::kAws}, {all});
     }));
     must(server.catalog.edit(kQueue, [](std::optional<queues::Resource>& queue) {
-      queue = queues::Resource{.arn = kQueue, .mailbox = kQueue};
+      queue = queues::Resource{.arn = kQueue, .queue_id = kQueue};
       return Status();
     }));
     for (size_t i = 0; i < size_.objects; ++i) put(server, i);
@@ -296,10 +296,10 @@ class UsedStore {
       sent.push_back({.id = fmt::format("m{}", messages_.size()), .body = text(300)});
       messages_.push_back(sent.back().body);
     }
-    ASSERT_TRUE(server.fixture.run(server.mailboxes.send(kQueue, sent)).ok());
-    const auto taken = server.fixture.run(server.mailboxes.receive(kQueue, {3, 1000})).value();
+    ASSERT_TRUE(server.fixture.run(server.message_store.send(kQueue, sent)).ok());
+    const auto taken = server.fixture.run(server.message_store.receive(kQueue, {3, 1000})).value();
     for (const queues::Received& one : taken) {
-      ASSERT_TRUE(server.fixture.run(server.mailboxes.remove(kQueue, {one.place})).ok());
+      ASSERT_TRUE(server.fixture.run(server.message_store.remove(kQueue, {one.message_key})).ok());
       std::erase(messages_, one.message.body);
     }
   }

@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "common/base/check.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/container_state.h"
 #include "objstore/azure/call/transfer_body.h"
@@ -30,24 +30,24 @@ void fuzz_line(std::string_view text) {
   head.client = "127.0.0.1";
   for (const char* name : {"host", "authorization", "if-match", "if-modified-since", "x-ms-if-tags",
                            "x-ms-tags", "x-ms-meta-name", "content-md5", "x-ms-content-crc64"}) {
-    head.fields.add(name, std::string(text));
+    head.headers.add(name, std::string(text));
   }
-  (void)parse_conditions(head.fields).ok();
+  (void)parse_conditions(head.headers).ok();
   (void)parse_metadata(head).ok();
-  (void)parse_tags_field(head.fields).ok();
-  (void)stated_body(head).ok();
+  (void)parse_tags_header(head.headers).ok();
+  (void)expected_body(head).ok();
   (void)parse_shared_key(text);
   Result<Target> target = parse_target(text.substr(0, text.size() / 2), text);
   const Result<front::Parameters> query = parse_query(text);
   if (!target.ok() || !query.ok()) return;
-  (void)shared_key_text(head, *target, *query, false);
-  const Result<Grant> grant = parse_grant(*query);
+  (void)shared_key_string_to_sign(head, *target, *query, false);
+  const Result<SasToken> grant = parse_sas(*query);
   if (grant.ok()) {
-    (void)grant_text(*grant, *target, *query);
-    (void)check_grant(*grant, head, {}).ok();
+    (void)sas_string_to_sign(*grant, *target, *query);
+    (void)check_sas(*grant, head, {}).ok();
   }
   const Result<const OperationInfo*> found = route(head, *query, *target);
-  if (found.ok()) (void)check_nothing_dropped(**found, head.fields).ok();
+  if (found.ok()) (void)check_nothing_dropped(**found, head.headers).ok();
 }
 
 void fuzz_documents(std::string_view text) {
@@ -62,7 +62,7 @@ void fuzz_documents(std::string_view text) {
   for (const Result<TagQuery>& tags : {parse_tag_search(text), parse_tag_condition(text, "h")}) {
     if (tags.ok()) (void)tags->holds({{"a", "b"}});
   }
-  (void)parse_grant_time(text);
+  (void)parse_sas_time(text);
   (void)check_lease({}, text, {}, LeaseOf::kBlob).ok();
   (void)parse_properties(text).ok();
   const std::optional<std::string> snapshot = snapshot_of_time(text);

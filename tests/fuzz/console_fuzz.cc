@@ -19,8 +19,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   strata::http::RequestHead head;
   head.method = "POST";
-  for (const char* name : {"cookie", "host", "origin"}) head.fields.add(name, std::string(text));
-  const std::string_view cookie = cookie_value(head.fields, "a");
+  for (const char* name : {"cookie", "host", "origin"}) head.headers.add(name, std::string(text));
+  const std::string_view cookie = cookie_value(head.headers, "a");
   CHECK(cookie.find(';') == std::string_view::npos);
   CHECK(session_cookie(head).find_first_of("=; ,") == std::string::npos);
   (void)is_from_own_page(head, SentBy::kForm);
@@ -29,13 +29,13 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (target.ok()) {
     CHECK(target->path.starts_with('/') && strata::codec::is_uri_encoded(target->path, false));
   }
-  const auto wish = read_zip_wish(text);
+  const auto wish = parse_zip_spec(text);
   if (wish.ok()) CHECK(!wish->bucket.empty());
   const std::string name = "/" + strata::zip::zip_name(text) + "/";
   CHECK(name.find("/../") == std::string::npos && name.find("/./") == std::string::npos);
   const auto keys = read_sign_in(text);
   if (keys.ok()) CHECK(!keys->access_key.empty() && !keys->secret.empty());
-  const auto link = read_link_wish(text);
+  const auto link = parse_presign_spec(text);
   if (link.ok()) CHECK(link->validity.count() > 0);
   return 0;
 }

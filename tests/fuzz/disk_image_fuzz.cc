@@ -35,7 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   testing::MemoryImage source(std::move(file));
   (void)image::detect_format(source, "disk");
-  (void)image::check_qcow2_whole(source);
+  (void)image::check_qcow2_complete(source);
   const auto opened = image::open_image(format, source);
   if (!opened.ok()) return 0;
   ByteVector first(image::kSectorBytes * 8);

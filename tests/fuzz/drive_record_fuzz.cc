@@ -67,7 +67,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     }
     case 6: {
       static_cast<void>(drive::decode_header(as_bytes(bytes), {}).has_value());
-      static_cast<void>(drive::decode_place(bytes).ok());
+      static_cast<void>(drive::decode_location(bytes).ok());
       std::string_view left = bytes;
       while (const auto one = drive::take_operation(left)) {
         std::string encoded;

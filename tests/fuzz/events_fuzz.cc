@@ -9,7 +9,7 @@
 #include "common/base/check.h"
 #include "objstore/hooks/notification_document.h"
 #include "objstore/queues/aws/filter_policy.h"
-#include "objstore/queues/aws/protocol.h"
+#include "objstore/queues/aws/query_codec.h"
 #include "objstore/queues/message.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -19,7 +19,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const auto rules = hooks::subscriptions_of(*root);
     if (rules.ok()) CHECK(rules->size() <= hooks::kNotificationRulesMax);
   }
-  if (auto form = queues::read_form(text); form.ok() && queues::settle_types(*form).ok()) {
+  if (auto form = queues::read_form(text); form.ok() && queues::normalize_types(*form).ok()) {
     CHECK(form->is_object());
   }
   if (queues::check_filter_policy(text, true).ok()) {

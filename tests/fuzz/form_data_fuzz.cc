@@ -31,7 +31,7 @@ Outcome decode(std::string_view form, size_t piece_bytes, MultipartScanner::Line
       }
       if (event->type == MultipartScanner::EventType::kNeedMore) break;
       if (event->type == MultipartScanner::EventType::kPart) {
-        out.text += decoder.fields().get("content-disposition");
+        out.text += decoder.headers().get("content-disposition");
       }
       if (event->type == MultipartScanner::EventType::kPartEnd) out.text += '|';
       out.text += strata::as_text(event->data);

@@ -19,7 +19,7 @@ void fuzz_path(std::string_view text) {
     const auto route = find_gce_method(verb, std::string(kGcePrefix) + std::string(text));
     if (!route.ok()) continue;
     const std::string_view path = route->method->path;
-    CHECK(route->method->verb == verb);
+    CHECK(route->method->http_method == verb);
     CHECK(static_cast<size_t>(std::ranges::count(path, '*')) == route->names.size());
     const auto query = front::Parameters::parse(text);
     const nlohmann::json body = nlohmann::json::parse(text, nullptr, false);

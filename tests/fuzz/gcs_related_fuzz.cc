@@ -7,7 +7,7 @@
 
 #include "common/async/event_loop.h"
 #include "common/base/check.h"
-#include "objstore/gcs/request/related.h"
+#include "objstore/gcs/request/multipart_related.h"
 
 using namespace strata;
 

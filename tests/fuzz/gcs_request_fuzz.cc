@@ -5,12 +5,12 @@
 #include <cstdint>
 
 #include "common/base/check.h"
+#include "common/front/field_mask.h"
 #include "common/front/parameters.h"
-#include "common/front/selection.h"
 #include "objstore/gcs/call/bucket_resource.h"
 #include "objstore/gcs/call/object_resource.h"
 #include "objstore/gcs/call/upload_sessions.h"
-#include "objstore/gcs/guarded_fields.h"
+#include "objstore/gcs/guarded_headers.h"
 #include "objstore/gcs/object/content_range.h"
 #include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/request/authenticator.h"
@@ -42,9 +42,9 @@ void fuzz_line(std::string_view text) {
   head.method = "PUT";
   head.path = "/bucket/key";
   head.query = text;
-  head.fields.add("host", std::string(text));
-  head.fields.add("content-range", std::string(text));
-  head.fields.add("authorization", std::string(text));
+  head.headers.add("host", std::string(text));
+  head.headers.add("content-range", std::string(text));
+  head.headers.add("authorization", std::string(text));
   const auto range = parse_content_range(head);
   if (range.ok() && range->last) CHECK(range->first && *range->first <= *range->last);
   const ClockAtEpoch clock;
@@ -53,7 +53,7 @@ void fuzz_line(std::string_view text) {
   (void)parse_signed_url(head, clock).ok();
   head.client = "127.0.0.1";
   (void)wire::why_not_local({}, head);
-  if (query.ok()) (void)with_query_fields(head, *query).ok();
+  if (query.ok()) (void)with_query_headers(head, *query).ok();
   (void)SizeRange().narrow(text).ok();
 }
 
@@ -62,10 +62,10 @@ void fuzz_documents(std::string_view text) {
   if (!document.ok()) return;
   object::Attributes attributes;
   object::Extras extras;
-  (void)apply_object_json(*document, Saying::kWhole, attributes, extras).ok();
+  (void)apply_object_json(*document, UpdateMode::kWhole, attributes, extras).ok();
   object::BucketInfo bucket;
   object::BucketSettings settings;
-  if (!apply_bucket_json(*document, BucketSaying::kPatch, {}, settings).ok()) return;
+  if (!apply_bucket_json(*document, BucketUpdateMode::kPatch, {}, settings).ok()) return;
   bucket.settings = std::make_shared<const object::BucketSettings>(std::move(settings));
   const std::string told = bucket_json(bucket, "http://localhost");
   CHECK(parse_json_object(told).ok(), "what was taken can be told");

@@ -24,15 +24,15 @@ void check_accepted(std::string_view bytes, const RequestHead& head) {
         (head.target.find('?') == std::string::npos ? head.path : head.path + "?" + head.query));
   CHECK(!(head.chunked && head.content_length));
   CHECK(!(head.chunked && head.minor_version == 0));
-  CHECK(head.fields.count("content-length") <= 1);
-  CHECK(head.fields.count("transfer-encoding") <= 1);
-  CHECK(head.content_length.has_value() == (head.fields.count("content-length") == 1));
-  CHECK(head.fields.count("host") == 1 || head.minor_version == 0);
-  CHECK(head.fields.all().size() <= kFieldsMax);
+  CHECK(head.headers.count("content-length") <= 1);
+  CHECK(head.headers.count("transfer-encoding") <= 1);
+  CHECK(head.content_length.has_value() == (head.headers.count("content-length") == 1));
+  CHECK(head.headers.count("host") == 1 || head.minor_version == 0);
+  CHECK(head.headers.all().size() <= kFieldsMax);
   CHECK(bytes.size() <= kBytesMax);
-  for (const auto& [name, value] : head.fields.all()) {
+  for (const auto& [name, value] : head.headers.all()) {
     CHECK(strata::http::syntax::is_token(name));
-    CHECK(strata::http::syntax::is_field_value(value));
+    CHECK(strata::http::syntax::is_header_value(value));
   }
 }
 

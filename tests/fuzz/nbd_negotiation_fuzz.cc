@@ -32,7 +32,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (size < 1) return 0;
   const size_t piece = 1 + size_t{data[0]} * 8;
   Bytes input(reinterpret_cast<const std::byte*>(data) + 1, size - 1);
-  constexpr size_t kAnswerBytesMax = 64 * 1024;
+  constexpr size_t kResponseBytesMax = 64 * 1024;
   // Every other session with TLS, which takes no more than the word of it here.
   const bool tls = (data[0] & 1) != 0;
   bool is_protected = false;
@@ -43,7 +43,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     out.clear();
     const auto step = negotiation.consume(now, out);
     CHECK(step.consumed <= now.size());
-    CHECK(out.size() <= kAnswerBytesMax);
+    CHECK(out.size() <= kResponseBytesMax);
     if (step.state == nbd::Negotiation::State::kTransmission) {
       CHECK(negotiation.take_lease() != nullptr);
       CHECK(!tls || is_protected, "an export without TLS");

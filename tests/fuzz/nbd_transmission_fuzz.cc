@@ -18,7 +18,7 @@ void check_range(const nbd::RequestHeader& header, uint64_t device_bytes) {
         header.length <= device_bytes - header.offset);
 }
 
-void check_verdict(const nbd::RequestHeader& header, const nbd::Verdict& verdict,
+void check_verdict(const nbd::RequestHeader& header, const nbd::Validation& verdict,
                    uint64_t device_bytes, const device::Capabilities& capabilities,
                    const nbd::Session& session) {
   CHECK(verdict.payload_bytes == 0 || verdict.payload_bytes == header.length);
@@ -86,13 +86,13 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
                  : nbd::decode_request(input.first<nbd::kRequestBytes>());
     input = input.subspan(header_bytes);
     if (!header) continue;
-    const nbd::Verdict verdict = nbd::judge(*header, device_bytes, capabilities, session);
+    const nbd::Validation verdict = nbd::validate(*header, device_bytes, capabilities, session);
     check_verdict(*header, verdict, device_bytes, capabilities, session);
     if (verdict.error != 0 || !verdict.status_payload) continue;
     const Bytes payload = input.first(std::min<size_t>(input.size(), verdict.payload_bytes));
     input = input.subspan(payload.size());
     nbd::RequestHeader effect = *header;
-    if (nbd::judge_status_payload(effect, payload, device_bytes).error == 0) {
+    if (nbd::validate_status_payload(effect, payload, device_bytes).error == 0) {
       check_range(effect, device_bytes);
     }
   }

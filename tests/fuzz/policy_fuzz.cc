@@ -34,8 +34,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     (void)is_public(*policy);
     const NamedPolicy named{"fuzzed", std::make_shared<const Policy>(std::move(*policy))};
     Trace trace;
-    (void)ask_policy(named, *Caller::root(kRootAccount).principal,
-                     {"s3:GetObject", "arn:aws:s3:::b/k", &context}, &trace);
+    (void)evaluate_policy(named, *Caller::root(kRootAccount).principal,
+                          {"s3:GetObject", "arn:aws:s3:::b/k", &context}, &trace);
     CHECK(trace.size() <= named.policy->statements.size());
   }
   (void)parse_bucket_policy(text, "b").ok();

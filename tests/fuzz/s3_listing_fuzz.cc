@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto listing = outside::parse_s3_listing({reinterpret_cast<const char*>(data), size}, "a/");
   if (!listing.ok()) return 0;
   std::string before;
-  for (const chunks::PlacedObject& one : listing->objects) {
+  for (const chunks::BackendObject& one : listing->objects) {
     CHECK(one.key.starts_with("a/") && one.key > before);
     before = one.key;
   }

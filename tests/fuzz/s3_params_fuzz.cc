@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <string>
 
-#include "objstore/s3/call/encryption_fields.h"
+#include "objstore/s3/call/encryption_headers.h"
 #include "objstore/s3/call/object_extras.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/request/claimed_checksum.h"
 #include "objstore/s3/request/copy_source.h"
 #include "objstore/s3/request/listing_parameters.h"
@@ -39,9 +39,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
                            "if-match", "if-modified-since", "x-amz-storage-class",
                            "content-encoding", "x-amz-server-side-encryption-customer-key",
                            "x-amz-server-side-encryption-customer-key-md5"}) {
-    head.fields.add(name, value);
+    head.headers.add(name, value);
   }
-  head.fields.add("x-amz-server-side-encryption-customer-algorithm", "AES256");
+  head.headers.add("x-amz-server-side-encryption-customer-algorithm", "AES256");
   const std::vector<std::string> domains = {"s3.example.com"};
   const auto parsed = s3::ParsedRequest::parse(head, domains);
   if (parsed.ok()) {
@@ -49,24 +49,24 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const auto row = s3::route(*parsed);
     if (row.ok()) {
       CHECK(*row != nullptr && (*row)->level == parsed->level());
-      (void)s3::check_supported(parsed->fields(), **row, "1").ok();
+      (void)s3::check_supported(parsed->headers(), **row, "1").ok();
     }
     (void)s3::number_parameter(parsed->query(), "max-keys", 1000, 1000).ok();
     (void)s3::NameEncoding::parse(parsed->query()).ok();
-    (void)s3::parse_claimed_checksum(parsed->fields()).ok();
-    (void)s3::parse_content_md5(parsed->fields()).ok();
-    (void)s3::parse_attributes(parsed->fields()).ok();
-    (void)s3::customer_key(parsed->fields()).ok();
-    (void)s3::read_conditions(parsed->fields()).ok();
-    (void)s3::write_conditions(parsed->fields()).ok();
+    (void)s3::parse_claimed_checksum(parsed->headers()).ok();
+    (void)s3::parse_content_md5(parsed->headers()).ok();
+    (void)s3::parse_attributes(parsed->headers()).ok();
+    (void)s3::customer_key(parsed->headers()).ok();
+    (void)s3::read_conditions(parsed->headers()).ok();
+    (void)s3::write_conditions(parsed->headers()).ok();
   }
-  const auto tags = s3::parse_tagging_field(value);
+  const auto tags = s3::parse_tagging_header(value);
   if (tags.ok()) CHECK(tags->size() <= object::kObjectTagsMax);
-  http::Fields ranged;
+  http::Headers ranged;
   ranged.add("if-range", std::string(value));
   const std::string first_byte = "bytes=0-0";
   object::GetRequest get;
-  wire::ask_for_range(&first_byte, ranged, get);
+  wire::apply_range(&first_byte, ranged, get);
   (void)s3::parse_condition_time(value).ok();
   const auto range = s3::parse_range(value);
   if (range) CHECK(range->first.has_value() != range->suffix.has_value());

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "objstore/s3/call/acl_fields.h"
+#include "objstore/s3/call/acl_headers.h"
 #include "objstore/s3/call/xml_access.h"
 #include "objstore/s3/call/xml_bodies.h"
 #include "objstore/s3/call/xml_configurations.h"

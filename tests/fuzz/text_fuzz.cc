@@ -6,7 +6,7 @@
 
 #include "common/base/check.h"
 #include "common/base/parse.h"
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
 

@@ -29,9 +29,9 @@ void check_request(const Input& input) {
   limits.capabilities.write_zeroes = (input.can & 4) != 0;
   limits.capabilities.fua = (input.can & 8) != 0;
   device::IoRequest request;
-  const Verdict verdict = judge(input.asked, limits, request);
+  const Validation verdict = validate(input.asked, limits, request);
   CHECK(verdict.error <= 0);
-  CHECK(answer_of_error(verdict.error) < 0);
+  CHECK(to_kernel_error(verdict.error) < 0);
   if (verdict.error != 0) return;
   if (request.op == device::Op::kFlush) {
     CHECK(request.length == 0 && request.offset == 0);

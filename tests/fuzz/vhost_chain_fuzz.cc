@@ -48,7 +48,7 @@ struct World {
 
 void check_request(const World& world, Chain& chain, const device::Capabilities& can) {
   BlockRequest request;
-  if (!take_apart(chain, request).empty()) return;
+  if (!parse_block_request(chain, request).empty()) return;
   CHECK(world.holds(request.status, 1));
   uint64_t bytes = 0;
   for (const Segment& one : chain.segments) {
@@ -56,8 +56,8 @@ void check_request(const World& world, Chain& chain, const device::Capabilities&
     bytes += one.bytes;
   }
   CHECK(bytes == request.data_bytes);
-  const BlockVerdict verdict = judge(request, kDeviceBytes, can);
-  if (verdict.status != kStatusOk || verdict.answer_id) return;
+  const BlockValidation verdict = validate(request, kDeviceBytes, can);
+  if (verdict.status != kStatusOk || verdict.is_get_id) return;
   const bool reads = verdict.op == device::Op::kRead;
   CHECK(reads || verdict.op == device::Op::kFlush || !can.read_only);
   if (reads || verdict.op == device::Op::kWrite) {
@@ -66,7 +66,7 @@ void check_request(const World& world, Chain& chain, const device::Capabilities&
   } else if (verdict.op != device::Op::kFlush) {
     BlockRanges ranges;
     bool past_end = false;
-    if (judge_ranges(chain, request.data_bytes, verdict.op, kDeviceBytes, ranges, past_end) !=
+    if (validate_ranges(chain, request.data_bytes, verdict.op, kDeviceBytes, ranges, past_end) !=
         kStatusOk) {
       return;
     }

@@ -22,7 +22,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   CHECK(name_of(header.request) != "unknown");
   CHECK(request.ring < kQueuesMax);
   CHECK(request.region_count <= kTableRegionsMax);
-  CHECK(request.regions.size() == request.region_count * sizeof(RegionWire));
+  CHECK(request.regions.size() == request.region_count * sizeof(MemoryRegion));
   for (uint32_t i = 0; i < request.region_count; ++i) (void)request.region(i);
   if (request.kind == Message::kSetMemTable) CHECK(fds == request.region_count);
   CHECK(request.config_bytes.size() <= kConfigBytesMax);

@@ -5,7 +5,7 @@
 #include <mutex>
 #include <thread>
 
-#include "objstore/events/courier.h"
+#include "objstore/events/dispatcher.h"
 #include "objstore/object/object_store.h"
 
 namespace strata::testing {
@@ -60,19 +60,19 @@ struct EventServer {
     });
   }
   void deliver(events::GroupOf group_of = {}, const emulation::Faults* faults = nullptr) {
-    courier = events::Courier::start(hub, std::move(group_of), faults).value();
+    dispatcher = events::Dispatcher::start(hub, std::move(group_of), faults).value();
   }
   template <typename Holds>
   [[nodiscard]] bool comes_to(Holds holds) const {
     const Deadline end = Deadline::after(kEventPatience);
-    while (!holds(courier->state())) {
+    while (!holds(dispatcher->state())) {
       if (end.passed(std::chrono::steady_clock::now())) return false;
       std::this_thread::yield();
     }
     return true;
   }
   [[nodiscard]] bool drains() const {
-    return comes_to([](const events::CourierState& state) { return state.waiting == 0; });
+    return comes_to([](const events::DispatcherState& state) { return state.waiting == 0; });
   }
 
   async::Task<Status> subscribe(std::vector<object::Subscription> all) {
@@ -105,7 +105,7 @@ struct EventServer {
   SeededRandom random{5};
   object::ObjectStore objects;
   events::Hub hub;
-  std::unique_ptr<events::Courier> courier;
+  std::unique_ptr<events::Dispatcher> dispatcher;
 };
 
 inline object::Subscription puts_and_deletes(const std::string& target, std::string prefix = {}) {

@@ -5,12 +5,12 @@
 #include <optional>
 #include <vector>
 
-#include "blockdev/layers/timekeeper.h"
+#include "blockdev/layers/time_source.h"
 
 namespace strata::testing {
 
 // Thread rule: one thread.
-class ManualTimekeeper final : public layers::Timekeeper {
+class ManualTimekeeper final : public layers::TimeSource {
  public:
   [[nodiscard]] SteadyTime now() const override { return now_; }
   [[nodiscard]] std::unique_ptr<layers::Alarm> make_alarm(ring::Ring&, Fire fire,

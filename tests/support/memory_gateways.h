@@ -14,7 +14,7 @@
 namespace strata::testing {
 
 // Thread rule: any event loop; made and destroyed while nobody calls.
-class MemoryGateways final : public replica::Gateways {
+class MemoryGateways final : public replica::Coordinator {
  public:
   // What the processes of one store share.
   struct Hall {
@@ -39,14 +39,14 @@ class MemoryGateways final : public replica::Gateways {
   // Its calls reach nobody, as those of a process that dies before them.
   bool mute = false;
 
-  void answer(std::string topic, Answer answer) override {
+  void subscribe(std::string topic, Handler handler) override {
     const std::lock_guard lock(hall_->mutex);
-    answers_[std::move(topic)] = std::move(answer);
+    handlers_[std::move(topic)] = std::move(handler);
   }
   [[nodiscard]] async::Task<Status> call(std::string topic, std::string text) override {
     if (mute) co_return Status();
-    for (const Answer& answer : answers_of_others(topic)) {
-      async::Task<void> task = answer(text);
+    for (const Handler& handler : handlers_of_others(topic)) {
+      async::Task<void> task = handler(text);
       co_await std::move(task);
     }
     co_return Status();
@@ -74,20 +74,20 @@ class MemoryGateways final : public replica::Gateways {
     std::string name_;
   };
 
-  [[nodiscard]] std::vector<Answer> answers_of_others(const std::string& topic) const {
+  [[nodiscard]] std::vector<Handler> handlers_of_others(const std::string& topic) const {
     const std::lock_guard lock(hall_->mutex);
-    std::vector<Answer> answers;
+    std::vector<Handler> handlers;
     for (const MemoryGateways* const other : hall_->all) {
-      const auto found = other->answers_.find(topic);
-      if (other != this && found != other->answers_.end() && found->second) {
-        answers.push_back(found->second);
+      const auto found = other->handlers_.find(topic);
+      if (other != this && found != other->handlers_.end() && found->second) {
+        handlers.push_back(found->second);
       }
     }
-    return answers;
+    return handlers;
   }
 
   std::shared_ptr<Hall> hall_;
-  std::map<std::string, Answer> answers_;  // guarded by the hall's mutex
+  std::map<std::string, Handler> handlers_;  // guarded by the hall's mutex
 };
 
 }  // namespace strata::testing

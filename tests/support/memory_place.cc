@@ -58,11 +58,11 @@ Result<bool> MemoryPlace::exists(const std::string& key) {
   return objects_.contains(key);
 }
 
-Result<std::vector<PlacedObject>> MemoryPlace::list(const std::string& prefix,
-                                                    const std::string& after) {
+Result<std::vector<BackendObject>> MemoryPlace::list(const std::string& prefix,
+                                                     const std::string& after) {
   TRY(admit(Call::kList, prefix));
   const std::lock_guard lock(mutex_);
-  std::vector<PlacedObject> out;
+  std::vector<BackendObject> out;
   auto at = after < prefix ? objects_.lower_bound(prefix) : objects_.upper_bound(after);
   for (; at != objects_.end() && at->first.starts_with(prefix); ++at) {
     if (out.size() == kListedKeysMax) break;

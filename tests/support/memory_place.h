@@ -8,12 +8,12 @@
 #include <mutex>
 #include <string>
 
-#include "blockdev/chunks/object_place.h"
+#include "blockdev/chunks/backend.h"
 #include "common/io/clock.h"
 
 namespace strata::chunks {
 
-class MemoryPlace final : public ObjectPlace {
+class MemoryPlace final : public RepositoryBackend {
  public:
   enum class Call { kPut, kGet, kExists, kList, kRemove };
   // Asked before every call; what it returns is the call's error. The clock outlives this.
@@ -24,8 +24,8 @@ class MemoryPlace final : public ObjectPlace {
   [[nodiscard]] Status put(const std::string& key, Bytes bytes, bool if_absent) override;
   [[nodiscard]] Result<ByteVector> get(const std::string& key, uint64_t bytes_max) override;
   [[nodiscard]] Result<bool> exists(const std::string& key) override;
-  [[nodiscard]] Result<std::vector<PlacedObject>> list(const std::string& prefix,
-                                                       const std::string& after) override;
+  [[nodiscard]] Result<std::vector<BackendObject>> list(const std::string& prefix,
+                                                        const std::string& after) override;
   [[nodiscard]] Status remove(const std::string& key) override;
   [[nodiscard]] Status update(const std::string& key, uint64_t bytes_max,
                               const Edit& edit) override;

@@ -51,7 +51,7 @@ class MemoryStore final : public replica::Store {
   // What this process' clock is behind.
   uint64_t stamps_behind = 0;
 
-  [[nodiscard]] replica::Gateways* gateways() noexcept override {
+  [[nodiscard]] replica::Coordinator* coordinator() noexcept override {
     return gateways_ ? &*gateways_ : nullptr;
   }
 
@@ -114,7 +114,7 @@ class MemoryStore final : public replica::Store {
 
   [[nodiscard]] async::Task<Result<replica::Sequence>> commit(replica::Mutation mutation) override {
     CO_TRY(co_await enter(StoreCall::kCommit));
-    CO_TRY(check_takes_changes());
+    CO_TRY(check_accepts_changes());
     CHECK(!mutation.placement.empty());
     CHECK(mutation.puts.size() + mutation.deletes.size() <= replica::kMutationRowsMax);
     const std::lock_guard lock(state_->mutex);
@@ -252,8 +252,8 @@ class MemoryStore final : public replica::Store {
       for (const replica::BlobId& id : state.dropped) is_dropped = is_dropped || id == id_;
       if (!was_owned && !is_dropped) state.blobs.erase(id_);
     }
-    void set_witness(std::shared_ptr<replica::BlobWitness> witness) override {
-      witness_ = std::move(witness);
+    void set_observer(std::shared_ptr<replica::BlobObserver> observer) override {
+      observer_ = std::move(observer);
     }
     [[nodiscard]] async::Task<Status> append(Bytes bytes) override {
       CO_TRY(co_await store_.enter(StoreCall::kAppend));
@@ -264,9 +264,9 @@ class MemoryStore final : public replica::Store {
     [[nodiscard]] async::Task<Result<replica::BlobRef>> finish() override {
       CO_TRY(co_await store_.enter(StoreCall::kFinish));
       finished_ = true;
-      if (witness_) {
+      if (observer_) {
         async::Completion<bool> seen;
-        witness_->show(as_bytes(blob_->bytes), [&seen] { seen.set(true); });
+        observer_->observe(as_bytes(blob_->bytes), [&seen] { seen.set(true); });
         (void)co_await seen;
       }
       co_return replica::BlobRef{id_, blob_->bytes.size(), blob_->bytes.size() < 1024};
@@ -279,7 +279,7 @@ class MemoryStore final : public replica::Store {
     MemoryStore& store_;
     replica::BlobId id_;
     std::shared_ptr<Blob> blob_;
-    std::shared_ptr<replica::BlobWitness> witness_;
+    std::shared_ptr<replica::BlobObserver> observer_;
     bool finished_ = false;
   };
 

@@ -32,7 +32,7 @@ class ReplicaFixture {
     }
     options.replicas = replicas_;
     options.fill_empty_drives = fill_empty_drives;
-    options.drive_answer_max = drive_answer_max;
+    options.drive_timeout = drive_timeout;
     options.read_wait_max = read_wait_max;
     options.workers = workers;
     options.accept_loss = accept_loss;
@@ -104,7 +104,7 @@ class ReplicaFixture {
 
   std::string folder;  // where the drives are
   bool fill_empty_drives = false;
-  Duration drive_answer_max = drive::kDriveAnswerMax;
+  Duration drive_timeout = drive::kDriveTimeout;
   Duration read_wait_max = replica::kReadWaitMax;
   replica::WorkerOptions workers;
   std::vector<std::string> accept_loss;

@@ -65,15 +65,16 @@ class ScriptedRing final : public ring::Ring {
   void read(Operation&, int, MutableBytes, uint64_t) noexcept override {}
   void read_vector(Operation&, int, const iovec*, uint32_t, uint64_t) noexcept override {}
   void write_vector(Operation&, int, const iovec*, uint32_t, uint64_t, int) noexcept override {}
-  void read_registered(Operation&, int, ring::BufferPlace, uint64_t, uint64_t) noexcept override {}
-  void write_registered(Operation&, int, ring::BufferPlace, uint64_t, uint64_t,
+  void read_registered(Operation&, int, ring::RegisteredAddress, uint64_t,
+                       uint64_t) noexcept override {}
+  void write_registered(Operation&, int, ring::RegisteredAddress, uint64_t, uint64_t,
                         int) noexcept override {}
   void cancel(Operation&) noexcept override {}
   Status register_buffer(MutableBytes) noexcept override { return {}; }
   void unregister_buffer(const std::byte*) noexcept override {}
   Status register_file(int) noexcept override { return {}; }
   void unregister_file(int) noexcept override {}
-  Result<uint32_t> make_room_for_drivers(uint32_t) noexcept override { return 0U; }
+  Result<uint32_t> reserve_driver_buffers(uint32_t) noexcept override { return 0U; }
   void submit() noexcept override {}
   void wake() noexcept override {}
 

@@ -31,13 +31,14 @@ class SnapshotFixture {
                                          {.data_keys = data_keys_.get()});
     CHECK(catalog.ok());
     catalog_ = std::move(catalog).value();
-    service_ = std::make_unique<snapshot::SnapshotService>(snapshot::SnapshotService::Ground{
+    service_ = std::make_unique<snapshot::SnapshotService>(snapshot::SnapshotService::Deps{
         .files = files_,
         .catalog = *catalog_,
         .clock = clock_,
         .server_id = "aa",
-        .make_place = [this](const std::string&) -> Result<std::unique_ptr<chunks::ObjectPlace>> {
-          return std::unique_ptr<chunks::ObjectPlace>(std::make_unique<Borrowed>(place_));
+        .make_backend =
+            [this](const std::string&) -> Result<std::unique_ptr<chunks::RepositoryBackend>> {
+          return std::unique_ptr<chunks::RepositoryBackend>(std::make_unique<Borrowed>(place_));
         },
         .queue_path = folder_ / "snapshot-gc"});
     catalog_->set_hooks(service_.get());
@@ -100,7 +101,7 @@ class SnapshotFixture {
 
  private:
   // The place outlives the services that are opened and closed over it.
-  class Borrowed final : public chunks::ObjectPlace {
+  class Borrowed final : public chunks::RepositoryBackend {
    public:
     explicit Borrowed(chunks::MemoryPlace& place) : place_(place) {}
     Status put(const std::string& key, Bytes bytes, bool if_absent) override {
@@ -110,8 +111,8 @@ class SnapshotFixture {
       return place_.get(key, bytes_max);
     }
     Result<bool> exists(const std::string& key) override { return place_.exists(key); }
-    Result<std::vector<chunks::PlacedObject>> list(const std::string& prefix,
-                                                   const std::string& after) override {
+    Result<std::vector<chunks::BackendObject>> list(const std::string& prefix,
+                                                    const std::string& after) override {
       return place_.list(prefix, after);
     }
     Status remove(const std::string& key) override { return place_.remove(key); }

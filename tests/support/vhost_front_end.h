@@ -193,11 +193,13 @@ class VhostFrontEnd {
     if (!knows_config_) knows_config_ = config().has_value();
     return knows_config_;
   }
-  [[nodiscard]] vu::RegionWire region() const { return {kGuestBase, memory_.size(), kUserBase, 0}; }
+  [[nodiscard]] vu::MemoryRegion region() const {
+    return {kGuestBase, memory_.size(), kUserBase, 0};
+  }
   bool share_memory() {
-    ByteVector table(8 + sizeof(vu::RegionWire));
+    ByteVector table(8 + sizeof(vu::MemoryRegion));
     store_little(table.data(), uint32_t{1});
-    const vu::RegionWire wire = region();
+    const vu::MemoryRegion wire = region();
     std::memcpy(table.data() + 8, &wire, sizeof wire);
     return send(vu::Message::kSetMemTable, Bytes(table), {memory_fd_.get()});
   }
@@ -217,7 +219,7 @@ class VhostFrontEnd {
            acknowledged(Message::kSetVringEnable, vu::VringState{queue, 1}) == 0;
   }
   bool share_inflight() {
-    vu::InflightWire wire{0, 0, static_cast<uint16_t>(options_.queues), options_.entries};
+    vu::InflightDescription wire{0, 0, static_cast<uint16_t>(options_.queues), options_.entries};
     if (!inflight_fd_.valid()) {
       if (!send(vu::Message::kGetInflightFd, wire)) return false;
       const auto got = reply(vu::Message::kGetInflightFd, &inflight_fd_);
@@ -243,7 +245,7 @@ class VhostFrontEnd {
     return load_little<uint32_t>(got->data() + 4);
   }
   std::optional<vu::BlockConfig> config() {
-    const vu::ConfigWire wire{0, sizeof(vu::BlockConfig), 0};
+    const vu::ConfigRange wire{0, sizeof(vu::BlockConfig), 0};
     ByteVector payload(sizeof wire + sizeof(vu::BlockConfig));
     std::memcpy(payload.data(), &wire, sizeof wire);
     if (!send(vu::Message::kGetConfig, Bytes(payload))) return std::nullopt;
@@ -445,7 +447,7 @@ class VhostFrontEnd {
   uint64_t protocol_ = 0;
   bool knows_config_ = false;
   UniqueFd inflight_fd_;
-  vu::InflightWire inflight_;
+  vu::InflightDescription inflight_;
 };
 
 }  // namespace strata::testing

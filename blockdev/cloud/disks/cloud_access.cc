@@ -10,9 +10,9 @@ namespace {
 
 class CloudContext final : public access::GlobalContext {
  public:
-  CloudContext(const access::Principal& who, const access::RequestFacts& connection,
-               const CloudFacts& facts)
-      : GlobalContext(who, connection), cloud_(facts) {}
+  CloudContext(const access::Principal& who, const access::RequestInfo& connection,
+               const ConditionKeys& info)
+      : GlobalContext(who, connection), cloud_(info) {}
 
   [[nodiscard]] Values find(std::string_view key) const override {
     if (key == "aws:tagkeys") return keys_of(cloud_.new_tags);
@@ -27,7 +27,7 @@ class CloudContext final : public access::GlobalContext {
     }
     const auto own = cloud_.values.find(key);
     if (own != cloud_.values.end()) return if_any(own->second);
-    if (key == "ec2:region") return if_any(facts().region);
+    if (key == "ec2:region") return if_any(request_info().region);
     return GlobalContext::find(key);
   }
 
@@ -48,7 +48,7 @@ class CloudContext final : public access::GlobalContext {
     return out;
   }
 
-  const CloudFacts& cloud_;
+  const ConditionKeys& cloud_;
 };
 
 }  // namespace
@@ -61,11 +61,12 @@ std::string cloud_arn(std::string_view region, std::string_view account, std::st
   return out.append(":").append(kind).append("/").append(id.empty() ? "*" : id);
 }
 
-Status check_cloud_access(const access::Caller& caller, const access::RequestFacts& connection,
-                          std::string_view action, std::string_view arn, const CloudFacts& facts) {
-  access::RequestFacts with_account = connection;
+Status check_cloud_access(const access::Caller& caller, const access::RequestInfo& connection,
+                          std::string_view action, std::string_view arn,
+                          const ConditionKeys& info) {
+  access::RequestInfo with_account = connection;
   with_account.resource_account = caller.account;
-  const CloudContext context(*caller.principal, with_account, facts);
+  const CloudContext context(*caller.principal, with_account, info);
   const access::Decision decision = access::authorize_own(caller, action, arn, context);
   if (decision.allowed) return {};
   return Error(Code::kPermissionDenied, cloud::kDenied,

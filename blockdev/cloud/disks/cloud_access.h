@@ -9,14 +9,14 @@
 #include <string>
 #include <string_view>
 
-#include "blockdev/cloud/disks/cloud_note.h"
+#include "blockdev/cloud/disks/cloud_metadata.h"
 #include "common/access/caller.h"
 #include "common/access/global_context.h"
 
 namespace strata::cloud {
 
 // Values for policy conditions, besides the global condition keys.
-struct CloudFacts {
+struct ConditionKeys {
   const CloudTags* tags = nullptr;      // of the resource; null: it is new, or has none
   const CloudTags* new_tags = nullptr;  // from the request
   // Service-specific keys, in lower case: {"ec2:volumetype", "gp3"}.
@@ -29,8 +29,8 @@ struct CloudFacts {
 
 // kPermissionDenied with EC2's code, naming the action and the resource.
 [[nodiscard]] Status check_cloud_access(const access::Caller& caller,
-                                        const access::RequestFacts& connection,
+                                        const access::RequestInfo& connection,
                                         std::string_view action, std::string_view arn,
-                                        const CloudFacts& facts = {});
+                                        const ConditionKeys& info = {});
 
 }  // namespace strata::cloud

@@ -20,10 +20,10 @@ std::string ec2_device_link(std::string id) {
   return "nvme-Amazon_Elastic_Block_Store_" + id;
 }
 
-Status forget_device(CloudNote& note) {
-  note.device.clear();
-  note.link.clear();
-  note.attached_ms = 0;
+Status forget_device(CloudMetadata& metadata) {
+  metadata.device.clear();
+  metadata.link.clear();
+  metadata.attached_ms = 0;
   return {};
 }
 
@@ -55,14 +55,14 @@ Status check_attached(const CloudVolume& volume) {
 }
 
 exports::HostOrder order_for(const std::string& server, const std::string& account,
-                             const std::string& id, const AttachWish& wish) {
+                             const std::string& id, const AttachOptions& spec) {
   return {.id = {},
           .server = server,
           .account = account,
           .volume = id,
-          .device = wish.device,
-          .link = wish.link,
-          .read_only = wish.read_only};
+          .device = spec.device,
+          .link = spec.link,
+          .read_only = spec.read_only};
 }
 
 }  // namespace
@@ -81,28 +81,28 @@ Status check_device_name(const std::string& name) {
 Result<CloudVolume> CloudVolumes::attach(const std::string& account, const std::string& id,
                                          const std::string& device, const std::string& instance) {
   TRY(check_device_name(device));
-  return attach(account, id, AttachWish{.device = device, .link = {}, .instance = instance});
+  return attach(account, id, AttachOptions{.device = device, .link = {}, .instance = instance});
 }
 
 Result<CloudVolume> CloudVolumes::attach(const std::string& account, const std::string& id,
-                                         const AttachWish& wish) {
-  const std::string server = hosts_.server_of(wish.instance);
+                                         const AttachOptions& spec) {
+  const std::string server = hosts_.server_of(spec.instance);
   if (server.empty()) {
-    TRY(attach_now(account, id, wish));
+    TRY(attach_now(account, id, spec));
   } else {
     TRY_ASSIGN(const CloudVolume found, find(account, id));
     if (!found.info.in_cluster && !found.creating) {
       return cloud::error(cloud::kIncorrectState,
-                          found.id + " is local to the instance " + ground_.host_instance() + ".");
+                          found.id + " is local to the instance " + deps_.host_instance() + ".");
     }
-    TRY(hosts_.send(order_for(server, account, found.id, wish)));
+    TRY(hosts_.send(order_for(server, account, found.id, spec)));
   }
   TRY_ASSIGN(CloudVolume attached, find(account, id));
   if (attached.attachment) return attached;
   return cloud::error(cloud::kIncorrectState, attached.id + " was detached again meanwhile.");
 }
 
-Status CloudVolumes::carry_out(const exports::HostOrder& order) {
+Status CloudVolumes::execute_order(const exports::HostOrder& order) {
   if (!order.device.empty()) {
     return attach_now(order.account, order.volume,
                       {.device = order.device, .link = order.link, .read_only = order.read_only});
@@ -111,16 +111,16 @@ Status CloudVolumes::carry_out(const exports::HostOrder& order) {
   TRY_ASSIGN(const CloudVolume found, find(order.account, order.volume));
   if (found.attached) return detach_now(found, false);
   // It was detached here by the command line a moment ago.
-  return ground_.instances.release(found.info.id, ground_.host_instance());
+  return deps_.instances.release(found.info.id, deps_.host_instance());
 }
 
 Status CloudVolumes::attach_now(const std::string& account, const std::string& id,
-                                const AttachWish& wish) {
-  const std::string& device = wish.device;
-  const std::string wanted = wish.instance.empty() ? ground_.host_instance() : wish.instance;
+                                const AttachOptions& spec) {
+  const std::string& device = spec.device;
+  const std::string wanted = spec.instance.empty() ? deps_.host_instance() : spec.instance;
   TRY_ASSIGN(const Lock use, lock_use(id));
   UniqueLock one_at_a_time(attaching_, std::defer_lock);
-  if (wanted == ground_.host_instance()) one_at_a_time.lock();
+  if (wanted == deps_.host_instance()) one_at_a_time.lock();
   TRY_ASSIGN(const auto all, list(account));
   const auto found = std::ranges::find(all, id, &CloudVolume::id);
   if (found == all.end()) return cloud::no_volume(id.substr(0, kDeviceNameMax));
@@ -128,12 +128,12 @@ Status CloudVolumes::attach_now(const std::string& account, const std::string& i
     return cloud::error(cloud::kIncorrectState,
                         found->id + " cannot be used: " + found->info.health.problem);
   }
-  if (found->creating && !wish.at_launch) {
+  if (found->creating && !spec.at_launch) {
     return cloud::error(cloud::kIncorrectState, found->id + " is not 'available'.");
   }
   // A broken attachment to this host is repaired by attaching again.
   if (works(*found) ||
-      (found->attachment && !(found->attached && wanted == ground_.host_instance()))) {
+      (found->attachment && !(found->attached && wanted == deps_.host_instance()))) {
     return cloud::error(cloud::kVolumeInUse, found->id + " is already attached to an instance");
   }
   for (const CloudVolume& one : all) {
@@ -143,29 +143,29 @@ Status CloudVolumes::attach_now(const std::string& account, const std::string& i
     }
     return device_in_use(device);
   }
-  TRY(wanted == ground_.host_instance() ? attach_here(*found, wish) : keep_for(*found, wish));
-  ground_.instances.handovers().forget(found->info.id);
+  TRY(wanted == deps_.host_instance() ? attach_local(*found, spec) : keep_for(*found, spec));
+  deps_.instances.handovers().forget(found->info.id);
   return {};
 }
 
-Status CloudVolumes::attach_here(const CloudVolume& volume, const AttachWish& wish) {
-  if (!volume.info.writer.empty() && !wish.read_only) {
+Status CloudVolumes::attach_local(const CloudVolume& volume, const AttachOptions& spec) {
+  if (!volume.info.writer.empty() && !spec.read_only) {
     return cloud::error(cloud::kVolumeInUse, volume.id + " is written to by " + volume.info.writer);
   }
-  const auto note_it = [&](CloudNote& note) {
-    note.device = wish.device;
-    note.link = wish.link;
-    note.attached_ms = ground_.now_ms();
+  const auto update_metadata = [&](CloudMetadata& metadata) {
+    metadata.device = spec.device;
+    metadata.link = spec.link;
+    metadata.attached_ms = deps_.now_ms();
     return Status();
   };
-  TRY(notes_.change(volume.id, volume.note, note_it));
-  const bool listed = volume.info.in_cluster && ground_.instances.is_shared();
-  if (listed) TRY(reserve(volume, wish));
-  const std::string link = wish.link.empty() ? ec2_device_link(volume.id) : wish.link;
-  const auto real = ground_.help.attach(volume.info.name, link, wish.read_only);
+  TRY(metadata_.change(volume.id, volume.metadata, update_metadata));
+  const bool listed = volume.info.in_cluster && deps_.instances.is_shared();
+  if (listed) TRY(reserve(volume, spec));
+  const std::string link = spec.link.empty() ? ec2_device_link(volume.id) : spec.link;
+  const auto real = deps_.callbacks.attach(volume.info.name, link, spec.read_only);
   if (!real.ok()) {
-    (void)notes_.change(volume.id, volume.note, forget_device);
-    if (listed) (void)ground_.instances.release(volume.info.id, ground_.host_instance());
+    (void)metadata_.change(volume.id, volume.metadata, forget_device);
+    if (listed) (void)deps_.instances.release(volume.info.id, deps_.host_instance());
     return real.error();
   }
   log::info("disks.attached", {{"volume", volume.id}, {"device", *real}});
@@ -173,14 +173,14 @@ Status CloudVolumes::attach_here(const CloudVolume& volume, const AttachWish& wi
 }
 
 Status CloudVolumes::wait_for_clients(const CloudVolume& volume, bool closing) const {
-  const bool shared = volume.info.in_cluster && ground_.peers().shared();
+  const bool shared = volume.info.in_cluster && deps_.peers().shared();
   std::string user;
   Status known;
   const auto nobody = [&] {
     // Repeated, because a client may have had its lease while still in the handshake.
-    if (closing) ground_.disconnect(volume.info.name);
-    if (shared) known = ground_.catalog.catch_up();
-    const auto now = ground_.catalog.show(volume.info.name);
+    if (closing) deps_.disconnect(volume.info.name);
+    if (shared) known = deps_.catalog.catch_up();
+    const auto now = deps_.catalog.show(volume.info.name);
     if (!now.ok() || (now->clients == 0 && (!shared || now->user_elsewhere.empty()))) return true;
     user = now->clients == 0 ? "a client of " + now->user_elsewhere : "a client that reads";
     if (!now->writer.empty()) user = now->writer;
@@ -192,65 +192,65 @@ Status CloudVolumes::wait_for_clients(const CloudVolume& volume, bool closing) c
 }
 
 Status CloudVolumes::end_clients(const CloudVolume& volume) const {
-  if (ground_.peers().shared()) TRY(ground_.catalog.evict(volume.info.name));
+  if (deps_.peers().shared()) TRY(deps_.catalog.evict(volume.info.name));
   return wait_for_clients(volume, true);
 }
 
-Status CloudVolumes::reserve(const CloudVolume& volume, const AttachWish& wish) {
-  exports::Instances& instances = ground_.instances;
-  const bool local = instances.is_shared() && !volume.info.in_cluster && !volume.note.copy;
+Status CloudVolumes::reserve(const CloudVolume& volume, const AttachOptions& spec) {
+  exports::Instances& instances = deps_.instances;
+  const bool local = instances.is_shared() && !volume.info.in_cluster && !volume.metadata.copy;
   const exports::Reservation wanted{
       .volume = volume.info.id,
-      .instance = wish.instance.empty() ? ground_.host_instance() : wish.instance,
-      .device = wish.device,
-      .since_ms = ground_.now_ms(),
-      .ends_with_instance = wish.ends_with_instance,
+      .instance = spec.instance.empty() ? deps_.host_instance() : spec.instance,
+      .device = spec.device,
+      .since_ms = deps_.now_ms(),
+      .ends_with_instance = spec.ends_with_instance,
       .read_only =
-          wish.read_only && (wish.instance.empty() || wish.instance == ground_.host_instance()),
-      .server = local ? ground_.host : ""};
+          spec.read_only && (spec.instance.empty() || spec.instance == deps_.host_instance()),
+      .server = local ? deps_.host : ""};
   // Clear stale reservations that are in the way.
   const auto list = instances.now();
   for (const exports::Reservation& one : list->reservations) {
     bool holds = one.volume != wanted.volume || !instances.is_for_this_host(one);
     if (holds && one.instance == wanted.instance && one.device == wanted.device) {
-      TRY_ASSIGN(holds, instances.has_volume(one, *list, ground_.catalog));
+      TRY_ASSIGN(holds, instances.has_volume(one, *list, deps_.catalog));
     }
     if (!holds) TRY(instances.release(one.volume, one.instance));
   }
   if (const Status kept = instances.reserve(wanted); !kept.ok()) {
     const Error& error = kept.error();
-    if (error.code == Code::kAlreadyExists) return device_in_use(wish.device);
+    if (error.code == Code::kAlreadyExists) return device_in_use(spec.device);
     if (error.code == Code::kNotFound) return cloud::no_instance(wanted.instance);
     return error.code == Code::kConflict ? cloud::error(cloud::kVolumeInUse, error.message) : error;
   }
   // From here on `strata volume delete` on any server sees the reservation, or fails.
-  Status claimed = volume.info.in_cluster ? ground_.catalog.claim(volume.info.name) : Status();
+  Status claimed = volume.info.in_cluster ? deps_.catalog.claim(volume.info.name) : Status();
   if (claimed.ok()) return {};
   (void)instances.release(wanted.volume, wanted.instance);
   return claimed.error().code == Code::kNotFound ? cloud::no_volume(volume.id) : claimed;
 }
 
-Status CloudVolumes::keep_for(const CloudVolume& volume, const AttachWish& wish) {
-  TRY(reserve(volume, wish));
+Status CloudVolumes::keep_for(const CloudVolume& volume, const AttachOptions& spec) {
+  TRY(reserve(volume, spec));
   // Checked after reserving: a new client is that machine, or is admitted as it has no address.
   Status alone = wait_for_clients(volume);
-  if (!alone.ok() && ground_.instances.handovers().was_forced(volume.info.id)) {
+  if (!alone.ok() && deps_.instances.handovers().was_forced(volume.info.id)) {
     // The machine that it was taken from has come back, and the new address will keep it out.
-    const auto now = ground_.catalog.show(volume.info.name);
-    if (now.ok() && !ground_.instances.lets_in(volume.info.id, now->writer)) {
+    const auto now = deps_.catalog.show(volume.info.name);
+    if (now.ok() && !deps_.instances.admits(volume.info.id, now->writer)) {
       alone = end_clients(volume);
     }
   }
   if (!alone.ok()) {
-    TRY(ground_.instances.release(volume.info.id, wish.instance));
+    TRY(deps_.instances.release(volume.info.id, spec.instance));
     return alone;
   }
-  log::info("disks.kept", {{"volume", volume.id}, {"instance", wish.instance}});
+  log::info("disks.kept", {{"volume", volume.id}, {"instance", spec.instance}});
   return {};
 }
 
 Status CloudVolumes::release(const CloudVolume& volume, bool force) {
-  exports::Instances& instances = ground_.instances;
+  exports::Instances& instances = deps_.instances;
   // A client that reconnects would be back before it is seen to have left.
   std::optional<exports::Handovers::Refusal> refusal;
   if (force) refusal.emplace(instances.handovers(), volume.info.id);
@@ -260,7 +260,7 @@ Status CloudVolumes::release(const CloudVolume& volume, bool force) {
   if (!left.ok()) return cloud::error(cloud::kIncorrectState, left.error().message);
   const std::string client = instances.client_of(volume.attachment->instance);
   TRY(instances.release(volume.info.id, volume.attachment->instance));
-  if (closes) instances.handovers().note_forced(volume.info.id, client);
+  if (closes) instances.handovers().record_forced_detach(volume.info.id, client);
   log::info("disks.released", {{"volume", volume.id}, {"force", force}});
   return {};
 }
@@ -270,7 +270,7 @@ Status CloudVolumes::discard(const std::string& account, const std::string& id) 
   {
     TRY_ASSIGN(const Lock use, lock_use(id));
     TRY_ASSIGN(const CloudVolume found, find(account, id));
-    refusal.emplace(ground_.instances.handovers(), found.info.id);
+    refusal.emplace(deps_.instances.handovers(), found.info.id);
     if (found.attachment && !found.attached) TRY(release(found, true));
   }
   if (remove(account, id).ok()) return {};
@@ -299,26 +299,26 @@ Status CloudVolumes::detach_now(const CloudVolume& volume, bool force) {
   if (volume.attached) {
     const MutexLock one_at_a_time(attaching_);
     // A volume that this host has mounted is never detached, not even by force.
-    const std::string& link = volume.note.link;
-    TRY(ground_.help.detach(volume.info.name, link.empty() ? ec2_device_link(volume.id) : link));
-    TRY(ground_.instances.release(volume.info.id, ground_.host_instance()));
+    const std::string& link = volume.metadata.link;
+    TRY(deps_.callbacks.detach(volume.info.name, link.empty() ? ec2_device_link(volume.id) : link));
+    TRY(deps_.instances.release(volume.info.id, deps_.host_instance()));
   } else {
     TRY(release(volume, force));
   }
-  const bool shown = ground_.state_delay.count() != 0;
+  const bool shown = deps_.state_delay.count() != 0;
   if (!volume.attached && !shown) return {};
   const CloudAttachment& was = *volume.attachment;
-  return notes_.change(volume.id, volume.note, [&](CloudNote& note) {
-    if (shown) note.ended = {was.instance, was.device, was.since_ms, ground_.now_ms()};
-    return forget_device(note);
+  return metadata_.change(volume.id, volume.metadata, [&](CloudMetadata& metadata) {
+    if (shown) metadata.ended = {was.instance, was.device, was.since_ms, deps_.now_ms()};
+    return forget_device(metadata);
   });
 }
 
 Status CloudVolumes::list_attachments() {
   if (!attaching_.try_lock()) return {};
   const MutexLock one_at_a_time(attaching_, std::adopt_lock);
-  exports::Instances& instances = ground_.instances;
-  const auto here = host::AttachmentStore(ground_.files, ground_.data).all();
+  exports::Instances& instances = deps_.instances;
+  const auto here = host::AttachmentStore(deps_.files, deps_.data).all();
   for (const exports::Reservation& one : instances.reservations()) {
     if (!instances.is_for_this_host(one)) continue;
     if (std::ranges::count(here, one.volume, &host::Attachment::volume_id) != 0) continue;
@@ -326,37 +326,38 @@ Status CloudVolumes::list_attachments() {
   }
   for (const host::Attachment& one : here) {
     if (one.device.empty() || instances.reservation(one.volume_id)) continue;
-    const auto shared = ground_.catalog.in_cluster(one.volume);
+    const auto shared = deps_.catalog.in_cluster(one.volume);
     if (!shared.ok() || shared->metadata.id != one.volume_id) continue;
-    TRY_ASSIGN(const auto note, notes_.find(cloud_id(kVolumePrefix, one.volume_id)));
-    const bool named = note && !note->device.empty();
+    TRY_ASSIGN(const auto metadata, metadata_.find(cloud_id(kVolumePrefix, one.volume_id)));
+    const bool named = metadata && !metadata->device.empty();
     // It may be refused, as when another host reads it too.
-    (void)instances.reserve({.volume = one.volume_id,
-                             .instance = ground_.host_instance(),
-                             .device = named ? note->device : one.device,
-                             .since_ms = named ? note->attached_ms : shared->metadata.created_ms,
-                             .read_only = one.read_only});
+    (void)instances.reserve(
+        {.volume = one.volume_id,
+         .instance = deps_.host_instance(),
+         .device = named ? metadata->device : one.device,
+         .since_ms = named ? metadata->attached_ms : shared->metadata.created_ms,
+         .read_only = one.read_only});
   }
   return {};
 }
 
-Status CloudVolumes::detach_all_here() {
+Status CloudVolumes::detach_all_local() {
   const MutexLock one_at_a_time(attaching_);
-  for (const host::Attachment& one : host::AttachmentStore(ground_.files, ground_.data).all()) {
+  for (const host::Attachment& one : host::AttachmentStore(deps_.files, deps_.data).all()) {
     const std::string id = cloud_id(kVolumePrefix, one.volume_id);
-    TRY_ASSIGN(const std::shared_ptr<const CloudNote> note, notes_.find(id));
-    const bool named = note != nullptr && !note->link.empty();
+    TRY_ASSIGN(const std::shared_ptr<const CloudMetadata> metadata, metadata_.find(id));
+    const bool named = metadata != nullptr && !metadata->link.empty();
     const Status detached =
-        ground_.help.detach(one.volume, named ? note->link : ec2_device_link(id));
+        deps_.callbacks.detach(one.volume, named ? metadata->link : ec2_device_link(id));
     if (!detached.ok()) return Error(Code::kConflict, detached.error().message);
   }
   return {};
 }
 
 Status CloudVolumes::edit(const std::string& account, const std::string& id,
-                          const std::function<Status(CloudNote& note)>& change) {
+                          const std::function<Status(CloudMetadata& metadata)>& change) {
   TRY_ASSIGN(const CloudVolume found, find(account, id));
-  return notes_.change(found.id, found.note, change);
+  return metadata_.change(found.id, found.metadata, change);
 }
 
 }  // namespace strata::cloud

@@ -11,142 +11,144 @@ namespace strata::cloud {
 namespace {
 
 // How long a record may exist without its volume: creation writes the record first.
-constexpr std::chrono::hours kNoteAloneMax{1};
+constexpr std::chrono::hours kOrphanMetadataAgeMax{1};
 // On Ceph, up to this much snapshot data is copied before the call returns.
 constexpr uint64_t kFilledAtOnce = 64 * kMiB;
 
 }  // namespace
 
-Status CloudVolumes::check_not_elsewhere(const CloudNote& note) const {
-  const std::string instance = exports::Host{note.host, "", ""}.instance();
-  if (!note.pool.empty() || hosts_.server_of(instance).empty()) return {};
+Status CloudVolumes::check_not_elsewhere(const CloudMetadata& metadata) const {
+  const std::string instance = exports::Host{metadata.host, "", ""}.instance();
+  if (!metadata.pool.empty() || hosts_.server_of(instance).empty()) return {};
   return Error(Code::kAlreadyExists, cloud::kIncorrectState,
                fmt::format("The volume {} has that token or name. It is local to the server on "
                            "the instance {}; ask that server.",
-                           note.id, instance));
+                           metadata.id, instance));
 }
 
-Result<CloudVolumes::Turn> CloudVolumes::take_turn(const std::string& account,
-                                                   const CloudVolumeWish& wish) {
-  Turn turn;
-  worker::Peers& peers = ground_.peers();
-  if (!wish.token.empty()) {
-    TRY_ASSIGN(turn.token, peers.lock(fmt::format("volume-token/{}/{}", account, wish.token)));
+Result<CloudVolumes::CreationLocks> CloudVolumes::lock_for_creation(const std::string& account,
+                                                                    const CloudVolumeSpec& spec) {
+  CreationLocks locks;
+  worker::Peers& peers = deps_.peers();
+  if (!spec.token.empty()) {
+    TRY_ASSIGN(locks.token, peers.lock(fmt::format("volume-token/{}/{}", account, spec.token)));
   }
-  if (!wish.place.empty()) {
-    TRY_ASSIGN(turn.name,
-               peers.lock(fmt::format("volume-name/{}/{}/{}", account, wish.place, wish.name)));
+  if (!spec.scope.empty()) {
+    TRY_ASSIGN(locks.name,
+               peers.lock(fmt::format("volume-name/{}/{}/{}", account, spec.scope, spec.name)));
   }
-  TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
+  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
   TRY(catch_up());
-  forget_gone(notes);
-  for (const auto& [id, note] : notes) {
-    if (note->owner != account || !note->deleted_by.empty()) continue;
-    const bool same = turn.token && note->token == wish.token && note->is_in(wish.region);
-    if (!same && !(turn.name && note->place == wish.place && note->name == wish.name)) continue;
-    if (!is_ours(*note) && name_here(*note).empty()) {
-      TRY(check_not_elsewhere(*note));
+  forget_gone(all_metadata);
+  for (const auto& [id, metadata] : all_metadata) {
+    if (metadata->owner != account || !metadata->deleted_by.empty()) continue;
+    const bool same = locks.token && metadata->token == spec.token && metadata->is_in(spec.region);
+    if (!same && !(locks.name && metadata->scope == spec.scope && metadata->name == spec.name))
+      continue;
+    if (!is_ours(*metadata) && local_name(*metadata).empty()) {
+      TRY(check_not_elsewhere(*metadata));
       continue;
     }
     if (!same) continue;
-    if (note->request != wish.request) {
-      return cloud::error(cloud::kOtherParameters,
+    if (metadata->request != spec.request) {
+      return cloud::error(cloud::kIdempotencyMismatch,
                           "The client token was used before with other parameters.");
     }
     auto there = find(account, id);
     if (there.ok()) {
       // The server that was creating it may have died.
-      if (note->copy) errands_.add(id);
-      turn.made = std::move(*there);
+      if (metadata->copy) retries_.add(id);
+      locks.made = std::move(*there);
       break;
     }
     if (there.error().code != Code::kNotFound) return there.error();
     // The server stopped before the volume was there, or it was deleted.
-    turn.left = *note;
+    locks.left = *metadata;
   }
-  return turn;
+  return locks;
 }
 
-void CloudVolumes::forget_gone(const CloudNotes::All& notes) {
-  const int64_t old = ground_.now_ms() - std::chrono::milliseconds(kNoteAloneMax).count();
+void CloudVolumes::forget_gone(const CloudMetadataStore::All& all_metadata) {
+  const int64_t old = deps_.now_ms() - std::chrono::milliseconds(kOrphanMetadataAgeMax).count();
   std::map<std::string, std::string> gone;  // by whole id
-  for (const auto& [id, note] : notes) {
-    if (is_ours(*note) && note->made_ms < old && !note->copy) gone[note->whole_id] = id;
+  for (const auto& [id, metadata] : all_metadata) {
+    if (is_ours(*metadata) && metadata->made_ms < old && !metadata->copy)
+      gone[metadata->whole_id] = id;
   }
-  for (const volume::VolumeKey& one : ground_.catalog.keys()) gone.erase(one.id);
+  for (const volume::VolumeKey& one : deps_.catalog.keys()) gone.erase(one.id);
   if (gone.empty()) return;
   // Any metadata record may belong to a volume that cannot be read.
-  const std::vector<volume::VolumeInfo> volumes = ground_.catalog.list();
+  const std::vector<volume::VolumeInfo> volumes = deps_.catalog.list();
   if (!std::ranges::all_of(volumes, &volume::Health::usable, &volume::VolumeInfo::health)) return;
-  if (ground_.peers().shared()) {
+  if (deps_.peers().shared()) {
     // Or to one in the cluster that a local volume of its name hides.
-    if (ground_.catalog.cluster() == nullptr) return;
-    const auto shared = ground_.catalog.cluster()->list();
+    if (deps_.catalog.cluster() == nullptr) return;
+    const auto shared = deps_.catalog.cluster()->list();
     if (!shared.ok()) return;
     for (const volume::ClusterVolume& one : *shared) gone.erase(one.metadata.id);
   }
-  for (const auto& [whole_id, id] : gone) (void)notes_.remove(id);
+  for (const auto& [whole_id, id] : gone) (void)metadata_.remove(id);
 }
 
-Result<volume::VolumeInfo> CloudVolumes::make(const CloudNote& note, uint64_t gib,
+Result<volume::VolumeInfo> CloudVolumes::make(const CloudMetadata& metadata, uint64_t gib,
                                               const volume::Provision& provision,
                                               const std::optional<CloudSnapshot>& from,
                                               const CloudEncryption::DataKey& data_key) {
-  const bool in_cluster = !note.pool.empty();
-  if (in_cluster && ground_.catalog.keys().size() >= volume::kVolumesMax) {
+  const bool in_cluster = !metadata.pool.empty();
+  if (in_cluster && deps_.catalog.keys().size() >= volume::kVolumesMax) {
     return Error(Code::kTooLarge, fmt::format("there are {} volumes, as many as there can be; "
                                               "delete one first",
                                               volume::kVolumesMax));
   }
   const auto make_as = [&](const std::string& name) {
     if (!from) {
-      return ground_.catalog.create(name, gib * kGiB,
-                                    {.id = note.whole_id,
-                                     .provision = provision,
-                                     .data_key = data_key,
-                                     .in_cluster = in_cluster});
+      return deps_.catalog.create(name, gib * kGiB,
+                                  {.id = metadata.whole_id,
+                                   .provision = provision,
+                                   .data_key = data_key,
+                                   .in_cluster = in_cluster});
     }
-    return ground_.snapshots.restore(from->name, own_place_name(), name,
-                                     {.size_bytes = gib * kGiB,
-                                      .provision = provision,
-                                      .in_cluster = in_cluster,
-                                      .id = note.whole_id,
-                                      .data_key = data_key});
+    return deps_.snapshots.restore(from->name, local_repository_name(), name,
+                                   {.size_bytes = gib * kGiB,
+                                    .provision = provision,
+                                    .in_cluster = in_cluster,
+                                    .id = metadata.whole_id,
+                                    .data_key = data_key});
   };
-  auto made = make_as(note.name.empty() ? note.id : note.name);
-  if (!made.ok() && made.error().code == Code::kAlreadyExists && !note.name.empty()) {
-    made = make_as(note.id);
+  auto made = make_as(metadata.name.empty() ? metadata.id : metadata.name);
+  if (!made.ok() && made.error().code == Code::kAlreadyExists && !metadata.name.empty()) {
+    made = make_as(metadata.id);
   }
-  if (from && !in_cluster) ground_.hurry("hydration");
+  if (from && !in_cluster) deps_.wake_worker("hydration");
   return made;
 }
 
-CloudNote CloudVolumes::new_note(const std::string& account, const CloudVolumeWish& wish,
-                                 const std::optional<CloudNote>& same) const {
-  CloudNote note = same.value_or(CloudNote());
+CloudMetadata CloudVolumes::new_metadata(const std::string& account, const CloudVolumeSpec& spec,
+                                         const std::optional<CloudMetadata>& same) const {
+  CloudMetadata metadata = same.value_or(CloudMetadata());
   if (!same) {
-    note.whole_id = ground_.random_id();
-    note.id = cloud_id(kVolumePrefix, note.whole_id);
-    note.host = ground_.host;
-    note.pool = pool();
-    note.owner = account;
-    note.token = wish.token;
-    note.request = wish.request;
+    metadata.whole_id = deps_.random_id();
+    metadata.id = cloud_id(kVolumePrefix, metadata.whole_id);
+    metadata.host = deps_.host;
+    metadata.pool = pool();
+    metadata.owner = account;
+    metadata.token = spec.token;
+    metadata.request = spec.request;
   }
-  note.made_ms = ground_.now_ms();
-  note.tags = wish.tags;
-  note.source = wish.snapshot;
-  note.description = wish.description;
-  note.name = wish.name;
-  note.place = wish.place;
-  note.source_name = wish.source_name;
-  note.region = wish.region;
-  note.zone = wish.zone;
-  return note;
+  metadata.made_ms = deps_.now_ms();
+  metadata.tags = spec.tags;
+  metadata.source = spec.snapshot;
+  metadata.description = spec.description;
+  metadata.name = spec.name;
+  metadata.scope = spec.scope;
+  metadata.source_name = spec.source_name;
+  metadata.region = spec.region;
+  metadata.zone = spec.zone;
+  return metadata;
 }
 
 Result<CloudSnapshot> CloudVolumes::find_source(const std::string& account, const std::string& id,
-                                                VolumeTypeWish& type) {
+                                                VolumeTypeSpec& type) {
   TRY_ASSIGN(CloudSnapshot from, snapshots_.find(account, id));
   if (from.state != SnapshotState::kCompleted) {
     return cloud::error(
@@ -164,62 +166,63 @@ Result<CloudSnapshot> CloudVolumes::find_source(const std::string& account, cons
 }
 
 // The metadata record is the plan, by which any server can make the volume if this one dies.
-Status CloudVolumes::create_in_pool(CloudNote note, const std::optional<CloudSnapshot>& from) {
+Status CloudVolumes::create_in_pool(CloudMetadata metadata,
+                                    const std::optional<CloudSnapshot>& from) {
   const bool large = from && from->data_bytes > kFilledAtOnce;
-  if (from && !large) note.copy->snapshot = from->id;
-  TRY_ASSIGN(const Lock work, ground_.peers().lock(work_lock(note.id)));
-  TRY(notes_.put(note.id, note));
+  if (from && !large) metadata.copy->snapshot = from->id;
+  TRY_ASSIGN(const Lock work, deps_.peers().lock(work_lock(metadata.id)));
+  TRY(metadata_.put(metadata.id, metadata));
   if (large) {
     // Restore from a copy: the client may delete its snapshot as soon as it has the response.
-    return hand_over(note,
-                     snapshots_.copy(kCopyAccount, from->id, {.description = note.id, .tags = {}}));
+    return hand_over(metadata, snapshots_.copy(kCopyAccount, from->id,
+                                               {.description = metadata.id, .tags = {}}));
   }
-  const Result<bool> made = make_planned(note);
+  const Result<bool> made = make_planned(metadata);
   if (!made.ok()) {
-    (void)notes_.remove(note.id);
+    (void)metadata_.remove(metadata.id);
     return create_error(made.error());
   }
-  if (!*made || !end_plan(note, {}).ok()) errands_.add(note.id);
+  if (!*made || !end_plan(metadata, {}).ok()) retries_.add(metadata.id);
   return {};
 }
 
-Result<CloudVolume> CloudVolumes::create(const std::string& account, const CloudVolumeWish& wish) {
-  if (!wish.snapshot.empty()) snapshots_.settle({wish.snapshot});
-  TRY_ASSIGN(Turn turn, take_turn(account, wish));
-  if (turn.made) return std::move(*turn.made);
-  if (turn.left && !(turn.left->pool.empty() && pool().empty())) {
+Result<CloudVolume> CloudVolumes::create(const std::string& account, const CloudVolumeSpec& spec) {
+  if (!spec.snapshot.empty()) snapshots_.settle({spec.snapshot});
+  TRY_ASSIGN(CreationLocks locks, lock_for_creation(account, spec));
+  if (locks.made) return std::move(*locks.made);
+  if (locks.left && !(locks.left->pool.empty() && pool().empty())) {
     // The image of a deleted volume keeps its id until it is gone.
-    TRY(notes_.remove(turn.left->id));
-    turn.left.reset();
+    TRY(metadata_.remove(locks.left->id));
+    locks.left.reset();
   }
-  VolumeTypeWish type = wish.type;
+  VolumeTypeSpec type = spec.type;
   std::optional<CloudSnapshot> from;
-  if (!wish.snapshot.empty()) {
-    TRY_ASSIGN(from, find_source(account, wish.snapshot, type));
+  if (!spec.snapshot.empty()) {
+    TRY_ASSIGN(from, find_source(account, spec.snapshot, type));
   }
-  TRY_ASSIGN(const volume::Provision provision, wish.rules(type));
-  if (wish.may_be_made) TRY(wish.may_be_made());
-  TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(account, wish.encryption,
+  TRY_ASSIGN(const volume::Provision provision, spec.rules(type));
+  if (spec.precondition) TRY(spec.precondition());
+  TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(account, spec.encryption,
                                                                  from ? from->key : std::string()));
-  CloudNote note = new_note(account, wish, turn.left);
+  CloudMetadata metadata = new_metadata(account, spec, locks.left);
   if (from) {
-    const std::vector<std::string>& fast = from->note.fast_zones;
-    const bool here = fast.empty() || wish.zone.empty() || std::ranges::count(fast, wish.zone) != 0;
-    note.fast_ms = here ? from->note.fast_ms : 0;
+    const std::vector<std::string>& fast = from->metadata.fast_zones;
+    const bool here = fast.empty() || spec.zone.empty() || std::ranges::count(fast, spec.zone) != 0;
+    metadata.fast_ms = here ? from->metadata.fast_ms : 0;
   }
-  if (!note.pool.empty()) {
-    plan(note, type.gib, provision, data_key, from ? from->key : std::string());
-    TRY(create_in_pool(note, from));
-    return find(account, note.id);
+  if (!metadata.pool.empty()) {
+    plan(metadata, type.gib, provision, data_key, from ? from->key : std::string());
+    TRY(create_in_pool(metadata, from));
+    return find(account, metadata.id);
   }
   // First, so that a client that asks again after a crash gets the same volume.
-  TRY(notes_.put(note.id, note));
-  const auto made = make(note, type.gib, provision, from, data_key);
+  TRY(metadata_.put(metadata.id, metadata));
+  const auto made = make(metadata, type.gib, provision, from, data_key);
   if (!made.ok()) {
-    (void)notes_.remove(note.id);
+    (void)metadata_.remove(metadata.id);
     return create_error(made.error());
   }
-  return find(account, note.id);
+  return find(account, metadata.id);
 }
 
 }  // namespace strata::cloud

@@ -33,16 +33,16 @@ std::string CloudEncryption::key_arn(const std::string& account, std::string_vie
 }
 
 Result<CloudEncryption::DataKey> CloudEncryption::decide(const std::string& account,
-                                                         const EncryptionWish& wish,
+                                                         const EncryptionSpec& spec,
                                                          const std::string& source) {
-  const bool asked = wish.encrypted.value_or(false);
-  if (!wish.key.empty() && !asked) {
+  const bool asked = spec.encrypted.value_or(false);
+  if (!spec.key.empty() && !asked) {
     return cloud::error(cloud::kDependency,
                         "The parameter KmsKeyId requires the parameter Encrypted to be set.");
   }
   std::string master;
-  if (!wish.key.empty()) {
-    TRY_ASSIGN(master, ground_.help.master_key(wish.key));
+  if (!spec.key.empty()) {
+    TRY_ASSIGN(master, deps_.callbacks.master_key(spec.key));
   }
   if (!source.empty()) {
     // An encrypted source keeps its data key unless another master key is requested.
@@ -52,16 +52,16 @@ Result<CloudEncryption::DataKey> CloudEncryption::decide(const std::string& acco
     if (!asked && !set.encrypted) return DataKey();
     if (master.empty()) master = set.master;
   }
-  crypto::DataKeys* const keys = ground_.catalog.data_keys();
+  crypto::DataKeys* const keys = deps_.catalog.data_keys();
   if (keys == nullptr) return cloud::error(cloud::kUnsupported, "This server has no keys.");
   TRY_ASSIGN(crypto::SealedKey made, keys->make(master));
   return DataKey(std::move(made));
 }
 
 Result<EncryptionDefaults> CloudEncryption::defaults(const std::string& account) {
-  TRY_ASSIGN(snapshot::Repository * place, ground_.snapshots.repository(own_place_name()));
+  TRY_ASSIGN(snapshot::Repository * repo, deps_.snapshots.repository(local_repository_name()));
   const auto text =
-      place->store().place().get(std::string(kDefaultsPrefix) + account, kDefaultsBytesMax);
+      repo->store().backend().get(std::string(kDefaultsPrefix) + account, kDefaultsBytesMax);
   if (!text.ok() && text.error().code == Code::kNotFound) return EncryptionDefaults();
   if (!text.ok()) return text.error();
   return parse_defaults(*text);
@@ -69,7 +69,7 @@ Result<EncryptionDefaults> CloudEncryption::defaults(const std::string& account)
 
 Status CloudEncryption::change(const std::string& account,
                                const std::function<void(EncryptionDefaults& defaults)>& edit) {
-  TRY_ASSIGN(snapshot::Repository * place, ground_.snapshots.repository(own_place_name()));
+  TRY_ASSIGN(snapshot::Repository * repo, deps_.snapshots.repository(local_repository_name()));
   const auto edited = [&edit](const ByteVector* before) -> Result<std::string> {
     EncryptionDefaults now;
     if (before != nullptr) {
@@ -78,8 +78,8 @@ Status CloudEncryption::change(const std::string& account,
     edit(now);
     return codec::dump_json({{"encrypted", now.encrypted}, {"key", now.master}});
   };
-  return place->store().place().update(std::string(kDefaultsPrefix) + account, kDefaultsBytesMax,
-                                       edited);
+  return repo->store().backend().update(std::string(kDefaultsPrefix) + account, kDefaultsBytesMax,
+                                        edited);
 }
 
 Status CloudEncryption::set_encrypted(const std::string& account, bool encrypted) {
@@ -89,7 +89,7 @@ Status CloudEncryption::set_encrypted(const std::string& account, bool encrypted
 Status CloudEncryption::set_key(const std::string& account, const std::string& key) {
   std::string master;
   if (!key.empty()) {
-    TRY_ASSIGN(master, ground_.help.master_key(key));
+    TRY_ASSIGN(master, deps_.callbacks.master_key(key));
   }
   return change(account, [&](EncryptionDefaults& now) { now.master = master; });
 }

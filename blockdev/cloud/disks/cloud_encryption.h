@@ -9,16 +9,16 @@
 #include <string>
 #include <string_view>
 
-#include "blockdev/cloud/disks/cloud_ground.h"
+#include "blockdev/cloud/disks/cloud_deps.h"
 #include "common/crypto/sealed_key.h"
 
 namespace strata::cloud {
 
 // The master key of volumes for which none is named.
-inline constexpr std::string_view kUsualMasterKey = "aws/ebs";
+inline constexpr std::string_view kDefaultMasterKey = "aws/ebs";
 
 // The encryption parameters of a request.
-struct EncryptionWish {
+struct EncryptionSpec {
   std::optional<bool> encrypted = {};
   std::string key = {};  // a key's id, alias or ARN; empty: none is named
 };
@@ -33,11 +33,11 @@ class CloudEncryption {
  public:
   using DataKey = std::optional<crypto::SealedKey>;
 
-  explicit CloudEncryption(const CloudGround& ground) : ground_(ground) {}
+  explicit CloudEncryption(const CloudDeps& deps) : deps_(deps) {}
 
   // Returns a new data key for a volume, copy or snapshot, or nothing if it keeps its source's key
   // or is unencrypted. source: the source's master key; empty if there is no encrypted source.
-  [[nodiscard]] Result<DataKey> decide(const std::string& account, const EncryptionWish& wish,
+  [[nodiscard]] Result<DataKey> decide(const std::string& account, const EncryptionSpec& spec,
                                        const std::string& source);
 
   [[nodiscard]] Result<EncryptionDefaults> defaults(const std::string& account);
@@ -54,7 +54,7 @@ class CloudEncryption {
   [[nodiscard]] Status change(const std::string& account,
                               const std::function<void(EncryptionDefaults& defaults)>& edit);
 
-  const CloudGround& ground_;
+  const CloudDeps& deps_;
 };
 
 }  // namespace strata::cloud

@@ -24,12 +24,12 @@ inline constexpr std::string_view kNoImage = "InvalidAMIID.NotFound";
 inline constexpr std::string_view kNoImportTask = "InvalidConversionTaskId";
 inline constexpr std::string_view kNoInstance = "InvalidInstanceID.NotFound";
 inline constexpr std::string_view kNoModification = "InvalidVolumeModification.NotFound";
-inline constexpr std::string_view kNoRoom = "InsufficientVolumeCapacity";
+inline constexpr std::string_view kNoCapacity = "InsufficientVolumeCapacity";
 inline constexpr std::string_view kNoSnapshot = "InvalidSnapshot.NotFound";
 inline constexpr std::string_view kNoVolume = "InvalidVolume.NotFound";
-inline constexpr std::string_view kOtherParameters = "IdempotentParameterMismatch";
+inline constexpr std::string_view kIdempotencyMismatch = "IdempotentParameterMismatch";
 // The key of an encrypted volume or snapshot is unavailable. This is not an EC2 code.
-inline constexpr std::string_view kKeyAway = crypto::kVolumeKeyReason;
+inline constexpr std::string_view kKeyUnavailable = crypto::kVolumeKeyReason;
 inline constexpr std::string_view kMissing = "MissingParameter";
 inline constexpr std::string_view kCombination = "InvalidParameterCombination";
 inline constexpr std::string_view kSnapshotInUse = "InvalidSnapshot.InUse";
@@ -50,7 +50,7 @@ inline constexpr std::string_view kZoneMismatch = "InvalidVolume.ZoneMismatch";
 [[nodiscard]] inline Error create_error(const Error& error) {
   switch (error.code) {
     case Code::kNoSpace:
-      return cloud::error(cloud::kNoRoom, error.message);
+      return cloud::error(cloud::kNoCapacity, error.message);
     case Code::kTooLarge:
       return cloud::error(cloud::kVolumeLimit, error.message);
     case Code::kInvalidArgument:

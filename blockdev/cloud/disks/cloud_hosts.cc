@@ -39,8 +39,8 @@ Status outcome_of(const HostOrder& done) {
 
 }  // namespace
 
-Host this_host(const CloudGround& ground) {
-  Host out{.server = ground.host, .name = {}, .architecture = {}, .booted_ms = ground.now_ms()};
+Host this_host(const CloudDeps& deps) {
+  Host out{.server = deps.host, .name = {}, .architecture = {}, .booted_ms = deps.now_ms()};
   utsname names{};
   if (uname(&names) == 0) {
     out.name = names.nodename;
@@ -51,78 +51,77 @@ Host this_host(const CloudGround& ground) {
   return out;
 }
 
-CloudHosts::CloudHosts(const CloudGround& ground, Duties duties)
-    : ground_(ground),
-      duties_(std::move(duties)),
-      errands_(
-          [this](const std::string& errand) {
-            if (errand != kLookAround) return obey(errand).ok();
-            (void)look_around();
+CloudHosts::CloudHosts(const CloudDeps& deps, Callbacks callbacks)
+    : deps_(deps),
+      callbacks_(std::move(callbacks)),
+      retries_(
+          [this](const std::string& item) {
+            if (item != kLookAround) return handle_order(item).ok();
+            (void)poll_hosts();
             return false;
           },
           kHostThreads) {}
 
 void CloudHosts::start() {
-  if (!ground_.instances.is_shared()) return;
+  if (!deps_.instances.is_shared()) return;
   // At once, so that the others know this host when its server is ready.
-  if (const Status entered = enter(); !entered.ok()) {
+  if (const Status entered = register_host(); !entered.ok()) {
     log::info("disks.host_waits", {{"error", entered.error().to_string()}});
   }
-  errands_.add(kLookAround);
+  retries_.add(kLookAround);
 }
 
 void CloudHosts::stop() {
-  errands_.stop();
+  retries_.stop();
   alive_.reset();
 }
 
 std::string CloudHosts::server_of(const std::string& instance) const {
-  const auto list = ground_.instances.now();
+  const auto list = deps_.instances.now();
   const auto found = std::ranges::find(list->hosts, instance, &Host::instance);
-  return found == list->hosts.end() || found->server == ground_.host ? "" : found->server;
+  return found == list->hosts.end() || found->server == deps_.host ? "" : found->server;
 }
 
 // After a crash the previous process still holds the lock for half a minute.
-Status CloudHosts::enter() {
-  const auto list = ground_.instances.now();
-  if (alive_ && alive_->held() &&
-      std::ranges::count(list->hosts, ground_.host, &Host::server) != 0) {
+Status CloudHosts::register_host() {
+  const auto list = deps_.instances.now();
+  if (alive_ && alive_->held() && std::ranges::count(list->hosts, deps_.host, &Host::server) != 0) {
     return {};
   }
   if (!alive_ || !alive_->held()) {
     alive_.reset();
-    TRY_ASSIGN(alive_, ground_.peers().lock(host_lock(ground_.host), {}));
+    TRY_ASSIGN(alive_, deps_.peers().lock(host_lock(deps_.host), {}));
   }
-  const Host own = this_host(ground_);
-  return ground_.instances.update([&](InstanceList& now) {
+  const Host own = this_host(deps_);
+  return deps_.instances.update([&](InstanceList& now) {
     const auto found = std::ranges::find(now.hosts, own.server, &Host::server);
     (found == now.hosts.end() ? now.hosts.emplace_back() : *found) = own;
     return Status();
   });
 }
 
-Status CloudHosts::look_around() {
-  TRY(ground_.instances.refresh());
-  (void)enter();
-  const auto list = ground_.instances.now();
+Status CloudHosts::poll_hosts() {
+  TRY(deps_.instances.refresh());
+  (void)register_host();
+  const auto list = deps_.instances.now();
   for (const HostOrder& order : list->orders) {
-    if (order.server == ground_.host && order.state == HostOrder::State::kOpen) {
-      errands_.add(order.id);
+    if (order.server == deps_.host && order.state == HostOrder::State::kOpen) {
+      retries_.add(order.id);
     }
   }
   // Each server checks only the next one, so its work does not grow with their number.
-  auto next = std::ranges::find(list->hosts, ground_.host, &Host::server);
+  auto next = std::ranges::find(list->hosts, deps_.host, &Host::server);
   if (next != list->hosts.end()) ++next;
   if (next == list->hosts.end()) next = list->hosts.begin();
-  if (next != list->hosts.end() && next->server != ground_.host) TRY(drop_if_gone(*next));
-  return duties_.list_attachments();
+  if (next != list->hosts.end() && next->server != deps_.host) TRY(drop_if_gone(*next));
+  return callbacks_.list_attachments();
 }
 
 Status CloudHosts::drop_if_gone(const Host& host) {
-  TRY_ASSIGN(const bool alive, ground_.peers().is_locked(host_lock(host.server)));
+  TRY_ASSIGN(const bool alive, deps_.peers().is_locked(host_lock(host.server)));
   if (alive) return {};
   // A server that comes back just now enters its host and its attachments again.
-  TRY(ground_.instances.update([&](InstanceList& list) {
+  TRY(deps_.instances.update([&](InstanceList& list) {
     std::erase_if(list.hosts, [&](const Host& one) { return one.server == host.server; });
     std::erase_if(list.reservations,
                   [&](const auto& one) { return one.instance == host.instance(); });
@@ -132,9 +131,9 @@ Status CloudHosts::drop_if_gone(const Host& host) {
   return {};
 }
 
-Status CloudHosts::obey(const std::string& order_id) {
+Status CloudHosts::handle_order(const std::string& order_id) {
   std::optional<HostOrder> taken;
-  TRY(ground_.instances.update([&](InstanceList& list) {
+  TRY(deps_.instances.update([&](InstanceList& list) {
     taken.reset();
     const auto found = std::ranges::find(list.orders, order_id, &HostOrder::id);
     if (found == list.orders.end() || found->state != HostOrder::State::kOpen) return Status();
@@ -143,8 +142,8 @@ Status CloudHosts::obey(const std::string& order_id) {
     return Status();
   }));
   if (!taken) return {};
-  const Status done = duties_.carry_out(*taken);
-  return ground_.instances.update([&](InstanceList& list) {
+  const Status done = callbacks_.execute_order(*taken);
+  return deps_.instances.update([&](InstanceList& list) {
     const auto found = std::ranges::find(list.orders, order_id, &HostOrder::id);
     if (found == list.orders.end()) return Status();
     found->state = HostOrder::State::kDone;
@@ -157,9 +156,9 @@ Status CloudHosts::obey(const std::string& order_id) {
 }
 
 Status CloudHosts::send(HostOrder order) {
-  order.id = ground_.random_id();
-  order.given_ms = ground_.now_ms();
-  TRY(ground_.instances.update([&](InstanceList& list) {
+  order.id = deps_.random_id();
+  order.given_ms = deps_.now_ms();
+  TRY(deps_.instances.update([&](InstanceList& list) {
     std::erase_if(list.orders, [&](const HostOrder& one) {
       return order.given_ms - one.given_ms > kOrderLife.count();
     });
@@ -167,17 +166,17 @@ Status CloudHosts::send(HostOrder order) {
     return Status();
   }));
   const std::string instance = Host{order.server, "", ""}.instance();
-  const auto note_state = [&](const InstanceList& list) {
+  const auto record_state = [&](const InstanceList& list) {
     const auto found = std::ranges::find(list.orders, order.id, &HostOrder::id);
     if (found != list.orders.end()) order = *found;
   };
   const auto ended = [&] {
-    if (ground_.instances.refresh().ok()) note_state(*ground_.instances.now());
+    if (deps_.instances.refresh().ok()) record_state(*deps_.instances.now());
     return order.state == HostOrder::State::kDone || server_of(instance).empty();
   };
   (void)wait_until(ended, kOrderPatience);
-  const Status withdrawn = ground_.instances.update([&](InstanceList& list) {
-    note_state(list);
+  const Status withdrawn = deps_.instances.update([&](InstanceList& list) {
+    record_state(list);
     std::erase_if(list.orders, [&](const HostOrder& one) { return one.id == order.id; });
     return Status();
   });

@@ -12,23 +12,23 @@
 #include <memory>
 #include <string>
 
-#include "blockdev/cloud/disks/cloud_ground.h"
-#include "blockdev/cloud/disks/errands.h"
+#include "blockdev/cloud/disks/cloud_deps.h"
+#include "blockdev/cloud/disks/retry_queue.h"
 
 namespace strata::cloud {
 
 // The machine that this server runs on.
-[[nodiscard]] exports::Host this_host(const CloudGround& ground);
+[[nodiscard]] exports::Host this_host(const CloudDeps& deps);
 
 class CloudHosts {
  public:
   // Actions of this server on its own host.
-  struct Duties {
-    std::function<Status(const exports::HostOrder& order)> carry_out;
+  struct Callbacks {
+    std::function<Status(const exports::HostOrder& order)> execute_order;
     std::function<Status()> list_attachments;  // every second
   };
   // `deps` outlives this.
-  CloudHosts(const CloudGround& ground, Duties duties);
+  CloudHosts(const CloudDeps& deps, Callbacks callbacks);
 
   // Does nothing if the store is not shared.
   void start();
@@ -41,15 +41,15 @@ class CloudHosts {
   [[nodiscard]] Status send(exports::HostOrder order);
 
  private:
-  [[nodiscard]] Status enter();
-  [[nodiscard]] Status look_around();
+  [[nodiscard]] Status register_host();
+  [[nodiscard]] Status poll_hosts();
   [[nodiscard]] Status drop_if_gone(const exports::Host& host);
-  [[nodiscard]] Status obey(const std::string& order_id);
+  [[nodiscard]] Status handle_order(const std::string& order_id);
 
-  const CloudGround& ground_;
-  const Duties duties_;
+  const CloudDeps& deps_;
+  const Callbacks callbacks_;
   std::unique_ptr<worker::PeerLock> alive_;  // used only by the thread in register_host()
-  Errands errands_;                          // last, for its threads use the others
+  RetryQueue retries_;                       // last, for its threads use the others
 };
 
 }  // namespace strata::cloud

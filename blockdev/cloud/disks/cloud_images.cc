@@ -12,7 +12,7 @@
 namespace strata::cloud {
 namespace {
 
-constexpr std::string_view kImageNotes = "image-notes/";
+constexpr std::string_view kImageMetadataPrefix = "image-notes/";
 constexpr size_t kImageDevicesMax = 128;
 constexpr size_t kImageNameMin = 3;
 constexpr size_t kImageNameMax = 128;
@@ -40,24 +40,25 @@ std::string use_lock(const std::string& snapshot) {
   return "snapshot-use/" + snapshot;
 }
 
-bool sees(const std::string& account, const std::string& owner, const CloudNote& note) {
-  return account == owner || std::ranges::any_of(note.shared_with, [&](const std::string& with) {
+bool sees(const std::string& account, const std::string& owner, const CloudMetadata& metadata) {
+  return account == owner ||
+         std::ranges::any_of(metadata.shared_with, [&](const std::string& with) {
            return with == "all" || with == account;
          });
 }
 
 }  // namespace
 
-CloudImages::CloudImages(const CloudGround& ground, CloudSnapshots& snapshots)
-    : ground_(ground),
+CloudImages::CloudImages(const CloudDeps& deps, CloudSnapshots& snapshots)
+    : deps_(deps),
       snapshots_(snapshots),
-      notes_([this] { return ground_.snapshots.repository(own_place_name()); },
-             std::string(kImageNotes)) {}
+      metadata_([this] { return deps_.snapshots.repository(local_repository_name()); },
+                std::string(kImageMetadataPrefix)) {}
 
-CloudImage CloudImages::joined(const CloudNote& note,
+CloudImage CloudImages::joined(const CloudMetadata& metadata,
                                const std::vector<CloudSnapshot>& snapshots) const {
-  CloudImage out{.id = note.id, .note = note};
-  for (const ImageDevice& device : note.image->devices) {
+  CloudImage out{.id = metadata.id, .metadata = metadata};
+  for (const ImageDevice& device : metadata.image->devices) {
     const auto found = std::ranges::find(snapshots, device.snapshot, &CloudSnapshot::id);
     // A snapshot that only the image's owner can see was complete when the image was made.
     if (found == snapshots.end() || found->state == SnapshotState::kCompleted) continue;
@@ -67,47 +68,48 @@ CloudImage CloudImages::joined(const CloudNote& note,
 }
 
 Result<std::vector<CloudImage>> CloudImages::list(const std::string& account) {
-  TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
+  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
   std::vector<CloudImage> out;
-  if (notes.empty()) return out;
+  if (all_metadata.empty()) return out;
   TRY_ASSIGN(const auto snapshots, snapshots_.list(account));
-  for (const auto& [id, note] : notes) {
-    if (!note->image || !sees(account, ground_.owner_of(*note), *note)) continue;
-    out.push_back(joined(*note, snapshots));
+  for (const auto& [id, metadata] : all_metadata) {
+    if (!metadata->image || !sees(account, deps_.owner_of(*metadata), *metadata)) continue;
+    out.push_back(joined(*metadata, snapshots));
   }
   return out;
 }
 
 Result<CloudImage> CloudImages::find(const std::string& account, const std::string& id) {
   if (!is_cloud_id(kImagePrefix, id)) return no_image(id);
-  TRY_ASSIGN(const auto note, notes_.find(id));
-  if (!note || !note->image || !sees(account, ground_.owner_of(*note), *note)) return no_image(id);
+  TRY_ASSIGN(const auto metadata, metadata_.find(id));
+  if (!metadata || !metadata->image || !sees(account, deps_.owner_of(*metadata), *metadata))
+    return no_image(id);
   TRY_ASSIGN(const auto snapshots, snapshots_.list(account));
-  return joined(*note, snapshots);
+  return joined(*metadata, snapshots);
 }
 
 Result<CloudImage> CloudImages::find_own(const std::string& account, const std::string& id) {
   TRY_ASSIGN(CloudImage found, find(account, id));
-  if (account == ground_.owner_of(found.note)) return found;
+  if (account == deps_.owner_of(found.metadata)) return found;
   return Error(Code::kPermissionDenied, cloud::kDenied, "You do not own the image '" + id + "'.");
 }
 
-Result<CloudImage> CloudImages::create(const std::string& account, CloudImageWish wish) {
+Result<CloudImage> CloudImages::create(const std::string& account, CloudImageSpec spec) {
   // An API with name scopes validates names by its own rules.
-  if (wish.place.empty()) TRY(check_image_name(wish.facts.name));
-  if (wish.facts.devices.empty() || wish.facts.devices.size() > kImageDevicesMax) {
+  if (spec.scope.empty()) TRY(check_image_name(spec.info.name));
+  if (spec.info.devices.empty() || spec.info.devices.size() > kImageDevicesMax) {
     return cloud::error(cloud::kValue,
                         fmt::format("An image has from 1 to {} devices.", kImageDevicesMax));
   }
-  TRY_ASSIGN(const auto name, ground_.peers().lock("image-name/" + account + "/" + wish.place +
-                                                   "/" + wish.facts.name));
+  TRY_ASSIGN(const auto name,
+             deps_.peers().lock("image-name/" + account + "/" + spec.scope + "/" + spec.info.name));
   // In the same order on every server.
   std::map<std::string, std::unique_ptr<worker::PeerLock>> used;
-  for (const ImageDevice& device : wish.facts.devices) used.try_emplace(device.snapshot);
+  for (const ImageDevice& device : spec.info.devices) used.try_emplace(device.snapshot);
   for (auto& [snapshot, lock] : used) {
-    TRY_ASSIGN(lock, ground_.peers().lock(use_lock(snapshot)));
+    TRY_ASSIGN(lock, deps_.peers().lock(use_lock(snapshot)));
   }
-  for (ImageDevice& device : wish.facts.devices) {
+  for (ImageDevice& device : spec.info.devices) {
     TRY_ASSIGN(const CloudSnapshot of, snapshots_.find(account, device.snapshot));
     const uint64_t least = gib_of(of.size_bytes);
     if (device.gib == 0) device.gib = least;
@@ -116,49 +118,49 @@ Result<CloudImage> CloudImages::create(const std::string& account, CloudImageWis
                           fmt::format("The snapshot '{}' needs {} GiB.", device.snapshot, least));
     }
   }
-  TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
-  for (const auto& [id, note] : notes) {
-    const bool taken = note->image && note->image->name == wish.facts.name &&
-                       note->place == wish.place && ground_.owner_of(*note) == account;
+  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
+  for (const auto& [id, metadata] : all_metadata) {
+    const bool taken = metadata->image && metadata->image->name == spec.info.name &&
+                       metadata->scope == spec.scope && deps_.owner_of(*metadata) == account;
     if (!taken) continue;
     return cloud::error(cloud::kImageNameTaken, fmt::format("AMI name {} is already in use by AMI "
                                                             "{}",
-                                                            wish.facts.name, id));
+                                                            spec.info.name, id));
   }
-  CloudNote note;
-  note.whole_id = ground_.random_id();
-  note.id = cloud_id(kImagePrefix, note.whole_id);
-  note.host = ground_.host;
-  note.owner = account;
-  note.made_ms = ground_.now_ms();
-  note.tags = std::move(wish.tags);
-  note.description = std::move(wish.description);
-  note.shared_with = std::move(wish.shared_with);
-  note.image = std::move(wish.facts);
-  note.place = std::move(wish.place);
-  note.source_name = std::move(wish.source_name);
-  TRY(notes_.put(note.id, note));
-  return find(account, note.id);
+  CloudMetadata metadata;
+  metadata.whole_id = deps_.random_id();
+  metadata.id = cloud_id(kImagePrefix, metadata.whole_id);
+  metadata.host = deps_.host;
+  metadata.owner = account;
+  metadata.made_ms = deps_.now_ms();
+  metadata.tags = std::move(spec.tags);
+  metadata.description = std::move(spec.description);
+  metadata.shared_with = std::move(spec.shared_with);
+  metadata.image = std::move(spec.info);
+  metadata.scope = std::move(spec.scope);
+  metadata.source_name = std::move(spec.source_name);
+  TRY(metadata_.put(metadata.id, metadata));
+  return find(account, metadata.id);
 }
 
 Status CloudImages::remove(const std::string& account, const std::string& id) {
   TRY(find_own(account, id));
-  return notes_.remove(id);
+  return metadata_.remove(id);
 }
 
 Status CloudImages::edit(const std::string& account, const std::string& id,
-                         const std::function<Status(CloudNote& note)>& change) {
+                         const std::function<Status(CloudMetadata& metadata)>& change) {
   TRY_ASSIGN(const CloudImage found, find_own(account, id));
-  Status changed = notes_.change(found.id, found.note, change);
+  Status changed = metadata_.change(found.id, found.metadata, change);
   return !changed.ok() && changed.error().code == Code::kNotFound ? no_image(id) : changed;
 }
 
-Result<std::unique_ptr<worker::PeerLock>> CloudImages::hold_unused(const std::string& snapshot) {
-  TRY_ASSIGN(auto lock, ground_.peers().lock(use_lock(snapshot)));
-  TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
-  for (const auto& [id, note] : notes) {
-    if (!note->image) continue;
-    const auto& devices = note->image->devices;
+Result<std::unique_ptr<worker::PeerLock>> CloudImages::lock_if_unused(const std::string& snapshot) {
+  TRY_ASSIGN(auto lock, deps_.peers().lock(use_lock(snapshot)));
+  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
+  for (const auto& [id, metadata] : all_metadata) {
+    if (!metadata->image) continue;
+    const auto& devices = metadata->image->devices;
     if (std::ranges::find(devices, snapshot, &ImageDevice::snapshot) == devices.end()) continue;
     return cloud::error(cloud::kSnapshotInUse,
                         fmt::format("The snapshot {} is currently in use by {}", snapshot, id));
@@ -167,7 +169,7 @@ Result<std::unique_ptr<worker::PeerLock>> CloudImages::hold_unused(const std::st
 }
 
 Status CloudImages::remove_snapshot(const std::string& account, const std::string& snapshot) {
-  TRY_ASSIGN(const auto unused, hold_unused(snapshot));
+  TRY_ASSIGN(const auto unused, lock_if_unused(snapshot));
   return snapshots_.remove(account, snapshot);
 }
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/cloud/disks/cloud_ground.h"
-#include "blockdev/cloud/disks/cloud_notes.h"
+#include "blockdev/cloud/disks/cloud_deps.h"
+#include "blockdev/cloud/disks/cloud_metadata_store.h"
 #include "blockdev/cloud/disks/cloud_snapshots.h"
 
 namespace strata::cloud {
@@ -22,24 +22,24 @@ struct CloudImage {
   std::string id;  // "ami-..."
   // The combined state of its snapshots.
   SnapshotState state = SnapshotState::kCompleted;
-  CloudNote note;  // with `image`
+  CloudMetadata metadata;  // with `image`
 
-  [[nodiscard]] const ImageFacts& facts() const { return *note.image; }
+  [[nodiscard]] const MachineImageInfo& info() const { return *metadata.image; }
 };
 
-struct CloudImageWish {
-  ImageFacts facts;  // sizes of 0 are those of the snapshots
+struct CloudImageSpec {
+  MachineImageInfo info;  // sizes of 0 are those of the snapshots
   std::string description;
   CloudTags tags;
   std::vector<std::string> shared_with = {};
-  std::string place = {};        // in which its name is unique, for APIs that have scopes
+  std::string scope = {};        // in which its name is unique, for APIs that have scopes
   std::string source_name = {};  // the client's name for its source
 };
 
 class CloudImages {
  public:
   // The snapshots outlive this.
-  CloudImages(const CloudGround& ground, CloudSnapshots& snapshots);
+  CloudImages(const CloudDeps& deps, CloudSnapshots& snapshots);
 
   // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudImage>> list(const std::string& account);
@@ -48,22 +48,23 @@ class CloudImages {
   [[nodiscard]] Result<CloudImage> find_own(const std::string& account, const std::string& id);
 
   // The name must be unique in the account, and each device's snapshot visible to the account.
-  [[nodiscard]] Result<CloudImage> create(const std::string& account, CloudImageWish wish);
+  [[nodiscard]] Result<CloudImage> create(const std::string& account, CloudImageSpec spec);
   // The snapshots stay.
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
-                            const std::function<Status(CloudNote& note)>& change);
+                            const std::function<Status(CloudMetadata& metadata)>& change);
   // kSnapshotInUse if an image uses the snapshot. No new image can use it while the lock is held.
-  [[nodiscard]] Result<std::unique_ptr<worker::PeerLock>> hold_unused(const std::string& snapshot);
+  [[nodiscard]] Result<std::unique_ptr<worker::PeerLock>> lock_if_unused(
+      const std::string& snapshot);
   // Deletes a snapshot unless an image uses it.
   [[nodiscard]] Status remove_snapshot(const std::string& account, const std::string& snapshot);
 
  private:
-  [[nodiscard]] CloudImage joined(const CloudNote& note,
+  [[nodiscard]] CloudImage joined(const CloudMetadata& metadata,
                                   const std::vector<CloudSnapshot>& snapshots) const;
-  const CloudGround ground_;
+  const CloudDeps deps_;
   CloudSnapshots& snapshots_;
-  CloudNotes notes_;
+  CloudMetadataStore metadata_;
 };
 
 }  // namespace strata::cloud

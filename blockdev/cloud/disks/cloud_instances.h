@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/cloud/disks/cloud_ground.h"
+#include "blockdev/cloud/disks/cloud_deps.h"
 
 namespace strata::cloud {
 
@@ -21,8 +21,8 @@ struct CloudInstance {
   int64_t registered_ms = 0;  // of a host: when it was started
   CloudTags tags = {};
   std::optional<exports::Launch> launch = {};
-  std::string architecture = {};  // of a host
-  bool is_namesake = false;       // an earlier host has the same name
+  std::string architecture = {};    // of a host
+  bool has_duplicate_name = false;  // an earlier host has the same name
 
   // Empty: it is in every region, and there in the first zone.
   [[nodiscard]] std::string zone() const { return launch ? launch->zone : std::string(); }
@@ -37,23 +37,22 @@ struct CloudInstance {
 };
 
 // Sorted by id, with those that were terminated in the last hour.
-[[nodiscard]] Result<std::vector<CloudInstance>> cloud_instances(const CloudGround& ground,
+[[nodiscard]] Result<std::vector<CloudInstance>> cloud_instances(const CloudDeps& deps,
                                                                  const std::string& account);
-[[nodiscard]] Result<CloudInstance> find_instance(const CloudGround& ground,
-                                                  const std::string& account,
+[[nodiscard]] Result<CloudInstance> find_instance(const CloudDeps& deps, const std::string& account,
                                                   const std::string& id);
 
 // Idempotent for a name. An address replaces the previous one.
-[[nodiscard]] Result<CloudInstance> register_instance(const CloudGround& ground,
+[[nodiscard]] Result<CloudInstance> register_instance(const CloudDeps& deps,
                                                       const std::string& account,
                                                       const std::string& name,
                                                       const std::optional<std::string>& address);
 // Hosts have no tags.
-[[nodiscard]] Status edit_instance_tags(const CloudGround& ground, const std::string& account,
+[[nodiscard]] Status edit_instance_tags(const CloudDeps& deps, const std::string& account,
                                         const std::string& id,
                                         const std::function<Status(CloudTags& tags)>& change);
 // IncorrectState while volumes are attached to it.
-[[nodiscard]] Status deregister_instance(const CloudGround& ground, const std::string& account,
+[[nodiscard]] Status deregister_instance(const CloudDeps& deps, const std::string& account,
                                          const std::string& id);
 
 }  // namespace strata::cloud

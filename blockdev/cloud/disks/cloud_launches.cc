@@ -25,48 +25,48 @@ std::string instance_lock(const std::string& id) {
 }  // namespace
 
 Result<std::vector<exports::Instance>> CloudLaunches::find_or_add(const std::string& account,
-                                                                  const LaunchWish& wish) {
+                                                                  const LaunchSpec& spec) {
   std::vector<exports::Instance> planned;
-  exports::Launch next = wish.launch;
+  exports::Launch next = spec.launch;
   next.state = InstanceState::kPending;
-  next.changed_ms = ground_.now_ms();
-  for (next.index = 0; next.index < wish.count; ++next.index) {
-    const std::string id = cloud_id(exports::kInstancePrefix, ground_.random_id());
-    planned.push_back({id, id, account, wish.address, next.changed_ms, wish.tags, next});
+  next.changed_ms = deps_.now_ms();
+  for (next.index = 0; next.index < spec.count; ++next.index) {
+    const std::string id = cloud_id(exports::kInstancePrefix, deps_.random_id());
+    planned.push_back({id, id, account, spec.address, next.changed_ms, spec.tags, next});
   }
-  auto added = ground_.instances.add_launched(planned);
+  auto added = deps_.instances.add_launched(planned);
   if (!added.ok()) {
     if (added.error().code != Code::kTooLarge) return added;
     return cloud::error(cloud::kInstanceLimit, added.error().message);
   }
-  if (added->empty() || added->front().launch->request == wish.launch.request) return added;
-  return cloud::error(cloud::kOtherParameters,
+  if (added->empty() || added->front().launch->request == spec.launch.request) return added;
+  return cloud::error(cloud::kIdempotencyMismatch,
                       "The client token was used before with other parameters.");
 }
 
-Status CloudLaunches::equip(const exports::Instance& instance, const LaunchWish& wish,
-                            std::vector<std::string>& made) {
-  for (const LaunchDisk& disk : wish.disks) {
-    CloudVolumeWish wanted = disk.volume;
+Status CloudLaunches::create_disks(const exports::Instance& instance, const LaunchSpec& spec,
+                                   std::vector<std::string>& made) {
+  for (const LaunchDisk& disk : spec.disks) {
+    CloudVolumeSpec wanted = disk.volume;
     wanted.token = instance.id + ":" + disk.device;
     TRY_ASSIGN(const CloudVolume volume, volumes_.create(instance.account, wanted));
     made.push_back(volume.id);
     if (volume.attachment && volume.attachment->instance == instance.id) continue;
     TRY(volumes_.attach(instance.account, volume.id,
-                        AttachWish{.device = disk.device,
-                                   .link = {},
-                                   .instance = instance.id,
-                                   .ends_with_instance = disk.ends_with_instance,
-                                   .at_launch = true}));
+                        AttachOptions{.device = disk.device,
+                                      .link = {},
+                                      .instance = instance.id,
+                                      .ends_with_instance = disk.ends_with_instance,
+                                      .at_launch = true}));
   }
   return {};
 }
 
 Result<std::vector<std::string>> CloudLaunches::launch(const std::string& account,
-                                                       LaunchWish wish) {
-  wish.launch.reservation = cloud_id("r-", ground_.random_id());
-  TRY_ASSIGN(const auto at_work, ground_.peers().lock(launch_lock(account, wish.launch)));
-  TRY_ASSIGN(const auto all, find_or_add(account, wish));
+                                                       LaunchSpec spec) {
+  spec.launch.reservation = cloud_id("r-", deps_.random_id());
+  TRY_ASSIGN(const auto at_work, deps_.peers().lock(launch_lock(account, spec.launch)));
+  TRY_ASSIGN(const auto all, find_or_add(account, spec));
   std::vector<std::string> ids;
   std::vector<std::string> pending;
   std::vector<std::string> made;
@@ -75,11 +75,11 @@ Result<std::vector<std::string>> CloudLaunches::launch(const std::string& accoun
     ids.push_back(one.id);
     if (one.launch->state != InstanceState::kPending) continue;
     pending.push_back(one.id);
-    if (good.ok()) good = equip(one, wish, made);
+    if (good.ok()) good = create_disks(one, spec, made);
   }
   if (!good.ok()) {
     for (const std::string& volume : made) (void)volumes_.discard(account, volume);
-    for (const std::string& id : pending) (void)deregister_instance(ground_, account, id);
+    for (const std::string& id : pending) (void)deregister_instance(deps_, account, id);
     return good.error();
   }
   for (const std::string& id : pending) TRY(set_state(id, InstanceState::kRunning));
@@ -87,12 +87,12 @@ Result<std::vector<std::string>> CloudLaunches::launch(const std::string& accoun
 }
 
 Status CloudLaunches::set_state(const std::string& id, InstanceState state) {
-  return ground_.instances.change(id, [&](exports::Instance& one) {
+  return deps_.instances.change(id, [&](exports::Instance& one) {
     // It was terminated during its launch.
     if (one.launch->state >= InstanceState::kShuttingDown && state < one.launch->state)
       return Status();
     one.launch->state = state;
-    one.launch->changed_ms = ground_.now_ms();
+    one.launch->changed_ms = deps_.now_ms();
     return Status();
   });
 }
@@ -124,24 +124,24 @@ Status CloudLaunches::check_change(const CloudInstance& instance, InstanceState 
 
 Status CloudLaunches::change_state(const std::string& account, const std::string& id,
                                    InstanceState wanted) {
-  TRY_ASSIGN(const auto at_work, ground_.peers().lock(instance_lock(id)));
-  TRY_ASSIGN(const CloudInstance found, find_instance(ground_, account, id));
+  TRY_ASSIGN(const auto at_work, deps_.peers().lock(instance_lock(id)));
+  TRY_ASSIGN(const CloudInstance found, find_instance(deps_, account, id));
   TRY(check_change(found, wanted));
   if (found.state() == wanted) return {};
   return wanted == InstanceState::kTerminated ? terminate(account, id) : set_state(id, wanted);
 }
 
 void CloudLaunches::finish_abandoned() {
-  for (const exports::Instance& one : ground_.instances.list()) {
+  for (const exports::Instance& one : deps_.instances.list()) {
     if (!one.launch) continue;
     const InstanceState state = one.launch->state;
     const bool stuck = state == InstanceState::kPending &&
-                       ground_.now_ms() - one.launch->changed_ms > kLaunchAbandoned.count();
+                       deps_.now_ms() - one.launch->changed_ms > kLaunchAbandoned.count();
     if (!stuck && state != InstanceState::kShuttingDown) continue;
-    const auto launching = ground_.peers().lock(launch_lock(one.account, *one.launch), {});
-    const auto changing = ground_.peers().lock(instance_lock(one.id), {});
+    const auto launching = deps_.peers().lock(launch_lock(one.account, *one.launch), {});
+    const auto changing = deps_.peers().lock(instance_lock(one.id), {});
     if (!launching.ok() || !changing.ok()) continue;
-    const auto now = find_instance(ground_, one.account, one.id);
+    const auto now = find_instance(deps_, one.account, one.id);
     if (now.ok() && now->state() == state) (void)terminate(one.account, one.id);
   }
 }

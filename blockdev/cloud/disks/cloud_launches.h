@@ -15,11 +15,11 @@ namespace strata::cloud {
 // A volume that is made with each instance.
 struct LaunchDisk {
   std::string device;
-  CloudVolumeWish volume = {};
+  CloudVolumeSpec volume = {};
   bool ends_with_instance = true;
 };
 
-struct LaunchWish {
+struct LaunchSpec {
   exports::Launch launch;  // without its reservation, index and state
   uint64_t count = 1;
   std::string address;
@@ -30,13 +30,12 @@ struct LaunchWish {
 class CloudLaunches {
  public:
   // Both outlive this.
-  CloudLaunches(const CloudGround& ground, CloudVolumes& volumes)
-      : ground_(ground), volumes_(volumes) {}
+  CloudLaunches(const CloudDeps& deps, CloudVolumes& volumes) : deps_(deps), volumes_(volumes) {}
 
   // The ids of the instances, which run when this returns. The same token gives the same ones, and
   // finishes a launch that a crash interrupted. A failure leaves no instance and no volume.
   [[nodiscard]] Result<std::vector<std::string>> launch(const std::string& account,
-                                                        LaunchWish wish);
+                                                        LaunchSpec spec);
   // Whether the instance may be brought to that state: running, stopped or terminated.
   [[nodiscard]] static Status check_change(const CloudInstance& instance,
                                            exports::InstanceState wanted);
@@ -48,15 +47,15 @@ class CloudLaunches {
 
  private:
   [[nodiscard]] Result<std::vector<exports::Instance>> find_or_add(const std::string& account,
-                                                                   const LaunchWish& wish);
+                                                                   const LaunchSpec& spec);
   // made: receives the ids of the new volumes.
-  [[nodiscard]] Status equip(const exports::Instance& instance, const LaunchWish& wish,
-                             std::vector<std::string>& made);
+  [[nodiscard]] Status create_disks(const exports::Instance& instance, const LaunchSpec& spec,
+                                    std::vector<std::string>& made);
   // Under the instance's lock.
   [[nodiscard]] Status terminate(const std::string& account, const std::string& id);
   [[nodiscard]] Status set_state(const std::string& id, exports::InstanceState state);
 
-  const CloudGround& ground_;
+  const CloudDeps& deps_;
   CloudVolumes& volumes_;
 };
 

@@ -15,11 +15,11 @@
 #include <vector>
 
 #include "blockdev/chunks/manifest.h"
+#include "blockdev/cloud/disks/cloud_deps.h"
 #include "blockdev/cloud/disks/cloud_encryption.h"
-#include "blockdev/cloud/disks/cloud_ground.h"
-#include "blockdev/cloud/disks/cloud_notes.h"
-#include "blockdev/cloud/disks/errands.h"
+#include "blockdev/cloud/disks/cloud_metadata_store.h"
 #include "blockdev/cloud/disks/public_sharing.h"
+#include "blockdev/cloud/disks/retry_queue.h"
 #include "common/base/deadline.h"
 #include "common/base/mutex.h"
 
@@ -38,7 +38,7 @@ struct CloudSnapshot {
   std::string id;    // "snap-..."
   std::string name;  // of `strata snapshot`
   SnapshotState state = SnapshotState::kCompleted;
-  bool complete = false;   // also while it is shown as pending; see CloudGround::state_delay
+  bool complete = false;   // also while it is shown as pending; see CloudDeps::state_delay
   bool uploading = false;  // a client is writing it
   std::string problem;     // of one that failed
   unsigned percent = 100;  // done
@@ -47,14 +47,14 @@ struct CloudSnapshot {
   int64_t started_ms = 0;
   std::string volume;  // "vol-..."
   std::string key;     // the name of the master key that it is encrypted with; empty: in the clear
-  CloudNote note;
+  CloudMetadata metadata;
 };
 
 // Runs under the creation lock and may refuse the new resource, for example if its name is taken.
-using MayBeMade = std::function<Status()>;
+using CreatePrecondition = std::function<Status()>;
 
 // The parameters of a new snapshot.
-struct SnapshotWish {
+struct SnapshotSpec {
   std::string description;
   CloudTags tags;
   std::string token = {};    // the same token gives the same snapshot; empty: none
@@ -62,10 +62,10 @@ struct SnapshotWish {
   // A new key for an upload or a copy; absent: encrypted like its source.
   CloudEncryption::DataKey data_key = {};
   std::string name = {};  // name and scope: as in CloudMetadata
-  std::string place = {};
-  std::string source_name = {};  // the client's name for the volume
-  std::string kind = {};         // the type of snapshot that it names
-  MayBeMade may_be_made = {};    // optional
+  std::string scope = {};
+  std::string source_name = {};          // the client's name for the volume
+  std::string kind = {};                 // the type of snapshot that it names
+  CreatePrecondition precondition = {};  // optional
   // How long to wait while another snapshot of the volume is being taken.
   std::chrono::seconds patience{0};
   std::string region = {};  // as in CloudMetadata
@@ -81,7 +81,7 @@ struct OpenSnapshot {
 
 class CloudSnapshots {
  public:
-  explicit CloudSnapshots(const CloudGround& ground);
+  explicit CloudSnapshots(const CloudDeps& deps);
   // Cancels the snapshots that it is making, and waits for them.
   ~CloudSnapshots();
   CloudSnapshots(const CloudSnapshots&) = delete;
@@ -104,28 +104,28 @@ class CloudSnapshots {
   // Captures the volume as it is at or shortly before the return. Copying continues afterwards.
   [[nodiscard]] Result<CloudSnapshot> create(const std::string& account,
                                              const volume::VolumeInfo& volume,
-                                             const SnapshotWish& wish);
+                                             const SnapshotSpec& spec);
   // Captures several volumes at the same point in time.
   [[nodiscard]] Result<std::vector<CloudSnapshot>> create_together(
       const std::string& account, const std::vector<volume::VolumeInfo>& volumes,
-      const SnapshotWish& wish);
+      const SnapshotSpec& spec);
   [[nodiscard]] Result<CloudSnapshot> copy(const std::string& account, const std::string& id,
-                                           const SnapshotWish& wish);
+                                           const SnapshotSpec& spec);
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
-                            const std::function<Status(CloudNote& note)>& change);
+                            const std::function<Status(CloudMetadata& metadata)>& change);
 
   // IncorrectState for an archived snapshot, whose data is unavailable until it is restored.
   [[nodiscard]] Status check_not_archived(const CloudSnapshot& snapshot) const;
 
   // The accounts' block-public-access settings.
-  [[nodiscard]] PublicSharings& sharings() noexcept { return sharings_; }
+  [[nodiscard]] PublicSharingStore& sharings() noexcept { return sharings_; }
 
   // Begins a snapshot that the client writes: see snapshot/uploads.h. parent: an id, or empty.
   [[nodiscard]] Result<CloudSnapshot> begin_upload(const std::string& account, uint64_t size_bytes,
                                                    const std::string& parent,
                                                    std::chrono::minutes patience,
-                                                   const SnapshotWish& wish);
+                                                   const SnapshotSpec& spec);
   // Opens a complete snapshot or an upload. The result is cached, as more block requests will
   // follow.
   [[nodiscard]] Result<std::shared_ptr<const OpenSnapshot>> open(const std::string& account,
@@ -135,10 +135,10 @@ class CloudSnapshots {
   [[nodiscard]] Result<chunks::ChunkId> read_block(const OpenSnapshot& snapshot, uint32_t index,
                                                    MutableBytes to);
   [[nodiscard]] Status complete_upload(const CloudSnapshot& snapshot,
-                                       const snapshot::UploadClaim& claim);
+                                       const snapshot::UploadSummary& claim);
   // Whether both come from one volume, or one from the other.
   [[nodiscard]] Result<bool> related(const chunks::Manifest& a, const chunks::Manifest& b);
-  [[nodiscard]] const CloudGround& ground() const noexcept { return ground_; }
+  [[nodiscard]] const CloudDeps& deps() const noexcept { return deps_; }
   [[nodiscard]] CloudEncryption& encryption() noexcept { return encryption_; }
   // Drops all cached state, after all snapshots were removed by other means.
   void forget_all();
@@ -155,65 +155,69 @@ class CloudSnapshots {
   void keep_open(const std::string& id, Opened opened);
   void close(const std::string& id);
   // Checks that a cached snapshot still exists, and returns its current owner and sharing.
-  [[nodiscard]] Result<CloudNote> look_again(const OpenSnapshot& before);
+  [[nodiscard]] Result<CloudMetadata> revalidate(const OpenSnapshot& before);
   // A complete snapshot as clients see it.
   [[nodiscard]] CloudSnapshot completed(const snapshot::SnapshotInfo& info,
-                                        const CloudNote* note) const;
+                                        const CloudMetadata* metadata) const;
   // Begins a snapshot of a volume, without waiting for its point in time.
   [[nodiscard]] Result<CloudSnapshot> begin_named(const std::string& account,
                                                   const volume::VolumeInfo& volume,
-                                                  const SnapshotWish& wish, bool& is_new);
-  [[nodiscard]] bool visible(const std::string& account, const CloudNote& note,
+                                                  const SnapshotSpec& spec, bool& is_new);
+  [[nodiscard]] bool visible(const std::string& account, const CloudMetadata& metadata,
                              Sharings* read = nullptr) const;
-  [[nodiscard]] CloudNote new_note(const std::string& account, const SnapshotWish& wish) const;
-  [[nodiscard]] Result<CloudSnapshot> begin_job(const volume::VolumeInfo& volume, CloudNote note,
-                                                std::shared_ptr<snapshot::CommonInstant> common);
+  [[nodiscard]] CloudMetadata new_metadata(const std::string& account,
+                                           const SnapshotSpec& spec) const;
+  [[nodiscard]] Result<CloudSnapshot> begin_job(const volume::VolumeInfo& volume,
+                                                CloudMetadata metadata,
+                                                std::shared_ptr<snapshot::ConsistencyGroup> common);
   // The snapshot made earlier with the same token. `alone` is held until the new record is stored.
   [[nodiscard]] Result<std::optional<CloudSnapshot>> find_token(const std::string& account,
-                                                                const SnapshotWish& wish,
+                                                                const SnapshotSpec& spec,
                                                                 Lock& alone);
   [[nodiscard]] Result<CloudSnapshot> copy_encrypted(const std::string& account,
                                                      const CloudSnapshot& from,
-                                                     const SnapshotWish& wish);
+                                                     const SnapshotSpec& spec);
 
-  // Pending snapshots, which have no manifest yet (cloud_pending.cc).
-  using BeginJob = std::function<Result<uint64_t>(const snapshot::JobTies& ties)>;
+  // Pending snapshots, which have no manifest yet (cloud_pending_snapshots.cc).
+  using BeginJob = std::function<Result<uint64_t>(const snapshot::JobHooks& hooks)>;
   // Stores the metadata record, and begins the job.
-  [[nodiscard]] Result<CloudSnapshot> run_job(const CloudNote& note, const BeginJob& begin);
+  [[nodiscard]] Result<CloudSnapshot> run_job(const CloudMetadata& metadata, const BeginJob& begin);
   [[nodiscard]] Status begin_locked(const std::string& name, const SharedLock& alone,
                                     const BeginJob& begin);
   void end_job(const std::string& name, const Status& outcome, bool left);
   // False if it cannot be resumed, now or later.
-  [[nodiscard]] Result<bool> resume(const std::string& name, const CloudNote& note);
+  [[nodiscard]] Result<bool> resume(const std::string& name, const CloudMetadata& metadata);
   // Finds only this server's jobs.
   [[nodiscard]] std::optional<snapshot::JobStatus> job_of(const std::string& name) const;
   // Publishes a job's progress and checks whether a peer has deleted it. True once it has ended.
   [[nodiscard]] bool report(const std::string& name);
-  [[nodiscard]] static CloudSnapshot pending(const std::string& name, const CloudNote& note);
+  [[nodiscard]] static CloudSnapshot pending(const std::string& name,
+                                             const CloudMetadata& metadata);
   // Also fills in the snapshot's progress.
-  [[nodiscard]] Result<bool> goes_on(CloudSnapshot& snapshot);
+  [[nodiscard]] Result<bool> is_in_progress(CloudSnapshot& snapshot);
   // The state of a snapshot whose manifest was not found. Nothing: it is gone.
   [[nodiscard]] Result<std::optional<CloudSnapshot>> unfinished(const std::string& name,
-                                                                const CloudNote& note);
+                                                                const CloudMetadata& metadata);
   // Returns once the snapshot's point in time is fixed.
   [[nodiscard]] Status wait_for_instant(const CloudSnapshot& made);
-  [[nodiscard]] Status take_back(const CloudSnapshot& made);
+  [[nodiscard]] Status roll_back(const CloudSnapshot& made);
   // These two clean up after a dead server.
-  void bury(const std::string& name, const CloudNote& note, const std::string& problem);
-  void finish_deleting(const std::string& name, const CloudNote& note);
+  void fail_abandoned(const std::string& name, const CloudMetadata& metadata,
+                      const std::string& problem);
+  void finish_deleting(const std::string& name, const CloudMetadata& metadata);
   // Removes every trace of the snapshot. The caller holds its job's lock.
   [[nodiscard]] Status purge(const std::string& name);
 
-  const CloudGround ground_;
+  const CloudDeps deps_;
   CloudEncryption encryption_;
-  CloudNotes notes_;
-  PublicSharings sharings_;
+  CloudMetadataStore metadata_;
+  PublicSharingStore sharings_;
   mutable Mutex mutex_;
   std::condition_variable job_ended_;
   size_t jobs_running_ GUARDED_BY(mutex_) = 0;
   std::map<std::string, uint64_t> jobs_ GUARDED_BY(mutex_);              // by name
   std::list<std::pair<std::string, Opened>> opened_ GUARDED_BY(mutex_);  // by id, last used first
-  Errands reports_;
+  RetryQueue reports_;
 };
 
 }  // namespace strata::cloud

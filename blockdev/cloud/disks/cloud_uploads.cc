@@ -4,7 +4,7 @@
 
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "blockdev/cloud/disks/cloud_snapshots.h"
-#include "blockdev/snapshot/recoding.h"
+#include "blockdev/snapshot/reencryptor.h"
 
 namespace strata::cloud {
 namespace {
@@ -26,15 +26,15 @@ Error upload_error(const Error& error) {
 }  // namespace
 
 Result<std::optional<CloudSnapshot>> CloudSnapshots::find_token(const std::string& account,
-                                                                const SnapshotWish& wish,
+                                                                const SnapshotSpec& spec,
                                                                 Lock& alone) {
-  if (wish.token.empty()) return std::optional<CloudSnapshot>();
-  TRY_ASSIGN(alone, ground_.peers().lock("snapshot-token/" + account + "/" + wish.token));
+  if (spec.token.empty()) return std::optional<CloudSnapshot>();
+  TRY_ASSIGN(alone, deps_.peers().lock("snapshot-token/" + account + "/" + spec.token));
   TRY_ASSIGN(const auto all, list(account));
   for (const CloudSnapshot& one : all) {
-    if (one.note.token != wish.token || one.note.owner != account) continue;
-    if (one.note.request == wish.request) return std::optional<CloudSnapshot>(one);
-    return Error(Code::kConflict, cloud::kOtherParameters,
+    if (one.metadata.token != spec.token || one.metadata.owner != account) continue;
+    if (one.metadata.request == spec.request) return std::optional<CloudSnapshot>(one);
+    return Error(Code::kConflict, cloud::kIdempotencyMismatch,
                  "The client token was used before with other parameters.");
   }
   return std::optional<CloudSnapshot>();
@@ -43,9 +43,9 @@ Result<std::optional<CloudSnapshot>> CloudSnapshots::find_token(const std::strin
 Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, uint64_t size_bytes,
                                                    const std::string& parent,
                                                    std::chrono::minutes patience,
-                                                   const SnapshotWish& wish) {
+                                                   const SnapshotSpec& spec) {
   Lock token;
-  TRY_ASSIGN(auto same, find_token(account, wish, token));
+  TRY_ASSIGN(auto same, find_token(account, spec, token));
   if (same) return std::move(*same);
   std::string parent_name;
   std::string parent_key;
@@ -58,32 +58,32 @@ Result<CloudSnapshot> CloudSnapshots::begin_upload(const std::string& account, u
     parent_name = begins_as.name;
     parent_key = begins_as.key;
   }
-  CloudNote note = new_note(account, wish);
-  note.size_bytes = size_bytes;
-  note.key = wish.data_key ? wish.data_key->master : parent_key;
+  CloudMetadata metadata = new_metadata(account, spec);
+  metadata.size_bytes = size_bytes;
+  metadata.key = spec.data_key ? spec.data_key->master : parent_key;
   // The upload comes first: a record without its upload counts as failed.
-  const Status begun = ground_.uploads.begin({.name = note.id,
-                                              .id = note.whole_id,
-                                              .size_bytes = size_bytes,
-                                              .patience = patience,
-                                              .data_key = wish.data_key},
-                                             parent_name);
+  const Status begun = deps_.uploads.begin({.name = metadata.id,
+                                            .id = metadata.whole_id,
+                                            .size_bytes = size_bytes,
+                                            .patience = patience,
+                                            .data_key = spec.data_key},
+                                           parent_name);
   if (!begun.ok()) return upload_error(begun.error());
-  const Status noted = notes_.put(note.id, note);
-  if (noted.ok()) return pending(note.id, note);
-  (void)purge(note.id);
+  const Status noted = metadata_.put(metadata.id, metadata);
+  if (noted.ok()) return pending(metadata.id, metadata);
+  (void)purge(metadata.id);
   return noted.error();
 }
 
 Result<CloudSnapshot> CloudSnapshots::copy(const std::string& account, const std::string& id,
-                                           const SnapshotWish& wish) {
+                                           const SnapshotSpec& spec) {
   settle({id});
   TRY_ASSIGN(const CloudSnapshot from, find(account, id));
   TRY(check_not_archived(from));
-  if (wish.data_key) return copy_encrypted(account, from, wish);
+  if (spec.data_key) return copy_encrypted(account, from, spec);
   TRY_ASSIGN(const CloudSnapshot begun,
-             begin_upload(account, from.size_bytes, id, kCopyPatience, wish));
-  if (const Status done = ground_.uploads.complete(begun.name, {}); !done.ok()) {
+             begin_upload(account, from.size_bytes, id, kCopyPatience, spec));
+  if (const Status done = deps_.uploads.complete(begun.name, {}); !done.ok()) {
     (void)purge(begun.name);
     return upload_error(done.error());
   }
@@ -93,40 +93,40 @@ Result<CloudSnapshot> CloudSnapshots::copy(const std::string& account, const std
 // Re-encrypts every block, in a job that continues after the return.
 Result<CloudSnapshot> CloudSnapshots::copy_encrypted(const std::string& account,
                                                      const CloudSnapshot& from,
-                                                     const SnapshotWish& wish) {
+                                                     const SnapshotSpec& spec) {
   if (from.state != SnapshotState::kCompleted) {
     return cloud::error(cloud::kIncorrectState, "The source snapshot is not complete.");
   }
-  CloudNote note = new_note(account, wish);
-  note.size_bytes = from.size_bytes;
-  note.key = wish.data_key->master;
-  return run_job(note, [&](const snapshot::JobTies& ties) -> Result<uint64_t> {
-    const auto job = ground_.snapshots.copy_encrypted(
-        from.name, own_place_name(),
-        {.name = note.id, .id = note.whole_id, .data_key = *wish.data_key, .ties = ties});
+  CloudMetadata metadata = new_metadata(account, spec);
+  metadata.size_bytes = from.size_bytes;
+  metadata.key = spec.data_key->master;
+  return run_job(metadata, [&](const snapshot::JobHooks& hooks) -> Result<uint64_t> {
+    const auto job = deps_.snapshots.copy_encrypted(
+        from.name, local_repository_name(),
+        {.name = metadata.id, .id = metadata.whole_id, .data_key = *spec.data_key, .hooks = hooks});
     return job.ok() ? job : upload_error(job.error());
   });
 }
 
-Result<CloudNote> CloudSnapshots::look_again(const OpenSnapshot& before) {
+Result<CloudMetadata> CloudSnapshots::revalidate(const OpenSnapshot& before) {
   const CloudSnapshot& known = before.snapshot;
-  TRY_ASSIGN(const auto note, notes_.find(known.name));
+  TRY_ASSIGN(const auto metadata, metadata_.find(known.name));
   bool there = false;
   if (known.name == known.id) {
     // No other snapshot ever has that name.
-    TRY_ASSIGN(snapshot::Repository * own, ground_.snapshots.repository(own_place_name()));
+    TRY_ASSIGN(snapshot::Repository * own, deps_.snapshots.repository(local_repository_name()));
     TRY_ASSIGN(there, own->store().has_manifest(known.name));
   } else {
     // Manifest summaries are cached, so this reads none.
-    TRY_ASSIGN(const auto all, ground_.snapshots.list(own_place_name()));
+    TRY_ASSIGN(const auto all, deps_.snapshots.list(local_repository_name()));
     there = std::ranges::any_of(all, [&](const snapshot::SnapshotInfo& one) {
-      return one.name == known.name && one.id == known.note.whole_id;
+      return one.name == known.name && one.id == known.metadata.whole_id;
     });
   }
   if (!there) return cloud::no_snapshot(known.id);
-  CloudNote out = note ? *note : CloudNote();
+  CloudMetadata out = metadata ? *metadata : CloudMetadata();
   out.id = known.id;
-  out.whole_id = known.note.whole_id;
+  out.whole_id = known.metadata.whole_id;
   return out;
 }
 
@@ -143,23 +143,23 @@ Result<std::shared_ptr<const OpenSnapshot>> CloudSnapshots::open(const std::stri
     if (found != opened_.end() && (found->second.snapshot->manifest == nullptr) == to_write) {
       opened_.splice(opened_.begin(), opened_, found);
       before = found->second.snapshot;
-      fresh = !ground_.peers().shared() && now - found->second.looked < kOpenFor;
+      fresh = !deps_.peers().shared() && now - found->second.looked < kOpenFor;
     }
   }
-  if (fresh && (to_write ? account == ground_.owner_of(before->snapshot.note)
-                         : visible(account, before->snapshot.note))) {
+  if (fresh && (to_write ? account == deps_.owner_of(before->snapshot.metadata)
+                         : visible(account, before->snapshot.metadata))) {
     return before;
   }
   auto opened = std::make_shared<OpenSnapshot>();
   if (before && !to_write) {
     *opened = *before;
-    const auto note = look_again(*before);
-    if (!note.ok()) {
+    const auto metadata = revalidate(*before);
+    if (!metadata.ok()) {
       close(id);
-      return note.error();
+      return metadata.error();
     }
-    if (!visible(account, *note)) return cloud::no_snapshot(id);
-    opened->snapshot.note = *note;
+    if (!visible(account, *metadata)) return cloud::no_snapshot(id);
+    opened->snapshot.metadata = *metadata;
   } else {
     TRY_ASSIGN(opened->snapshot, to_write ? find_own(account, id) : find(account, id));
     const CloudSnapshot& found = opened->snapshot;
@@ -174,7 +174,7 @@ Result<std::shared_ptr<const OpenSnapshot>> CloudSnapshots::open(const std::stri
     return readable.error();
   }
   if (!to_write && !opened->manifest) {
-    TRY_ASSIGN(snapshot::Repository * from, ground_.snapshots.repository(own_place_name()));
+    TRY_ASSIGN(snapshot::Repository * from, deps_.snapshots.repository(local_repository_name()));
     TRY_ASSIGN(chunks::Manifest manifest, from->store().manifest(opened->snapshot.name));
     opened->manifest = std::make_shared<chunks::Manifest>(std::move(manifest));
   }
@@ -205,27 +205,27 @@ Result<chunks::ChunkId> CloudSnapshots::read_block(const OpenSnapshot& snapshot,
                                                    MutableBytes to) {
   const chunks::ChunkId* const stored = snapshot.manifest->find(index);
   CHECK(stored != nullptr, "a block of zeroes is not stored");
-  TRY_ASSIGN(snapshot::Repository * from, ground_.snapshots.repository(own_place_name()));
+  TRY_ASSIGN(snapshot::Repository * from, deps_.snapshots.repository(local_repository_name()));
   TRY(from->store().get_chunk(*stored, to));
   TRY_ASSIGN(const auto decryption,
-             snapshot::Recoding::make(ground_.snapshots.data_keys(), snapshot.manifest->data_key,
-                                      std::nullopt));
+             snapshot::Reencryptor::make(deps_.snapshots.data_keys(), snapshot.manifest->data_key,
+                                         std::nullopt));
   if (decryption == nullptr) return *stored;
   decryption->apply(index, to);
   return chunks::chunk_id(to);
 }
 
 Status CloudSnapshots::complete_upload(const CloudSnapshot& snapshot,
-                                       const snapshot::UploadClaim& claim) {
-  Status done = ground_.uploads.complete(snapshot.name, claim);
+                                       const snapshot::UploadSummary& claim) {
+  Status done = deps_.uploads.complete(snapshot.name, claim);
   close(snapshot.id);
   if (done.ok() || done.error().code != Code::kNotFound) return done;
   // The same request may have come to another server, too.
-  return ground_.snapshots.show(snapshot.name, own_place_name()).ok() ? Status() : done;
+  return deps_.snapshots.show(snapshot.name, local_repository_name()).ok() ? Status() : done;
 }
 
 Result<bool> CloudSnapshots::related(const chunks::Manifest& a, const chunks::Manifest& b) {
-  TRY_ASSIGN(const auto all, ground_.snapshots.list(own_place_name()));
+  TRY_ASSIGN(const auto all, deps_.snapshots.list(local_repository_name()));
   std::map<std::string_view, const snapshot::SnapshotInfo*> by_id;
   for (const snapshot::SnapshotInfo& one : all) by_id.emplace(one.id, &one);
   // The snapshot, those that it was made from, and their volumes.

@@ -11,66 +11,68 @@
 namespace strata::cloud {
 namespace {
 
-constexpr std::string_view kVolumeNotes = "volume-notes/";
+constexpr std::string_view kVolumeMetadataPrefix = "volume-notes/";
 // So that a volume that takes long to fill holds back no other.
-constexpr size_t kErrandThreads = 4;
+constexpr size_t kRetryThreads = 4;
 
 Error change_error(const Error& error) {
   if (error.code == Code::kConflict) return cloud::error(cloud::kVolumeInUse, error.message);
   if (error.code == Code::kBusy || error.code == Code::kTimeout) return error;
-  return cloud::error(error.code == Code::kNoSpace ? cloud::kNoRoom : cloud::kValue, error.message);
+  return cloud::error(error.code == Code::kNoSpace ? cloud::kNoCapacity : cloud::kValue,
+                      error.message);
 }
 
 }  // namespace
 
-CloudVolumes::CloudVolumes(const CloudGround& ground, CloudSnapshots& snapshots)
-    : ground_(ground),
+CloudVolumes::CloudVolumes(const CloudDeps& deps, CloudSnapshots& snapshots)
+    : deps_(deps),
       snapshots_(snapshots),
-      notes_([this] { return ground_.snapshots.repository(own_place_name()); },
-             std::string(kVolumeNotes)),
-      hosts_(ground_, {.carry_out = std::bind_front(&CloudVolumes::carry_out, this),
-                       .list_attachments = [this] { return list_attachments(); }}),
-      errands_(
-          [this](const std::string& errand) {
-            const Result<bool> done = attempt(errand);
+      metadata_([this] { return deps_.snapshots.repository(local_repository_name()); },
+                std::string(kVolumeMetadataPrefix)),
+      hosts_(deps_, {.execute_order = std::bind_front(&CloudVolumes::execute_order, this),
+                     .list_attachments = [this] { return list_attachments(); }}),
+      retries_(
+          [this](const std::string& item) {
+            const Result<bool> done = attempt(item);
             return done.ok() && *done;
           },
-          kErrandThreads) {}
+          kRetryThreads) {}
 
 Result<CloudVolumes::Lock> CloudVolumes::lock_use(const std::string& id) const {
-  return ground_.peers().lock("volume-use/" + id);
+  return deps_.peers().lock("volume-use/" + id);
 }
 
 std::string CloudVolumes::pool() const {
-  const volume::ClusterVolumes* const cluster = ground_.catalog.cluster();
-  return ground_.peers().shared() && cluster != nullptr ? cluster->pool() : std::string();
+  const volume::ClusterVolumes* const cluster = deps_.catalog.cluster();
+  return deps_.peers().shared() && cluster != nullptr ? cluster->pool() : std::string();
 }
 
-bool CloudVolumes::is_ours(const CloudNote& note) const {
-  return note.pool.empty() ? note.host == ground_.host : note.pool == pool();
+bool CloudVolumes::is_ours(const CloudMetadata& metadata) const {
+  return metadata.pool.empty() ? metadata.host == deps_.host : metadata.pool == pool();
 }
 
 Status CloudVolumes::catch_up() const {
-  if (!ground_.peers().shared()) return {};
-  TRY(ground_.catalog.catch_up());
-  return ground_.instances.refresh();
+  if (!deps_.peers().shared()) return {};
+  TRY(deps_.catalog.catch_up());
+  return deps_.instances.refresh();
 }
 
 void CloudVolumes::add_attachment(CloudVolume& volume,
                                   const std::vector<host::Attachment>& attachments) const {
   const volume::VolumeInfo& info = volume.info;
-  const CloudNote& note = volume.note;
-  auto kept = ground_.instances.reservation(info.id);
-  if (kept && ground_.instances.is_for_this_host(*kept)) kept.reset();
+  const CloudMetadata& metadata = volume.metadata;
+  auto kept = deps_.instances.reservation(info.id);
+  if (kept && deps_.instances.is_for_this_host(*kept)) kept.reset();
   const auto here = std::ranges::find(attachments, info.name, &host::Attachment::volume);
   // All servers say the same of a volume that they share.
-  const bool overruled = kept && info.in_cluster && ground_.instances.is_shared();
+  const bool overruled = kept && info.in_cluster && deps_.instances.is_shared();
   if (here != attachments.end() && here->volume_id == info.id && !overruled) {
     volume.attached = *here;
-    volume.attachment = {.instance = ground_.host_instance(),
-                         .device = note.device.empty() ? here->device : note.device,
-                         .since_ms = note.attached_ms != 0 ? note.attached_ms : info.created_ms,
-                         .read_only = here->read_only};
+    volume.attachment = {
+        .instance = deps_.host_instance(),
+        .device = metadata.device.empty() ? here->device : metadata.device,
+        .since_ms = metadata.attached_ms != 0 ? metadata.attached_ms : info.created_ms,
+        .read_only = here->read_only};
   } else if (kept) {
     volume.attachment = {.instance = kept->instance,
                          .device = kept->device,
@@ -80,73 +82,76 @@ void CloudVolumes::add_attachment(CloudVolume& volume,
   }
 }
 
-CloudVolume CloudVolumes::joined(volume::VolumeInfo info, const CloudNotes::All& notes,
+CloudVolume CloudVolumes::joined(volume::VolumeInfo info,
+                                 const CloudMetadataStore::All& all_metadata,
                                  const std::vector<host::Attachment>& attachments) const {
   CloudVolume out;
   out.id = cloud_id(kVolumePrefix, info.id);
-  if (const auto note = notes.find(out.id); note != notes.end()) out.note = *note->second;
-  out.note.id = out.id;
-  out.note.whole_id = info.id;
+  if (const auto metadata = all_metadata.find(out.id); metadata != all_metadata.end())
+    out.metadata = *metadata->second;
+  out.metadata.id = out.id;
+  out.metadata.whole_id = info.id;
   out.info = std::move(info);
   add_attachment(out, attachments);
-  if (ground_.state_delay.count() != 0) add_states(out);
+  if (deps_.state_delay.count() != 0) add_states(out);
   add_hydration(out);
-  if (out.note.copy) out.creating = out.note.copy->problem.empty();
+  if (out.metadata.copy) out.creating = out.metadata.copy->problem.empty();
   return out;
 }
 
 // A fast restore is `creating` until all data is fetched. A failed fetch is reported to the client.
 void CloudVolumes::add_hydration(CloudVolume& volume) const {
-  const auto absent = ground_.snapshots.hydrating();
+  const auto absent = deps_.snapshots.hydrating();
   const auto found = std::ranges::find(absent, volume.info.id, &snapshot::HydrationInfo::volume_id);
   if (found == absent.end()) return;
   if (found->error.empty()) {
-    volume.creating = volume.creating || volume.note.fast_ms != 0;
+    volume.creating = volume.creating || volume.metadata.fast_ms != 0;
   } else if (volume.info.health.ok()) {
     volume.info.health = {volume::Health::State::kImpaired, found->error};
   }
 }
 
 void CloudVolumes::add_states(CloudVolume& volume) const {
-  volume.creating = ground_.is_passing(volume.note.made_ms);
+  volume.creating = deps_.in_transition(volume.metadata.made_ms);
   if (volume.attachment) {
-    if (ground_.is_passing(volume.attachment->since_ms)) {
+    if (deps_.in_transition(volume.attachment->since_ms)) {
       volume.attachment->state = AttachmentState::kAttaching;
     }
-  } else if (const auto& ended = volume.note.ended; ended && ground_.is_passing(ended->until_ms)) {
+  } else if (const auto& ended = volume.metadata.ended;
+             ended && deps_.in_transition(ended->until_ms)) {
     volume.attachment = {ended->instance, ended->device, ended->since_ms,
                          AttachmentState::kDetaching};
   }
-  if (!volume.note.modification) return;
+  if (!volume.metadata.modification) return;
   // Each of the two states lasts for the state delay.
-  const int64_t changed = volume.note.modification->when_ms;
+  const int64_t changed = volume.metadata.modification->when_ms;
   constexpr unsigned kHalf = 50;
-  if (ground_.is_passing(changed)) {
+  if (deps_.in_transition(changed)) {
     volume.modification = ModificationState::kModifying;
-    volume.modified_percent = ground_.percent_past(changed) / 2;
-  } else if (ground_.is_passing(changed + ground_.state_delay.count())) {
+    volume.modified_percent = deps_.transition_percent(changed) / 2;
+  } else if (deps_.in_transition(changed + deps_.state_delay.count())) {
     volume.modification = ModificationState::kOptimizing;
     volume.modified_percent =
-        kHalf + ground_.percent_past(changed + ground_.state_delay.count()) / 2;
+        kHalf + deps_.transition_percent(changed + deps_.state_delay.count()) / 2;
   }
 }
 
 Result<std::vector<CloudVolume>> CloudVolumes::list(const std::string& account) {
-  TRY_ASSIGN(const CloudNotes::All notes, notes_.all());
+  TRY_ASSIGN(const CloudMetadataStore::All all_metadata, metadata_.all());
   TRY(catch_up());
   const std::vector<host::Attachment> attachments =
-      host::AttachmentStore(ground_.files, ground_.data).all();
+      host::AttachmentStore(deps_.files, deps_.data).all();
   std::vector<CloudVolume> out;
-  std::vector<volume::VolumeInfo> there = ground_.catalog.list();
-  for (const auto& [id, note] : notes) {
+  std::vector<volume::VolumeInfo> there = deps_.catalog.list();
+  for (const auto& [id, metadata] : all_metadata) {
     const bool planned =
-        note->copy && is_ours(*note) &&
-        std::ranges::find(there, note->whole_id, &volume::VolumeInfo::id) == there.end();
-    if (planned) there.push_back(planned_volume(*note));
+        metadata->copy && is_ours(*metadata) &&
+        std::ranges::find(there, metadata->whole_id, &volume::VolumeInfo::id) == there.end();
+    if (planned) there.push_back(planned_volume(*metadata));
   }
   for (volume::VolumeInfo& info : there) {
-    CloudVolume one = joined(std::move(info), notes, attachments);
-    if (ground_.owner_of(one.note) != account || !one.note.deleted_by.empty()) continue;
+    CloudVolume one = joined(std::move(info), all_metadata, attachments);
+    if (deps_.owner_of(one.metadata) != account || !one.metadata.deleted_by.empty()) continue;
     out.push_back(std::move(one));
   }
   std::ranges::sort(out, {}, &CloudVolume::id);
@@ -167,19 +172,19 @@ Status CloudVolumes::remove(const std::string& account, const std::string& id) {
     return cloud::error(cloud::kVolumeInUse, "Volume " + found.id + " is currently attached to " +
                                                  found.attachment->instance);
   }
-  if (found.note.copy) return mark_deleted(found);
+  if (found.metadata.copy) return mark_deleted(found);
   TRY_ASSIGN(const bool pending, snapshots_.resume_all(found.id));
-  if (pending || ground_.snapshots.is_making(found.info.id)) {
-    const Status unclaimed = ground_.volumes.check_unclaimed(found.info.name);
+  if (pending || deps_.snapshots.is_snapshotting(found.info.id)) {
+    const Status unclaimed = deps_.volumes.check_unclaimed(found.info.name);
     if (!unclaimed.ok()) return change_error(unclaimed.error());
     TRY(wait_for_clients(found));
     return mark_deleted(found);
   }
-  const Status removed = ground_.volumes.remove(found.info.name);
+  const Status removed = deps_.volumes.remove(found.info.name);
   if (!removed.ok() && removed.error().code == Code::kNotFound) return cloud::no_volume(found.id);
   if (!removed.ok()) return change_error(removed.error());
-  ground_.instances.handovers().forget(found.info.id);
-  const Status forgotten = notes_.remove(found.id);
+  deps_.instances.handovers().forget(found.info.id);
+  const Status forgotten = metadata_.remove(found.id);
   if (!forgotten.ok()) {
     log::warning("disks.note_left", {{"volume", found.id}, {"error", forgotten.error().message}});
   }
@@ -189,7 +194,7 @@ Status CloudVolumes::remove(const std::string& account, const std::string& id) {
 Result<CloudVolume> CloudVolumes::grow(const std::string& account, const std::string& id,
                                        uint64_t gib) {
   TRY_ASSIGN(const CloudVolume before, find(account, id));
-  const auto grown = ground_.volumes.resize(before.info.name, gib * kGiB);
+  const auto grown = deps_.volumes.resize(before.info.name, gib * kGiB);
   if (!grown.ok()) return change_error(grown.error());
   return find(account, id);
 }
@@ -198,9 +203,9 @@ Result<CloudVolume> CloudVolumes::provide(const std::string& account, const std:
                                           const volume::Provision& wanted) {
   TRY_ASSIGN(const CloudVolume before, find(account, id));
   const auto set =
-      ground_.catalog.set(before.info.name, {.profile = wanted.profile,
-                                             .iops = wanted.iops,
-                                             .bytes_per_second = wanted.bytes_per_second});
+      deps_.catalog.set(before.info.name, {.profile = wanted.profile,
+                                           .iops = wanted.iops,
+                                           .bytes_per_second = wanted.bytes_per_second});
   if (!set.ok()) return create_error(set.error());
   return find(account, id);
 }
@@ -212,40 +217,40 @@ Result<CloudVolume> CloudVolumes::modify(const std::string& account, const std::
     return cloud::error(cloud::kBeingModified,
                         "The volume " + before.id + " is being modified; wait until that is done.");
   }
-  if (before.note.copy) {
+  if (before.metadata.copy) {
     return cloud::error(cloud::kIncorrectState, before.id + " is not 'available'.");
   }
   const VolumeModification::Values old = type_values(before.info);
   const bool other_type = change.type && *change.type != old.type;
   const volume::Provision& given = before.info.provision;
-  VolumeTypeWish wish{.type = change.type.value_or(old.type), .gib = change.gib.value_or(old.gib)};
-  if (wish.gib < old.gib) {
+  VolumeTypeSpec spec{.type = change.type.value_or(old.type), .gib = change.gib.value_or(old.gib)};
+  if (spec.gib < old.gib) {
     return cloud::error(cloud::kValue,
                         "New size cannot be smaller than existing size. Specify a value greater "
                         "than or equal to the existing size.");
   }
-  wish.iops = change.iops;
-  wish.throughput = change.throughput;
-  if (!other_type && !wish.iops && given.iops != 0) wish.iops = given.iops;
-  if (!other_type && !wish.throughput && given.bytes_per_second != 0) {
-    wish.throughput = given.bytes_per_second / kMiB;
+  spec.iops = change.iops;
+  spec.throughput = change.throughput;
+  if (!other_type && !spec.iops && given.iops != 0) spec.iops = given.iops;
+  if (!other_type && !spec.throughput && given.bytes_per_second != 0) {
+    spec.throughput = given.bytes_per_second / kMiB;
   }
-  if (other_type) carry_speeds(before.info, wish);
+  if (other_type) inherit_performance(before.info, spec);
   const bool other_speed = change.type || change.iops || change.throughput;
   volume::Provision wanted = given;
   // A volume made outside this API may have limits that fit no type; it can still grow.
   if (other_speed || given.profile == old.type) {
-    TRY_ASSIGN(wanted, provision_of(wish));
+    TRY_ASSIGN(wanted, provision_of(spec));
   }
   // Not `old.gib`, which is rounded up: a volume of 1.5 GiB can grow to 2.
-  if (change.gib && wish.gib > before.info.size_bytes / kGiB) TRY(grow(account, id, wish.gib));
+  if (change.gib && spec.gib > before.info.size_bytes / kGiB) TRY(grow(account, id, spec.gib));
   if (other_speed) TRY(provide(account, id, wanted));
   TRY_ASSIGN(const CloudVolume after, find(account, id));
-  const auto note_it = [&](CloudNote& note) {
-    note.modification = VolumeModification{old, type_values(after.info), ground_.now_ms()};
+  const auto update_metadata = [&](CloudMetadata& metadata) {
+    metadata.modification = VolumeModification{old, type_values(after.info), deps_.now_ms()};
     return Status();
   };
-  TRY(notes_.change(before.id, before.note, note_it));
+  TRY(metadata_.change(before.id, before.metadata, update_metadata));
   return find(account, id);
 }
 

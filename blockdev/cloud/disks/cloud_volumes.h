@@ -13,11 +13,11 @@
 #include <string>
 #include <vector>
 
-#include "blockdev/cloud/disks/cloud_ground.h"
+#include "blockdev/cloud/disks/cloud_deps.h"
 #include "blockdev/cloud/disks/cloud_hosts.h"
-#include "blockdev/cloud/disks/cloud_notes.h"
+#include "blockdev/cloud/disks/cloud_metadata_store.h"
 #include "blockdev/cloud/disks/cloud_snapshots.h"
-#include "blockdev/cloud/disks/errands.h"
+#include "blockdev/cloud/disks/retry_queue.h"
 #include "blockdev/cloud/disks/volume_types.h"
 #include "blockdev/host/attachment.h"
 #include "common/base/mutex.h"
@@ -40,7 +40,7 @@ struct CloudAttachment {
 struct CloudVolume {
   std::string id;  // "vol-..."
   volume::VolumeInfo info;
-  CloudNote note;
+  CloudMetadata metadata;
   std::optional<host::Attachment> attached;  // to this host
   std::optional<CloudAttachment> attachment;
   bool creating = false;
@@ -55,26 +55,26 @@ struct CloudVolume {
   [[nodiscard]] std::string device() const { return attachment ? attachment->device : ""; }
 };
 
-struct CloudVolumeWish {
-  VolumeTypeWish type;  // without a size: the snapshot's
+struct CloudVolumeSpec {
+  VolumeTypeSpec type;  // without a size: the snapshot's
   TypeRules rules = provision_of;
   std::string snapshot;  // an id; empty: zeroes
-  EncryptionWish encryption = {};
+  EncryptionSpec encryption = {};
   CloudTags tags;
   std::string token;    // the same token gives the same volume; empty: none
   std::string request;  // digest of the request parameters
   std::string description = {};
   // As in CloudMetadata; also the name in `strata volume`, if it is free there. Empty: the id.
   std::string name = {};
-  std::string place = {};
-  std::string source_name = {};  // the client's name for the source
-  MayBeMade may_be_made = {};    // optional
-  std::string region = {};       // as in CloudMetadata
+  std::string scope = {};
+  std::string source_name = {};          // the client's name for the source
+  CreatePrecondition precondition = {};  // optional
+  std::string region = {};               // as in CloudMetadata
   std::string zone = {};
 };
 
 // How a volume is attached.
-struct AttachWish {
+struct AttachOptions {
   std::string device;         // the client's name for the device
   std::string link;           // what it is called in /dev/disk/by-id; empty: as EC2 calls it
   std::string instance = {};  // empty: this host, which the others are about
@@ -97,25 +97,25 @@ struct VolumeChange {
 class CloudVolumes {
  public:
   // The snapshots outlive this.
-  CloudVolumes(const CloudGround& ground, CloudSnapshots& snapshots);
+  CloudVolumes(const CloudDeps& deps, CloudSnapshots& snapshots);
 
   // Resumes the deletions and copies that the last stop interrupted. Does not wait.
   void start();
   // Call it before the services in CloudDeps stop.
   void stop();
   // Gives up those deletions and copies: all volumes are about to be removed.
-  void end_errands() { errands_.clear(); }
+  void cancel_deferred_work() { retries_.clear(); }
 
   // Sorted by id.
   [[nodiscard]] Result<std::vector<CloudVolume>> list(const std::string& account);
   [[nodiscard]] Result<CloudVolume> find(const std::string& account, const std::string& id);
 
   // On Ceph, a volume from a large snapshot is `creating` until all its data is copied.
-  [[nodiscard]] Result<CloudVolume> create(const std::string& account, const CloudVolumeWish& wish);
+  [[nodiscard]] Result<CloudVolume> create(const std::string& account, const CloudVolumeSpec& spec);
   // A new volume with what the source holds now. It is `creating` until the data is stored, for
   // which this waits up to `patience`. Without a size: the source's.
   [[nodiscard]] Result<CloudVolume> copy(const std::string& account, const std::string& source_id,
-                                         const CloudVolumeWish& wish,
+                                         const CloudVolumeSpec& spec,
                                          std::chrono::seconds patience);
   // A volume that a snapshot still reads disappears for clients at once, and is removed later.
   [[nodiscard]] Status remove(const std::string& account, const std::string& id);
@@ -131,7 +131,7 @@ class CloudVolumes {
   // Attaches the volume to a server's host by any available method, or reserves it for another
   // machine, which then connects by itself.
   [[nodiscard]] Result<CloudVolume> attach(const std::string& account, const std::string& id,
-                                           const AttachWish& wish);
+                                           const AttachOptions& spec);
   // device: as EC2 names them, "/dev/sdf".
   [[nodiscard]] Result<CloudVolume> attach(const std::string& account, const std::string& id,
                                            const std::string& device,
@@ -141,18 +141,18 @@ class CloudVolumes {
   [[nodiscard]] Result<CloudVolume> detach(const std::string& account, const std::string& id,
                                            bool force = false);
   [[nodiscard]] Status edit(const std::string& account, const std::string& id,
-                            const std::function<Status(CloudNote& note)>& change);
+                            const std::function<Status(CloudMetadata& metadata)>& change);
   // Every volume that is a block device of this host, whoever attached it. Fails as detach() does.
-  [[nodiscard]] Status detach_all_here() EXCLUDES(attaching_);
+  [[nodiscard]] Status detach_all_local() EXCLUDES(attaching_);
 
  private:
   using Lock = std::unique_ptr<worker::PeerLock>;
   // The locks on a request's token and name, or the volume that the request has already created.
-  struct Turn {
+  struct CreationLocks {
     Lock token;
     Lock name;
     std::optional<CloudVolume> made;
-    std::optional<CloudNote> left;  // by an attempt with the same token that made none
+    std::optional<CloudMetadata> left;  // by an attempt with the same token that made none
   };
 
   [[nodiscard]] Result<Lock> lock_use(const std::string& id) const;
@@ -160,10 +160,11 @@ class CloudVolumes {
   // Where new volumes are made; empty: in the data folder.
   [[nodiscard]] std::string pool() const;
   // Whether the volume is accessible to this server.
-  [[nodiscard]] bool is_ours(const CloudNote& note) const;
+  [[nodiscard]] bool is_ours(const CloudMetadata& metadata) const;
   // Loads the peers' changes.
   [[nodiscard]] Status catch_up() const;
-  [[nodiscard]] CloudVolume joined(volume::VolumeInfo info, const CloudNotes::All& notes,
+  [[nodiscard]] CloudVolume joined(volume::VolumeInfo info,
+                                   const CloudMetadataStore::All& all_metadata,
                                    const std::vector<host::Attachment>& attachments) const;
   void add_attachment(CloudVolume& volume, const std::vector<host::Attachment>& attachments) const;
   void add_hydration(CloudVolume& volume) const;
@@ -171,65 +172,70 @@ class CloudVolumes {
   void add_states(CloudVolume& volume) const;
 
   // cloud_creation.cc
-  [[nodiscard]] Result<Turn> take_turn(const std::string& account, const CloudVolumeWish& wish);
+  [[nodiscard]] Result<CreationLocks> lock_for_creation(const std::string& account,
+                                                        const CloudVolumeSpec& spec);
   // An error if the volume is in the data folder of a live peer.
-  [[nodiscard]] Status check_not_elsewhere(const CloudNote& note) const;
-  [[nodiscard]] CloudNote new_note(const std::string& account, const CloudVolumeWish& wish,
-                                   const std::optional<CloudNote>& same) const;
+  [[nodiscard]] Status check_not_elsewhere(const CloudMetadata& metadata) const;
+  [[nodiscard]] CloudMetadata new_metadata(const std::string& account, const CloudVolumeSpec& spec,
+                                           const std::optional<CloudMetadata>& same) const;
   // Finds a usable source snapshot, and derives the volume's size from it.
   [[nodiscard]] Result<CloudSnapshot> find_source(const std::string& account, const std::string& id,
-                                                  VolumeTypeWish& type);
+                                                  VolumeTypeSpec& type);
   // Removes the records of volumes that `strata volume delete` has deleted.
-  void forget_gone(const CloudNotes::All& notes);
-  [[nodiscard]] Result<volume::VolumeInfo> make(const CloudNote& note, uint64_t gib,
+  void forget_gone(const CloudMetadataStore::All& all_metadata);
+  [[nodiscard]] Result<volume::VolumeInfo> make(const CloudMetadata& metadata, uint64_t gib,
                                                 const volume::Provision& provision,
                                                 const std::optional<CloudSnapshot>& from,
                                                 const CloudEncryption::DataKey& data_key);
-  [[nodiscard]] Status create_in_pool(CloudNote note, const std::optional<CloudSnapshot>& from);
+  [[nodiscard]] Status create_in_pool(CloudMetadata metadata,
+                                      const std::optional<CloudSnapshot>& from);
 
   // cloud_attach.cc
   [[nodiscard]] Status attach_now(const std::string& account, const std::string& id,
-                                  const AttachWish& wish) EXCLUDES(attaching_);
-  [[nodiscard]] Status attach_here(const CloudVolume& volume, const AttachWish& wish);
+                                  const AttachOptions& spec) EXCLUDES(attaching_);
+  [[nodiscard]] Status attach_local(const CloudVolume& volume, const AttachOptions& spec);
   [[nodiscard]] Status detach_now(const CloudVolume& volume, bool force) EXCLUDES(attaching_);
-  [[nodiscard]] Status reserve(const CloudVolume& volume, const AttachWish& wish);
-  [[nodiscard]] Status keep_for(const CloudVolume& volume, const AttachWish& wish);
+  [[nodiscard]] Status reserve(const CloudVolume& volume, const AttachOptions& spec);
+  [[nodiscard]] Status keep_for(const CloudVolume& volume, const AttachOptions& spec);
   [[nodiscard]] Status release(const CloudVolume& volume, bool force);
   // VolumeInUse if clients remain on any server. closing: close this server's connections.
   [[nodiscard]] Status wait_for_clients(const CloudVolume& volume, bool closing = false) const;
   // Closes the connections at all servers, and waits for them.
   [[nodiscard]] Status end_clients(const CloudVolume& volume) const;
-  [[nodiscard]] Status carry_out(const exports::HostOrder& order);
+  [[nodiscard]] Status execute_order(const exports::HostOrder& order);
   // Publishes this host's attachments, however they were made, in the shared list.
   [[nodiscard]] Status list_attachments() EXCLUDES(attaching_);
 
-  // Deferred work: cloud_errands.cc
-  static void plan(CloudNote& note, uint64_t gib, const volume::Provision& provision,
+  // Deferred work: cloud_deferred_work.cc
+  static void plan(CloudMetadata& metadata, uint64_t gib, const volume::Provision& provision,
                    const CloudEncryption::DataKey& new_key, const std::string& old_key);
-  [[nodiscard]] static volume::VolumeInfo planned_volume(const CloudNote& note);
-  [[nodiscard]] Result<CloudNote> plan_copy(const std::string& account, const CloudVolume& source,
-                                            const CloudVolumeWish& wish);
+  [[nodiscard]] static volume::VolumeInfo planned_volume(const CloudMetadata& metadata);
+  [[nodiscard]] Result<CloudMetadata> plan_copy(const std::string& account,
+                                                const CloudVolume& source,
+                                                const CloudVolumeSpec& spec);
   // Gives the planned volume its private source snapshot.
-  [[nodiscard]] Status hand_over(const CloudNote& note, const Result<CloudSnapshot>& snapshot);
+  [[nodiscard]] Status hand_over(const CloudMetadata& metadata,
+                                 const Result<CloudSnapshot>& snapshot);
   [[nodiscard]] Status mark_deleted(const CloudVolume& volume);
   // These five return whether the work is done.
-  [[nodiscard]] Result<bool> attempt(const std::string& errand);
-  [[nodiscard]] Result<bool> survey();
-  [[nodiscard]] Result<bool> finish_removal(const CloudNote& note);
-  [[nodiscard]] Result<bool> finish_copy(const CloudNote& note, const worker::PeerLock& work);
-  [[nodiscard]] Result<bool> make_planned(const CloudNote& note);
-  [[nodiscard]] Status end_plan(const CloudNote& note, const Status& made);
-  [[nodiscard]] Status drop_snapshot_for(const CloudNote& note);
+  [[nodiscard]] Result<bool> attempt(const std::string& item);
+  [[nodiscard]] Result<bool> scan_for_work();
+  [[nodiscard]] Result<bool> finish_removal(const CloudMetadata& metadata);
+  [[nodiscard]] Result<bool> finish_copy(const CloudMetadata& metadata,
+                                         const worker::PeerLock& work);
+  [[nodiscard]] Result<bool> make_planned(const CloudMetadata& metadata);
+  [[nodiscard]] Status end_plan(const CloudMetadata& metadata, const Status& made);
+  [[nodiscard]] Status drop_snapshot_for(const CloudMetadata& metadata);
   // The volume's name in `strata volume`; empty if it does not exist.
-  [[nodiscard]] std::string name_here(const CloudNote& note) const;
+  [[nodiscard]] std::string local_name(const CloudMetadata& metadata) const;
 
-  const CloudGround ground_;
+  const CloudDeps deps_;
   CloudSnapshots& snapshots_;
-  CloudNotes notes_;
-  Mutex attaching_;         // to this host; after the volume's use
-  SteadyTime next_survey_;  // used only by the thread in scan_for_work()
-  CloudHosts hosts_;        // the last two, for their threads use the others
-  Errands errands_;         // by volume id
+  CloudMetadataStore metadata_;
+  Mutex attaching_;       // to this host; after the volume's use
+  SteadyTime next_scan_;  // used only by the thread in scan_for_work()
+  CloudHosts hosts_;      // the last two, for their threads use the others
+  RetryQueue retries_;    // by volume id
 };
 
 }  // namespace strata::cloud

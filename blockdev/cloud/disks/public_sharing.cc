@@ -13,11 +13,11 @@ constexpr std::array<std::string_view, 3> kSharingWords = {"allowed", "no more",
 
 }  // namespace
 
-PublicSharing PublicSharings::of(const std::string& account) const {
+PublicSharing PublicSharingStore::of(const std::string& account) const {
   const auto repository = repository_();
   if (!repository.ok()) return PublicSharing::kBlocked;
   const auto text =
-      (*repository)->store().place().get(std::string(kSharingPrefix) + account, kSharingBytesMax);
+      (*repository)->store().backend().get(std::string(kSharingPrefix) + account, kSharingBytesMax);
   if (!text.ok()) {
     return text.error().code == Code::kNotFound ? PublicSharing::kAllowed : PublicSharing::kBlocked;
   }
@@ -26,11 +26,11 @@ PublicSharing PublicSharings::of(const std::string& account) const {
                                      : static_cast<PublicSharing>(word - kSharingWords.begin());
 }
 
-Status PublicSharings::set(const std::string& account, PublicSharing sharing) {
+Status PublicSharingStore::set(const std::string& account, PublicSharing sharing) {
   TRY_ASSIGN(snapshot::Repository * repository, repository_());
   const std::string_view word = kSharingWords.at(static_cast<size_t>(sharing));
-  return repository->store().place().put(std::string(kSharingPrefix) + account, as_bytes(word),
-                                         false);
+  return repository->store().backend().put(std::string(kSharingPrefix) + account, as_bytes(word),
+                                           false);
 }
 
 }  // namespace strata::cloud

@@ -13,14 +13,14 @@ namespace strata::cloud {
 
 enum class PublicSharing : uint8_t {
   kAllowed,
-  kNoMore,   // snapshots that are already public stay public
-  kBlocked,  // no snapshot is public
+  kBlockNew,  // snapshots that are already public stay public
+  kBlocked,   // no snapshot is public
 };
 
-class PublicSharings {
+class PublicSharingStore {
  public:
   using FindRepository = std::function<Result<snapshot::Repository*>()>;
-  explicit PublicSharings(FindRepository repository) : repository_(std::move(repository)) {}
+  explicit PublicSharingStore(FindRepository repository) : repository_(std::move(repository)) {}
 
   // kBlocked while it cannot be read.
   [[nodiscard]] PublicSharing of(const std::string& account) const;

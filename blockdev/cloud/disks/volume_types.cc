@@ -53,41 +53,41 @@ constexpr uint64_t kThroughputMin = 125;
 constexpr uint64_t kThroughputMax = 2000;
 constexpr uint64_t kIopsPerThroughput = 4;
 
-Status check_iops(const VolumeType& type, const VolumeTypeWish& wish) {
-  if (!wish.iops) {
+Status check_iops(const VolumeType& type, const VolumeTypeSpec& spec) {
+  if (!spec.iops) {
     if (!type.iops_needed) return {};
     return cloud::error(cloud::kMissing,
-                        "The parameter iops must be specified for " + wish.type + " volumes.");
+                        "The parameter iops must be specified for " + spec.type + " volumes.");
   }
   if (type.iops_max == 0) {
     return cloud::error(cloud::kCombination,
-                        "The parameter iops is not supported for " + wish.type + " volumes.");
+                        "The parameter iops is not supported for " + spec.type + " volumes.");
   }
-  if (*wish.iops < type.iops_min || *wish.iops > type.iops_max) {
+  if (*spec.iops < type.iops_min || *spec.iops > type.iops_max) {
     return cloud::error(cloud::kValue,
                         fmt::format("Volume iops of {} is not valid for {}: from {} to {}.",
-                                    *wish.iops, wish.type, type.iops_min, type.iops_max));
+                                    *spec.iops, spec.type, type.iops_min, type.iops_max));
   }
   // The type's baseline IOPS are allowed at any size.
-  if (*wish.iops > type.iops_per_gib * wish.gib && *wish.iops != kGp3IopsUsual) {
+  if (*spec.iops > type.iops_per_gib * spec.gib && *spec.iops != kGp3IopsUsual) {
     return cloud::error(cloud::kCombination,
                         fmt::format("Iops to volume size ratio of {} is too high; maximum is {}.",
-                                    *wish.iops / wish.gib, type.iops_per_gib));
+                                    *spec.iops / spec.gib, type.iops_per_gib));
   }
   return {};
 }
 
-Status check_throughput(const VolumeType& type, const VolumeTypeWish& wish) {
-  if (!wish.throughput) return {};
+Status check_throughput(const VolumeType& type, const VolumeTypeSpec& spec) {
+  if (!spec.throughput) return {};
   if (!type.throughput) {
     return cloud::error(cloud::kCombination,
-                        "The parameter throughput is not supported for " + wish.type + " volumes.");
+                        "The parameter throughput is not supported for " + spec.type + " volumes.");
   }
-  if (*wish.throughput < kThroughputMin || *wish.throughput > kThroughputMax) {
+  if (*spec.throughput < kThroughputMin || *spec.throughput > kThroughputMax) {
     return cloud::error(cloud::kValue, fmt::format("Throughput is from {} to {} MiB/s.",
                                                    kThroughputMin, kThroughputMax));
   }
-  if (*wish.throughput * kIopsPerThroughput <= wish.iops.value_or(kGp3IopsUsual)) return {};
+  if (*spec.throughput * kIopsPerThroughput <= spec.iops.value_or(kGp3IopsUsual)) return {};
   return cloud::error(cloud::kCombination,
                       "Throughput (MiB/s) to iops ratio is too high; maximum is 0.25 MiB/s per "
                       "iops.");
@@ -95,37 +95,37 @@ Status check_throughput(const VolumeType& type, const VolumeTypeWish& wish) {
 
 }  // namespace
 
-Result<volume::Provision> provision_of(const VolumeTypeWish& wish) {
-  const auto* const type = std::ranges::find(kVolumeTypes, wish.type, &VolumeType::name);
+Result<volume::Provision> provision_of(const VolumeTypeSpec& spec) {
+  const auto* const type = std::ranges::find(kVolumeTypes, spec.type, &VolumeType::name);
   if (type == kVolumeTypes.end()) {
-    return cloud::error(cloud::kValue, "Value (" + wish.type.substr(0, 64) +
+    return cloud::error(cloud::kValue, "Value (" + spec.type.substr(0, 64) +
                                            ") for parameter volumeType is invalid.");
   }
-  if (wish.gib < type->gib_min || wish.gib > type->gib_max) {
+  if (spec.gib < type->gib_min || spec.gib > type->gib_max) {
     return cloud::error(cloud::kValue,
                         fmt::format("Volume of {}GiB is too {} for volume type {}; {} is {}GiB.",
-                                    wish.gib, wish.gib < type->gib_min ? "small" : "large",
-                                    wish.type, wish.gib < type->gib_min ? "minimum" : "maximum",
-                                    wish.gib < type->gib_min ? type->gib_min : type->gib_max));
+                                    spec.gib, spec.gib < type->gib_min ? "small" : "large",
+                                    spec.type, spec.gib < type->gib_min ? "minimum" : "maximum",
+                                    spec.gib < type->gib_min ? type->gib_min : type->gib_max));
   }
-  TRY(check_iops(*type, wish));
-  TRY(check_throughput(*type, wish));
-  volume::Provision out{.profile = wish.type,
-                        .iops = wish.iops.value_or(0),
-                        .bytes_per_second = wish.throughput.value_or(0) * kMiB};
+  TRY(check_iops(*type, spec));
+  TRY(check_throughput(*type, spec));
+  volume::Provision out{.profile = spec.type,
+                        .iops = spec.iops.value_or(0),
+                        .bytes_per_second = spec.throughput.value_or(0) * kMiB};
   if (const Status good = volume::check_provision(out); !good.ok()) {
     return cloud::error(cloud::kValue, good.error().message);
   }
   return out;
 }
 
-void carry_speeds(const volume::VolumeInfo& before, VolumeTypeWish& wish) {
-  if (before.provision.profile == "gp2" && wish.type == "gp3") {
+void inherit_performance(const volume::VolumeInfo& before, VolumeTypeSpec& spec) {
+  if (before.provision.profile == "gp2" && spec.type == "gp3") {
     const layers::RateSettings& rate = before.limits.rate;
-    if (!wish.iops) wish.iops = std::max(rate.iops.per_second, kGp3IopsUsual);
-    if (!wish.throughput) wish.throughput = std::max(rate.bytes.per_second / kMiB, kThroughputMin);
-  } else if (!wish.iops && (wish.type == "io1" || wish.type == "io2")) {
-    wish.iops = kGp3IopsUsual;
+    if (!spec.iops) spec.iops = std::max(rate.iops.per_second, kGp3IopsUsual);
+    if (!spec.throughput) spec.throughput = std::max(rate.bytes.per_second / kMiB, kThroughputMin);
+  } else if (!spec.iops && (spec.type == "io1" || spec.type == "io2")) {
+    spec.iops = kGp3IopsUsual;
   }
 }
 

@@ -9,28 +9,28 @@
 #include <string>
 #include <string_view>
 
-#include "blockdev/cloud/disks/cloud_note.h"
+#include "blockdev/cloud/disks/cloud_metadata.h"
 #include "blockdev/volume/catalog.h"
 
 namespace strata::cloud {
 
-inline constexpr std::string_view kUsualVolumeType = "gp2";
+inline constexpr std::string_view kDefaultVolumeType = "gp2";
 
-struct VolumeTypeWish {
-  std::string type = std::string(kUsualVolumeType);
+struct VolumeTypeSpec {
+  std::string type = std::string(kDefaultVolumeType);
   uint64_t gib = 0;
   std::optional<uint64_t> iops = {};
   std::optional<uint64_t> throughput = {};  // MiB a second
 };
 
 // The limits that a volume of that type gets. Errors have EC2's codes.
-[[nodiscard]] Result<volume::Provision> provision_of(const VolumeTypeWish& wish);
+[[nodiscard]] Result<volume::Provision> provision_of(const VolumeTypeSpec& spec);
 // Other clouds have other types.
-using TypeRules = Result<volume::Provision> (*)(const VolumeTypeWish& wish);
+using TypeRules = Result<volume::Provision> (*)(const VolumeTypeSpec& spec);
 
 // Fills in the IOPS and throughput that a change of type omits. A gp2 that becomes a gp3 keeps its
 // own if they exceed gp3's; otherwise types with provisioned IOPS get 3,000.
-void carry_speeds(const volume::VolumeInfo& before, VolumeTypeWish& wish);
+void inherit_performance(const volume::VolumeInfo& before, VolumeTypeSpec& spec);
 
 // A size in GiB, rounded up.
 [[nodiscard]] constexpr uint64_t gib_of(uint64_t size_bytes) noexcept {

@@ -11,22 +11,22 @@ namespace {
 
 constexpr std::string_view kValidation = "ValidationException";
 
-struct EbsWord {
+struct EbsErrorMapping {
   std::string_view given;  // the reason of an error
   int status;
   std::string_view type;
   std::string_view reason;
 };
-constexpr EbsWord kEbsWords[] = {
+constexpr EbsErrorMapping kEbsErrorMappings[] = {
     {cloud::kNoSnapshot, 404, "ResourceNotFoundException", "SNAPSHOT_NOT_FOUND"},
-    {cloud::kOtherParameters, 409, "ConflictException", ""},
+    {cloud::kIdempotencyMismatch, 409, "ConflictException", ""},
     {cloud::kDenied, 403, "AccessDeniedException", "UNAUTHORIZED_ACCOUNT"},
-    {cloud::kKeyAway, 403, "AccessDeniedException", "DEPENDENCY_ACCESS_DENIED"},
+    {cloud::kKeyUnavailable, 403, "AccessDeniedException", "DEPENDENCY_ACCESS_DENIED"},
     {cloud::kSnapshotLimit, 400, "ConcurrentLimitExceededException", ""},
     {cloud::kIncorrectState, 400, kValidation, ebs::kSnapshotId},
     {cloud::kTagLimit, 400, kValidation, ebs::kTag},
     {cloud::kValue, 400, kValidation, ebs::kValue},
-    {snapshot::kUploadDiffers, 400, kValidation, ebs::kValue},
+    {snapshot::kUploadMismatch, 400, kValidation, ebs::kValue},
     {ebs::kNoOperation, 404, ebs::kNoOperation, ""},
     {"InvalidAccessKeyId", 403, "UnrecognizedClientException", ""},
     {"InvalidToken", 403, "UnrecognizedClientException", ""},
@@ -45,9 +45,11 @@ Error ebs_error(std::string_view reason, std::string text) {
   return {Code::kInvalidArgument, reason, std::move(text)};
 }
 
-front::WireError ebs_failure(const Error& error) {
-  const auto* const word = std::ranges::find(kEbsWords, error.reason, &EbsWord::given);
-  if (word != std::end(kEbsWords)) return {word->status, word->type, error.message, word->reason};
+front::ApiError map_ebs_error(const Error& error) {
+  const auto* const word =
+      std::ranges::find(kEbsErrorMappings, error.reason, &EbsErrorMapping::given);
+  if (word != std::end(kEbsErrorMappings))
+    return {word->status, word->type, error.message, word->reason};
   if (is_ebs_reason(error.reason)) return {400, kValidation, error.message, error.reason};
   switch (error.code) {
     case Code::kInvalidArgument:

@@ -72,16 +72,16 @@ Result<uint32_t> EbsCall::block_index() const {
 
 Status EbsCall::allow(std::string_view action, const CloudSnapshot* about,
                       const CloudTags* new_tags) const {
-  CloudFacts facts;
-  facts.tags = about == nullptr ? nullptr : &about->note.tags;
-  facts.new_tags = new_tags;
+  ConditionKeys info;
+  info.tags = about == nullptr ? nullptr : &about->metadata.tags;
+  info.new_tags = new_tags;
   if (about != nullptr) {
-    facts.values.emplace("ebs:volumesize", std::to_string(gib_of(about->size_bytes)));
-    facts.values.emplace("ebs:description", about->note.description);
+    info.values.emplace("ebs:volumesize", std::to_string(gib_of(about->size_bytes)));
+    info.values.emplace("ebs:description", about->metadata.description);
   }
   const std::string arn = cloud_arn(connection.region, account(), "snapshot",
                                     about == nullptr ? std::string() : about->id);
-  return check_cloud_access(caller, connection, action, arn, facts);
+  return check_cloud_access(caller, connection, action, arn, info);
 }
 
 }  // namespace strata::cloud

@@ -14,8 +14,8 @@
 #include "common/access/caller.h"
 #include "common/access/global_context.h"
 #include "common/base/buffer_pool.h"
-#include "common/front/answer.h"
 #include "common/front/parameters.h"
+#include "common/front/response.h"
 
 namespace strata::cloud {
 
@@ -24,7 +24,7 @@ struct EbsCall {
   const http::RequestHead& head;
   const std::string& body;
   const access::Caller& caller;
-  const access::RequestFacts& connection;
+  const access::RequestInfo& connection;
   CloudSnapshots& snapshots;
   BufferPool& blocks;      // buffers for responses that carry a block
   std::string snapshot{};  // from the path; may be empty
@@ -32,7 +32,7 @@ struct EbsCall {
   front::Parameters query{};
 
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
-  [[nodiscard]] int64_t now_seconds() const { return snapshots.ground().now_ms() / 1000; }
+  [[nodiscard]] int64_t now_seconds() const { return snapshots.deps().now_ms() / 1000; }
   // A numeric query parameter; INVALID_PARAMETER_VALUE if it is malformed.
   [[nodiscard]] Result<std::optional<uint64_t>> number(std::string_view name) const;
   // The block index in the path.
@@ -46,24 +46,24 @@ struct EbsOperation {
   std::string_view name;
   std::string_view method;
   std::string_view path;  // "{}": the snapshot, "{#}": the block
-  Result<front::Answer> (*run)(const EbsCall& call) = nullptr;
+  Result<front::Response> (*run)(const EbsCall& call) = nullptr;
 };
 
 [[nodiscard]] std::span<const EbsOperation> ebs_operations() noexcept;
 // Routes the request and stores its path parameters in the call. Null if no operation matches.
 [[nodiscard]] const EbsOperation* find_ebs_operation(EbsCall& call);
 
-[[nodiscard]] inline front::Answer ebs_answer(int status, std::string json) {
-  return front::text_answer(status, "application/json", std::move(json));
+[[nodiscard]] inline front::Response ebs_response(int status, std::string json) {
+  return front::text_response(status, "application/json", std::move(json));
 }
 
 // read_calls.cc
-[[nodiscard]] Result<front::Answer> list_snapshot_blocks(const EbsCall& call);
-[[nodiscard]] Result<front::Answer> list_changed_blocks(const EbsCall& call);
-[[nodiscard]] Result<front::Answer> get_snapshot_block(const EbsCall& call);
+[[nodiscard]] Result<front::Response> list_snapshot_blocks(const EbsCall& call);
+[[nodiscard]] Result<front::Response> list_changed_blocks(const EbsCall& call);
+[[nodiscard]] Result<front::Response> get_snapshot_block(const EbsCall& call);
 // write_calls.cc
-[[nodiscard]] Result<front::Answer> start_snapshot(const EbsCall& call);
-[[nodiscard]] Result<front::Answer> put_snapshot_block(const EbsCall& call);
-[[nodiscard]] Result<front::Answer> complete_snapshot(const EbsCall& call);
+[[nodiscard]] Result<front::Response> start_snapshot(const EbsCall& call);
+[[nodiscard]] Result<front::Response> put_snapshot_block(const EbsCall& call);
+[[nodiscard]] Result<front::Response> complete_snapshot(const EbsCall& call);
 
 }  // namespace strata::cloud

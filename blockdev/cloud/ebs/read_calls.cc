@@ -79,7 +79,7 @@ std::vector<uint32_t> changed_blocks(const chunks::Manifest& first, const chunks
 
 }  // namespace
 
-Result<front::Answer> list_snapshot_blocks(const EbsCall& call) {
+Result<front::Response> list_snapshot_blocks(const EbsCall& call) {
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot));
   TRY(call.allow("ebs:ListSnapshotBlocks", &open->snapshot));
   const std::string listing = "blocks " + open->snapshot.id;
@@ -93,10 +93,10 @@ Result<front::Answer> list_snapshot_blocks(const EbsCall& call) {
                         at->index, block_token(at->id, expires));
   }
   const auto next = at == chunks.end() ? std::nullopt : std::optional(at->index);
-  return ebs_answer(200, body + listing_end(*open, expires, listing, next));
+  return ebs_response(200, body + listing_end(*open, expires, listing, next));
 }
 
-Result<front::Answer> list_changed_blocks(const EbsCall& call) {
+Result<front::Response> list_changed_blocks(const EbsCall& call) {
   TRY_ASSIGN(const auto second, call.snapshots.open(call.account(), call.snapshot));
   TRY(call.allow("ebs:ListChangedBlocks", &second->snapshot));
   const std::string first_id(call.query.get("firstSnapshotId"));
@@ -135,10 +135,10 @@ Result<front::Answer> list_changed_blocks(const EbsCall& call) {
     }
     body += "}";
   }
-  return ebs_answer(200, body + listing_end(*second, expires, listing, next));
+  return ebs_response(200, body + listing_end(*second, expires, listing, next));
 }
 
-Result<front::Answer> get_snapshot_block(const EbsCall& call) {
+Result<front::Response> get_snapshot_block(const EbsCall& call) {
   TRY_ASSIGN(const uint32_t index, call.block_index());
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot));
   TRY(call.allow("ebs:GetSnapshotBlock", &open->snapshot));
@@ -152,13 +152,13 @@ Result<front::Answer> get_snapshot_block(const EbsCall& call) {
     TRY(call.snapshots.find(call.account(), open->snapshot.id));
     return Error(Code::kCorrupt, sha256.error().message);
   }
-  front::Answer out;
+  front::Response out;
   out.length = block.bytes().size();
   out.stream = std::make_unique<BlockSource>(std::move(block));
-  out.head.fields.add("content-type", "application/octet-stream");
-  out.head.fields.add("x-amz-data-length", std::to_string(chunks::kChunkBytes));
-  out.head.fields.add("x-amz-checksum", codec::to_base64(as_text(sha256->hash)));
-  out.head.fields.add("x-amz-checksum-algorithm", "SHA256");
+  out.head.headers.add("content-type", "application/octet-stream");
+  out.head.headers.add("x-amz-data-length", std::to_string(chunks::kChunkBytes));
+  out.head.headers.add("x-amz-checksum", codec::to_base64(as_text(sha256->hash)));
+  out.head.headers.add("x-amz-checksum-algorithm", "SHA256");
   return out;
 }
 

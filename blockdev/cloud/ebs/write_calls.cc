@@ -28,12 +28,12 @@ constexpr std::string_view kStartMembers[] = {"VolumeSize",  "ParentSnapshotId",
                                               "Description", "ClientToken",      "Timeout",
                                               "Encrypted",   "KmsKeyArn"};
 
-struct StartWish {
+struct StartSpec {
   uint64_t gib = 0;
   uint64_t patience = kPatienceUsual;
   std::string parent;
-  EncryptionWish encryption;
-  SnapshotWish snapshot;
+  EncryptionSpec encryption;
+  SnapshotSpec snapshot;
 };
 
 Result<std::string> text_member(const json& object, const char* name, size_t most = kEbsTextMax) {
@@ -63,8 +63,8 @@ Result<CloudTags> tags_member(const json& object) {
   return out;
 }
 
-Result<EncryptionWish> encryption_members(const json& object) {
-  EncryptionWish out;
+Result<EncryptionSpec> encryption_members(const json& object) {
+  EncryptionSpec out;
   if (object.contains("Encrypted") && !object["Encrypted"].is_null()) {
     const Result<bool> encrypted = codec::json_flag(object, "Encrypted");
     if (!encrypted.ok()) return ebs_error(ebs::kValue, "Encrypted is true or false.");
@@ -75,25 +75,25 @@ Result<EncryptionWish> encryption_members(const json& object) {
 }
 
 // A snapshot inherits its parent's encryption; without one, the request or the account decides.
-Result<CloudEncryption::DataKey> new_data_key(const EbsCall& call, const StartWish& wish) {
+Result<CloudEncryption::DataKey> new_data_key(const EbsCall& call, const StartSpec& spec) {
   CloudEncryption& encryption = call.snapshots.encryption();
-  const EncryptionWish& asked = wish.encryption;
+  const EncryptionSpec& asked = spec.encryption;
   if (!asked.key.empty() && !asked.encrypted.value_or(false)) {
     return ebs_error(ebs::kValue, "KmsKeyArn is for a snapshot with Encrypted.");
   }
-  if (wish.parent.empty() && asked.encrypted != false) {
+  if (spec.parent.empty() && asked.encrypted != false) {
     auto decided = encryption.decide(call.account(), asked, "");
     if (decided.ok() || decided.error().code != Code::kInvalidArgument) return decided;
     return ebs_error(ebs::kValue, decided.error().message);
   }
-  if (asked.encrypted && !wish.parent.empty()) {
+  if (asked.encrypted && !spec.parent.empty()) {
     return ebs_error(ebs::kValue,
                      "Encrypted is not for a snapshot with a parent, which it is encrypted as.");
   }
   TRY_ASSIGN(const EncryptionDefaults set, encryption.defaults(call.account()));
   if (!set.encrypted) return CloudEncryption::DataKey();
-  if (!wish.parent.empty()) {
-    TRY_ASSIGN(const CloudSnapshot parent, call.snapshots.find(call.account(), wish.parent));
+  if (!spec.parent.empty()) {
+    TRY_ASSIGN(const CloudSnapshot parent, call.snapshots.find(call.account(), spec.parent));
     if (!parent.key.empty()) return CloudEncryption::DataKey();
   }
   return ebs_error(ebs::kValue,
@@ -101,7 +101,7 @@ Result<CloudEncryption::DataKey> new_data_key(const EbsCall& call, const StartWi
                    "started. Encrypt its parent by copying it.");
 }
 
-Result<StartWish> read_start(const std::string& body) {
+Result<StartSpec> read_start(const std::string& body) {
   // The parsed JSON must fit into the memory reserved for a block.
   constexpr codec::JsonLimits kLimits{.bytes_max = codec::kJsonRequestBytesMax,
                                       .depth_max = codec::kJsonDepthMax,
@@ -115,7 +115,7 @@ Result<StartWish> read_start(const std::string& body) {
     if (std::ranges::find(kStartMembers, name) != std::end(kStartMembers)) continue;
     return ebs_error(ebs::kValue, name.substr(0, 64) + " is not served here.");
   }
-  StartWish out;
+  StartSpec out;
   TRY_ASSIGN(out.encryption, encryption_members(*parsed));
   TRY_ASSIGN(out.gib, number_member(*parsed, "VolumeSize", 0, 1, kVolumeGibMax, ebs::kVolumeSize));
   if (out.gib == 0) return ebs_error(ebs::kVolumeSize, "VolumeSize is missing.");
@@ -131,16 +131,16 @@ Result<StartWish> read_start(const std::string& body) {
   return out;
 }
 
-std::string_view state_word(const CloudSnapshot& snapshot) {
+std::string_view state_name(const CloudSnapshot& snapshot) {
   if (snapshot.state == SnapshotState::kCompleted) return "completed";
   return snapshot.state == SnapshotState::kPending ? "pending" : "error";
 }
 
 // The raw SHA-256 of the header x-amz-checksum; INVALID_PARAMETER_VALUE for anything else.
-Result<std::string> claimed_sha256(const http::Fields& fields) {
-  const auto raw = codec::from_base64(fields.get("x-amz-checksum"));
+Result<std::string> claimed_sha256(const http::Headers& headers) {
+  const auto raw = codec::from_base64(headers.get("x-amz-checksum"));
   if (raw && raw->size() == chunks::kHashBytes &&
-      fields.get("x-amz-checksum-algorithm") == "SHA256") {
+      headers.get("x-amz-checksum-algorithm") == "SHA256") {
     return *raw;
   }
   return ebs_error(ebs::kValue, "x-amz-Checksum is a SHA256 in base64.");
@@ -148,16 +148,16 @@ Result<std::string> claimed_sha256(const http::Fields& fields) {
 
 }  // namespace
 
-Result<front::Answer> start_snapshot(const EbsCall& call) {
-  TRY_ASSIGN(StartWish wish, read_start(call.body));
-  TRY(call.allow("ebs:StartSnapshot", nullptr, &wish.snapshot.tags));
-  TRY_ASSIGN(wish.snapshot.data_key, new_data_key(call, wish));
+Result<front::Response> start_snapshot(const EbsCall& call) {
+  TRY_ASSIGN(StartSpec spec, read_start(call.body));
+  TRY(call.allow("ebs:StartSnapshot", nullptr, &spec.snapshot.tags));
+  TRY_ASSIGN(spec.snapshot.data_key, new_data_key(call, spec));
   TRY_ASSIGN(const CloudSnapshot made,
-             call.snapshots.begin_upload(call.account(), wish.gib * kGiB, wish.parent,
-                                         std::chrono::minutes(wish.patience), wish.snapshot));
+             call.snapshots.begin_upload(call.account(), spec.gib * kGiB, spec.parent,
+                                         std::chrono::minutes(spec.patience), spec.snapshot));
   json body = {{"SnapshotId", made.id},
                {"OwnerId", call.account()},
-               {"Status", state_word(made)},
+               {"Status", state_name(made)},
                {"StartTime", made.started_ms / 1000},
                {"VolumeSize", gib_of(made.size_bytes)},
                {"BlockSize", chunks::kChunkBytes},
@@ -165,62 +165,62 @@ Result<front::Answer> start_snapshot(const EbsCall& call) {
   if (!made.key.empty()) {
     body["KmsKeyArn"] = CloudEncryption::key_arn(call.account(), call.connection.region, made.key);
   }
-  if (!made.note.description.empty()) body["Description"] = made.note.description;
-  if (!wish.parent.empty()) body["ParentSnapshotId"] = wish.parent;
-  for (const auto& [key, value] : made.note.tags) {
+  if (!made.metadata.description.empty()) body["Description"] = made.metadata.description;
+  if (!spec.parent.empty()) body["ParentSnapshotId"] = spec.parent;
+  for (const auto& [key, value] : made.metadata.tags) {
     body["Tags"].push_back({{"Key", key}, {"Value", value}});
   }
-  return ebs_answer(201, codec::dump_json(body));
+  return ebs_response(201, codec::dump_json(body));
 }
 
-Result<front::Answer> put_snapshot_block(const EbsCall& call) {
+Result<front::Response> put_snapshot_block(const EbsCall& call) {
   TRY_ASSIGN(const uint32_t index, call.block_index());
-  const http::Fields& fields = call.head.fields;
+  const http::Headers& headers = call.head.headers;
   const std::string& body = call.body;
   if (body.size() != chunks::kChunkBytes ||
-      fields.get("x-amz-data-length") != std::to_string(chunks::kChunkBytes)) {
+      headers.get("x-amz-data-length") != std::to_string(chunks::kChunkBytes)) {
     return ebs_error(ebs::kBlock, "A block has 524288 bytes, and x-amz-Data-Length says so.");
   }
-  TRY_ASSIGN(const std::string claimed, claimed_sha256(fields));
+  TRY_ASSIGN(const std::string claimed, claimed_sha256(headers));
   TRY_ASSIGN(const auto open, call.snapshots.open(call.account(), call.snapshot, true));
   TRY(call.allow("ebs:PutSnapshotBlock", &open->snapshot));
   const chunks::ChunkId id = chunks::chunk_id(as_bytes(body));
   if (as_text(id.hash) != claimed) {
     return ebs_error(ebs::kBlock, "The checksum is not that of the block.");
   }
-  const std::string* const progress = fields.find("x-amz-progress");
+  const std::string* const progress = headers.find("x-amz-progress");
   const std::optional<uint64_t> percent = progress != nullptr ? parse_u64(*progress) : 0;
   if (!percent || *percent > 100) return ebs_error(ebs::kValue, "x-amz-Progress is from 0 to 100.");
-  TRY(call.snapshots.ground().uploads.put(open->snapshot.name, index, id, as_bytes(body),
-                                          static_cast<unsigned>(*percent)));
-  front::Answer out = front::empty_answer(201);
-  out.head.fields.add("x-amz-checksum", codec::to_base64(claimed));
-  out.head.fields.add("x-amz-checksum-algorithm", "SHA256");
+  TRY(call.snapshots.deps().uploads.put(open->snapshot.name, index, id, as_bytes(body),
+                                        static_cast<unsigned>(*percent)));
+  front::Response out = front::empty_response(201);
+  out.head.headers.add("x-amz-checksum", codec::to_base64(claimed));
+  out.head.headers.add("x-amz-checksum-algorithm", "SHA256");
   return out;
 }
 
-Result<front::Answer> complete_snapshot(const EbsCall& call) {
-  const http::Fields& fields = call.head.fields;
-  const auto blocks = parse_u64(fields.get("x-amz-changedblockscount"));
+Result<front::Response> complete_snapshot(const EbsCall& call) {
+  const http::Headers& headers = call.head.headers;
+  const auto blocks = parse_u64(headers.get("x-amz-changedblockscount"));
   if (!blocks) return ebs_error(ebs::kValue, "x-amz-ChangedBlocksCount is a number.");
-  snapshot::UploadClaim claim{.blocks = *blocks, .checksum = {}};
-  if (fields.find("x-amz-checksum") != nullptr) {
-    TRY_ASSIGN(claim.checksum, claimed_sha256(fields));
-    if (fields.get("x-amz-checksum-aggregation-method") != "LINEAR") {
+  snapshot::UploadSummary claim{.blocks = *blocks, .checksum = {}};
+  if (headers.find("x-amz-checksum") != nullptr) {
+    TRY_ASSIGN(claim.checksum, claimed_sha256(headers));
+    if (headers.get("x-amz-checksum-aggregation-method") != "LINEAR") {
       return ebs_error(ebs::kValue, "x-amz-Checksum-Aggregation-Method is LINEAR.");
     }
   }
   // A client whose first response was lost asks again.
   TRY_ASSIGN(const CloudSnapshot found, call.snapshots.find_own(call.account(), call.snapshot));
   TRY(call.allow("ebs:CompleteSnapshot", &found));
-  const bool uploaded = found.note.source.empty() && !found.note.request.empty();
+  const bool uploaded = found.metadata.source.empty() && !found.metadata.request.empty();
   if (!found.complete || !uploaded) {
     if (!found.uploading) {
       return cloud::error(cloud::kIncorrectState, "The snapshot is not one that is written.");
     }
     TRY(call.snapshots.complete_upload(found, claim));
   }
-  return ebs_answer(202, R"({"Status":"completed"})");
+  return ebs_response(202, R"({"Status":"completed"})");
 }
 
 }  // namespace strata::cloud

@@ -4,7 +4,7 @@
 #include "blockdev/cloud/disks/cloud_access.h"
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "blockdev/cloud/ec2/ec2_instances.h"
-#include "blockdev/cloud/ec2/ec2_places.h"
+#include "blockdev/cloud/ec2/ec2_zones.h"
 #include "common/access/owner.h"
 
 namespace strata::cloud {
@@ -16,7 +16,7 @@ struct Ec2Resource {
   bool is_new = false;
   bool encrypted = false;
   // Condition keys of this resource, which override the call's.
-  decltype(CloudFacts::values) values = {};
+  decltype(ConditionKeys::values) values = {};
   std::optional<CloudTags> new_tags = {};  // absent: all that the call gives
 };
 
@@ -24,9 +24,9 @@ Ec2Resource volume_resource(const Ec2Call& call, const std::string& id) {
   Ec2Resource out{.arn = cloud_arn(call.connection.region, call.account(), "volume", id)};
   const auto found = call.volumes.find(call.account(), id);
   if (found.ok()) {
-    out.tags = found->note.tags;
+    out.tags = found->metadata.tags;
     out.encrypted = found->info.data_key.has_value();
-    out.values["ec2:availabilityzone"] = call.zone_of(found->note.zone);
+    out.values["ec2:availabilityzone"] = call.zone_of(found->metadata.zone);
   }
   return out;
 }
@@ -35,7 +35,7 @@ Ec2Resource snapshot_resource(const Ec2Call& call, const std::string& id) {
   Ec2Resource out{.arn = cloud_arn(call.connection.region, call.account(), "snapshot", id)};
   const auto found = call.snapshots.find(call.account(), id);
   if (found.ok()) {
-    out.tags = found->note.tags;
+    out.tags = found->metadata.tags;
     out.encrypted = !found->key.empty();
   }
   return out;
@@ -44,13 +44,13 @@ Ec2Resource snapshot_resource(const Ec2Call& call, const std::string& id) {
 Ec2Resource image_resource(const Ec2Call& call, const std::string& id) {
   Ec2Resource out{.arn = cloud_arn(call.connection.region, call.account(), "image", id)};
   const auto found = call.images.find(call.account(), id);
-  if (found.ok()) out.tags = found->note.tags;
+  if (found.ok()) out.tags = found->metadata.tags;
   return out;
 }
 
 Ec2Resource instance_resource(const Ec2Call& call, const std::string& id) {
   Ec2Resource out{.arn = cloud_arn(call.connection.region, call.account(), "instance", id)};
-  const auto found = find_instance(call.ground(), call.account(), id);
+  const auto found = find_instance(call.deps(), call.account(), id);
   if (found.ok()) {
     out.tags = found->tags;
     out.values["ec2:availabilityzone"] = call.zone_of(found->zone());
@@ -82,15 +82,15 @@ Ec2Resource new_resource(const Ec2Call& call, std::string_view kind) {
 }
 
 Result<std::vector<Ec2Resource>> launch_resources(const Ec2Call& call) {
-  TRY_ASSIGN(const LaunchWish wish, launch_wish(call));
-  std::vector<Ec2Resource> out = {image_resource(call, wish.launch.image)};
+  TRY_ASSIGN(const LaunchSpec spec, launch_spec(call));
+  std::vector<Ec2Resource> out = {image_resource(call, spec.launch.image)};
   out.push_back({.arn = cloud_arn(call.connection.region, call.account(), "instance", ""),
                  .is_new = true,
-                 .values = {{"ec2:availabilityzone", wish.launch.zone},
-                            {"ec2:instancetype", wish.launch.type}},
-                 .new_tags = wish.tags});
-  for (const LaunchDisk& disk : wish.disks) {
-    const CloudVolumeWish& volume = disk.volume;
+                 .values = {{"ec2:availabilityzone", spec.launch.zone},
+                            {"ec2:instancetype", spec.launch.type}},
+                 .new_tags = spec.tags});
+  for (const LaunchDisk& disk : spec.disks) {
+    const CloudVolumeSpec& volume = disk.volume;
     Ec2Resource made = planned_resource(call, "volume", volume.encryption.encrypted.value_or(false),
                                         volume.snapshot);
     made.new_tags = volume.tags;
@@ -178,7 +178,7 @@ Status check_ec2_access(const Ec2Call& call, const Ec2Operation& operation) {
   // An account may do everything with what is its own.
   if (access::is_owner(*caller.principal, caller.account)) return {};
   const CloudTags tags = requested_tags(call);
-  CloudFacts facts;
+  ConditionKeys conditions;
   constexpr std::pair<std::string_view, std::string_view> kKeys[] = {
       {"ec2:volumetype", "VolumeType"}, {"ec2:volumesize", "Size"},
       {"ec2:volumeiops", "Iops"},       {"ec2:volumethroughput", "Throughput"},
@@ -187,16 +187,16 @@ Status check_ec2_access(const Ec2Call& call, const Ec2Operation& operation) {
   };
   for (const auto& [key, parameter] : kKeys) {
     const std::string* const value = call.find(parameter);
-    if (value != nullptr) facts.values.emplace(key, *value);
+    if (value != nullptr) conditions.values.emplace(key, *value);
   }
   const auto zone = find_zone(call, call.text("AvailabilityZone"), call.text("AvailabilityZoneId"),
                               cloud::kValue);
-  if (zone.ok()) facts.values.emplace("ec2:availabilityzone", *zone);
+  if (zone.ok()) conditions.values.emplace("ec2:availabilityzone", *zone);
   const std::string action = "ec2:" + std::string(operation.name);
   for (const Ec2Target target : operation.targets) {
     TRY_ASSIGN(const auto resources, resources_of(call, target));
     for (const Ec2Resource& resource : resources) {
-      CloudFacts own = facts;
+      ConditionKeys own = conditions;
       for (const auto& [key, value] : resource.values) own.values[key] = value;
       own.tags = resource.is_new ? nullptr : &resource.tags;
       own.new_tags = resource.new_tags ? &*resource.new_tags : &tags;

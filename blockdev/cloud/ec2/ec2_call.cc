@@ -65,20 +65,22 @@ front::Form renumbered(const front::Form& parameters) {
   return out;
 }
 
-Result<std::vector<CloudVolume>> Ec2Call::volumes_here() const {
+Result<std::vector<CloudVolume>> Ec2Call::volumes_in_region() const {
   TRY_ASSIGN(auto all, volumes.list(account()));
-  std::erase_if(all, [&](const CloudVolume& one) { return !one.note.is_in(connection.region); });
+  std::erase_if(all,
+                [&](const CloudVolume& one) { return !one.metadata.is_in(connection.region); });
   return all;
 }
 
-Result<std::vector<CloudSnapshot>> Ec2Call::snapshots_here() const {
+Result<std::vector<CloudSnapshot>> Ec2Call::snapshots_in_region() const {
   TRY_ASSIGN(auto all, snapshots.list(account()));
-  std::erase_if(all, [&](const CloudSnapshot& one) { return !one.note.is_in(connection.region); });
+  std::erase_if(all,
+                [&](const CloudSnapshot& one) { return !one.metadata.is_in(connection.region); });
   return all;
 }
 
-Result<std::vector<CloudInstance>> Ec2Call::instances_here() const {
-  TRY_ASSIGN(auto all, cloud_instances(ground(), account()));
+Result<std::vector<CloudInstance>> Ec2Call::instances_in_region() const {
+  TRY_ASSIGN(auto all, cloud_instances(deps(), account()));
   std::erase_if(all, [&](const CloudInstance& one) { return !one.is_in(connection.region); });
   return all;
 }
@@ -117,8 +119,8 @@ Result<bool> Ec2Call::flag(std::string_view name) const {
                                          std::string(name) + " is invalid: true or false.");
 }
 
-Result<EncryptionWish> Ec2Call::encryption_wish(const std::string& prefix) const {
-  EncryptionWish out;
+Result<EncryptionSpec> Ec2Call::encryption_spec(const std::string& prefix) const {
+  EncryptionSpec out;
   if (find(prefix + "Encrypted") != nullptr) {
     TRY_ASSIGN(out.encrypted, flag(prefix + "Encrypted"));
   }

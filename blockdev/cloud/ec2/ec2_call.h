@@ -22,7 +22,7 @@ namespace strata::cloud {
 
 inline constexpr size_t kEc2ListMax = 1000;
 // How long a call waits for its turn to make a snapshot; clients wait for a minute.
-inline constexpr std::chrono::seconds kEc2Patience{20};
+inline constexpr std::chrono::seconds kEc2SnapshotWait{20};
 
 // words: separated by spaces.
 [[nodiscard]] bool is_among(std::string_view words, std::string_view word) noexcept;
@@ -32,7 +32,7 @@ inline constexpr std::chrono::seconds kEc2Patience{20};
 struct Ec2Call {
   const front::Form& parameters;
   const access::Caller& caller;
-  const access::RequestFacts& connection;
+  const access::RequestInfo& connection;
   CloudVolumes& volumes;
   CloudSnapshots& snapshots;
   CloudImages& images;
@@ -40,7 +40,7 @@ struct Ec2Call {
   CloudLaunches& launches;
   codec::XmlWriter& xml;
 
-  [[nodiscard]] const CloudGround& ground() const noexcept { return snapshots.ground(); }
+  [[nodiscard]] const CloudDeps& deps() const noexcept { return snapshots.deps(); }
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
   // The region that the call was signed for.
   [[nodiscard]] std::string region() const { return std::string(connection.region); }
@@ -49,9 +49,9 @@ struct Ec2Call {
     return zone.empty() ? region() + "a" : zone;
   }
   // The account's resources in the region, sorted by id.
-  [[nodiscard]] Result<std::vector<CloudVolume>> volumes_here() const;
-  [[nodiscard]] Result<std::vector<CloudSnapshot>> snapshots_here() const;
-  [[nodiscard]] Result<std::vector<CloudInstance>> instances_here() const;
+  [[nodiscard]] Result<std::vector<CloudVolume>> volumes_in_region() const;
+  [[nodiscard]] Result<std::vector<CloudSnapshot>> snapshots_in_region() const;
+  [[nodiscard]] Result<std::vector<CloudInstance>> instances_in_region() const;
 
   [[nodiscard]] const std::string* find(std::string_view name) const;
   // Empty if it is absent.
@@ -61,7 +61,7 @@ struct Ec2Call {
   [[nodiscard]] Result<std::optional<uint64_t>> number(std::string_view name) const;
   [[nodiscard]] Result<bool> flag(std::string_view name) const;
   // Encrypted and KmsKeyId, after the prefix.
-  [[nodiscard]] Result<EncryptionWish> encryption_wish(const std::string& prefix = {}) const;
+  [[nodiscard]] Result<EncryptionSpec> encryption_spec(const std::string& prefix = {}) const;
   // A master key's ARN, for responses.
   [[nodiscard]] std::string key_arn(std::string_view master) const {
     return CloudEncryption::key_arn(account(), region(), master);

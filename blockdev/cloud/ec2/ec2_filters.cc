@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
 #include "common/base/parse.h"
 #include "common/codec/text.h"
 
@@ -54,7 +54,7 @@ bool any_is_flag(const std::vector<std::string>& wanted, std::string_view value)
 
 }  // namespace
 
-void Ec2Facts::add_time(std::string_view name, int64_t time_ms) {
+void FilterAttributes::add_time(std::string_view name, int64_t time_ms) {
   constexpr int64_t kSecondMs = 1000;
   add(name, ec2_time(time_ms));
   add(name, ec2_time(time_ms - time_ms % kSecondMs));
@@ -82,21 +82,22 @@ Result<Ec2Filters> Ec2Filters::parse(const Ec2Call& call, std::string_view known
   return out;
 }
 
-bool Ec2Filters::hold(const Ec2Facts& facts) const {
+bool Ec2Filters::matches_all(const FilterAttributes& attributes) const {
   return std::ranges::all_of(filters_, [&](const Filter& filter) {
     if (filter.name.starts_with(kTagFilter)) {
-      if (facts.tags == nullptr) return false;
-      const auto tag = facts.tags->find(filter.name.substr(kTagFilter.size()));
-      return tag != facts.tags->end() && any_matches(filter.values, tag->second);
+      if (attributes.tags == nullptr) return false;
+      const auto tag = attributes.tags->find(filter.name.substr(kTagFilter.size()));
+      return tag != attributes.tags->end() && any_matches(filter.values, tag->second);
     }
     if (filter.name == "tag-key" || filter.name == "tag-value") {
-      return facts.tags != nullptr && std::ranges::any_of(*facts.tags, [&](const auto& tag) {
+      return attributes.tags != nullptr &&
+             std::ranges::any_of(*attributes.tags, [&](const auto& tag) {
                return any_matches(filter.values, filter.name == "tag-key" ? tag.first : tag.second);
              });
     }
-    return std::ranges::any_of(facts.values, [&](const auto& fact) {
-      return fact.first == filter.name &&
-             (any_matches(filter.values, fact.second) || any_is_flag(filter.values, fact.second));
+    return std::ranges::any_of(attributes.values, [&](const auto& attribute) {
+      return attribute.first == filter.name && (any_matches(filter.values, attribute.second) ||
+                                                any_is_flag(filter.values, attribute.second));
     });
   });
 }

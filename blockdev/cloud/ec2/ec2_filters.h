@@ -16,7 +16,7 @@
 namespace strata::cloud {
 
 // The filterable attributes of one resource.
-struct Ec2Facts {
+struct FilterAttributes {
   std::vector<std::pair<std::string_view, std::string>> values;
   const CloudTags* tags = nullptr;
 
@@ -30,7 +30,7 @@ class Ec2Filters {
  public:
   // known: one of filter_names.h. Other names are InvalidParameterValue.
   [[nodiscard]] static Result<Ec2Filters> parse(const Ec2Call& call, std::string_view known);
-  [[nodiscard]] bool hold(const Ec2Facts& facts) const;
+  [[nodiscard]] bool matches_all(const FilterAttributes& attributes) const;
 
  private:
   struct Filter {

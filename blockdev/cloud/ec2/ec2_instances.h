@@ -11,7 +11,7 @@
 namespace strata::cloud {
 
 // Parses RunInstances: the image's disks, as the call's mappings change them.
-[[nodiscard]] Result<LaunchWish> launch_wish(const Ec2Call& call);
+[[nodiscard]] Result<LaunchSpec> launch_spec(const Ec2Call& call);
 
 // Includes transitional states; see CloudDeps::state_delay.
 void write_instance_state(const Ec2Call& call, const char* element, const CloudInstance& instance);

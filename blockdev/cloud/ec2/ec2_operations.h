@@ -99,7 +99,7 @@ struct Ec2Operation {
 [[nodiscard]] Status stop_instances(Ec2Call& call);
 [[nodiscard]] Status terminate_instances(Ec2Call& call);
 [[nodiscard]] Status modify_instance_attribute(Ec2Call& call);
-// place_calls.cc
+// zone_calls.cc
 [[nodiscard]] Status describe_account_attributes(Ec2Call& call);
 [[nodiscard]] Status describe_availability_zones(Ec2Call& call);
 [[nodiscard]] Status describe_regions(Ec2Call& call);

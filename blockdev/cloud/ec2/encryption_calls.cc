@@ -4,15 +4,15 @@
 namespace strata::cloud {
 namespace {
 
-Status tell_default(const Ec2Call& call) {
+Status write_encryption_default(const Ec2Call& call) {
   TRY_ASSIGN(const EncryptionDefaults set, call.snapshots.encryption().defaults(call.account()));
   call.xml.element("ebsEncryptionByDefault", set.encrypted);
   return {};
 }
 
-Status tell_key(const Ec2Call& call) {
+Status write_default_key(const Ec2Call& call) {
   TRY_ASSIGN(const EncryptionDefaults set, call.snapshots.encryption().defaults(call.account()));
-  call.xml.element("kmsKeyId", set.master.empty() ? "alias/" + std::string(kUsualMasterKey)
+  call.xml.element("kmsKeyId", set.master.empty() ? "alias/" + std::string(kDefaultMasterKey)
                                                   : call.key_arn(set.master));
   return {};
 }
@@ -21,34 +21,34 @@ Status tell_key(const Ec2Call& call) {
 
 Status enable_encryption(Ec2Call& call) {
   TRY(call.snapshots.encryption().set_encrypted(call.account(), true));
-  return tell_default(call);
+  return write_encryption_default(call);
 }
 
 Status disable_encryption(Ec2Call& call) {
   TRY(call.snapshots.encryption().set_encrypted(call.account(), false));
-  return tell_default(call);
+  return write_encryption_default(call);
 }
 
 Status get_encryption(Ec2Call& call) {
-  TRY(tell_default(call));
+  TRY(write_encryption_default(call));
   TRY_ASSIGN(const EncryptionDefaults set, call.snapshots.encryption().defaults(call.account()));
   call.xml.element("sseType", set.encrypted ? "sse-kms" : "none");
   return {};
 }
 
 Status get_default_key(Ec2Call& call) {
-  return tell_key(call);
+  return write_default_key(call);
 }
 
 Status modify_default_key(Ec2Call& call) {
   TRY_ASSIGN(const std::string key, call.need("KmsKeyId"));
   TRY(call.snapshots.encryption().set_key(call.account(), key));
-  return tell_key(call);
+  return write_default_key(call);
 }
 
 Status reset_default_key(Ec2Call& call) {
   TRY(call.snapshots.encryption().set_key(call.account(), ""));
-  return tell_key(call);
+  return write_default_key(call);
 }
 
 }  // namespace strata::cloud

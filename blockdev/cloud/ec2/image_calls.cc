@@ -5,9 +5,9 @@
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "blockdev/cloud/disks/cloud_images.h"
 #include "blockdev/cloud/disks/cloud_instances.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
 
 namespace strata::cloud {
 namespace {
@@ -30,7 +30,7 @@ std::string_view image_state(const CloudImage& image) {
 }
 
 bool is_public(const CloudImage& image) {
-  const auto& shared = image.note.shared_with;
+  const auto& shared = image.metadata.shared_with;
   return std::ranges::find(shared, "all") != shared.end();
 }
 
@@ -51,7 +51,7 @@ Result<std::vector<ImageDevice>> mapped_devices(const Ec2Call& call) {
     TRY_ASSIGN(const auto size, call.number(item + ".Ebs.VolumeSize"));
     one.gib = size.value_or(0);
     one.type = call.text(item + ".Ebs.VolumeType");
-    if (one.type.empty()) one.type = kUsualVolumeType;
+    if (one.type.empty()) one.type = kDefaultVolumeType;
     if (call.find(item + ".Ebs.DeleteOnTermination") != nullptr) {
       TRY_ASSIGN(one.ends_with_machine, call.flag(item + ".Ebs.DeleteOnTermination"));
     }
@@ -60,24 +60,24 @@ Result<std::vector<ImageDevice>> mapped_devices(const Ec2Call& call) {
   return out;
 }
 
-Ec2Facts image_facts(const Ec2Call& call, const CloudImage& image,
-                     const std::set<std::string>& encrypted) {
-  const ImageFacts& facts = image.facts();
-  Ec2Facts out{.values = {{"architecture", facts.architecture},
-                          {"description", image.note.description},
-                          {"image-id", image.id},
-                          {"image-type", "machine"},
-                          {"is-public", is_public(image) ? "true" : "false"},
-                          {"name", facts.name},
-                          {"owner-id", call.ground().owner_of(image.note)},
-                          {"root-device-name", facts.root_device},
-                          {"root-device-type", "ebs"},
-                          {"state", std::string(image_state(image))},
-                          {"virtualization-type", "hvm"}},
-               .tags = &image.note.tags};
-  out.add_time("creation-date", image.note.made_ms);
-  out.add("manifest-location", call.ground().owner_of(image.note) + "/" + facts.name);
-  for (const ImageDevice& one : facts.devices) {
+FilterAttributes image_attributes(const Ec2Call& call, const CloudImage& image,
+                                  const std::set<std::string>& encrypted) {
+  const MachineImageInfo& info = image.info();
+  FilterAttributes out{.values = {{"architecture", info.architecture},
+                                  {"description", image.metadata.description},
+                                  {"image-id", image.id},
+                                  {"image-type", "machine"},
+                                  {"is-public", is_public(image) ? "true" : "false"},
+                                  {"name", info.name},
+                                  {"owner-id", call.deps().owner_of(image.metadata)},
+                                  {"root-device-name", info.root_device},
+                                  {"root-device-type", "ebs"},
+                                  {"state", std::string(image_state(image))},
+                                  {"virtualization-type", "hvm"}},
+                       .tags = &image.metadata.tags};
+  out.add_time("creation-date", image.metadata.made_ms);
+  out.add("manifest-location", call.deps().owner_of(image.metadata) + "/" + info.name);
+  for (const ImageDevice& one : info.devices) {
     out.values.emplace_back("block-device-mapping.device-name", one.device);
     out.values.emplace_back("block-device-mapping.snapshot-id", one.snapshot);
     out.add("block-device-mapping.volume-size", std::to_string(one.gib));
@@ -91,28 +91,29 @@ Ec2Facts image_facts(const Ec2Call& call, const CloudImage& image,
 void write_image_item(const Ec2Call& call, const CloudImage& image,
                       const std::set<std::string>& encrypted) {
   codec::XmlWriter& xml = call.xml;
-  const ImageFacts& facts = image.facts();
-  const std::string& owner = call.ground().owner_of(image.note);
+  const MachineImageInfo& info = image.info();
+  const std::string& owner = call.deps().owner_of(image.metadata);
   xml.open("item").element("imageId", image.id).element("imageState", image_state(image));
-  xml.element("imageLocation", owner + "/" + facts.name).element("imageOwnerId", owner);
-  xml.element("creationDate", ec2_time(image.note.made_ms)).element("isPublic", is_public(image));
-  xml.element("architecture", facts.architecture).element("imageType", "machine");
-  xml.element("name", facts.name).element("description", image.note.description);
-  xml.element("rootDeviceType", "ebs").element("rootDeviceName", facts.root_device);
+  xml.element("imageLocation", owner + "/" + info.name).element("imageOwnerId", owner);
+  xml.element("creationDate", ec2_time(image.metadata.made_ms))
+      .element("isPublic", is_public(image));
+  xml.element("architecture", info.architecture).element("imageType", "machine");
+  xml.element("name", info.name).element("description", image.metadata.description);
+  xml.element("rootDeviceType", "ebs").element("rootDeviceName", info.root_device);
   xml.open("blockDeviceMapping");
-  for (const ImageDevice& one : facts.devices) {
+  for (const ImageDevice& one : info.devices) {
     xml.open("item").element("deviceName", one.device).open("ebs");
     xml.element("snapshotId", one.snapshot).element("volumeSize", one.gib);
     xml.element("volumeType", one.type).element("deleteOnTermination", one.ends_with_machine);
     xml.element("encrypted", encrypted.contains(one.snapshot)).close().close();
   }
   xml.close().element("virtualizationType", "hvm");
-  write_tags(xml, image.note.tags);
+  write_tags(xml, image.metadata.tags);
   xml.close();
 }
 
 bool wants_image(const Ec2Call& call, const CloudImage& image) {
-  const std::string& owner = call.ground().owner_of(image.note);
+  const std::string& owner = call.deps().owner_of(image.metadata);
   const auto names = [&](const std::vector<std::string>& list, const std::string& account) {
     return std::ranges::any_of(list, [&](const std::string& one) {
       return one == account || (one == "self" && account == call.account());
@@ -120,7 +121,7 @@ bool wants_image(const Ec2Call& call, const CloudImage& image) {
   };
   const std::vector<std::string> owners = call.list("Owner");
   const std::vector<std::string> users = call.list("ExecutableBy");
-  const auto& shared = image.note.shared_with;
+  const auto& shared = image.metadata.shared_with;
   return (owners.empty() || names(owners, owner)) &&
          (users.empty() || names(users, owner) ||
           std::ranges::any_of(shared, [&](const std::string& one) { return names(users, one); }));
@@ -129,10 +130,10 @@ bool wants_image(const Ec2Call& call, const CloudImage& image) {
 }  // namespace
 
 Status register_image(Ec2Call& call) {
-  CloudImageWish wish;
-  TRY_ASSIGN(wish.facts.name, call.need("Name"));
-  TRY_ASSIGN(wish.facts.devices, mapped_devices(call));
-  if (wish.facts.devices.empty()) {
+  CloudImageSpec spec;
+  TRY_ASSIGN(spec.info.name, call.need("Name"));
+  TRY_ASSIGN(spec.info.devices, mapped_devices(call));
+  if (spec.info.devices.empty()) {
     return cloud::error(cloud::kMissing,
                         "The request must contain the parameter "
                         "blockDeviceMapping with a snapshot");
@@ -141,54 +142,55 @@ Status register_image(Ec2Call& call) {
   if (!virtualization.empty() && virtualization != "hvm") {
     return cloud::error(cloud::kUnsupported, "The virtualization type of images is hvm.");
   }
-  wish.facts.architecture = call.text("Architecture");
-  if (wish.facts.architecture.empty()) wish.facts.architecture = "x86_64";
-  if (std::ranges::find(kArchitectures, wish.facts.architecture) == std::end(kArchitectures)) {
+  spec.info.architecture = call.text("Architecture");
+  if (spec.info.architecture.empty()) spec.info.architecture = "x86_64";
+  if (std::ranges::find(kArchitectures, spec.info.architecture) == std::end(kArchitectures)) {
     return cloud::error(cloud::kValue, "The architecture is i386, x86_64 or arm64.");
   }
-  wish.facts.root_device = call.text("RootDeviceName");
-  if (wish.facts.root_device.empty()) wish.facts.root_device = wish.facts.devices.front().device;
-  const auto& devices = wish.facts.devices;
-  if (std::ranges::find(devices, wish.facts.root_device, &ImageDevice::device) == devices.end()) {
+  spec.info.root_device = call.text("RootDeviceName");
+  if (spec.info.root_device.empty()) spec.info.root_device = spec.info.devices.front().device;
+  const auto& devices = spec.info.devices;
+  if (std::ranges::find(devices, spec.info.root_device, &ImageDevice::device) == devices.end()) {
     return cloud::error("InvalidBlockDeviceMapping", "Snapshot required for root device");
   }
-  wish.description = call.text("Description");
-  TRY_ASSIGN(wish.tags, call.new_tags("image"));
-  TRY_ASSIGN(const CloudImage made, call.images.create(call.account(), std::move(wish)));
+  spec.description = call.text("Description");
+  TRY_ASSIGN(spec.tags, call.new_tags("image"));
+  TRY_ASSIGN(const CloudImage made, call.images.create(call.account(), std::move(spec)));
   call.xml.element("imageId", made.id);
   return {};
 }
 
 Status create_image(Ec2Call& call) {
   TRY_ASSIGN(const std::string id, call.need("InstanceId"));
-  CloudImageWish wish;
-  TRY_ASSIGN(wish.facts.name, call.need("Name"));
-  TRY_ASSIGN(wish.tags, call.new_tags("image", "snapshot"));
-  SnapshotWish each{
-      .description = "Created by CreateImage(" + id + ")", .tags = {}, .patience = kEc2Patience};
+  CloudImageSpec spec;
+  TRY_ASSIGN(spec.info.name, call.need("Name"));
+  TRY_ASSIGN(spec.tags, call.new_tags("image", "snapshot"));
+  SnapshotSpec each{.description = "Created by CreateImage(" + id + ")",
+                    .tags = {},
+                    .patience = kEc2SnapshotWait};
   TRY_ASSIGN(each.tags, call.new_tags("snapshot", "image"));
-  TRY_ASSIGN(const CloudInstance machine, find_instance(call.ground(), call.account(), id));
+  TRY_ASSIGN(const CloudInstance machine, find_instance(call.deps(), call.account(), id));
   TRY_ASSIGN(const auto all, call.volumes.list(call.account()));
   std::vector<volume::VolumeInfo> volumes;
   for (const CloudVolume& one : all) {
     if (!one.attachment || one.attachment->instance != id) continue;
     volumes.push_back(one.info);
-    ImageDevice& device = wish.facts.devices.emplace_back();
+    ImageDevice& device = spec.info.devices.emplace_back();
     device.device = one.device();
     device.type = type_values(one.info).type;
     if (machine.launch) device.ends_with_machine = one.attachment->ends_with_instance;
-    if (machine.starts_from(one.device())) wish.facts.root_device = one.device();
+    if (machine.starts_from(one.device())) spec.info.root_device = one.device();
   }
-  if (wish.facts.root_device.empty()) {
+  if (spec.info.root_device.empty()) {
     return cloud::error(cloud::kUnsupported,
                         "The instance does not start from a volume of this server: none is "
                         "attached to it as /dev/sda1 or /dev/xvda.");
   }
-  wish.facts.architecture = machine.launch ? machine.launch->architecture : "x86_64";
-  wish.description = call.text("Description");
+  spec.info.architecture = machine.launch ? machine.launch->architecture : "x86_64";
+  spec.description = call.text("Description");
   TRY_ASSIGN(const auto made, call.snapshots.create_together(call.account(), volumes, each));
-  for (size_t i = 0; i < made.size(); ++i) wish.facts.devices[i].snapshot = made[i].id;
-  const auto image = call.images.create(call.account(), std::move(wish));
+  for (size_t i = 0; i < made.size(); ++i) spec.info.devices[i].snapshot = made[i].id;
+  const auto image = call.images.create(call.account(), std::move(spec));
   if (!image.ok()) {
     for (const CloudSnapshot& one : made) (void)call.snapshots.remove(call.account(), one.id);
     return image.error();
@@ -209,7 +211,7 @@ Status describe_images(Ec2Call& call) {
   }
   std::erase_if(all, [&](const CloudImage& one) {
     return (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) ||
-           !wants_image(call, one) || !filters.hold(image_facts(call, one, encrypted));
+           !wants_image(call, one) || !filters.matches_all(image_attributes(call, one, encrypted));
   });
   std::vector<std::string> ids;
   ids.reserve(all.size());
@@ -230,7 +232,7 @@ Status deregister_image(Ec2Call& call) {
   call.xml.element("return", true);
   if (!snapshots_too) return {};
   call.xml.open("deleteSnapshotResultSet");
-  for (const ImageDevice& one : image.facts().devices) {
+  for (const ImageDevice& one : image.info().devices) {
     // One that another image needs stays.
     const Status removed = call.images.remove_snapshot(call.account(), one.snapshot);
     const bool gone = removed.ok();

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
 #include "blockdev/cloud/images/image_tasks.h"
 
 namespace strata::cloud {
@@ -98,7 +98,7 @@ Status describe_tasks(Ec2Call& call, bool import, const char* ids_parameter, con
   }
   std::erase_if(all, [&](const ImageTask& one) {
     return (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) ||
-           !filters.hold(
+           !filters.matches_all(
                {.values = {{"task-state", std::string(task_state(one))}}, .tags = &one.tags});
   });
   std::ranges::sort(all, {}, &ImageTask::id);
@@ -120,35 +120,35 @@ Status describe_tasks(Ec2Call& call, bool import, const char* ids_parameter, con
 }  // namespace
 
 Status import_snapshot(Ec2Call& call) {
-  ImageTask wish;
-  TRY_ASSIGN(wish.file, wanted_file(call));
+  ImageTask spec;
+  TRY_ASSIGN(spec.file, wanted_file(call));
   const std::string format = call.text("DiskContainer.Format");
   if (!format.empty()) {
-    TRY_ASSIGN(wish.format, wanted_format(format));
+    TRY_ASSIGN(spec.format, wanted_format(format));
   }
-  TRY_ASSIGN(wish.tags, call.new_tags("import-snapshot-task"));
-  TRY_ASSIGN(const EncryptionWish encryption, call.encryption_wish());
+  TRY_ASSIGN(spec.tags, call.new_tags("import-snapshot-task"));
+  TRY_ASSIGN(const EncryptionSpec encryption, call.encryption_spec());
   TRY_ASSIGN(const auto data_key,
              call.snapshots.encryption().decide(call.account(), encryption, ""));
-  if (data_key) wish.master = data_key->master;
-  TRY(call.tasks.files().check(call.caller, call.connection, "s3:GetObject", wish.file));
+  if (data_key) spec.master = data_key->master;
+  TRY(call.tasks.files().check(call.caller, call.connection, "s3:GetObject", spec.file));
   const auto unreadable = [&](const Error& why) {
-    return cloud::error(cloud::kValue, "s3://" + wish.file.bucket + "/" + wish.file.key +
+    return cloud::error(cloud::kValue, "s3://" + spec.file.bucket + "/" + spec.file.key +
                                            " cannot be read: " + why.message);
   };
-  const auto there = call.tasks.files().open(wish.file);
+  const auto there = call.tasks.files().open(spec.file);
   if (!there.ok()) return unreadable(there.error());
   if (format.empty()) {
-    const auto detected = image::detect_format(**there, wish.file.key);
+    const auto detected = image::detect_format(**there, spec.file.key);
     if (!detected.ok()) return unreadable(detected.error());
-    wish.format = *detected;
+    spec.format = *detected;
   }
-  wish.account = call.account();
-  wish.description = call.text("Description");
-  wish.disk_description = call.text("DiskContainer.Description");
-  wish.token = call.text("ClientToken");
-  wish.request = call.digest();
-  TRY_ASSIGN(const ImageTask begun, call.tasks.begin(std::move(wish), true));
+  spec.account = call.account();
+  spec.description = call.text("Description");
+  spec.disk_description = call.text("DiskContainer.Description");
+  spec.token = call.text("ClientToken");
+  spec.request = call.digest();
+  TRY_ASSIGN(const ImageTask begun, call.tasks.begin(std::move(spec), true));
   write_import(call, begun);
   return {};
 }
@@ -166,27 +166,27 @@ Status cancel_import_task(Ec2Call& call) {
 }
 
 Status export_image(Ec2Call& call) {
-  ImageTask wish;
-  TRY_ASSIGN(wish.image, call.need("ImageId"));
+  ImageTask spec;
+  TRY_ASSIGN(spec.image, call.need("ImageId"));
   TRY_ASSIGN(const std::string format, call.need("DiskImageFormat"));
-  TRY_ASSIGN(wish.format, wanted_format(format));
-  TRY_ASSIGN(wish.file.bucket, call.need("S3ExportLocation.S3Bucket"));
-  wish.prefix = call.text("S3ExportLocation.S3Prefix");
-  TRY_ASSIGN(wish.tags, call.new_tags("export-image-task"));
-  TRY_ASSIGN(const CloudImage image, call.images.find(call.account(), wish.image));
-  if (image.facts().devices.size() != 1) {
+  TRY_ASSIGN(spec.format, wanted_format(format));
+  TRY_ASSIGN(spec.file.bucket, call.need("S3ExportLocation.S3Bucket"));
+  spec.prefix = call.text("S3ExportLocation.S3Prefix");
+  TRY_ASSIGN(spec.tags, call.new_tags("export-image-task"));
+  TRY_ASSIGN(const CloudImage image, call.images.find(call.account(), spec.image));
+  if (image.info().devices.size() != 1) {
     return cloud::error(cloud::kUnsupported, "An image with several disks is not exported.");
   }
-  wish.snapshot = image.facts().devices.front().snapshot;
-  TRY(call.snapshots.open(call.account(), wish.snapshot));
+  spec.snapshot = image.info().devices.front().snapshot;
+  TRY(call.snapshots.open(call.account(), spec.snapshot));
   // The key is the prefix and the task's id.
-  const BucketFile like{wish.file.bucket, wish.prefix + std::string(kExportPrefix)};
+  const BucketFile like{spec.file.bucket, spec.prefix + std::string(kExportPrefix)};
   TRY(call.tasks.files().check(call.caller, call.connection, "s3:PutObject", like));
-  wish.account = call.account();
-  wish.description = call.text("Description");
-  wish.token = call.text("ClientToken");
-  wish.request = call.digest();
-  TRY_ASSIGN(const ImageTask begun, call.tasks.begin(std::move(wish), false));
+  spec.account = call.account();
+  spec.description = call.text("Description");
+  spec.token = call.text("ClientToken");
+  spec.request = call.digest();
+  TRY_ASSIGN(const ImageTask begun, call.tasks.begin(std::move(spec), false));
   write_export(call, begun);
   call.xml.element("diskImageFormat", image::format_name(begun.format));
   return {};

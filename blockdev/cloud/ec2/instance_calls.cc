@@ -8,11 +8,11 @@
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "blockdev/cloud/disks/cloud_hosts.h"
 #include "blockdev/cloud/disks/cloud_instances.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_instances.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
-#include "blockdev/cloud/ec2/ec2_places.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
+#include "blockdev/cloud/ec2/ec2_zones.h"
 
 namespace strata::cloud {
 namespace {
@@ -22,13 +22,13 @@ constexpr std::string_view kHostType = "strata.host";
 constexpr std::string_view kMachineType = "strata.machine";
 constexpr uint64_t kAttachmentsMax = 128;
 
-struct HostFacts {
+struct HostInfo {
   std::string architecture;
   uint64_t memory_mib = 0;
 };
 
-HostFacts host_facts(const CloudGround& ground) {
-  HostFacts out{.architecture = this_host(ground).architecture};
+HostInfo host_info(const CloudDeps& deps) {
+  HostInfo out{.architecture = this_host(deps).architecture};
   struct sysinfo info{};
   if (sysinfo(&info) == 0) out.memory_mib = info.totalram * info.mem_unit / kMiB;
   return out;
@@ -46,7 +46,7 @@ constexpr ShownState kStoppingState{64, "stopping"};
 constexpr ShownState kStoppedState{80, "stopped"};
 
 ShownState shown_state(const Ec2Call& call, const CloudInstance& instance) {
-  const bool passing = instance.launch && call.ground().is_passing(instance.launch->changed_ms);
+  const bool passing = instance.launch && call.deps().in_transition(instance.launch->changed_ms);
   switch (instance.state()) {
     case exports::InstanceState::kPending:
       return kPendingState;
@@ -76,7 +76,7 @@ struct ShownInstance {
 // Those with these ids, or without any all of the region.
 Result<std::vector<ShownInstance>> shown_instances(const Ec2Call& call,
                                                    const std::vector<std::string>& ids) {
-  TRY_ASSIGN(const auto all, call.instances_here());
+  TRY_ASSIGN(const auto all, call.instances_in_region());
   for (const std::string& id : ids) {
     if (std::ranges::count(all, id, &CloudInstance::id) == 0)
       return cloud::no_instance(id.substr(0, 64));
@@ -115,11 +115,11 @@ std::string_view instance_health(const Ec2Call& call, const CloudInstance& insta
   return runs && (instance.is_host || instance.launch) ? "ok" : "not-applicable";
 }
 
-Ec2Facts instance_facts(const Ec2Call& call, const ShownInstance& one) {
+FilterAttributes instance_attributes(const Ec2Call& call, const ShownInstance& one) {
   const CloudInstance& instance = one.instance;
   const ShownState state = shown_state(call, instance);
   const std::string zone = call.zone_of(instance.zone());
-  Ec2Facts out{
+  FilterAttributes out{
       .values = {{"architecture", one.architecture},
                  {"availability-zone", zone},
                  {"availability-zone-id", zone_id(zone)},
@@ -171,7 +171,7 @@ Result<InstancePage> wanted_instances(const Ec2Call& call, std::string_view know
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, known_filters));
   std::erase_if(found, [&](const ShownInstance& one) {
     return (running_only && shown_state(call, one.instance).code != kRunningState.code) ||
-           !filters.hold(instance_facts(call, one));
+           !filters.matches_all(instance_attributes(call, one));
   });
   std::vector<std::string> ids;
   ids.reserve(found.size());
@@ -237,14 +237,15 @@ void write_reservation(const Ec2Call& call, const std::string& id,
   call.xml.close();
 }
 
-Ec2Facts type_facts(std::string_view type, const HostFacts& host) {
-  Ec2Facts out{.values = {{"current-generation", "true"},
-                          {"ebs-info.ebs-optimized-support", "unsupported"},
-                          {"ebs-info.encryption-support", "unsupported"},
-                          {"ebs-info.maximum-ebs-attachments", std::to_string(kAttachmentsMax)},
-                          {"ebs-info.nvme-support", "supported"},
-                          {"instance-storage-supported", "false"},
-                          {"instance-type", std::string(type)}}};
+FilterAttributes type_attributes(std::string_view type, const HostInfo& host) {
+  FilterAttributes out{
+      .values = {{"current-generation", "true"},
+                 {"ebs-info.ebs-optimized-support", "unsupported"},
+                 {"ebs-info.encryption-support", "unsupported"},
+                 {"ebs-info.maximum-ebs-attachments", std::to_string(kAttachmentsMax)},
+                 {"ebs-info.nvme-support", "supported"},
+                 {"instance-storage-supported", "false"},
+                 {"instance-type", std::string(type)}}};
   if (type != kHostType) return out;
   out.add_flag("bare-metal", true);
   out.add("memory-info.size-in-mib", std::to_string(host.memory_mib));
@@ -326,14 +327,14 @@ Status register_instance_call(Ec2Call& call) {
   std::optional<std::string> address;
   if (const std::string* const given = call.find("PrivateIpAddress")) address = *given;
   TRY_ASSIGN(const CloudInstance made,
-             register_instance(call.ground(), call.account(), name, address));
+             register_instance(call.deps(), call.account(), name, address));
   call.xml.element("instanceId", made.id);
   return {};
 }
 
 Status deregister_instance_call(Ec2Call& call) {
   TRY_ASSIGN(const std::string id, call.need("InstanceId"));
-  TRY(deregister_instance(call.ground(), call.account(), id));
+  TRY(deregister_instance(call.deps(), call.account(), id));
   call.xml.element("return", true);
   return {};
 }
@@ -348,12 +349,12 @@ Status describe_instance_types(Ec2Call& call) {
                         "exist: [" +
                             one.substr(0, 64) + "]");
   }
-  const HostFacts host = host_facts(call.ground());
+  const HostInfo host = host_info(call.deps());
   codec::XmlWriter& xml = call.xml;
   xml.open("instanceTypeSet");
   for (const std::string_view type : {kHostType, kMachineType}) {
     if (!wanted.empty() && std::ranges::find(wanted, type) == wanted.end()) continue;
-    if (!filters.hold(type_facts(type, host))) continue;
+    if (!filters.matches_all(type_attributes(type, host))) continue;
     xml.open("item").element("instanceType", type).element("currentGeneration", true);
     if (type == kHostType) {
       xml.element("bareMetal", true).open("processorInfo").open("supportedArchitectures");

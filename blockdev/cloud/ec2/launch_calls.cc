@@ -16,14 +16,14 @@ Status change_states(const Ec2Call& call, exports::InstanceState wanted) {
   if (ids.empty()) return cloud::error(cloud::kCombination, "No instances specified");
   std::vector<CloudInstance> before;
   for (const std::string& id : ids) {
-    TRY_ASSIGN(CloudInstance found, find_instance(call.ground(), call.account(), id));
+    TRY_ASSIGN(CloudInstance found, find_instance(call.deps(), call.account(), id));
     TRY(CloudLaunches::check_change(found, wanted));
     before.push_back(std::move(found));
   }
   call.xml.open("instancesSet");
   for (const CloudInstance& one : before) {
     TRY(call.launches.change_state(call.account(), one.id, wanted));
-    TRY_ASSIGN(const CloudInstance now, find_instance(call.ground(), call.account(), one.id));
+    TRY_ASSIGN(const CloudInstance now, find_instance(call.deps(), call.account(), one.id));
     call.xml.open("item").element("instanceId", one.id);
     write_instance_state(call, "currentState", now);
     write_instance_state(call, "previousState", one);
@@ -60,7 +60,7 @@ Status change_mappings(const Ec2Call& call, const CloudInstance& instance) {
     }
     changed.push_back({found->info.id, instance.id, device, found->attachment->since_ms, ends});
   }
-  for (const exports::Reservation& one : changed) TRY(call.ground().instances.amend(one));
+  for (const exports::Reservation& one : changed) TRY(call.deps().instances.amend(one));
   return {};
 }
 
@@ -74,8 +74,8 @@ std::string value_parameter(const Ec2Call& call, const std::string& name,
 }  // namespace
 
 Status run_instances(Ec2Call& call) {
-  TRY_ASSIGN(const LaunchWish wish, launch_wish(call));
-  TRY_ASSIGN(const auto ids, call.launches.launch(call.account(), wish));
+  TRY_ASSIGN(const LaunchSpec spec, launch_spec(call));
+  TRY_ASSIGN(const auto ids, call.launches.launch(call.account(), spec));
   return write_launched(call, ids);
 }
 
@@ -98,7 +98,7 @@ Status terminate_instances(Ec2Call& call) {
 
 Status modify_instance_attribute(Ec2Call& call) {
   TRY_ASSIGN(const std::string id, call.need("InstanceId"));
-  TRY_ASSIGN(const CloudInstance instance, find_instance(call.ground(), call.account(), id));
+  TRY_ASSIGN(const CloudInstance instance, find_instance(call.deps(), call.account(), id));
   const std::string termination =
       value_parameter(call, "DisableApiTermination", "disableApiTermination");
   const std::string stop = value_parameter(call, "DisableApiStop", "disableApiStop");
@@ -115,7 +115,7 @@ Status modify_instance_attribute(Ec2Call& call) {
   }
   call.xml.element("return", true);
   if (mappings) return change_mappings(call, instance);
-  return call.ground().instances.change(id, [&](exports::Instance& one) -> Status {
+  return call.deps().instances.change(id, [&](exports::Instance& one) -> Status {
     if (type.empty()) {
       bool& protection = stop.empty() ? one.launch->no_termination : one.launch->no_stop;
       TRY_ASSIGN(protection, call.flag(stop.empty() ? termination : stop));

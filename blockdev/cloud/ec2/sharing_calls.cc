@@ -3,17 +3,17 @@
 #include <set>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
-#include "blockdev/cloud/ec2/ec2_places.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
+#include "blockdev/cloud/ec2/ec2_zones.h"
 
 namespace strata::cloud {
 namespace {
 
 constexpr std::pair<std::string_view, PublicSharing> kSharingStates[] = {
     {"unblocked", PublicSharing::kAllowed},
-    {"block-new-sharing", PublicSharing::kNoMore},
+    {"block-new-sharing", PublicSharing::kBlockNew},
     {"block-all-sharing", PublicSharing::kBlocked}};
 
 void write_sharing(Ec2Call& call) {
@@ -24,9 +24,9 @@ void write_sharing(Ec2Call& call) {
 }
 
 // Where fast restore of the snapshot is on.
-std::vector<std::string> fast_zones_of(const Ec2Call& call, const CloudNote& note) {
-  if (note.fast_ms == 0) return {};
-  return note.fast_zones.empty() ? std::vector{call.zone_of("")} : note.fast_zones;
+std::vector<std::string> fast_zones_of(const Ec2Call& call, const CloudMetadata& metadata) {
+  if (metadata.fast_ms == 0) return {};
+  return metadata.fast_zones.empty() ? std::vector{call.zone_of("")} : metadata.fast_zones;
 }
 
 void write_fast(const Ec2Call& call, const CloudSnapshot& snapshot, const std::string& zone,
@@ -34,7 +34,7 @@ void write_fast(const Ec2Call& call, const CloudSnapshot& snapshot, const std::s
   codec::XmlWriter& xml = call.xml;
   xml.open("item").element("snapshotId", snapshot.id).element("state", state);
   write_zone(call, zone);
-  xml.element("ownerId", call.ground().owner_of(snapshot.note));
+  xml.element("ownerId", call.deps().owner_of(snapshot.metadata));
   xml.element(state == "enabled" ? "enabledTime" : "disabledTime", ec2_time(since_ms)).close();
 }
 
@@ -56,14 +56,14 @@ Result<std::set<std::string>> wanted_zones(const Ec2Call& call) {
 Result<CloudSnapshot> switch_fast(const Ec2Call& call, const std::string& id,
                                   const std::set<std::string>& zones, bool on) {
   TRY_ASSIGN(CloudSnapshot found, call.snapshots.find(call.account(), id));
-  if (!found.note.is_in(call.region())) return cloud::no_snapshot(id);
+  if (!found.metadata.is_in(call.region())) return cloud::no_snapshot(id);
   if (on) TRY(call.snapshots.check_not_archived(found));
-  const auto change = [&](CloudNote& note) -> Status {
-    note.fast_zones = fast_zones_of(call, note);
-    std::erase_if(note.fast_zones, [&](const std::string& one) { return zones.contains(one); });
-    if (on) note.fast_zones.insert(note.fast_zones.end(), zones.begin(), zones.end());
-    if (on || note.fast_zones.empty()) note.fast_ms = on ? call.ground().now_ms() : 0;
-    if (note.fast_zones.size() <= kEc2ListMax) return {};
+  const auto change = [&](CloudMetadata& metadata) -> Status {
+    metadata.fast_zones = fast_zones_of(call, metadata);
+    std::erase_if(metadata.fast_zones, [&](const std::string& one) { return zones.contains(one); });
+    if (on) metadata.fast_zones.insert(metadata.fast_zones.end(), zones.begin(), zones.end());
+    if (on || metadata.fast_zones.empty()) metadata.fast_ms = on ? call.deps().now_ms() : 0;
+    if (metadata.fast_zones.size() <= kEc2ListMax) return {};
     return cloud::error(cloud::kValue, "Fast restore is on in too many zones.");
   };
   TRY(call.snapshots.edit(call.account(), id, change));
@@ -86,7 +86,7 @@ Status set_fast(Ec2Call& call, bool on) {
       continue;
     }
     for (const std::string& zone : zones) {
-      write_fast(call, *done, zone, on ? "enabled" : "disabled", call.ground().now_ms());
+      write_fast(call, *done, zone, on ? "enabled" : "disabled", call.deps().now_ms());
     }
   }
   call.xml.close().open("unsuccessful");
@@ -139,28 +139,28 @@ Status disable_fast_snapshot_restores(Ec2Call& call) {
 
 Status describe_fast_snapshot_restores(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kFastFilters));
-  TRY_ASSIGN(const auto all, call.snapshots_here());
+  TRY_ASSIGN(const auto all, call.snapshots_in_region());
   std::vector<std::pair<const CloudSnapshot*, std::string>> found;
-  std::vector<std::string> places;
+  std::vector<std::string> sort_keys;
   for (const CloudSnapshot& one : all) {
-    if (one.note.fast_ms == 0) continue;
-    const std::vector<std::string> on = fast_zones_of(call, one.note);
+    if (one.metadata.fast_ms == 0) continue;
+    const std::vector<std::string> on = fast_zones_of(call, one.metadata);
     for (const std::string& zone : zones_of(call)) {
-      const Ec2Facts facts{.values = {{"availability-zone", zone},
-                                      {"availability-zone-id", zone_id(zone)},
-                                      {"owner-id", call.ground().owner_of(one.note)},
-                                      {"snapshot-id", one.id},
-                                      {"state", "enabled"}}};
-      if (std::ranges::count(on, zone) == 0 || !filters.hold(facts)) continue;
+      const FilterAttributes info{.values = {{"availability-zone", zone},
+                                             {"availability-zone-id", zone_id(zone)},
+                                             {"owner-id", call.deps().owner_of(one.metadata)},
+                                             {"snapshot-id", one.id},
+                                             {"state", "enabled"}}};
+      if (std::ranges::count(on, zone) == 0 || !filters.matches_all(info)) continue;
       found.emplace_back(&one, zone);
-      places.push_back(one.id + " " + zone);
+      sort_keys.push_back(one.id + " " + zone);
     }
   }
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, places));
+  TRY_ASSIGN(const Ec2Page page, page_of_list(call, sort_keys));
   call.xml.open("fastSnapshotRestoreSet");
   for (size_t i = page.begin; i < page.end; ++i) {
     const auto& [snapshot, zone] = found[i];
-    write_fast(call, *snapshot, zone, "enabled", snapshot->note.fast_ms);
+    write_fast(call, *snapshot, zone, "enabled", snapshot->metadata.fast_ms);
   }
   call.xml.close();
   write_next_token(call.xml, page.next);

@@ -3,9 +3,9 @@
 
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "blockdev/cloud/disks/cloud_instances.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
 
 namespace strata::cloud {
 namespace {
@@ -13,55 +13,55 @@ namespace {
 constexpr std::string_view kPermission = "createVolumePermission";
 constexpr size_t kDescriptionMax = 255;
 
-Ec2Facts snapshot_facts(const Ec2Call& call, const CloudSnapshot& snapshot) {
-  Ec2Facts out{.values = {{"description", snapshot.note.description},
-                          {"encrypted", snapshot.key.empty() ? "false" : "true"},
-                          {"owner-id", call.ground().owner_of(snapshot.note)},
-                          {"progress", std::to_string(snapshot.percent) + "%"},
-                          {"snapshot-id", snapshot.id},
-                          {"status", std::string(ec2_snapshot_state(snapshot))},
-                          {"storage-tier", std::string(ec2_tier(call, snapshot))},
-                          {"transfer-type", "standard"},
-                          {"volume-id", snapshot.volume},
-                          {"volume-size", std::to_string(gib_of(snapshot.size_bytes))}},
-               .tags = &snapshot.note.tags};
+FilterAttributes snapshot_attributes(const Ec2Call& call, const CloudSnapshot& snapshot) {
+  FilterAttributes out{.values = {{"description", snapshot.metadata.description},
+                                  {"encrypted", snapshot.key.empty() ? "false" : "true"},
+                                  {"owner-id", call.deps().owner_of(snapshot.metadata)},
+                                  {"progress", std::to_string(snapshot.percent) + "%"},
+                                  {"snapshot-id", snapshot.id},
+                                  {"status", std::string(ec2_snapshot_state(snapshot))},
+                                  {"storage-tier", std::string(ec2_tier(call, snapshot))},
+                                  {"transfer-type", "standard"},
+                                  {"volume-id", snapshot.volume},
+                                  {"volume-size", std::to_string(gib_of(snapshot.size_bytes))}},
+                       .tags = &snapshot.metadata.tags};
   out.add_time("start-time", snapshot.started_ms);
   return out;
 }
 
-Result<SnapshotWish> snapshot_wish(const Ec2Call& call) {
-  SnapshotWish wish;
-  wish.description = call.text("Description");
-  if (wish.description.size() > kDescriptionMax) {
+Result<SnapshotSpec> snapshot_spec(const Ec2Call& call) {
+  SnapshotSpec spec;
+  spec.description = call.text("Description");
+  if (spec.description.size() > kDescriptionMax) {
     return cloud::error(cloud::kValue, "A description has at most 255 characters.");
   }
-  TRY_ASSIGN(wish.tags, call.new_tags("snapshot"));
+  TRY_ASSIGN(spec.tags, call.new_tags("snapshot"));
   const std::string location = call.text("Location");
   if (!location.empty() && location != "regional") {
     return cloud::error(cloud::kValue,
                         "Snapshots are kept in their region: there are no Local Zones.");
   }
-  wish.region = call.region();
-  wish.patience = kEc2Patience;
-  return wish;
+  spec.region = call.region();
+  spec.patience = kEc2SnapshotWait;
+  return spec;
 }
 
 // Unlike Describe calls, the calls that create a snapshot write an empty tag set.
 void write_new_snapshot(const Ec2Call& call, const CloudSnapshot& made, std::string_view state) {
   write_snapshot(call, made, state);
-  if (made.note.tags.empty()) call.xml.open("tagSet").close();
+  if (made.metadata.tags.empty()) call.xml.open("tagSet").close();
 }
 
 // Whether the snapshot matches the call's Owner and RestorableBy parameters.
 bool asked_for(const Ec2Call& call, const CloudSnapshot& snapshot) {
-  const std::string& owner = call.ground().owner_of(snapshot.note);
+  const std::string& owner = call.deps().owner_of(snapshot.metadata);
   const std::vector<std::string> owners = call.list("Owner");
   const auto is_owner = [&](const std::string& one) {
     return one == owner || (one == "self" && owner == call.account());
   };
   if (!owners.empty() && std::ranges::none_of(owners, is_owner)) return false;
   const std::vector<std::string> users = call.list("RestorableBy");
-  const auto& shared = snapshot.note.shared_with;
+  const auto& shared = snapshot.metadata.shared_with;
   return users.empty() || std::ranges::any_of(users, [&](const std::string& one) {
            return is_owner(one) || std::ranges::find(shared, one) != shared.end() ||
                   (one == "self" && owner != call.account());
@@ -94,7 +94,7 @@ Status check_shareable(const CloudSnapshot& snapshot, const std::vector<std::str
   if (std::ranges::find(added, "all") != added.end()) {
     return cloud::error(cloud::kNotPermitted, "Encrypted snapshots cannot be shared publicly.");
   }
-  if (snapshot.key != kUsualMasterKey) return {};
+  if (snapshot.key != kDefaultMasterKey) return {};
   return cloud::error(cloud::kNotPermitted,
                       "Encrypted snapshots with EBS default key cannot be shared");
 }
@@ -103,17 +103,17 @@ Status check_shareable(const CloudSnapshot& snapshot, const std::vector<std::str
 
 Status create_snapshot(Ec2Call& call) {
   TRY_ASSIGN(const std::string id, call.need("VolumeId"));
-  TRY_ASSIGN(const SnapshotWish wish, snapshot_wish(call));
+  TRY_ASSIGN(const SnapshotSpec spec, snapshot_spec(call));
   TRY_ASSIGN(const CloudVolume volume, call.volumes.find(call.account(), id));
-  TRY_ASSIGN(const CloudSnapshot made, call.snapshots.create(call.account(), volume.info, wish));
+  TRY_ASSIGN(const CloudSnapshot made, call.snapshots.create(call.account(), volume.info, spec));
   write_new_snapshot(call, made, "status");
   return {};
 }
 
 Status create_snapshots(Ec2Call& call) {
   TRY_ASSIGN(const std::string instance, call.need("InstanceSpecification.InstanceId"));
-  TRY_ASSIGN(const CloudInstance machine, find_instance(call.ground(), call.account(), instance));
-  TRY_ASSIGN(SnapshotWish wish, snapshot_wish(call));
+  TRY_ASSIGN(const CloudInstance machine, find_instance(call.deps(), call.account(), instance));
+  TRY_ASSIGN(SnapshotSpec spec, snapshot_spec(call));
   const std::string tags_from = call.text("CopyTagsFromSource");
   if (!tags_from.empty() && tags_from != "volume") {
     return cloud::error(cloud::kValue, "Value (" + tags_from.substr(0, 64) +
@@ -129,14 +129,14 @@ Status create_snapshots(Ec2Call& call) {
     if (!there || !wanted || (without_root && machine.starts_from(one.device()))) continue;
     volumes.push_back(one.info);
     if (tags_from.empty()) continue;
-    CloudTags together = one.note.tags;
-    TRY(merge_tags(together, wish.tags));
-    wish.tags_by_volume[one.info.id] = std::move(together);
+    CloudTags together = one.metadata.tags;
+    TRY(merge_tags(together, spec.tags));
+    spec.tags_by_volume[one.info.id] = std::move(together);
   }
   if (volumes.empty()) {
     return cloud::error(cloud::kValue, "The instance has no volumes to make snapshots of.");
   }
-  TRY_ASSIGN(const auto made, call.snapshots.create_together(call.account(), volumes, wish));
+  TRY_ASSIGN(const auto made, call.snapshots.create_together(call.account(), volumes, spec));
   call.xml.open("snapshotSet");
   for (const CloudSnapshot& one : made) {
     call.xml.open("item");
@@ -155,18 +155,18 @@ Status copy_snapshot(Ec2Call& call) {
     return cloud::error(cloud::kValue,
                         "A copy is made in the region of the call: " + call.region() + ".");
   }
-  TRY_ASSIGN(SnapshotWish wish, snapshot_wish(call));
+  TRY_ASSIGN(SnapshotSpec spec, snapshot_spec(call));
   TRY_ASSIGN(const CloudSnapshot from, call.snapshots.find(call.account(), id));
-  if (!from.note.is_in(region)) return cloud::no_snapshot(id);
-  TRY_ASSIGN(const EncryptionWish encryption, call.encryption_wish());
+  if (!from.metadata.is_in(region)) return cloud::no_snapshot(id);
+  TRY_ASSIGN(const EncryptionSpec encryption, call.encryption_spec());
   if (!from.key.empty() && encryption.encrypted == false) {
     return cloud::error(cloud::kValue, "The copy of an encrypted snapshot is encrypted.");
   }
-  TRY_ASSIGN(wish.data_key,
+  TRY_ASSIGN(spec.data_key,
              call.snapshots.encryption().decide(call.account(), encryption, from.key));
-  TRY_ASSIGN(const CloudSnapshot made, call.snapshots.copy(call.account(), id, wish));
+  TRY_ASSIGN(const CloudSnapshot made, call.snapshots.copy(call.account(), id, spec));
   call.xml.element("snapshotId", made.id);
-  write_tags(call.xml, made.note.tags);
+  write_tags(call.xml, made.metadata.tags);
   return {};
 }
 
@@ -181,7 +181,7 @@ Status describe_snapshots(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kSnapshotFilters));
   const std::vector<std::string> wanted = call.list("SnapshotId");
   call.snapshots.settle(wanted);
-  TRY_ASSIGN(const auto all, call.snapshots_here());
+  TRY_ASSIGN(const auto all, call.snapshots_in_region());
   for (const std::string& id : wanted) {
     if (std::ranges::find(all, id, &CloudSnapshot::id) == all.end()) {
       return cloud::no_snapshot(id.substr(0, 64));
@@ -191,7 +191,7 @@ Status describe_snapshots(Ec2Call& call) {
   std::vector<std::string> ids;
   for (const CloudSnapshot& one : all) {
     if (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) continue;
-    if (!asked_for(call, one) || !filters.hold(snapshot_facts(call, one))) continue;
+    if (!asked_for(call, one) || !filters.matches_all(snapshot_attributes(call, one))) continue;
     found.push_back(&one);
     ids.push_back(one.id);
   }
@@ -221,7 +221,7 @@ Status describe_snapshot_attribute(Ec2Call& call) {
                                            ") for parameter attribute is invalid.");
   }
   call.xml.open(kPermission);
-  for (const std::string& one : snapshot.note.shared_with) {
+  for (const std::string& one : snapshot.metadata.shared_with) {
     call.xml.open("item").element(one == "all" ? "group" : "userId", one).close();
   }
   call.xml.close();
@@ -255,13 +255,13 @@ Status modify_snapshot_attribute(Ec2Call& call) {
   TRY_ASSIGN(const CloudSnapshot snapshot, call.snapshots.find_own(call.account(), id));
   TRY(check_shareable(snapshot, added));
   if (!added.empty()) TRY(call.snapshots.check_not_archived(snapshot));
-  const auto change = [&](CloudNote& note) -> Status {
-    std::erase_if(note.shared_with, [&](const std::string& one) {
+  const auto change = [&](CloudMetadata& metadata) -> Status {
+    std::erase_if(metadata.shared_with, [&](const std::string& one) {
       return std::ranges::find(removed, one) != removed.end() ||
              std::ranges::find(added, one) != added.end();
     });
-    note.shared_with.insert(note.shared_with.end(), added.begin(), added.end());
-    if (note.shared_with.size() <= kEc2ListMax) return {};
+    metadata.shared_with.insert(metadata.shared_with.end(), added.begin(), added.end());
+    if (metadata.shared_with.size() <= kEc2ListMax) return {};
     return cloud::error(cloud::kValue, "A snapshot is shared with at most 1000 accounts.");
   };
   TRY(call.snapshots.edit(call.account(), id, change));
@@ -274,8 +274,8 @@ Status reset_snapshot_attribute(Ec2Call& call) {
   if (call.text("Attribute") != kPermission) {
     return cloud::error(cloud::kValue, "Only createVolumePermission can be reset.");
   }
-  const auto change = [](CloudNote& note) {
-    note.shared_with.clear();
+  const auto change = [](CloudMetadata& metadata) {
+    metadata.shared_with.clear();
     return Status();
   };
   TRY(call.snapshots.edit(call.account(), id, change));

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
 
 namespace strata::cloud {
 namespace {
@@ -15,7 +15,7 @@ Status edit_tags(Ec2Call& call, const std::function<Status(CloudTags& tags)>& ch
   if (ids.empty()) {
     return cloud::error(cloud::kMissing, "The request must contain the parameter resourceIdSet");
   }
-  const auto edit = [&](CloudNote& note) { return change(note.tags); };
+  const auto edit = [&](CloudMetadata& metadata) { return change(metadata.tags); };
   for (const std::string& id : ids) {
     if (is_cloud_id(kVolumePrefix, id)) {
       TRY(call.volumes.edit(call.account(), id, edit));
@@ -24,7 +24,7 @@ Status edit_tags(Ec2Call& call, const std::function<Status(CloudTags& tags)>& ch
     } else if (is_cloud_id(kImagePrefix, id)) {
       TRY(call.images.edit(call.account(), id, edit));
     } else if (is_cloud_id(exports::kInstancePrefix, id)) {
-      TRY(edit_instance_tags(call.ground(), call.account(), id, change));
+      TRY(edit_instance_tags(call.deps(), call.account(), id, change));
     } else {
       return cloud::error("InvalidID", "The ID '" + id.substr(0, 64) + "' is not valid");
     }
@@ -34,7 +34,7 @@ Status edit_tags(Ec2Call& call, const std::function<Status(CloudTags& tags)>& ch
 }
 
 struct TagItem {
-  std::string place;  // its order: resource and key
+  std::string sort_key;  // its order: resource and key
   std::string id;
   std::string_view type;
   std::string key;
@@ -44,9 +44,9 @@ struct TagItem {
 void add_tags(std::vector<TagItem>& out, const std::string& id, std::string_view type,
               const CloudTags& tags) {
   for (const auto& [key, value] : tags) {
-    std::string place = id;
-    place.append(" ").append(key);
-    out.push_back({std::move(place), id, type, key, value});
+    std::string sort_key = id;
+    sort_key.append(" ").append(key);
+    out.push_back({std::move(sort_key), id, type, key, value});
   }
 }
 
@@ -79,28 +79,28 @@ Status delete_tags(Ec2Call& call) {
 
 Status describe_tags(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kTagsFilters));
-  TRY_ASSIGN(const auto volumes, call.volumes_here());
-  TRY_ASSIGN(const auto snapshots, call.snapshots_here());
+  TRY_ASSIGN(const auto volumes, call.volumes_in_region());
+  TRY_ASSIGN(const auto snapshots, call.snapshots_in_region());
   std::vector<TagItem> all;
-  for (const CloudVolume& one : volumes) add_tags(all, one.id, "volume", one.note.tags);
-  for (const CloudSnapshot& one : snapshots) add_tags(all, one.id, "snapshot", one.note.tags);
+  for (const CloudVolume& one : volumes) add_tags(all, one.id, "volume", one.metadata.tags);
+  for (const CloudSnapshot& one : snapshots) add_tags(all, one.id, "snapshot", one.metadata.tags);
   TRY_ASSIGN(const auto images, call.images.list(call.account()));
-  for (const CloudImage& one : images) add_tags(all, one.id, "image", one.note.tags);
-  TRY_ASSIGN(const auto instances, call.instances_here());
+  for (const CloudImage& one : images) add_tags(all, one.id, "image", one.metadata.tags);
+  TRY_ASSIGN(const auto instances, call.instances_in_region());
   for (const CloudInstance& one : instances) add_tags(all, one.id, "instance", one.tags);
   std::erase_if(all, [&](const TagItem& one) {
     const CloudTags itself = {{one.key, one.value}};
-    return !filters.hold({.values = {{"key", one.key},
-                                     {"resource-id", one.id},
-                                     {"resource-type", std::string(one.type)},
-                                     {"value", one.value}},
-                          .tags = &itself});
+    return !filters.matches_all({.values = {{"key", one.key},
+                                            {"resource-id", one.id},
+                                            {"resource-type", std::string(one.type)},
+                                            {"value", one.value}},
+                                 .tags = &itself});
   });
-  std::ranges::sort(all, {}, &TagItem::place);
-  std::vector<std::string> places;
-  places.reserve(all.size());
-  for (const TagItem& one : all) places.push_back(one.place);
-  TRY_ASSIGN(const Ec2Page page, page_of_list(call, places));
+  std::ranges::sort(all, {}, &TagItem::sort_key);
+  std::vector<std::string> sort_keys;
+  sort_keys.reserve(all.size());
+  for (const TagItem& one : all) sort_keys.push_back(one.sort_key);
+  TRY_ASSIGN(const Ec2Page page, page_of_list(call, sort_keys));
   call.xml.open("tagSet");
   for (size_t i = page.begin; i < page.end; ++i) {
     call.xml.open("item").element("resourceId", all[i].id).element("resourceType", all[i].type);

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
 
 namespace strata::cloud {
 namespace {
@@ -22,10 +22,10 @@ std::string_view last_tiering(const SnapshotTiering& tiering) {
 
 void write_tier_status(const Ec2Call& call, const CloudSnapshot& snapshot) {
   codec::XmlWriter& xml = call.xml;
-  const SnapshotTiering& tiering = snapshot.note.tiering;
+  const SnapshotTiering& tiering = snapshot.metadata.tiering;
   xml.open("item").element("snapshotId", snapshot.id).element("volumeId", snapshot.volume);
   xml.element("status", ec2_snapshot_state(snapshot)).element("ownerId", call.account());
-  write_tags(xml, snapshot.note.tags);
+  write_tags(xml, snapshot.metadata.tags);
   xml.element("storageTier", ec2_tier(call, snapshot));
   if (tiering.archived_ms != 0) {
     xml.element("lastTieringStartTime",
@@ -34,7 +34,7 @@ void write_tier_status(const Ec2Call& call, const CloudSnapshot& snapshot) {
     xml.element("lastTieringOperationStatus", last_tiering(tiering));
     xml.element("archivalCompleteTime", ec2_time(tiering.archived_ms));
   }
-  if (tiering.until_ms > call.ground().now_ms()) {
+  if (tiering.until_ms > call.deps().now_ms()) {
     xml.element("restoreExpiryTime", ec2_time(tiering.until_ms));
   }
   xml.close();
@@ -53,16 +53,16 @@ Status modify_snapshot_tier(Ec2Call& call) {
   if (found.state != SnapshotState::kCompleted) {
     return cloud::error(cloud::kIncorrectState, "The snapshot '" + id + "' is not complete.");
   }
-  TRY_ASSIGN(const auto unused, call.images.hold_unused(id));
-  const int64_t now = call.ground().now_ms();
-  const auto archive = [&](CloudNote& note) -> Status {
-    if (!note.shared_with.empty() || note.tiering.is_archived(now)) {
+  TRY_ASSIGN(const auto unused, call.images.lock_if_unused(id));
+  const int64_t now = call.deps().now_ms();
+  const auto archive = [&](CloudMetadata& metadata) -> Status {
+    if (!metadata.shared_with.empty() || metadata.tiering.is_archived(now)) {
       return cloud::error(cloud::kIncorrectState,
                           "The snapshot '" + id + "' is shared, or archived already.");
     }
-    note.tiering = {.archived_ms = now};
-    note.fast_ms = 0;
-    note.fast_zones.clear();
+    metadata.tiering = {.archived_ms = now};
+    metadata.fast_ms = 0;
+    metadata.fast_zones.clear();
     return {};
   };
   TRY(call.snapshots.edit(call.account(), id, archive));
@@ -81,15 +81,15 @@ Status restore_snapshot_tier(Ec2Call& call) {
   if (days && (*days == 0 || *days > kRestoreDaysMax)) {
     return cloud::error(cloud::kValue, "A snapshot is restored for 1 to 180 days.");
   }
-  const int64_t now = call.ground().now_ms();
+  const int64_t now = call.deps().now_ms();
   const std::chrono::milliseconds time = std::chrono::days(days.value_or(0));
-  const auto restore = [&](CloudNote& note) -> Status {
+  const auto restore = [&](CloudMetadata& metadata) -> Status {
     // A temporary restore can be made longer, or permanent.
-    if (!note.tiering.is_archived(now) && note.tiering.until_ms == 0) {
+    if (!metadata.tiering.is_archived(now) && metadata.tiering.until_ms == 0) {
       return cloud::error(cloud::kIncorrectState, "The snapshot '" + id + "' is not archived.");
     }
-    note.tiering.restored_ms = now;
-    note.tiering.until_ms = for_good ? 0 : now + time.count();
+    metadata.tiering.restored_ms = now;
+    metadata.tiering.until_ms = for_good ? 0 : now + time.count();
     return {};
   };
   TRY(call.snapshots.edit(call.account(), id, restore));
@@ -101,15 +101,15 @@ Status restore_snapshot_tier(Ec2Call& call) {
 
 Status describe_snapshot_tier_status(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kTierFilters));
-  TRY_ASSIGN(auto all, call.snapshots_here());
+  TRY_ASSIGN(auto all, call.snapshots_in_region());
   std::erase_if(all, [&](const CloudSnapshot& one) {
-    Ec2Facts facts{.values = {{"snapshot-id", one.id}, {"volume-id", one.volume}},
-                   .tags = &one.note.tags};
-    if (const std::string_view last = last_tiering(one.note.tiering); !last.empty()) {
-      facts.add("last-tiering-operation", last);
-      facts.add("last-tiering-operation-status", last);
+    FilterAttributes info{.values = {{"snapshot-id", one.id}, {"volume-id", one.volume}},
+                          .tags = &one.metadata.tags};
+    if (const std::string_view last = last_tiering(one.metadata.tiering); !last.empty()) {
+      info.add("last-tiering-operation", last);
+      info.add("last-tiering-operation-status", last);
     }
-    return call.ground().owner_of(one.note) != call.account() || !filters.hold(facts);
+    return call.deps().owner_of(one.metadata) != call.account() || !filters.matches_all(info);
   });
   std::vector<std::string> ids;
   ids.reserve(all.size());

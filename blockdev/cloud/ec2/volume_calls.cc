@@ -3,10 +3,10 @@
 
 #include "blockdev/cloud/disks/cloud_errors.h"
 #include "blockdev/cloud/disks/cloud_instances.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
-#include "blockdev/cloud/ec2/ec2_places.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
+#include "blockdev/cloud/ec2/ec2_zones.h"
 
 namespace strata::cloud {
 namespace {
@@ -14,22 +14,22 @@ namespace {
 // Worth waiting for: a client that sees "creating" polls again only after 15 seconds.
 constexpr std::chrono::seconds kCopyWait{2};
 
-Ec2Facts volume_facts(const Ec2Call& call, const CloudVolume& volume) {
+FilterAttributes volume_attributes(const Ec2Call& call, const CloudVolume& volume) {
   const VolumeModification::Values type = type_values(volume.info);
-  const std::string zone = call.zone_of(volume.note.zone);
-  Ec2Facts out{.values = {{"availability-zone", zone},
-                          {"availability-zone-id", zone_id(zone)},
-                          {"multi-attach-enabled", "false"},
-                          {"operator.managed", "false"},
-                          {"size", std::to_string(type.gib)},
-                          {"snapshot-id", volume.note.source},
-                          {"status", std::string(ec2_volume_state(volume))},
-                          {"volume-id", volume.id},
-                          {"volume-type", type.type}},
-               .tags = &volume.note.tags};
+  const std::string zone = call.zone_of(volume.metadata.zone);
+  FilterAttributes out{.values = {{"availability-zone", zone},
+                                  {"availability-zone-id", zone_id(zone)},
+                                  {"multi-attach-enabled", "false"},
+                                  {"operator.managed", "false"},
+                                  {"size", std::to_string(type.gib)},
+                                  {"snapshot-id", volume.metadata.source},
+                                  {"status", std::string(ec2_volume_state(volume))},
+                                  {"volume-id", volume.id},
+                                  {"volume-type", type.type}},
+                       .tags = &volume.metadata.tags};
   out.add_time("create-time", volume.info.created_ms);
   out.add_flag("encrypted", volume.info.data_key.has_value());
-  out.add_flag("fast-restored", volume.note.fast_ms != 0);
+  out.add_flag("fast-restored", volume.metadata.fast_ms != 0);
   if (const auto& attachment = volume.attachment) {
     out.add_time("attachment.attach-time", attachment->since_ms);
     out.add_flag("attachment.delete-on-termination", attachment->ends_with_instance);
@@ -41,33 +41,33 @@ Ec2Facts volume_facts(const Ec2Call& call, const CloudVolume& volume) {
 }
 
 // What CreateVolume and CopyVolumes have in common.
-Result<CloudVolumeWish> volume_wish(const Ec2Call& call) {
+Result<CloudVolumeSpec> volume_spec(const Ec2Call& call) {
   TRY_ASSIGN(const bool shared, call.flag("MultiAttachEnabled"));
   if (shared) {
     return cloud::error(cloud::kUnsupported, "A volume is attached to one instance at a time.");
   }
-  CloudVolumeWish wish;
-  TRY_ASSIGN(wish.encryption, call.encryption_wish());
+  CloudVolumeSpec spec;
+  TRY_ASSIGN(spec.encryption, call.encryption_spec());
   TRY_ASSIGN(const auto size, call.number("Size"));
   if (size && *size == 0) {
     return cloud::error(cloud::kValue, "Value (0) for parameter size is invalid.");
   }
-  wish.type.gib = size.value_or(0);
+  spec.type.gib = size.value_or(0);
   const std::string type = call.text("VolumeType");
-  if (!type.empty()) wish.type.type = type;
-  TRY_ASSIGN(wish.type.iops, call.number("Iops"));
-  TRY_ASSIGN(wish.type.throughput, call.number("Throughput"));
-  TRY_ASSIGN(wish.tags, call.new_tags("volume"));
-  wish.token = call.text("ClientToken");
-  wish.request = call.digest();
-  wish.region = call.region();
-  return wish;
+  if (!type.empty()) spec.type.type = type;
+  TRY_ASSIGN(spec.type.iops, call.number("Iops"));
+  TRY_ASSIGN(spec.type.throughput, call.number("Throughput"));
+  TRY_ASSIGN(spec.tags, call.new_tags("volume"));
+  spec.token = call.text("ClientToken");
+  spec.request = call.digest();
+  spec.region = call.region();
+  return spec;
 }
 
 // The root volume stays while its instance runs.
 Status check_not_root(const Ec2Call& call, const CloudVolume& volume) {
   if (!volume.attachment) return {};
-  const auto user = find_instance(call.ground(), call.account(), volume.attachment->instance);
+  const auto user = find_instance(call.deps(), call.account(), volume.attachment->instance);
   const bool root = user.ok() && user->launch && user->launch->root_device == volume.device();
   if (!root || user->state() != exports::InstanceState::kRunning) return {};
   return cloud::error(cloud::kIncorrectState, "Unable to detach root volume '" + volume.id +
@@ -82,25 +82,25 @@ Status create_volume(Ec2Call& call) {
   if (zone.empty() && id.empty()) {
     return cloud::error(cloud::kMissing, "The request must contain the parameter availabilityZone");
   }
-  TRY_ASSIGN(CloudVolumeWish wish, volume_wish(call));
-  TRY_ASSIGN(wish.zone, find_zone(call, zone, id, "InvalidZone.NotFound"));
-  wish.snapshot = call.text("SnapshotId");
-  if (wish.type.gib == 0 && wish.snapshot.empty()) {
+  TRY_ASSIGN(CloudVolumeSpec spec, volume_spec(call));
+  TRY_ASSIGN(spec.zone, find_zone(call, zone, id, "InvalidZone.NotFound"));
+  spec.snapshot = call.text("SnapshotId");
+  if (spec.type.gib == 0 && spec.snapshot.empty()) {
     return cloud::error(cloud::kMissing, "The request must contain the parameter size/snapshot");
   }
-  TRY_ASSIGN(const CloudVolume made, call.volumes.create(call.account(), wish));
+  TRY_ASSIGN(const CloudVolume made, call.volumes.create(call.account(), spec));
   write_volume(call, made);
   return {};
 }
 
 Status copy_volumes(Ec2Call& call) {
   TRY_ASSIGN(const std::string id, call.need("SourceVolumeId"));
-  TRY_ASSIGN(CloudVolumeWish wish, volume_wish(call));
+  TRY_ASSIGN(CloudVolumeSpec spec, volume_spec(call));
   // A repeated call needs no source: if that is missing, copy() says so.
   const auto source = call.volumes.find(call.account(), id);
   if (!source.ok() && source.error().code != Code::kNotFound) return source.error();
-  wish.zone = call.zone_of(source.ok() ? source->note.zone : "");
-  TRY_ASSIGN(const CloudVolume made, call.volumes.copy(call.account(), id, wish, kCopyWait));
+  spec.zone = call.zone_of(source.ok() ? source->metadata.zone : "");
+  TRY_ASSIGN(const CloudVolume made, call.volumes.copy(call.account(), id, spec, kCopyWait));
   call.xml.open("volumeSet").open("item");
   write_volume(call, made);
   call.xml.close().close();
@@ -116,7 +116,7 @@ Status delete_volume(Ec2Call& call) {
 
 Status describe_volumes(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kVolumeFilters));
-  TRY_ASSIGN(const auto all, call.volumes_here());
+  TRY_ASSIGN(const auto all, call.volumes_in_region());
   const std::vector<std::string> wanted = call.list("VolumeId");
   for (const std::string& id : wanted) {
     if (std::ranges::find(all, id, &CloudVolume::id) == all.end()) {
@@ -127,7 +127,7 @@ Status describe_volumes(Ec2Call& call) {
   std::vector<std::string> ids;
   for (const CloudVolume& one : all) {
     if (!wanted.empty() && std::ranges::find(wanted, one.id) == wanted.end()) continue;
-    if (!filters.hold(volume_facts(call, one))) continue;
+    if (!filters.matches_all(volume_attributes(call, one))) continue;
     found.push_back(&one);
     ids.push_back(one.id);
   }
@@ -147,12 +147,12 @@ Status attach_volume_call(Ec2Call& call) {
   TRY_ASSIGN(const std::string id, call.need("VolumeId"));
   TRY_ASSIGN(const std::string instance, call.need("InstanceId"));
   TRY_ASSIGN(const std::string device, call.need("Device"));
-  TRY_ASSIGN(const CloudInstance to, find_instance(call.ground(), call.account(), instance));
+  TRY_ASSIGN(const CloudInstance to, find_instance(call.deps(), call.account(), instance));
   if (to.state() >= exports::InstanceState::kShuttingDown) {
     return cloud::error(cloud::kIncorrectState, "Instance '" + to.id + "' is not 'running'.");
   }
   TRY_ASSIGN(const CloudVolume volume, call.volumes.find(call.account(), id));
-  if (call.zone_of(volume.note.zone) != call.zone_of(to.zone())) {
+  if (call.zone_of(volume.metadata.zone) != call.zone_of(to.zone())) {
     return cloud::error(cloud::kZoneMismatch,
                         "The volume '" + volume.id +
                             "' is not in the same availability zone as instance '" + to.id + "'");
@@ -166,7 +166,7 @@ Status detach_volume_call(Ec2Call& call) {
   TRY_ASSIGN(const std::string id, call.need("VolumeId"));
   const std::string instance = call.text("InstanceId");
   const std::string device = call.text("Device");
-  if (!instance.empty()) TRY(find_instance(call.ground(), call.account(), instance));
+  if (!instance.empty()) TRY(find_instance(call.deps(), call.account(), instance));
   TRY_ASSIGN(const bool force, call.flag("Force"));
   TRY_ASSIGN(const CloudVolume before, call.volumes.find(call.account(), id));
   // An instance and a device together name an attachment, also of a volume that has none.
@@ -181,7 +181,7 @@ Status detach_volume_call(Ec2Call& call) {
   }
   TRY(check_not_root(call, before));
   TRY_ASSIGN(const CloudVolume detached, call.volumes.detach(call.account(), id, force));
-  const bool over = call.ground().state_delay.count() == 0;
+  const bool over = call.deps().state_delay.count() == 0;
   write_attachment(call, *detached.attachment, detached.id, over ? "detached" : "detaching");
   return {};
 }

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "blockdev/cloud/disks/cloud_errors.h"
-#include "blockdev/cloud/ec2/ec2_answers.h"
 #include "blockdev/cloud/ec2/ec2_filters.h"
 #include "blockdev/cloud/ec2/ec2_operations.h"
+#include "blockdev/cloud/ec2/ec2_responses.h"
 
 namespace strata::cloud {
 namespace {
@@ -33,20 +33,20 @@ std::string_view modification_state(const CloudVolume& volume) {
 
 void write_modification(const Ec2Call& call, const CloudVolume& volume) {
   codec::XmlWriter& xml = call.xml;
-  const VolumeModification& change = *volume.note.modification;
+  const VolumeModification& change = *volume.metadata.modification;
   const bool over = volume.modification == ModificationState::kCompleted;
   xml.element("volumeId", volume.id).element("modificationState", modification_state(volume));
   write_values(xml, "target", change.to);
   write_values(xml, "original", change.from);
   xml.element("progress", uint64_t{volume.modified_percent});
   xml.element("startTime", ec2_time(change.when_ms));
-  const int64_t took_ms = 2 * call.ground().state_delay.count();
+  const int64_t took_ms = 2 * call.deps().state_delay.count();
   if (over) xml.element("endTime", ec2_time(change.when_ms + took_ms));
 }
 
 // Those that are named, all if none is; InvalidVolume.NotFound.
 Result<std::vector<CloudVolume>> named_volumes(const Ec2Call& call) {
-  TRY_ASSIGN(auto all, call.volumes_here());
+  TRY_ASSIGN(auto all, call.volumes_in_region());
   const std::vector<std::string> wanted = call.list("VolumeId");
   if (wanted.empty()) return all;
   for (const std::string& id : wanted) {
@@ -95,30 +95,31 @@ std::vector<StatusEvent> status_events(const CloudVolume& volume) {
   return out;
 }
 
-Ec2Facts modification_facts(const CloudVolume& volume) {
-  const VolumeModification& change = *volume.note.modification;
-  Ec2Facts out{.values = {{"modification-state", std::string(modification_state(volume))},
-                          {"original-iops", std::to_string(change.from.iops)},
-                          {"original-size", std::to_string(change.from.gib)},
-                          {"original-volume-type", change.from.type},
-                          {"originalMultiAttachEnabled", "false"},
-                          {"target-iops", std::to_string(change.to.iops)},
-                          {"target-size", std::to_string(change.to.gib)},
-                          {"target-volume-type", change.to.type},
-                          {"targetMultiAttachEnabled", "false"},
-                          {"volume-id", volume.id}}};
+FilterAttributes modification_attributes(const CloudVolume& volume) {
+  const VolumeModification& change = *volume.metadata.modification;
+  FilterAttributes out{.values = {{"modification-state", std::string(modification_state(volume))},
+                                  {"original-iops", std::to_string(change.from.iops)},
+                                  {"original-size", std::to_string(change.from.gib)},
+                                  {"original-volume-type", change.from.type},
+                                  {"originalMultiAttachEnabled", "false"},
+                                  {"target-iops", std::to_string(change.to.iops)},
+                                  {"target-size", std::to_string(change.to.gib)},
+                                  {"target-volume-type", change.to.type},
+                                  {"targetMultiAttachEnabled", "false"},
+                                  {"volume-id", volume.id}}};
   out.add_time("start-time", change.when_ms);
   return out;
 }
 
-Ec2Facts status_facts(const Ec2Call& call, const CloudVolume& volume) {
+FilterAttributes status_attributes(const Ec2Call& call, const CloudVolume& volume) {
   const volume::Health& health = volume.info.health;
-  Ec2Facts out{.values = {{"availability-zone", call.zone_of(volume.note.zone)},
-                          {"volume-status.status", status_of_volume(volume)},
-                          {"volume-status.details-name", "io-enabled"},
-                          {"volume-status.details-status", health.ok() ? "passed" : "failed"},
-                          {"volume-status.details-name", "io-performance"},
-                          {"volume-status.details-status", io_performance(volume)}}};
+  FilterAttributes out{
+      .values = {{"availability-zone", call.zone_of(volume.metadata.zone)},
+                 {"volume-status.status", status_of_volume(volume)},
+                 {"volume-status.details-name", "io-enabled"},
+                 {"volume-status.details-status", health.ok() ? "passed" : "failed"},
+                 {"volume-status.details-name", "io-performance"},
+                 {"volume-status.details-status", io_performance(volume)}}};
   for (const StatusEvent& event : status_events(volume)) {
     out.add("event.description", event.description);
     out.add("event.event-id", event.id);
@@ -135,7 +136,7 @@ void write_status(const Ec2Call& call, const CloudVolume& volume,
                   const std::vector<snapshot::HydrationInfo>& hydrating) {
   codec::XmlWriter& xml = call.xml;
   xml.open("item").element("volumeId", volume.id);
-  write_zone(call, volume.note.zone);
+  write_zone(call, volume.metadata.zone);
   const volume::Health& health = volume.info.health;
   xml.open("volumeStatus").element("status", status_of_volume(volume)).open("details");
   xml.open("item").element("name", "io-enabled");
@@ -155,13 +156,13 @@ void write_status(const Ec2Call& call, const CloudVolume& volume,
   }
   const auto lazy =
       std::ranges::find(hydrating, volume.info.id, &snapshot::HydrationInfo::volume_id);
-  if (!volume.note.source.empty() || !volume.note.source_volume.empty()) {
-    uint64_t done = volume.note.copy ? 0 : kWhole;
+  if (!volume.metadata.source.empty() || !volume.metadata.source_volume.empty()) {
+    uint64_t done = volume.metadata.copy ? 0 : kWhole;
     if (lazy != hydrating.end() && lazy->total_bytes > 0) {
       done = kWhole - std::min<uint64_t>(lazy->absent_bytes * kWhole / lazy->total_bytes, kWhole);
     }
     xml.open("initializationStatusDetails");
-    xml.element("initializationType", volume.note.source.empty() ? "volume-copy" : "default");
+    xml.element("initializationType", volume.metadata.source.empty() ? "volume-copy" : "default");
     xml.element("progress", done).close();
   }
   xml.close();
@@ -199,13 +200,13 @@ Status describe_volumes_modifications(Ec2Call& call) {
   TRY_ASSIGN(auto volumes, named_volumes(call));
   if (call.find("VolumeId.1") != nullptr) {
     for (const CloudVolume& one : volumes) {
-      if (one.note.modification) continue;
+      if (one.metadata.modification) continue;
       return Error(Code::kNotFound, cloud::kNoModification,
                    "Modification for volume '" + one.id + "' does not exist.");
     }
   }
   std::erase_if(volumes, [&](const CloudVolume& one) {
-    return !one.note.modification || !filters.hold(modification_facts(one));
+    return !one.metadata.modification || !filters.matches_all(modification_attributes(one));
   });
   TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids_of(volumes)));
   call.xml.open("volumeModificationSet");
@@ -222,10 +223,11 @@ Status describe_volumes_modifications(Ec2Call& call) {
 Status describe_volume_status(Ec2Call& call) {
   TRY_ASSIGN(const Ec2Filters filters, Ec2Filters::parse(call, kStatusFilters));
   TRY_ASSIGN(auto volumes, named_volumes(call));
-  std::erase_if(volumes,
-                [&](const CloudVolume& one) { return !filters.hold(status_facts(call, one)); });
+  std::erase_if(volumes, [&](const CloudVolume& one) {
+    return !filters.matches_all(status_attributes(call, one));
+  });
   TRY_ASSIGN(const Ec2Page page, page_of_list(call, ids_of(volumes)));
-  const std::vector<snapshot::HydrationInfo> hydrating = call.ground().snapshots.hydrating();
+  const std::vector<snapshot::HydrationInfo> hydrating = call.deps().snapshots.hydrating();
   call.xml.open("volumeStatusSet");
   for (size_t i = page.begin; i < page.end; ++i) write_status(call, volumes[i], hydrating);
   call.xml.close();

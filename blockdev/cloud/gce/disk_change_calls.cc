@@ -3,7 +3,7 @@
 #include "blockdev/cloud/gce/gce_errors.h"
 #include "blockdev/cloud/gce/gce_methods.h"
 #include "blockdev/cloud/gce/gce_names.h"
-#include "blockdev/cloud/gce/named_things.h"
+#include "blockdev/cloud/gce/name_lookup.h"
 
 namespace strata::cloud {
 namespace {
@@ -16,17 +16,17 @@ nlohmann::json changed_disk(const GceCall& call, const GoogleDisk& disk) {
 Result<volume::Provision> provision_after(const GceCall& call, const GoogleDisk& disk,
                                           uint64_t gib) {
   const GoogleSpeeds now = google_speeds(disk.volume.info);
-  VolumeTypeWish wish{.type = disk.volume.info.provision.profile, .gib = gib};
-  TRY_ASSIGN(wish.iops, call.number("provisionedIops"));
-  TRY_ASSIGN(wish.throughput, call.number("provisionedThroughput"));
-  if (!wish.iops && now.iops != 0) wish.iops = now.iops;
-  if (!wish.throughput && now.throughput != 0) wish.throughput = now.throughput;
-  return google_provision(wish);
+  VolumeTypeSpec spec{.type = disk.volume.info.provision.profile, .gib = gib};
+  TRY_ASSIGN(spec.iops, call.number("provisionedIops"));
+  TRY_ASSIGN(spec.throughput, call.number("provisionedThroughput"));
+  if (!spec.iops && now.iops != 0) spec.iops = now.iops;
+  if (!spec.throughput && now.throughput != 0) spec.throughput = now.throughput;
+  return google_provision(spec);
 }
 
 }  // namespace
 
-GceAnswer resize_disk(const GceCall& call) {
+GceResult resize_disk(const GceCall& call) {
   TRY_ASSIGN(const GoogleDisk disk, disk_to_change(call));
   TRY_ASSIGN(const auto gib, call.number("sizeGb"));
   if (!gib) return gce_error(gce::kRequired, "Required field 'sizeGb' not specified");
@@ -37,11 +37,11 @@ GceAnswer resize_disk(const GceCall& call) {
         "New disk size must be larger than the old one, which is " + std::to_string(now) + " GB.");
   }
   TRY(provision_after(call, disk, *gib));
-  TRY(call.ground.volumes.grow(call.account(), disk.volume.id, *gib));
+  TRY(call.deps.volumes.grow(call.account(), disk.volume.id, *gib));
   return changed_disk(call, disk);
 }
 
-GceAnswer update_disk(const GceCall& call) {
+GceResult update_disk(const GceCall& call) {
   TRY_ASSIGN(const GoogleDisk disk, disk_to_change(call));
   const uint64_t now = gib_of(disk.volume.info.size_bytes);
   TRY_ASSIGN(const auto wanted, call.number("sizeGb"));
@@ -50,17 +50,17 @@ GceAnswer update_disk(const GceCall& call) {
     return gce_invalid("resource.sizeGb", std::to_string(gib), "Disks cannot become smaller.");
   }
   TRY_ASSIGN(const volume::Provision provision, provision_after(call, disk, gib));
-  if (gib > now) TRY(call.ground.volumes.grow(call.account(), disk.volume.id, gib));
+  if (gib > now) TRY(call.deps.volumes.grow(call.account(), disk.volume.id, gib));
   if (provision != disk.volume.info.provision) {
-    TRY(call.ground.volumes.provide(call.account(), disk.volume.id, provision));
+    TRY(call.deps.volumes.provide(call.account(), disk.volume.id, provision));
   }
   return changed_disk(call, disk);
 }
 
-GceAnswer set_disk_labels(const GceCall& call) {
+GceResult set_disk_labels(const GceCall& call) {
   TRY_ASSIGN(const GoogleDisk disk, disk_to_change(call));
-  TRY_ASSIGN(const NoteChange change, label_change(call));
-  TRY(call.ground.volumes.edit(call.account(), disk.volume.id, change));
+  TRY_ASSIGN(const MetadataChange change, label_change(call));
+  TRY(call.deps.volumes.edit(call.account(), disk.volume.id, change));
   return changed_disk(call, disk);
 }
 

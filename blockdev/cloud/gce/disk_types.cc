@@ -17,7 +17,7 @@ constexpr auto kDiskTypes = std::to_array<GoogleDiskType>({
     {.name = "pd-standard",
      .description = "Standard Persistent Disk",
      .gib_min = 10,
-     .gib_usual = 500},
+     .gib_default = 500},
     {.name = "pd-balanced", .description = "Balanced Persistent Disk", .gib_min = 10},
     {.name = "pd-ssd", .description = "SSD Persistent Disk", .gib_min = 10},
     {.name = kProvisionedType, .description = "Hyperdisk Balanced", .gib_min = 4},
@@ -27,8 +27,8 @@ constexpr auto kDiskTypes = std::to_array<GoogleDiskType>({
     {.name = "gp3", .description = "As Amazon EBS has it"},
     {.name = "io1", .description = "As Amazon EBS has it"},
     {.name = "io2", .description = "As Amazon EBS has it"},
-    {.name = "st1", .description = "As Amazon EBS has it", .gib_min = 125, .gib_usual = 500},
-    {.name = "sc1", .description = "As Amazon EBS has it", .gib_min = 125, .gib_usual = 500},
+    {.name = "st1", .description = "As Amazon EBS has it", .gib_min = 125, .gib_default = 500},
+    {.name = "sc1", .description = "As Amazon EBS has it", .gib_min = 125, .gib_default = 500},
     {.name = "standard", .description = "As Amazon EBS has it"},
 });
 
@@ -39,17 +39,17 @@ Status check_between(const char* field, uint64_t value, uint64_t from, uint64_t 
 }
 
 // IOPS by size, and throughput by IOPS.
-Result<volume::Provision> provision_hyperdisk(const VolumeTypeWish& wish) {
-  volume::Provision out{.profile = wish.type};
-  const layers::RateSettings usual = volume::stack_settings(out, wish.gib * kGiB).rate;
-  const uint64_t by_size = 500 * wish.gib;
-  out.iops = wish.iops.value_or(usual.iops.per_second);
+Result<volume::Provision> provision_hyperdisk(const VolumeTypeSpec& spec) {
+  volume::Provision out{.profile = spec.type};
+  const layers::RateSettings usual = volume::stack_settings(out, spec.gib * kGiB).rate;
+  const uint64_t by_size = 500 * spec.gib;
+  out.iops = spec.iops.value_or(usual.iops.per_second);
   TRY(check_between("resource.provisionedIops", out.iops, std::min<uint64_t>(3000, by_size),
                     std::min<uint64_t>(160'000, by_size)));
   const uint64_t least = std::max<uint64_t>(140, (out.iops + 255) / 256);
   const uint64_t most = std::min<uint64_t>(2400, out.iops / 4);
   const uint64_t throughput =
-      wish.throughput.value_or(std::clamp(usual.bytes.per_second / kMiB, least, most));
+      spec.throughput.value_or(std::clamp(usual.bytes.per_second / kMiB, least, most));
   TRY(check_between("resource.provisionedThroughput", throughput, least, most));
   out.bytes_per_second = throughput * kMiB;
   return out;
@@ -66,20 +66,20 @@ const GoogleDiskType* find_disk_type(std::string_view name) noexcept {
   return found == kDiskTypes.end() ? nullptr : found;
 }
 
-Result<volume::Provision> google_provision(const VolumeTypeWish& wish) {
-  const GoogleDiskType* const type = find_disk_type(wish.type);
-  if (type == nullptr) return gce_invalid("resource.type", wish.type, "There is no such type.");
-  if (wish.gib < type->gib_min || wish.gib > type->gib_max) {
-    return gce_invalid("resource.sizeGb", std::to_string(wish.gib),
+Result<volume::Provision> google_provision(const VolumeTypeSpec& spec) {
+  const GoogleDiskType* const type = find_disk_type(spec.type);
+  if (type == nullptr) return gce_invalid("resource.type", spec.type, "There is no such type.");
+  if (spec.gib < type->gib_min || spec.gib > type->gib_max) {
+    return gce_invalid("resource.sizeGb", std::to_string(spec.gib),
                        fmt::format("A disk of the type {} has from {} to {} GB.", type->name,
                                    type->gib_min, type->gib_max));
   }
-  if (type->name == kProvisionedType) return provision_hyperdisk(wish);
-  volume::Provision out{.profile = wish.type,
-                        .iops = wish.iops.value_or(0),
-                        .bytes_per_second = wish.throughput.value_or(0) * kMiB};
+  if (type->name == kProvisionedType) return provision_hyperdisk(spec);
+  volume::Provision out{.profile = spec.type,
+                        .iops = spec.iops.value_or(0),
+                        .bytes_per_second = spec.throughput.value_or(0) * kMiB};
   if (out.profile != volume::kLocalProfile && !out.profile.starts_with("pd-")) {
-    return provision_of(wish);
+    return provision_of(spec);
   }
   const Status good = volume::check_provision(out);
   return good.ok() ? Result<volume::Provision>(out)

@@ -19,16 +19,16 @@ struct GoogleDiskType {
   std::string_view description;
   uint64_t gib_min = 1;
   uint64_t gib_max = 65'536;
-  uint64_t gib_usual = 100;
+  uint64_t gib_default = 100;
 };
 
 [[nodiscard]] std::span<const GoogleDiskType> google_disk_types() noexcept;
 // Null if there is none.
 [[nodiscard]] const GoogleDiskType* find_disk_type(std::string_view name) noexcept;
-inline constexpr std::string_view kUsualDiskType = "pd-standard";
+inline constexpr std::string_view kDefaultDiskType = "pd-standard";
 
 // The limits that a disk of that type gets.
-[[nodiscard]] Result<volume::Provision> google_provision(const VolumeTypeWish& wish);
+[[nodiscard]] Result<volume::Provision> google_provision(const VolumeTypeSpec& spec);
 // A disk's provisioned performance; 0: its type derives it from the size.
 struct GoogleSpeeds {
   uint64_t iops = 0;

@@ -103,33 +103,33 @@ Status GceCall::may(std::string_view kind, std::string_view id, const CloudTags*
                     const CloudTags* new_tags) const {
   // An account may do everything with what is its own.
   if (access::is_owner(*caller.principal, caller.account)) return {};
-  CloudFacts facts;
-  facts.tags = tags;
-  facts.new_tags = new_tags;
-  const std::string arn = kind == "*" ? "*" : cloud_arn(ground.region, account(), kind, id);
-  TRY(check_cloud_access(caller, connection, method.action, arn, facts));
+  ConditionKeys info;
+  info.tags = tags;
+  info.new_tags = new_tags;
+  const std::string arn = kind == "*" ? "*" : cloud_arn(deps.region, account(), kind, id);
+  TRY(check_cloud_access(caller, connection, method.action, arn, info));
   if (new_tags == nullptr || new_tags->empty() || tags != nullptr) return {};
-  return check_cloud_access(caller, connection, "ec2:CreateTags", arn, facts);
+  return check_cloud_access(caller, connection, "ec2:CreateTags", arn, info);
 }
 
 json GceCall::changed_in(const std::string& zone, const std::string& target, uint64_t number,
                          const std::string& snapshot) const {
   const int64_t now = disks().now_ms();
   const std::string_view type = method.name.substr(method.name.find('.') + 1);
-  const GceOperation made = ground.operations.add({.type = std::string(type),
-                                                   .account = account(),
-                                                   .user = caller.principal->arn,
-                                                   .project = project,
-                                                   .zone = zone,
-                                                   .target = target,
-                                                   .target_id = number,
-                                                   .snapshot = snapshot,
-                                                   .request = std::string(query.get("requestId")),
-                                                   .digest = digest(),
-                                                   .begun_ms = now,
-                                                   .ended_ms = snapshot.empty() ? now : 0,
-                                                   .percent = snapshot.empty() ? 100U : 0U});
-  return operation_json(*this, awaited(*this, made, kSnapshotPatience));
+  const GceOperation made = deps.operations.add({.type = std::string(type),
+                                                 .account = account(),
+                                                 .user = caller.principal->arn,
+                                                 .project = project,
+                                                 .zone = zone,
+                                                 .target = target,
+                                                 .target_id = number,
+                                                 .snapshot = snapshot,
+                                                 .request = std::string(query.get("requestId")),
+                                                 .digest = digest(),
+                                                 .begun_ms = now,
+                                                 .ended_ms = snapshot.empty() ? now : 0,
+                                                 .percent = snapshot.empty() ? 100U : 0U});
+  return operation_json(*this, awaited(*this, made, kGceSnapshotWait));
 }
 
 json GceCall::changed(const std::string& target, uint64_t number,

@@ -24,10 +24,10 @@ struct GceMethod;
 // How long a call waits for snapshots. Terraform requests a snapshot and an image of one disk at
 // once, and fails if one is told to wait. Google's Python library polls a running operation at
 // Google itself, whatever endpoint it was given, so most operations end before the response.
-inline constexpr std::chrono::seconds kSnapshotPatience{20};
+inline constexpr std::chrono::seconds kGceSnapshotWait{20};
 
 // The services that all calls use; they outlive the calls.
-struct GceGround {
+struct GceDeps {
   CloudVolumes& volumes;
   CloudSnapshots& snapshots;
   CloudImages& images;
@@ -37,7 +37,7 @@ struct GceGround {
 };
 
 struct GceCall {
-  const GceGround& ground;
+  const GceDeps& deps;
   const GceMethod& method;
   const std::string& address;      // "http://HOST:PORT", as the client reached this server
   std::string project;             // that the path names
@@ -45,10 +45,10 @@ struct GceCall {
   const nlohmann::json& body;
   const front::Parameters& query;
   const access::Caller& caller;
-  const access::RequestFacts& connection;
+  const access::RequestInfo& connection;
 
   [[nodiscard]] const std::string& account() const noexcept { return caller.account; }
-  [[nodiscard]] const CloudGround& disks() const noexcept { return ground.snapshots.ground(); }
+  [[nodiscard]] const CloudDeps& disks() const noexcept { return deps.snapshots.deps(); }
 
   // Members of the body. Empty if absent; invalid if it is something else.
   [[nodiscard]] Result<std::string> text(const char* member) const;

@@ -37,7 +37,7 @@ constexpr GceReason kGceReasons[] = {
     {cloud::kBeingModified, 400, gce::kNotReady},
     {cloud::kNoImage, 404, gce::kNotFound},
     {cloud::kNoInstance, 404, gce::kNotFound},
-    {cloud::kNoRoom, 403, gce::kQuota},
+    {cloud::kNoCapacity, 403, gce::kQuota},
     {cloud::kNoSnapshot, 404, gce::kNotFound},
     {cloud::kNoVolume, 404, gce::kNotFound},
     {cloud::kSnapshotInUse, 400, gce::kInUse},
@@ -69,7 +69,7 @@ Error gce_exists(std::string_view path) {
                    fmt::format("The resource '{}' already exists", path.substr(0, kShownMax)));
 }
 
-front::WireError gce_failure(const Error& error) {
+front::ApiError map_gce_error(const Error& error) {
   for (const GceReason& row : kGceReasons) {
     if (row.reason == error.reason) return {row.status, row.google, error.message};
   }
@@ -101,7 +101,7 @@ front::WireError gce_failure(const Error& error) {
   }
 }
 
-std::string gce_error_json(const front::WireError& failure) {
+std::string gce_error_json(const front::ApiError& failure) {
   using nlohmann::json;
   const json one = {
       {"message", failure.message}, {"domain", "global"}, {"reason", std::string(failure.code)}};

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
-#include "common/front/answer.h"
+#include "common/front/response.h"
 
 namespace strata::cloud {
 
@@ -34,7 +34,7 @@ inline constexpr std::string_view kRequired = "required";
 [[nodiscard]] Error gce_exists(std::string_view path);
 
 // Hides the details of internal errors, which belong in the log.
-[[nodiscard]] front::WireError gce_failure(const Error& error);
-[[nodiscard]] std::string gce_error_json(const front::WireError& failure);
+[[nodiscard]] front::ApiError map_gce_error(const Error& error);
+[[nodiscard]] std::string gce_error_json(const front::ApiError& failure);
 
 }  // namespace strata::cloud

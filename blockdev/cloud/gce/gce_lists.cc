@@ -24,7 +24,7 @@ struct GcePage {
   std::string next;  // empty at the end
 };
 
-std::string place_of_resource(const json& resource) {
+std::string scope_of_resource(const json& resource) {
   const std::string zone = resource.value("zone", "");
   return zone.empty() ? "global" : "zones/" + zone.substr(zone.rfind('/') + 1);
 }
@@ -48,7 +48,7 @@ Result<GcePage> page_of_resources(const GceCall& call, std::vector<json> resourc
   std::vector<Listed> found;
   for (json& one : resources) {
     if (!filter.holds(one)) continue;
-    std::string key = place_of_resource(one) + "/" + one.value("name", "");
+    std::string key = scope_of_resource(one) + "/" + one.value("name", "");
     if (newest_first) key.insert(0, one.value("creationTimestamp", "") + " ");
     if (!after->empty() && (newest_first ? key >= *after : key <= *after)) continue;
     found.push_back({std::move(key), std::move(one)});
@@ -80,14 +80,14 @@ Result<json> gce_list(const GceCall& call, std::string_view kind, const std::str
   return out;
 }
 
-Result<json> gce_list_of_all(const GceCall& call, std::string_view kind, const std::string& member,
-                             std::vector<json> resources) {
+Result<json> gce_aggregated_list(const GceCall& call, std::string_view kind,
+                                 const std::string& member, std::vector<json> resources) {
   TRY_ASSIGN(GcePage page, page_of_resources(call, std::move(resources)));
   json items = json::object();
   for (json& one : page.resources) {
-    items[place_of_resource(one)][member].push_back(std::move(one));
+    items[scope_of_resource(one)][member].push_back(std::move(one));
   }
-  const std::string home = "zones/" + call.ground.home_zone;
+  const std::string home = "zones/" + call.deps.home_zone;
   if (!items.contains(home)) {
     items[home]["warning"] = {
         {"code", "NO_RESULTS_ON_PAGE"},

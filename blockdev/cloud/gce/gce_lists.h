@@ -22,8 +22,8 @@ inline constexpr std::string_view kAllParameters =
                                               const std::string& path,
                                               std::vector<nlohmann::json> resources);
 // An aggregated list: each scope has a list called `member`. A resource without a zone is global.
-[[nodiscard]] Result<nlohmann::json> gce_list_of_all(const GceCall& call, std::string_view kind,
-                                                     const std::string& member,
-                                                     std::vector<nlohmann::json> resources);
+[[nodiscard]] Result<nlohmann::json> gce_aggregated_list(const GceCall& call, std::string_view kind,
+                                                         const std::string& member,
+                                                         std::vector<nlohmann::json> resources);
 
 }  // namespace strata::cloud

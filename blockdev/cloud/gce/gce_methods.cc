@@ -171,7 +171,7 @@ std::span<const GceMethod> gce_methods() noexcept {
   return kGceMethods;
 }
 
-Result<GceRoute> find_gce_method(std::string_view verb, std::string_view raw_path) {
+Result<GceRoute> find_gce_method(std::string_view http_method, std::string_view raw_path) {
   Error none = gce_error(gce::kNotFound, "The requested URL was not found on this server.");
   // Some clients join an address that ends in a slash with a path that begins with one.
   while (raw_path.starts_with("//")) raw_path.remove_prefix(1);
@@ -191,7 +191,7 @@ Result<GceRoute> find_gce_method(std::string_view verb, std::string_view raw_pat
   if (!is_project(parts[1])) return gce_invalid("project", parts[1], "It is no project's name.");
   GceRoute out{nullptr, parts[1], {}};
   for (const GceMethod& one : kGceMethods) {
-    if (one.verb != verb) continue;
+    if (one.http_method != http_method) continue;
     auto names = names_in(one.path, std::span(parts).subspan(2));
     // A literal segment wins over a wildcard: a disk may have the name of a method.
     if (!names || (out.method != nullptr && names->size() >= out.names.size())) continue;

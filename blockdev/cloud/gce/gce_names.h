@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "blockdev/cloud/disks/cloud_note.h"
+#include "blockdev/cloud/disks/cloud_metadata.h"
 #include "common/base/result.h"
 
 namespace strata::cloud {

@@ -65,14 +65,14 @@ Result<GceOperation> decode_operation(Bytes text) {
 
 }  // namespace
 
-GceOperations::GceOperations(const CloudGround& ground)
-    : ground_(ground),
-      stored_([this] { return ground_.snapshots.repository(own_place_name()); },
+GceOperations::GceOperations(const CloudDeps& deps)
+    : deps_(deps),
+      stored_([this] { return deps_.snapshots.repository(local_repository_name()); },
               std::string(kOperationsPrefix), {encode_operation, decode_operation}) {}
 
 GceOperation GceOperations::add(GceOperation operation) {
   const std::string digits = operation.request.empty()
-                                 ? ground_.random_id().substr(0, kOperationDigits)
+                                 ? deps_.random_id().substr(0, kOperationDigits)
                                  : request_digits(operation.account, operation.request);
   operation.name = fmt::format("operation-{}-{}", operation.begun_ms, digits);
   operation.id = google_number(digits);
@@ -88,9 +88,9 @@ GceOperation GceOperations::add(GceOperation operation) {
 Status GceOperations::trim() {
   TRY_ASSIGN(auto all, stored_.listing());
   if (all.size() <= kGceOperationsMax) return {};
-  std::ranges::sort(all, {}, &chunks::PlacedObject::modified_ms);
+  std::ranges::sort(all, {}, &chunks::BackendObject::modified_ms);
   all.resize(std::min(all.size() - kGceOperationsMax, kTrimmedAtOnce));
-  for (const chunks::PlacedObject& one : all) TRY(stored_.remove(one.key));
+  for (const chunks::BackendObject& one : all) TRY(stored_.remove(one.key));
   return {};
 }
 

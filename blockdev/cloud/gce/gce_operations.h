@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
-#include "blockdev/cloud/disks/cloud_ground.h"
-#include "blockdev/cloud/disks/cloud_records.h"
+#include "blockdev/cloud/disks/cloud_deps.h"
+#include "blockdev/cloud/disks/record_store.h"
 #include "common/base/mutex.h"
 
 namespace strata::cloud {
@@ -42,7 +42,7 @@ struct GceOperation {
 class GceOperations {
  public:
   // `deps` outlives this.
-  explicit GceOperations(const CloudGround& ground);
+  explicit GceOperations(const CloudDeps& deps);
 
   // Never fails, since its change has happened: one that cannot be stored, as on a full disk, is
   // known to this server only.
@@ -70,8 +70,8 @@ class GceOperations {
   // Removes the oldest.
   [[nodiscard]] Status trim();
 
-  const CloudGround& ground_;
-  CloudRecords<GceOperation> stored_;
+  const CloudDeps& deps_;
+  RecordStore<GceOperation> stored_;
   std::atomic<uint64_t> added_{0};
   Mutex mutex_;
   std::deque<GceOperation> unstored_ GUARDED_BY(mutex_);

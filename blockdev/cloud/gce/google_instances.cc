@@ -35,10 +35,10 @@ Result<std::vector<CloudInstance>> google_instances(const GceCall& call) {
 std::string google_instance_name(const CloudInstance& instance) {
   if (!instance.is_host) return instance.name;
   const std::string name = name_of_host(instance.name);
-  return instance.is_namesake ? name.substr(0, kNamesakeLetters) + "-" + instance.id : name;
+  return instance.has_duplicate_name ? name.substr(0, kNamesakeLetters) + "-" + instance.id : name;
 }
 
-std::string instance_called(const GceCall& call, const std::string& id) {
+std::string instance_name_of(const GceCall& call, const std::string& id) {
   const auto found = find_instance(call.disks(), call.account(), id);
   return found.ok() ? google_instance_name(*found) : id;
 }

@@ -14,7 +14,7 @@ namespace strata::cloud {
 // A host's name is adapted to Google's rules; other instances keep their registered name.
 [[nodiscard]] std::string google_instance_name(const CloudInstance& instance);
 // The name of the one with that id.
-[[nodiscard]] std::string instance_called(const GceCall& call, const std::string& id);
+[[nodiscard]] std::string instance_name_of(const GceCall& call, const std::string& id);
 // notFound if the account has none of that name.
 [[nodiscard]] Result<CloudInstance> find_google_instance(const GceCall& call,
                                                          const std::string& zone,

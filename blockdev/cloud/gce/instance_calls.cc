@@ -7,7 +7,7 @@
 #include "blockdev/cloud/gce/gce_methods.h"
 #include "blockdev/cloud/gce/gce_names.h"
 #include "blockdev/cloud/gce/google_instances.h"
-#include "blockdev/cloud/gce/named_things.h"
+#include "blockdev/cloud/gce/name_lookup.h"
 
 namespace strata::cloud {
 namespace {
@@ -18,15 +18,15 @@ constexpr size_t kGceDeviceNameMax = 63;
 
 json instance_json(const GceCall& call, const CloudInstance& instance, const std::string& zone,
                    const std::vector<GoogleDisk>& disks) {
-  const std::string place = disk_place(call.project, zone);
+  const std::string scope = zone_scope(call.project, zone);
   const std::string name = google_instance_name(instance);
   json out = {{"kind", "compute#instance"},
               {"id", std::to_string(google_number(instance.id))},
               {"creationTimestamp", gce_time(instance.registered_ms)},
               {"name", name},
               {"status", "RUNNING"},
-              {"zone", call.link(place)},
-              {"machineType", call.link(place + "/machineTypes/strata-host")},
+              {"zone", call.link(scope)},
+              {"machineType", call.link(scope + "/machineTypes/strata-host")},
               {"selfLink", call.link(call.path(zone, "instances", name))},
               {"disks", json::array()}};
   for (const GoogleDisk& one : disks) {
@@ -69,13 +69,13 @@ std::string next_device_name(const std::vector<GoogleDisk>& disks) {
 
 }  // namespace
 
-GceAnswer get_instance(const GceCall& call) {
+GceResult get_instance(const GceCall& call) {
   TRY_ASSIGN(const CloudInstance found, find_google_instance(call, call.names[0], call.names[1]));
   TRY_ASSIGN(const auto disks, disks_in(call, call.project));
   return instance_json(call, found, call.names[0], disks);
 }
 
-GceAnswer list_instances(const GceCall& call) {
+GceResult list_instances(const GceCall& call) {
   TRY_ASSIGN(const auto disks, disks_in(call, call.project));
   TRY_ASSIGN(const auto instances, google_instances(call));
   std::vector<json> out;
@@ -84,10 +84,10 @@ GceAnswer list_instances(const GceCall& call) {
     out.push_back(instance_json(call, one, call.names[0], disks));
   }
   return gce_list(call, "compute#instanceList",
-                  disk_place(call.project, call.names[0]) + "/instances", std::move(out));
+                  zone_scope(call.project, call.names[0]) + "/instances", std::move(out));
 }
 
-GceAnswer list_all_instances(const GceCall& call) {
+GceResult list_all_instances(const GceCall& call) {
   TRY_ASSIGN(const auto disks, disks_in(call, call.project));
   TRY_ASSIGN(const auto instances, google_instances(call));
   std::vector<json> out;
@@ -96,10 +96,10 @@ GceAnswer list_all_instances(const GceCall& call) {
       out.push_back(instance_json(call, one, zone, disks));
     }
   }
-  return gce_list_of_all(call, "compute#instanceAggregatedList", "instances", std::move(out));
+  return gce_aggregated_list(call, "compute#instanceAggregatedList", "instances", std::move(out));
 }
 
-GceAnswer attach_disk(const GceCall& call) {
+GceResult attach_disk(const GceCall& call) {
   const std::string& zone = call.names[0];
   TRY_ASSIGN(const CloudInstance instance, find_google_instance(call, zone, call.names[1]));
   TRY_ASSIGN(const std::string source, call.need("source"));
@@ -110,29 +110,29 @@ GceAnswer attach_disk(const GceCall& call) {
                        "The disk must be in the project and zone of the instance.");
   }
   TRY_ASSIGN(const GoogleDisk disk, find_disk(call, zone, named.name));
-  TRY(call.may("volume", disk.volume.id, &disk.volume.note.tags));
+  TRY(call.may("volume", disk.volume.id, &disk.volume.metadata.tags));
   TRY(call.may("instance", instance.id));
   TRY_ASSIGN(const std::string mode, call.text("mode"));
   if (!mode.empty() && mode != "READ_WRITE" && mode != "READ_ONLY") {
     return gce_invalid("resource.mode", mode, "READ_WRITE or READ_ONLY is expected.");
   }
-  AttachWish wish{
+  AttachOptions spec{
       .device = {}, .link = {}, .instance = instance.id, .read_only = mode == "READ_ONLY"};
-  TRY_ASSIGN(wish.device, call.text("deviceName"));
-  if (wish.device.empty()) {
+  TRY_ASSIGN(spec.device, call.text("deviceName"));
+  if (spec.device.empty()) {
     TRY_ASSIGN(const auto all, disks_in(call, call.project));
-    wish.device = next_device_name(all);
+    spec.device = next_device_name(all);
   }
-  if (!fits_device_name(wish.device)) {
-    return gce_invalid("resource.deviceName", wish.device,
+  if (!fits_device_name(spec.device)) {
+    return gce_invalid("resource.deviceName", spec.device,
                        "Must be 1 to 63 letters, digits, hyphens, underscores and dots.");
   }
-  wish.link = "google-" + wish.device;
-  TRY(call.ground.volumes.attach(call.account(), disk.volume.id, wish));
+  spec.link = "google-" + spec.device;
+  TRY(call.deps.volumes.attach(call.account(), disk.volume.id, spec));
   return changed_instance(call, instance);
 }
 
-GceAnswer detach_disk(const GceCall& call) {
+GceResult detach_disk(const GceCall& call) {
   const std::string& zone = call.names[0];
   TRY_ASSIGN(const CloudInstance instance, find_google_instance(call, zone, call.names[1]));
   const std::string device(call.query.get("deviceName"));
@@ -148,10 +148,10 @@ GceAnswer detach_disk(const GceCall& call) {
   if (found == disks.end()) {
     return gce_invalid("deviceName", device, "No attached disk found with device name.");
   }
-  TRY(call.may("volume", found->volume.id, &found->volume.note.tags));
+  TRY(call.may("volume", found->volume.id, &found->volume.metadata.tags));
   TRY(call.may("instance", instance.id));
   // Google's call has no option for force, and never waits for the machine.
-  TRY(call.ground.volumes.detach(call.account(), found->volume.id, true));
+  TRY(call.deps.volumes.detach(call.account(), found->volume.id, true));
   return changed_instance(call, instance);
 }
 

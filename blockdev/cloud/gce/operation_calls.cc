@@ -29,7 +29,7 @@ bool is_transient(const Error& error) {
 
 // These two return whether it has ended, and record its progress or failure in the operation.
 bool snapshot_ended(const GceCall& call, GceOperation& operation) {
-  const auto snapshot = call.ground.snapshots.find(call.account(), operation.snapshot);
+  const auto snapshot = call.deps.snapshots.find(call.account(), operation.snapshot);
   if (!snapshot.ok()) {
     if (is_transient(snapshot.error())) return false;
     operation.problem = "The snapshot was deleted, or cannot be read: " + snapshot.error().message;
@@ -40,20 +40,20 @@ bool snapshot_ended(const GceCall& call, GceOperation& operation) {
     operation.problem = snapshot->problem;
   } else {
     // It still holds the disk for a moment, which the client may delete next.
-    call.ground.snapshots.settle({operation.snapshot});
+    call.deps.snapshots.settle({operation.snapshot});
   }
   return true;
 }
 
 bool clone_ended(const GceCall& call, GceOperation& operation) {
-  const auto clone = call.ground.volumes.find(call.account(), operation.snapshot);
+  const auto clone = call.deps.volumes.find(call.account(), operation.snapshot);
   if (!clone.ok()) {
     if (is_transient(clone.error())) return false;
     operation.problem = "The disk was deleted, or cannot be read: " + clone.error().message;
     return true;
   }
-  if (clone->note.copy) operation.problem = clone->note.copy->problem;
-  return !clone->note.copy || !operation.problem.empty();
+  if (clone->metadata.copy) operation.problem = clone->metadata.copy->problem;
+  return !clone->metadata.copy || !operation.problem.empty();
 }
 
 // The operation with its current state.
@@ -64,15 +64,15 @@ GceOperation looked_at(const GceCall& call, GceOperation operation) {
     return operation;
   operation.percent = 100;
   operation.ended_ms = call.disks().now_ms();
-  return call.ground.operations.end(std::move(operation));
+  return call.deps.operations.end(std::move(operation));
 }
 
 Result<GceOperation> named_operation(const GceCall& call) {
   const std::string zone = operation_zone(call);
   const std::string& name = call.names.back();
-  TRY_ASSIGN(auto found, call.ground.operations.find_name(call.account(), name));
+  TRY_ASSIGN(auto found, call.deps.operations.find_name(call.account(), name));
   if (const auto id = parse_u64(name)) {
-    TRY_ASSIGN(const auto all, call.ground.operations.list(call.account(), call.project));
+    TRY_ASSIGN(const auto all, call.deps.operations.list(call.account(), call.project));
     const auto numbered = std::ranges::find(all, *id, &GceOperation::id);
     if (numbered != all.end()) found = *numbered;
   }
@@ -121,41 +121,41 @@ json operation_json(const GceCall& call, const GceOperation& operation) {
   return out;
 }
 
-GceAnswer get_operation(const GceCall& call) {
+GceResult get_operation(const GceCall& call) {
   TRY_ASSIGN(const GceOperation found, named_operation(call));
   return operation_json(call, found);
 }
 
-GceAnswer wait_for_operation(const GceCall& call) {
+GceResult wait_for_operation(const GceCall& call) {
   TRY_ASSIGN(GceOperation found, named_operation(call));
   return operation_json(call, awaited(call, std::move(found), kOperationWait));
 }
 
-GceAnswer list_operations(const GceCall& call) {
+GceResult list_operations(const GceCall& call) {
   const std::string zone = operation_zone(call);
   std::vector<json> out;
-  TRY_ASSIGN(const auto all, call.ground.operations.list(call.account(), call.project));
+  TRY_ASSIGN(const auto all, call.deps.operations.list(call.account(), call.project));
   for (const GceOperation& one : all) {
     if (one.zone == zone) out.push_back(operation_json(call, looked_at(call, one)));
   }
-  const std::string place = zone.empty() ? "global" : "zones/" + zone;
+  const std::string scope = zone.empty() ? "global" : "zones/" + zone;
   return gce_list(call, "compute#operationList",
-                  "projects/" + call.project + "/" + place + "/operations", std::move(out));
+                  "projects/" + call.project + "/" + scope + "/operations", std::move(out));
 }
 
-GceAnswer list_all_operations(const GceCall& call) {
+GceResult list_all_operations(const GceCall& call) {
   std::vector<json> out;
-  TRY_ASSIGN(const auto all, call.ground.operations.list(call.account(), call.project));
+  TRY_ASSIGN(const auto all, call.deps.operations.list(call.account(), call.project));
   out.reserve(all.size());
   for (const GceOperation& one : all) {
     out.push_back(operation_json(call, looked_at(call, one)));
   }
-  return gce_list_of_all(call, "compute#operationAggregatedList", "operations", std::move(out));
+  return gce_aggregated_list(call, "compute#operationAggregatedList", "operations", std::move(out));
 }
 
-GceAnswer delete_operation(const GceCall& call) {
+GceResult delete_operation(const GceCall& call) {
   TRY_ASSIGN(const GceOperation found, named_operation(call));
-  TRY(call.ground.operations.remove(found.name));
+  TRY(call.deps.operations.remove(found.name));
   return json();  // 204
 }
 

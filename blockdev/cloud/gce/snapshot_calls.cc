@@ -3,7 +3,7 @@
 #include "blockdev/cloud/gce/gce_lists.h"
 #include "blockdev/cloud/gce/gce_methods.h"
 #include "blockdev/cloud/gce/gce_names.h"
-#include "blockdev/cloud/gce/named_things.h"
+#include "blockdev/cloud/gce/name_lookup.h"
 
 namespace strata::cloud {
 namespace {
@@ -20,33 +20,33 @@ Result<std::string> snapshot_name(const GceCall& call) {
                      "and not end with a hyphen.");
 }
 
-GceAnswer snapshot_disk(const GceCall& call, const GoogleDisk& disk) {
-  SnapshotWish wish;
-  TRY_ASSIGN(wish.name, snapshot_name(call));
-  TRY_ASSIGN(wish.description, call.text("description"));
-  TRY_ASSIGN(wish.tags, call.labels());
-  TRY(check_labels(wish.tags, {}));
-  TRY(call.may("snapshot", "", nullptr, &wish.tags));
-  TRY_ASSIGN(wish.kind, call.text("snapshotType"));
-  if (!wish.kind.empty() && wish.kind != "STANDARD") {
-    return gce_invalid("resource.snapshotType", wish.kind,
+GceResult snapshot_disk(const GceCall& call, const GoogleDisk& disk) {
+  SnapshotSpec spec;
+  TRY_ASSIGN(spec.name, snapshot_name(call));
+  TRY_ASSIGN(spec.description, call.text("description"));
+  TRY_ASSIGN(spec.tags, call.labels());
+  TRY(check_labels(spec.tags, {}));
+  TRY(call.may("snapshot", "", nullptr, &spec.tags));
+  TRY_ASSIGN(spec.kind, call.text("snapshotType"));
+  if (!spec.kind.empty() && spec.kind != "STANDARD") {
+    return gce_invalid("resource.snapshotType", spec.kind,
                        "Snapshots are of the type STANDARD here.");
   }
-  wish.place = global_place(call.project);
-  wish.patience = kSnapshotPatience;
-  wish.source_name = call.path(disk.zone, "disks", disk.name);
-  wish.token = std::string(call.query.get("requestId"));
-  wish.request = call.digest();
-  wish.may_be_made = [&]() -> Status {
-    const auto there = find_snapshot(call, call.project, wish.name);
-    if (there.ok()) return gce_exists(call.path("", "snapshots", wish.name));
+  spec.scope = global_scope(call.project);
+  spec.patience = kGceSnapshotWait;
+  spec.source_name = call.path(disk.zone, "disks", disk.name);
+  spec.token = std::string(call.query.get("requestId"));
+  spec.request = call.digest();
+  spec.precondition = [&]() -> Status {
+    const auto there = find_snapshot(call, call.project, spec.name);
+    if (there.ok()) return gce_exists(call.path("", "snapshots", spec.name));
     return there.error().reason == gce::kNotFound ? Status() : Status(there.error());
   };
   TRY_ASSIGN(const CloudSnapshot made,
-             call.ground.snapshots.create(call.account(), disk.volume.info, wish));
+             call.deps.snapshots.create(call.account(), disk.volume.info, spec));
   // Of a change to the disk, or of a new snapshot.
   const bool of_disk = call.method.path.starts_with("zones/");
-  return call.changed(of_disk ? wish.source_name : call.path("", "snapshots", wish.name),
+  return call.changed(of_disk ? spec.source_name : call.path("", "snapshots", spec.name),
                       google_number(of_disk ? disk.volume.id : made.id), made.id);
 }
 
@@ -56,7 +56,7 @@ json changed_snapshot(const GceCall& call, const GoogleSnapshot& one) {
 
 }  // namespace
 
-GceAnswer create_disk_snapshot(const GceCall& call) {
+GceResult create_disk_snapshot(const GceCall& call) {
   TRY_ASSIGN(const GoogleDisk disk, disk_to_change(call));
   // Terraform names the disk and its zone a second time, the zone as something global.
   for (const auto& [member, name] : {std::pair("sourceDisk", disk.name), {"zone", disk.zone}}) {
@@ -67,7 +67,7 @@ GceAnswer create_disk_snapshot(const GceCall& call) {
   return snapshot_disk(call, disk);
 }
 
-GceAnswer insert_snapshot(const GceCall& call) {
+GceResult insert_snapshot(const GceCall& call) {
   TRY_ASSIGN(const std::string source, call.need("sourceDisk"));
   TRY_ASSIGN(const GoogleReference named, parse_reference("resource.sourceDisk", source));
   if (named.zone.empty() || (!named.project.empty() && named.project != call.project)) {
@@ -75,34 +75,34 @@ GceAnswer insert_snapshot(const GceCall& call) {
                        "A disk of a zone of this project is needed.");
   }
   TRY_ASSIGN(const GoogleDisk disk, find_disk(call, named.zone, named.name));
-  TRY(call.may("volume", disk.volume.id, &disk.volume.note.tags));
+  TRY(call.may("volume", disk.volume.id, &disk.volume.metadata.tags));
   return snapshot_disk(call, disk);
 }
 
-GceAnswer get_snapshot(const GceCall& call) {
+GceResult get_snapshot(const GceCall& call) {
   TRY_ASSIGN(const GoogleSnapshot found, find_snapshot(call, call.project, call.names[0]));
   return snapshot_json(call, found);
 }
 
-GceAnswer list_snapshots(const GceCall& call) {
+GceResult list_snapshots(const GceCall& call) {
   TRY_ASSIGN(const auto all, snapshots_in(call, call.project));
   std::vector<json> out;
   out.reserve(all.size());
   for (const GoogleSnapshot& one : all) out.push_back(snapshot_json(call, one));
-  return gce_list(call, "compute#snapshotList", global_place(call.project) + "/snapshots",
+  return gce_list(call, "compute#snapshotList", global_scope(call.project) + "/snapshots",
                   std::move(out));
 }
 
-GceAnswer delete_snapshot_by_name(const GceCall& call) {
+GceResult delete_snapshot_by_name(const GceCall& call) {
   TRY_ASSIGN(const GoogleSnapshot found, snapshot_to_change(call));
-  TRY(call.ground.snapshots.remove(call.account(), found.snapshot.id));
+  TRY(call.deps.snapshots.remove(call.account(), found.snapshot.id));
   return changed_snapshot(call, found);
 }
 
-GceAnswer set_snapshot_labels(const GceCall& call) {
+GceResult set_snapshot_labels(const GceCall& call) {
   TRY_ASSIGN(const GoogleSnapshot found, snapshot_to_change(call));
-  TRY_ASSIGN(const NoteChange change, label_change(call));
-  TRY(call.ground.snapshots.edit(call.account(), found.snapshot.id, change));
+  TRY_ASSIGN(const MetadataChange change, label_change(call));
+  TRY(call.deps.snapshots.edit(call.account(), found.snapshot.id, change));
   return changed_snapshot(call, found);
 }
 

@@ -26,8 +26,8 @@ class BucketFiles {
 
   // action: "s3:GetObject" or "s3:PutObject". Error reasons are EC2's codes.
   [[nodiscard]] virtual Status check(const access::Caller& caller,
-                                     const access::RequestFacts& connection,
-                                     std::string_view action, const BucketFile& file) const = 0;
+                                     const access::RequestInfo& connection, std::string_view action,
+                                     const BucketFile& file) const = 0;
   // Opens the object's current content; reads fail once it is replaced.
   [[nodiscard]] virtual Result<std::unique_ptr<image::ImageFile>> open(
       const BucketFile& file) const = 0;

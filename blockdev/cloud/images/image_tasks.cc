@@ -7,7 +7,7 @@
 #include "blockdev/cloud/images/task_record.h"
 #include "common/base/log.h"
 #include "common/base/parse.h"
-#include "common/io/set_aside.h"
+#include "common/io/quarantine.h"
 
 namespace strata::cloud {
 namespace {
@@ -19,7 +19,7 @@ constexpr unsigned kAll = 100;
 // For tasks whose server has died.
 constexpr std::chrono::seconds kTaskLookEvery{5};
 // The retry queue's item that scans for abandoned tasks.
-constexpr const char* kLookErrand = "look";
+constexpr const char* kScanItem = "look";
 
 Error unknown_task(const std::string& id) {
   return {Code::kNotFound, cloud::kNoImportTask,
@@ -35,24 +35,24 @@ std::string task_lock(const std::string& id) {
 ImageTasks::ImageTasks(CloudSnapshots& snapshots, const BucketFiles& files)
     : snapshots_(snapshots),
       files_(files),
-      path_(io::join_path(snapshots.ground().data, std::string(kTasksFile))),
-      stored_([this] { return snapshots_.ground().snapshots.repository(own_place_name()); },
+      path_(io::join_path(snapshots.deps().data, std::string(kTasksFile))),
+      stored_([this] { return snapshots_.deps().snapshots.repository(local_repository_name()); },
               std::string(kTasksPrefix), {encode_task, decode_task}),
-      errands_([this](const std::string& errand) {
-        return errand == kLookErrand ? look() : report(errand);
+      retries_([this](const std::string& item) {
+        return item == kScanItem ? scan_for_work() : report(item);
       }) {}
 
 Result<std::unique_ptr<ImageTasks>> ImageTasks::open(CloudSnapshots& snapshots,
                                                      const BucketFiles& files) {
   std::unique_ptr<ImageTasks> self(new ImageTasks(snapshots, files));
   if (const Status loaded = self->load(); !loaded.ok()) {
-    TRY(io::set_aside(snapshots.ground().files, self->path_, loaded.error()));
+    TRY(io::quarantine(snapshots.deps().files, self->path_, loaded.error()));
   }
   return self;
 }
 
 Status ImageTasks::load() {
-  const auto bytes = io::read_file(snapshots_.ground().files, path_, kTasksBytesMax);
+  const auto bytes = io::read_file(snapshots_.deps().files, path_, kTasksBytesMax);
   if (!bytes.ok()) return bytes.error().code == Code::kNotFound ? Status() : bytes.error();
   TRY_ASSIGN(const std::vector<ImageTask> all, decode_task_list(*bytes));
   const MutexLock lock(mutex_);
@@ -62,22 +62,22 @@ Status ImageTasks::load() {
 }
 
 void ImageTasks::start() {
-  errands_.add(kLookErrand);
+  retries_.add(kScanItem);
 }
 
 void ImageTasks::stop() {
   stopping_.store(true);
-  errands_.stop();
+  retries_.stop();
   running_.stop();
 }
 
 Status ImageTasks::clear() {
-  errands_.clear();
+  retries_.clear();
   running_.clear();
   const MutexLock lock(mutex_);
   jobs_.clear();
   unstored_.clear();
-  return std::exchange(has_file_, false) ? snapshots_.ground().files.remove_file(path_) : Status();
+  return std::exchange(has_file_, false) ? snapshots_.deps().files.remove_file(path_) : Status();
 }
 
 Result<ImageTasks::Tasks> ImageTasks::all() {
@@ -97,7 +97,7 @@ void ImageTasks::keep(const ImageTask& task) {
     const MutexLock lock(mutex_);
     unstored_[task.id] = task;
   }
-  errands_.add(kLookErrand);
+  retries_.add(kScanItem);
 }
 
 Status ImageTasks::store_kept() {
@@ -114,26 +114,26 @@ Status ImageTasks::store_kept() {
   lock.lock();
   for (const auto& [id, task] : kept) unstored_.erase(id);
   if (!has_file_) return {};
-  TRY(snapshots_.ground().files.remove_file(path_));
+  TRY(snapshots_.deps().files.remove_file(path_));
   has_file_ = false;
   return {};
 }
 
-bool ImageTasks::look() {
+bool ImageTasks::scan_for_work() {
   const SteadyTime now = std::chrono::steady_clock::now();
-  if (now < next_look_) return false;
-  if (store_kept().ok() && resume().ok() && !snapshots_.ground().peers().shared()) return true;
-  next_look_ = now + kTaskLookEvery;
+  if (now < next_scan_) return false;
+  if (store_kept().ok() && resume().ok() && !snapshots_.deps().peers().shared()) return true;
+  next_scan_ = now + kTaskLookEvery;
   return false;
 }
 
 Status ImageTasks::resume() {
-  worker::Peers& peers = snapshots_.ground().peers();
+  worker::Peers& peers = snapshots_.deps().peers();
   TRY_ASSIGN(const Tasks tasks, all());
   for (const auto& [id, task] : tasks) {
     if (task.state != TaskState::kActive) continue;
-    TRY_ASSIGN(const bool goes_on, peers.is_locked(task_lock(id)));
-    if (goes_on) continue;
+    TRY_ASSIGN(const bool is_in_progress, peers.is_locked(task_lock(id)));
+    if (is_in_progress) continue;
     TRY_ASSIGN(auto mine, peers.lock(task_lock(id), {}));
     TRY(run(id, std::move(mine)));
   }
@@ -151,11 +151,11 @@ Status ImageTasks::run(const std::string& id, std::shared_ptr<worker::PeerLock> 
              }));
   jobs_[id] = job;
   lock.unlock();
-  if (snapshots_.ground().peers().shared()) errands_.add(id);
+  if (snapshots_.deps().peers().shared()) retries_.add(id);
   return {};
 }
 
-std::optional<unsigned> ImageTasks::percent_here(const std::string& id) const {
+std::optional<unsigned> ImageTasks::local_percent(const std::string& id) const {
   const MutexLock lock(mutex_);
   const auto job = jobs_.find(id);
   if (job == jobs_.end()) return std::nullopt;
@@ -165,19 +165,19 @@ std::optional<unsigned> ImageTasks::percent_here(const std::string& id) const {
       std::min<uint64_t>(status->done_bytes * kAll / status->total_bytes, kAll - 1));
 }
 
-void ImageTasks::cancel_here(const std::string& id) {
+void ImageTasks::cancel_local(const std::string& id) {
   const MutexLock lock(mutex_);
   const auto job = jobs_.find(id);
   if (job != jobs_.end()) (void)running_.cancel(job->second);
 }
 
 bool ImageTasks::report(const std::string& id) {
-  const std::optional<unsigned> percent = percent_here(id);
+  const std::optional<unsigned> percent = local_percent(id);
   if (!percent) return true;
   const auto task = stored_.find(id);
   if (!task.ok()) return false;
   if (*task == nullptr || (*task)->state != TaskState::kActive) {
-    cancel_here(id);
+    cancel_local(id);
     return true;
   }
   if (*percent <= (*task)->percent) return false;
@@ -198,10 +198,10 @@ void ImageTasks::trim(const Tasks& tasks) {
 }
 
 Result<ImageTask> ImageTasks::begin(ImageTask wanted, bool import) {
-  const CloudGround& ground = snapshots_.ground();
+  const CloudDeps& deps = snapshots_.deps();
   std::unique_ptr<worker::PeerLock> token;
   if (!wanted.token.empty()) {
-    TRY_ASSIGN(token, ground.peers().lock("task-token/" + wanted.account + "/" + wanted.token));
+    TRY_ASSIGN(token, deps.peers().lock("task-token/" + wanted.account + "/" + wanted.token));
   }
   TRY_ASSIGN(const Tasks tasks, all());
   for (const auto& [id, task] : tasks) {
@@ -209,18 +209,17 @@ Result<ImageTask> ImageTasks::begin(ImageTask wanted, bool import) {
                       task.is_import() == import;
     if (!same) continue;
     if (task.request == wanted.request) return task;
-    return cloud::error(cloud::kOtherParameters,
+    return cloud::error(cloud::kIdempotencyMismatch,
                         "The client token was used before with other parameters.");
   }
   trim(tasks);
-  wanted.id = cloud_id(import ? kImportPrefix : kExportPrefix, ground.random_id());
-  wanted.made_ms = ground.now_ms();
+  wanted.id = cloud_id(import ? kImportPrefix : kExportPrefix, deps.random_id());
+  wanted.made_ms = deps.now_ms();
   if (!import) {
     wanted.file.key =
         wanted.prefix + wanted.id + "." + ascii_lower(image::format_name(wanted.format));
   }
-  TRY_ASSIGN(const std::shared_ptr<worker::PeerLock> mine,
-             ground.peers().lock(task_lock(wanted.id)));
+  TRY_ASSIGN(const std::shared_ptr<worker::PeerLock> mine, deps.peers().lock(task_lock(wanted.id)));
   TRY(stored_.put(wanted.id, wanted));
   if (const Status runs = run(wanted.id, mine); !runs.ok()) {
     TRY(stored_.remove(wanted.id));
@@ -235,7 +234,7 @@ Result<std::vector<ImageTask>> ImageTasks::list(const std::string& account, bool
   for (auto& [id, task] : tasks) {
     if (task.account != account || task.is_import() != import) continue;
     // With peers, every server reports the stored progress, so that it never goes back.
-    if (!snapshots_.ground().peers().shared()) task.percent = percent_here(id).value_or(0);
+    if (!snapshots_.deps().peers().shared()) task.percent = local_percent(id).value_or(0);
     out.push_back(std::move(task));
   }
   std::ranges::sort(out, {}, [](const ImageTask& one) { return std::pair(one.made_ms, one.id); });
@@ -257,7 +256,7 @@ Result<ImageTask> ImageTasks::cancel(const std::string& account, const std::stri
   });
   if (!marked.ok())
     return marked.error().code == Code::kNotFound ? unknown_task(id) : marked.error();
-  cancel_here(id);
+  cancel_local(id);
   // Its server may be dead.
   if (before.is_import() && !before.snapshot.empty()) {
     (void)snapshots_.remove(account, before.snapshot);

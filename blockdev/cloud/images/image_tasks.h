@@ -90,13 +90,13 @@ class ImageTasks {
   void trim(const Tasks& tasks);
   // Work of the retry queue; true when done. The first finds abandoned tasks. The second publishes
   // a task's progress, and checks whether a peer has cancelled it.
-  [[nodiscard]] bool look();
+  [[nodiscard]] bool scan_for_work();
   [[nodiscard]] bool report(const std::string& id);
   [[nodiscard]] Status resume();
   [[nodiscard]] Status run(const std::string& id, std::shared_ptr<worker::PeerLock> mine);
   // Nothing: this server does not work on it.
-  [[nodiscard]] std::optional<unsigned> percent_here(const std::string& id) const;
-  void cancel_here(const std::string& id);
+  [[nodiscard]] std::optional<unsigned> local_percent(const std::string& id) const;
+  void cancel_local(const std::string& id);
 
   // On the job's thread (task_work.cc).
   [[nodiscard]] Result<std::string> work(const std::string& id, const worker::PeerLock& mine,
@@ -109,14 +109,14 @@ class ImageTasks {
   CloudSnapshots& snapshots_;
   const BucketFiles& files_;
   const std::string path_;
-  CloudRecords<ImageTask> stored_;
+  RecordStore<ImageTask> stored_;
   mutable Mutex mutex_;
   Tasks unstored_ GUARDED_BY(mutex_);
   bool has_file_ GUARDED_BY(mutex_) = false;                 // of an older release
   std::map<std::string, uint64_t> jobs_ GUARDED_BY(mutex_);  // of those in flight, by task
   std::atomic<bool> stopping_{false};
-  SteadyTime next_look_{};  // used only by the retry queue's thread
-  Errands errands_;
+  SteadyTime next_scan_{};  // used only by the retry queue's thread
+  RetryQueue retries_;
   snapshot::Jobs running_;  // last: its threads use all of the above
 };
 

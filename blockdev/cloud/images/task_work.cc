@@ -81,7 +81,7 @@ Status ImageTasks::import_disk(ImageTask& task, snapshot::JobProgress& progress)
   TRY_ASSIGN(const auto disk, image::open_image(task.format, *file));
   const uint64_t size = gib_of(disk->disk_bytes()) * kGiB;
   // Where none was chosen, the account may have set one since.
-  const EncryptionWish encryption{.encrypted = !task.master.empty(), .key = task.master};
+  const EncryptionSpec encryption{.encrypted = !task.master.empty(), .key = task.master};
   TRY_ASSIGN(const auto data_key, snapshots_.encryption().decide(task.account, encryption, ""));
   // The token finds the snapshot of a server that died before the task named it.
   TRY_ASSIGN(
@@ -106,7 +106,7 @@ Status ImageTasks::copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
                              snapshot::JobProgress& progress) {
   const uint64_t end = disk.disk_bytes();
   progress.total_bytes.store(end);
-  snapshot::UploadClaim claim;
+  snapshot::UploadSummary claim;
   ByteVector piece(image::kPieceBytes);
   for (uint64_t offset = 0; offset < end; offset += piece.size()) {
     if (progress.cancelled.load()) return Error(Code::kClosed, "it was cancelled");
@@ -116,8 +116,8 @@ Status ImageTasks::copy_disk(const CloudSnapshot& into, image::DiskImage& disk,
     if (!any) continue;
     std::ranges::fill(MutableBytes(piece).subspan(there), std::byte{0});
     if (is_zero(piece)) continue;
-    TRY(snapshots_.ground().uploads.put(into.name, offset / piece.size(), chunks::chunk_id(piece),
-                                        piece, static_cast<unsigned>(offset * 100 / end)));
+    TRY(snapshots_.deps().uploads.put(into.name, offset / piece.size(), chunks::chunk_id(piece),
+                                      piece, static_cast<unsigned>(offset * 100 / end)));
     ++claim.blocks;
   }
   return snapshots_.complete_upload(into, claim);
@@ -127,7 +127,7 @@ Status ImageTasks::export_disk(ImageTask& task, snapshot::JobProgress& progress)
   TRY_ASSIGN(const auto open, snapshots_.open(task.account, task.snapshot));
   progress.total_bytes.store(open->manifest->chunks.size() * image::kPieceBytes);
   SnapshotContent disk(open, snapshots_, progress);
-  TRY_ASSIGN(const auto image, image::write_image(task.format, disk, snapshots_.ground().random));
+  TRY_ASSIGN(const auto image, image::write_image(task.format, disk, snapshots_.deps().random));
   std::atomic<uint64_t> written{0};
   TRY(files_.write(task.account, task.file, *image, progress.cancelled, written));
   task.file_bytes = written.load();

@@ -1,10 +1,10 @@
 // Append Block, from the body or from another blob, and sealing an append blob.
 #include <utility>
 
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/conditions.h"
+#include "objstore/azure/call/copy_source.h"
 #include "objstore/azure/call/operations.h"
-#include "objstore/azure/call/source.h"
 #include "objstore/azure/call/transfer_body.h"
 #include "objstore/azure/request/errors.h"
 
@@ -20,18 +20,18 @@ struct AppendConditions {
   std::optional<uint64_t> size_max;
 };
 
-Result<std::optional<uint64_t>> long_field(const http::Fields& fields, std::string_view name) {
-  const std::string* const text = fields.find(name);
+Result<std::optional<uint64_t>> long_header(const http::Headers& headers, std::string_view name) {
+  const std::string* const text = headers.find(name);
   if (text == nullptr) return std::optional<uint64_t>();
   const std::optional<uint64_t> number = front::parse_long(*text);
   if (!number) return bad_header(name);
   return number;
 }
 
-Result<AppendConditions> append_conditions(const http::Fields& fields) {
+Result<AppendConditions> append_conditions(const http::Headers& headers) {
   AppendConditions conditions;
-  TRY_ASSIGN(conditions.position, long_field(fields, "x-ms-blob-condition-appendpos"));
-  TRY_ASSIGN(conditions.size_max, long_field(fields, "x-ms-blob-condition-maxsize"));
+  TRY_ASSIGN(conditions.position, long_header(headers, "x-ms-blob-condition-appendpos"));
+  TRY_ASSIGN(conditions.size_max, long_header(headers, "x-ms-blob-condition-maxsize"));
   return conditions;
 }
 
@@ -51,12 +51,12 @@ Status check_append(const AppendConditions& conditions, const object::ObjectInfo
   return {};
 }
 
-AnswerTask append(const Call& call, async::ByteSource& raw, StatedBody stated) {
+ResponseTask append(const Call& call, async::ByteSource& raw, ExpectedBody stated) {
   const uint64_t bytes = stated.bytes.value_or(0);
   if (bytes == 0) co_return bad_header("content-length");
   if (bytes > kAppendBytesMax) co_return Error(Code::kTooLarge, "a block to append");
-  CO_TRY_ASSIGN(const AppendConditions appending, append_conditions(call.fields()));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(const AppendConditions appending, append_conditions(call.headers()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   uint64_t offset = 0;
   uint64_t blocks = 0;
   StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
@@ -77,31 +77,31 @@ AnswerTask append(const Call& call, async::ByteSource& raw, StatedBody stated) {
   TransferBody body(raw, std::move(stated));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.change_bytes(std::move(change), &body));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(201, info));
-  body.add_fields(answer.head.fields);
-  answer.head.fields.add("x-ms-blob-append-offset", std::to_string(offset));
-  answer.head.fields.add("x-ms-blob-committed-block-count", std::to_string(blocks));
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  body.add_headers(response.head.headers);
+  response.head.headers.add("x-ms-blob-append-offset", std::to_string(offset));
+  response.head.headers.add("x-ms-blob-committed-block-count", std::to_string(blocks));
+  co_return std::move(response);
 }
 
 }  // namespace
 
-AnswerTask append_block(const Call& call) {
-  CO_TRY_ASSIGN(StatedBody stated, stated_body(call.head));
+ResponseTask append_block(const Call& call) {
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
   if (!stated.bytes) co_return refuse(code::kMissingLength);
-  Result<Answer> answer = co_await append(call, call.body, std::move(stated));
-  co_return std::move(answer);
+  Result<Response> response = co_await append(call, call.body, std::move(stated));
+  co_return std::move(response);
 }
 
-AnswerTask append_block_from_url(const Call& call) {
+ResponseTask append_block_from_url(const Call& call) {
   CO_TRY_ASSIGN(SourceBytes source, co_await open_source(call));
-  Result<Answer> answer = co_await append(call, *source.open.body, std::move(source.stated));
-  co_return std::move(answer);
+  Result<Response> response = co_await append(call, *source.open.body, std::move(source.stated));
+  co_return std::move(response);
 }
 
-AnswerTask seal_append_blob(const Call& call) {
-  CO_TRY_ASSIGN(const AppendConditions appending, append_conditions(call.fields()));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+ResponseTask seal_append_blob(const Call& call) {
+  CO_TRY_ASSIGN(const AppendConditions appending, append_conditions(call.headers()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
     if (!state.sealed) TRY(check_append(appending, *before, state, 0));
     state.sealed = true;
@@ -115,9 +115,9 @@ AnswerTask seal_append_blob(const Call& call) {
   update.edit = [](object::Attributes&, object::Extras&) { return Status(); };
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.update(std::move(update)));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(200, info));
-  answer.head.fields.add("x-ms-blob-sealed", "true");
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, changed_response(200, info));
+  response.head.headers.add("x-ms-blob-sealed", "true");
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

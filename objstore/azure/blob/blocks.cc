@@ -5,9 +5,9 @@
 #include "common/codec/text.h"
 #include "common/codec/xml.h"
 #include "objstore/azure/blob/new_blob.h"
+#include "objstore/azure/call/copy_source.h"
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/call/permission.h"
-#include "objstore/azure/call/source.h"
 #include "objstore/azure/call/transfer_body.h"
 #include "objstore/azure/request/errors.h"
 
@@ -27,7 +27,7 @@ Result<std::string> block_id(std::string_view text) {
 }
 
 Result<object::Conditions> conditions_of_block(const Call& call) {
-  TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+  TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   StateEdit edit = [](const object::ObjectInfo* before, BlobState&) -> Status {
     if (before == nullptr) return {};
     TRY_ASSIGN(const BlobState state, state_of(*before));
@@ -37,7 +37,7 @@ Result<object::Conditions> conditions_of_block(const Call& call) {
                               std::move(edit));
 }
 
-AnswerTask store_block(const Call& call, async::ByteSource& raw, StatedBody stated) {
+ResponseTask store_block(const Call& call, async::ByteSource& raw, ExpectedBody stated) {
   object::PutBlockRequest put;
   CO_TRY_ASSIGN(put.name, block_id(call.query.get("blockid")));
   if (stated.bytes.value_or(0) > kBlockBytesMax) co_return Error(Code::kTooLarge, "a block");
@@ -48,10 +48,10 @@ AnswerTask store_block(const Call& call, async::ByteSource& raw, StatedBody stat
   CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
   TransferBody body(raw, std::move(stated));
   CO_TRY(co_await call.service.composed.put_block(std::move(put), body));
-  Answer answer = empty_answer(201);
-  body.add_fields(answer.head.fields);
-  answer.head.fields.add("x-ms-request-server-encrypted", "true");
-  co_return std::move(answer);
+  Response response = empty_response(201);
+  body.add_headers(response.head.headers);
+  response.head.headers.add("x-ms-request-server-encrypted", "true");
+  co_return std::move(response);
 }
 
 Result<std::vector<object::BlockChoice>> parse_block_list(const std::string& text) {
@@ -66,9 +66,9 @@ Result<std::vector<object::BlockChoice>> parse_block_list(const std::string& tex
     object::BlockChoice& block = blocks.emplace_back();
     TRY_ASSIGN(block.name, block_id(child.text));
     if (child.name == "Committed") {
-      block.place = object::BlockPlace::kCommitted;
+      block.source = object::BlockSource::kCommitted;
     } else if (child.name == "Uncommitted") {
-      block.place = object::BlockPlace::kUncommitted;
+      block.source = object::BlockSource::kUncommitted;
     } else if (child.name != "Latest") {
       return refuse(code::kInvalidXml);
     }
@@ -88,29 +88,30 @@ void write_blocks(codec::XmlWriter& xml, std::string_view name,
 
 }  // namespace
 
-AnswerTask put_block(const Call& call) {
+ResponseTask put_block(const Call& call) {
   if (!call.head.content_length && !call.head.chunked) co_return refuse(code::kMissingLength);
   if (call.head.content_length == 0) co_return bad_header("content-length");
-  CO_TRY_ASSIGN(StatedBody stated, stated_body(call.head));
-  Result<Answer> answer = co_await store_block(call, call.body, std::move(stated));
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
+  Result<Response> response = co_await store_block(call, call.body, std::move(stated));
+  co_return std::move(response);
 }
 
-AnswerTask put_block_from_url(const Call& call) {
+ResponseTask put_block_from_url(const Call& call) {
   CO_TRY_ASSIGN(SourceBytes source, co_await open_source(call));
-  Result<Answer> answer = co_await store_block(call, *source.open.body, std::move(source.stated));
-  co_return std::move(answer);
+  Result<Response> response =
+      co_await store_block(call, *source.open.body, std::move(source.stated));
+  co_return std::move(response);
 }
 
-AnswerTask put_block_list(const Call& call) {
-  CO_TRY_ASSIGN(StatedBody stated, stated_body(call.head));
+ResponseTask put_block_list(const Call& call) {
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
   TransferBody body(call.body, std::move(stated));
   const Call verified{call.service,  call.operation, call.head,   call.target, call.query,
                       call.identity, body,           call.bucket, call.rules,  call.settings};
   CO_TRY_ASSIGN(front::Document list, co_await read_document(verified, kBlockListBytesMax));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
   CO_TRY(
-      apply_tier(call.fields().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
+      apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
   object::CommitBlocksRequest commit;
   commit.cause = call.cause;
   CO_TRY_ASSIGN(commit.blocks, parse_block_list(list.text));
@@ -122,12 +123,12 @@ AnswerTask put_block_list(const Call& call) {
   commit.conditions = conditions_of(call, blob);
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.commit_blocks(std::move(commit)));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(201, info));
-  body.add_fields(answer.head.fields);
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  body.add_headers(response.head.headers);
+  co_return std::move(response);
 }
 
-AnswerTask get_block_list(const Call& call) {
+ResponseTask get_block_list(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call));
   std::string which = ascii_lower(call.query.get("blocklisttype"));
   if (which.empty()) which = "committed";
@@ -139,26 +140,26 @@ AnswerTask get_block_list(const Call& call) {
     const object::VersionName upload = call.current();
     CO_TRY(co_await require(call, "s3:ListMultipartUploadParts", upload));
   }
-  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
   CO_TRY_ASSIGN(const object::BlockLists lists,
                 co_await call.service.composed.list_blocks(std::move(name)));
   codec::XmlWriter xml("BlockList", "");
-  Answer answer = empty_answer(200);
+  Response response = empty_response(200);
   if (lists.object) {
     CO_TRY_ASSIGN(const BlobState state, state_of(*lists.object));
     if (state.type != BlobType::kBlock) co_return refuse(code::kInvalidBlobType);
     CO_TRY(check_read(conditions, *lists.object, state, call.now()));
-    add_version_fields(*lists.object, state, answer.head.fields);
+    add_version_headers(*lists.object, state, response.head.headers);
   } else if (conditions.if_match || conditions.tags) {
     co_return refuse(code::kConditionNotMet);
   }
-  answer.head.fields.add("x-ms-blob-content-length",
-                         std::to_string(lists.object ? lists.object->size_bytes : 0));
-  answer.head.fields.add("content-type", "application/xml");
+  response.head.headers.add("x-ms-blob-content-length",
+                            std::to_string(lists.object ? lists.object->size_bytes : 0));
+  response.head.headers.add("content-type", "application/xml");
   if (all || which == "committed") write_blocks(xml, "CommittedBlocks", lists.committed);
   if (all || which == "uncommitted") write_blocks(xml, "UncommittedBlocks", lists.uncommitted);
-  answer.body = xml.finish();
-  co_return std::move(answer);
+  response.body = xml.finish();
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

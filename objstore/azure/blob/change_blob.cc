@@ -4,10 +4,10 @@
 
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/customer_key.h"
-#include "objstore/azure/call/lease_fields.h"
+#include "objstore/azure/call/lease_headers.h"
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/call/permission.h"
 #include "objstore/azure/call/rehydration.h"
@@ -40,7 +40,7 @@ Status nothing_else(object::Attributes&, object::Extras&) {
 // Changes a version's protection. Preconditions apply, but a lease does not block it.
 async::Task<Result<object::ObjectInfo>> protect(const Call& call, AttributesEdit edit,
                                                 bool bypass_governance = false) {
-  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
   object::UpdateRequest update;
   update.cause = call.cause;
   CO_TRY_ASSIGN(update.name, named_version(call));
@@ -58,11 +58,11 @@ async::Task<Result<object::ObjectInfo>> protect(const Call& call, AttributesEdit
 }
 
 // x-ms-sequence-number-action: max, update or increment.
-Status apply_sequence(const http::Fields& fields, BlobState& state) {
-  const std::string action = ascii_lower(fields.get("x-ms-sequence-number-action"));
+Status apply_sequence(const http::Headers& headers, BlobState& state) {
+  const std::string action = ascii_lower(headers.get("x-ms-sequence-number-action"));
   if (action.empty()) return {};
   if (state.type != BlobType::kPage) return refuse(code::kInvalidBlobType);
-  const std::string* const text = fields.find("x-ms-blob-sequence-number");
+  const std::string* const text = headers.find("x-ms-blob-sequence-number");
   if (action == "increment") {
     if (text != nullptr) return bad_header("x-ms-blob-sequence-number");
     if (state.sequence == uint64_t{INT64_MAX}) return refuse(code::kSequenceTooLarge);
@@ -97,41 +97,41 @@ async::Task<Status> resize(const Call& call, BlobConditions conditions, uint64_t
 
 }  // namespace
 
-AnswerTask set_blob_properties(const Call& call) {
-  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
-  if (const std::string* length = call.fields().find("x-ms-blob-content-length")) {
+ResponseTask set_blob_properties(const Call& call) {
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
+  if (const std::string* length = call.headers().find("x-ms-blob-content-length")) {
     const std::optional<uint64_t> bytes = parse_u64(*length);
     if (!bytes) co_return bad_header("x-ms-blob-content-length");
     CO_TRY(co_await resize(call, conditions, *bytes));
   }
-  object::Attributes said;
-  BlobState said_state;
-  CO_TRY(apply_content_fields(call.fields(), true, said, said_state));
+  object::Attributes requested;
+  BlobState requested_state;
+  CO_TRY(apply_content_headers(call.headers(), true, requested, requested_state));
   // A request that is about length or sequence alone leaves the description alone.
   const bool describes =
-      std::any_of(call.fields().all().begin(), call.fields().all().end(), [](const auto& field) {
+      std::any_of(call.headers().all().begin(), call.headers().all().end(), [](const auto& field) {
         return field.first.starts_with("x-ms-blob-content-")
                    ? field.first != "x-ms-blob-content-length"
                    : field.first == "x-ms-blob-cache-control";
       });
-  const bool about_pages = call.fields().find("x-ms-blob-content-length") != nullptr ||
-                           call.fields().find("x-ms-sequence-number-action") != nullptr;
+  const bool about_pages = call.headers().find("x-ms-blob-content-length") != nullptr ||
+                           call.headers().find("x-ms-sequence-number-action") != nullptr;
   const bool replaces = describes || !about_pages;
   const io::WallTime now = call.now();
   StateEdit edit = [&](const object::ObjectInfo*, BlobState& state) -> Status {
     if (replaces) {
-      state.md5 = said_state.md5;
-      state.untyped = said.content_type.empty();
+      state.md5 = requested_state.md5;
+      state.untyped = requested.content_type.empty();
     }
     state.changed = now;
-    return apply_sequence(call.fields(), state);
+    return apply_sequence(call.headers(), state);
   };
   AttributesEdit describe = [&](object::Attributes& attributes, object::Extras&) -> Status {
     if (!replaces) return {};
     const std::string storage_class = attributes.storage_class;
     const std::string redirect = attributes.website_redirect_location;
     auto metadata = std::move(attributes.user_metadata);
-    attributes = said;
+    attributes = requested;
     attributes.storage_class = storage_class;
     attributes.website_redirect_location = redirect;
     attributes.user_metadata = std::move(metadata);
@@ -140,7 +140,7 @@ AnswerTask set_blob_properties(const Call& call) {
   object::Conditions rules;
   // Resizing changes the entity tag.
   BlobConditions later = conditions;
-  if (call.fields().find("x-ms-blob-content-length") != nullptr) {
+  if (call.headers().find("x-ms-blob-content-length") != nullptr) {
     later = BlobConditions();
     later.lease_id = conditions.lease_id;
   }
@@ -149,15 +149,15 @@ AnswerTask set_blob_properties(const Call& call) {
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await change(call, std::move(name), std::move(rules), std::move(describe)));
   CO_TRY_ASSIGN(const BlobState state, state_of(info));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(200, info));
+  CO_TRY_ASSIGN(Response response, changed_response(200, info));
   if (state.type == BlobType::kPage) {
-    answer.head.fields.add("x-ms-blob-sequence-number", std::to_string(state.sequence));
+    response.head.headers.add("x-ms-blob-sequence-number", std::to_string(state.sequence));
   }
-  co_return std::move(answer);
+  co_return std::move(response);
 }
 
-AnswerTask set_blob_metadata(const Call& call) {
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+ResponseTask set_blob_metadata(const Call& call) {
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   CO_TRY_ASSIGN(const Metadata metadata, parse_metadata(call.head));
   const io::WallTime now = call.now();
   StateEdit edit = [&call, now](const object::ObjectInfo* before, BlobState& state) -> Status {
@@ -174,14 +174,14 @@ AnswerTask set_blob_metadata(const Call& call) {
   object::VersionName name = call.current();
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await change(call, std::move(name), std::move(rules), std::move(describe)));
-  co_return changed_answer(200, info);
+  co_return changed_response(200, info);
 }
 
-AnswerTask set_blob_tier(const Call& call) {
-  const std::string_view tier = call.fields().get("x-ms-access-tier");
+ResponseTask set_blob_tier(const Call& call) {
+  const std::string_view tier = call.headers().get("x-ms-access-tier");
   if (tier.empty()) co_return missing_header("x-ms-access-tier");
   CO_TRY_ASSIGN(object::VersionName name, named_version(call));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   object::Attributes wanted;
   std::optional<object::Restore> restore;
   StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
@@ -204,28 +204,28 @@ AnswerTask set_blob_tier(const Call& call) {
   update.unseen = true;
   update.from_archive = true;
   CO_TRY(co_await call.service.store.update(std::move(update)));
-  co_return empty_answer(restore ? 202 : 200);
+  co_return empty_response(restore ? 202 : 200);
 }
 
-AnswerTask set_immutability(const Call& call) {
-  object::Extras said;
-  CO_TRY(apply_protection_fields(call.fields(), said));
-  if (!said.retention) co_return missing_header("x-ms-immutability-policy-until-date");
-  const object::Retention retention = *said.retention;
+ResponseTask set_immutability(const Call& call) {
+  object::Extras requested;
+  CO_TRY(apply_protection_headers(call.headers(), requested));
+  if (!requested.retention) co_return missing_header("x-ms-immutability-policy-until-date");
+  const object::Retention retention = *requested.retention;
   AttributesEdit edit = [retention](object::Attributes&, object::Extras& extras) -> Status {
     extras.retention = retention;
     return {};
   };
   CO_TRY(co_await protect(call, std::move(edit)));
-  Answer answer = empty_answer(200);
+  Response response = empty_response(200);
   const bool locked = retention.mode == object::RetentionMode::kCompliance;
-  answer.head.fields.add("x-ms-immutability-policy-until-date",
-                         codec::format_http_date(retention.until));
-  answer.head.fields.add("x-ms-immutability-policy-mode", locked ? "locked" : "unlocked");
-  co_return std::move(answer);
+  response.head.headers.add("x-ms-immutability-policy-until-date",
+                            codec::format_http_date(retention.until));
+  response.head.headers.add("x-ms-immutability-policy-mode", locked ? "locked" : "unlocked");
+  co_return std::move(response);
 }
 
-AnswerTask delete_immutability(const Call& call) {
+ResponseTask delete_immutability(const Call& call) {
   CO_TRY_ASSIGN(const object::VersionName name, named_version(call));
   CO_TRY(co_await require(call, "s3:BypassGovernanceRetention", name));
   AttributesEdit edit = [](object::Attributes&, object::Extras& extras) -> Status {
@@ -233,11 +233,11 @@ AnswerTask delete_immutability(const Call& call) {
     return {};
   };
   CO_TRY(co_await protect(call, std::move(edit), true));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
-AnswerTask set_legal_hold(const Call& call) {
-  const std::string_view hold = call.fields().get("x-ms-legal-hold");
+ResponseTask set_legal_hold(const Call& call) {
+  const std::string_view hold = call.headers().get("x-ms-legal-hold");
   const bool on = ascii_iequals(hold, "true");
   if (!on && !ascii_iequals(hold, "false")) co_return bad_header("x-ms-legal-hold");
   if (call.bucket.settings->find(object::BucketSetting::kObjectLock) == nullptr) {
@@ -248,14 +248,14 @@ AnswerTask set_legal_hold(const Call& call) {
     return {};
   };
   CO_TRY(co_await protect(call, std::move(edit)));
-  Answer answer = empty_answer(200);
-  answer.head.fields.add("x-ms-legal-hold", on ? "true" : "false");
-  co_return std::move(answer);
+  Response response = empty_response(200);
+  response.head.headers.add("x-ms-legal-hold", on ? "true" : "false");
+  co_return std::move(response);
 }
 
-AnswerTask lease_blob(const Call& call) {
-  CO_TRY_ASSIGN(const LeaseRequest request, parse_lease_request(call.fields()));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+ResponseTask lease_blob(const Call& call) {
+  CO_TRY_ASSIGN(const LeaseRequest request, parse_lease_request(call.headers()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   conditions.lease_id.clear();  // it is what the request is about
   const std::string new_id = make_uuid(call.service.random);
   LeaseOutcome outcome;
@@ -275,9 +275,9 @@ AnswerTask lease_blob(const Call& call) {
   AttributesEdit edit = nothing_else;
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await change(call, std::move(name), std::move(rules), std::move(edit), true));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(outcome.status, info));
-  add_lease_outcome(outcome, lease, answer.head.fields);
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, changed_response(outcome.status, info));
+  add_lease_outcome(outcome, lease, response.head.headers);
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

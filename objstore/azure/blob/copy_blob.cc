@@ -7,9 +7,9 @@
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
 #include "objstore/azure/blob/new_blob.h"
+#include "objstore/azure/call/copy_source.h"
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/call/rehydration.h"
-#include "objstore/azure/call/source.h"
 #include "objstore/azure/request/errors.h"
 
 namespace strata::azure {
@@ -32,12 +32,12 @@ Result<NewBlob> copied_blob(const Call& call, const Source& source, const std::s
   blob.state.sequence = source.state.sequence;
   blob.state.appended = source.state.appended;
   blob.state.untyped = source.state.untyped;
-  blob.state.sealed = ascii_iequals(call.fields().get("x-ms-seal-blob"), "true");
+  blob.state.sealed = ascii_iequals(call.headers().get("x-ms-seal-blob"), "true");
   const std::string md5 = md5_of(source.info, source.state);
   if (!md5.empty()) blob.state.md5 = md5;
-  blob.state.copy = CopyNote{copy_id, source.url, call.now()};
+  blob.state.copy = CopyInfo{copy_id, source.url, call.now()};
   if (!source.tags.empty()) blob.extras.tags = source.tags;
-  TRY(apply_tier(call.fields().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
+  TRY(apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
   TRY_ASSIGN(blob.extras.restore, restore_of_copy(call, source.bucket, source.info));
   return blob;
 }
@@ -95,7 +95,7 @@ async::Task<Result<object::ObjectInfo>> copy_in_blocks(const Call& call, const S
     store_big(name, at);
     put.name = as_text(name);
     CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
-    commit.blocks.push_back({put.name, object::BlockPlace::kUncommitted});
+    commit.blocks.push_back({put.name, object::BlockSource::kUncommitted});
     CO_TRY(co_await call.service.composed.put_block(std::move(put), *open.body));
   }
   Result<object::ObjectInfo> done = co_await call.service.composed.commit_blocks(std::move(commit));
@@ -139,23 +139,23 @@ async::Task<Result<object::ObjectInfo>> copy_sparse(const Call& call, const Sour
 
 // A copy from the archive must name an online tier and must not require synchronous completion.
 // Source: "Blob rehydration from the archive tier".
-Status check_rehydration(const http::Fields& fields, const Source& source) {
-  const std::string priority = ascii_lower(fields.get("x-ms-rehydrate-priority"));
+Status check_rehydration(const http::Headers& headers, const Source& source) {
+  const std::string priority = ascii_lower(headers.get("x-ms-rehydrate-priority"));
   if (!priority.empty() && priority != "standard" && priority != "high") {
     return bad_header("x-ms-rehydrate-priority");
   }
   if (source.state.tier != "Archive") return {};
-  const std::string_view tier = fields.get("x-ms-access-tier");
+  const std::string_view tier = headers.get("x-ms-access-tier");
   const bool online = !tier.empty() && !ascii_iequals(tier, "archive");
-  if (online && !ascii_iequals(fields.get("x-ms-requires-sync"), "true")) return {};
+  if (online && !ascii_iequals(headers.get("x-ms-requires-sync"), "true")) return {};
   return refuse(code::kBlobArchived);
 }
 
 // If the request declares the source's checksum, verifies it before anything is written. Returns
 // the headers that confirm it.
-async::Task<Result<http::Fields>> verify_source(const Call& call, const Source& source) {
-  http::Fields confirmed;
-  CO_TRY_ASSIGN(StatedBody stated, stated_source(call.fields()));
+async::Task<Result<http::Headers>> verify_source(const Call& call, const Source& source) {
+  http::Headers confirmed;
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_source(call.headers()));
   if (stated.md5.empty() && stated.crc64.empty()) co_return std::move(confirmed);
   object::GetRequest get = source.read();
   CO_TRY_ASSIGN(const object::OpenObject open, co_await call.service.store.get(std::move(get)));
@@ -164,16 +164,16 @@ async::Task<Result<http::Fields>> verify_source(const Call& call, const Source& 
     CO_TRY_ASSIGN(const Bytes piece, co_await body.next());
     if (piece.empty()) break;
   }
-  body.add_fields(confirmed);
+  body.add_headers(confirmed);
   co_return std::move(confirmed);
 }
 
 }  // namespace
 
-AnswerTask copy_blob(const Call& call) {
+ResponseTask copy_blob(const Call& call) {
   CO_TRY_ASSIGN(const Source source, co_await find_source(call, Archived::kFound));
-  CO_TRY(check_rehydration(call.fields(), source));
-  CO_TRY_ASSIGN(const http::Fields confirmed, co_await verify_source(call, source));
+  CO_TRY(check_rehydration(call.headers(), source));
+  CO_TRY_ASSIGN(const http::Headers confirmed, co_await verify_source(call, source));
   const std::string copy_id = make_uuid(call.service.random);
   CO_TRY_ASSIGN(const NewBlob blob, copied_blob(call, source, copy_id));
   Result<object::ObjectInfo> copied = Error(Code::kInternal, "not copied");
@@ -185,14 +185,14 @@ AnswerTask copy_blob(const Call& call) {
     copied = co_await copy_at_once(call, source, blob);
   }
   if (!copied.ok()) co_return std::move(copied).error();
-  CO_TRY_ASSIGN(Answer answer, changed_answer(202, *copied));
-  for (const auto& [name, value] : confirmed.all()) answer.head.fields.add(name, value);
-  answer.head.fields.add("x-ms-copy-id", copy_id);
-  answer.head.fields.add("x-ms-copy-status", "success");
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, changed_response(202, *copied));
+  for (const auto& [name, value] : confirmed.all()) response.head.headers.add(name, value);
+  response.head.headers.add("x-ms-copy-id", copy_id);
+  response.head.headers.add("x-ms-copy-status", "success");
+  co_return std::move(response);
 }
 
-AnswerTask abort_copy(const Call& call) {
+ResponseTask abort_copy(const Call& call) {
   object::VersionName name = call.current();
   CO_TRY(co_await call.service.store.describe(std::move(name)));
   co_return refuse(code::kNoPendingCopy);

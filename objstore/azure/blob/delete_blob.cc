@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/customer_key.h"
 #include "objstore/azure/call/operations.h"
@@ -14,8 +14,8 @@ namespace strata::azure {
 
 namespace {
 
-Result<object::Snapshots> snapshots_field(const Call& call) {
-  const std::string* const text = call.fields().find("x-ms-delete-snapshots");
+Result<object::Snapshots> snapshots_header(const Call& call) {
+  const std::string* const text = call.headers().find("x-ms-delete-snapshots");
   if (text == nullptr || text->empty()) return object::Snapshots::kForbid;
   const bool of_version = call.query.has("snapshot") || call.query.has("versionid");
   if (!of_version && ascii_iequals(*text, "include")) return object::Snapshots::kRemove;
@@ -25,8 +25,8 @@ Result<object::Snapshots> snapshots_field(const Call& call) {
 
 }  // namespace
 
-AnswerTask snapshot_blob(const Call& call) {
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+ResponseTask snapshot_blob(const Call& call) {
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   CO_TRY_ASSIGN(Metadata metadata, parse_metadata(call.head));
   object::SnapshotRequest request;
   request.cause = call.cause;
@@ -42,13 +42,13 @@ AnswerTask snapshot_blob(const Call& call) {
       conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.snapshot(std::move(request)));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(201, info));
-  answer.head.fields.add("x-ms-snapshot", snapshot_time(info.version_id));
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  response.head.headers.add("x-ms-snapshot", snapshot_time(info.version_id));
+  co_return std::move(response);
 }
 
-AnswerTask delete_blob(const Call& call) {
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+ResponseTask delete_blob(const Call& call) {
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   CO_TRY_ASSIGN(const object::VersionName name, named_version(call));
   object::RemoveRequest remove;
   remove.cause = call.cause;
@@ -56,7 +56,7 @@ AnswerTask delete_blob(const Call& call) {
   remove.key = name.key;
   remove.version_id = name.version_id;
   remove.owner = call.service.owner_in_record(call.identity.caller.account);
-  CO_TRY_ASSIGN(remove.snapshots, snapshots_field(call));
+  CO_TRY_ASSIGN(remove.snapshots, snapshots_header(call));
   if (remove.snapshots != object::Snapshots::kForbid) {
     CO_TRY_ASSIGN(const std::vector<object::ObjectInfo> snapshots,
                   co_await call.service.composed.snapshots(name.bucket, name.key));
@@ -68,13 +68,13 @@ AnswerTask delete_blob(const Call& call) {
   CO_TRY(co_await call.service.store.remove(std::move(remove)));
   if (!name.version_id)
     CO_TRY(co_await call.service.composed.discard_blocks(name.bucket, name.key));
-  Answer answer = empty_answer(202);
+  Response response = empty_response(202);
   const bool kept = object::soft_delete_of(*call.bucket.settings).count() > 0;
-  answer.head.fields.add("x-ms-delete-type-permanent", kept ? "false" : "true");
-  co_return std::move(answer);
+  response.head.headers.add("x-ms-delete-type-permanent", kept ? "false" : "true");
+  co_return std::move(response);
 }
 
-AnswerTask undelete_blob(const Call& call) {
+ResponseTask undelete_blob(const Call& call) {
   object::ListSoftDeletedRequest list;
   list.bucket = call.bucket.name;
   list.prefix = call.target.blob;
@@ -86,7 +86,7 @@ AnswerTask undelete_blob(const Call& call) {
   if (!there.ok() && there.error().code != Code::kNotFound) co_return there.error();
   const bool exists = there.ok() && !there->delete_marker;
   // One that was not deleted is left as it is.
-  if (exists) co_return empty_answer(200);
+  if (exists) co_return empty_response(200);
   if (page.versions.empty() || page.versions.front().key != call.target.blob) {
     co_return refuse(code::kBlobNotFound);
   }
@@ -96,7 +96,7 @@ AnswerTask undelete_blob(const Call& call) {
   restore.conditions.if_generation = 0;  // not over a blob that was written meanwhile
   restore.name = {call.bucket.name, call.target.blob, page.versions.front().generation};
   CO_TRY(co_await call.service.store.restore(std::move(restore)));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
 }  // namespace strata::azure

@@ -11,20 +11,20 @@ namespace {
 
 // A URL may allow to make blobs, but not to replace them.
 bool may_only_create(const Identity& identity) {
-  return identity.grant && identity.grant->permissions.find('w') == std::string::npos;
+  return identity.sas && identity.sas->permissions.find('w') == std::string::npos;
 }
 
 }  // namespace
 
 Result<NewBlob> new_blob(const Call& call, ContentType type) {
-  const http::Fields& fields = call.fields();
+  const http::Headers& headers = call.headers();
   NewBlob blob;
-  TRY(apply_content_fields(fields, type == ContentType::kOfBlob, blob.attributes, blob.state));
+  TRY(apply_content_headers(headers, type == ContentType::kOfBlob, blob.attributes, blob.state));
   TRY_ASSIGN(blob.attributes.user_metadata, parse_metadata(call.head));
-  TRY_ASSIGN(blob.extras.tags, parse_tags_field(fields));
-  TRY(apply_protection_fields(fields, blob.extras));
+  TRY_ASSIGN(blob.extras.tags, parse_tags_header(headers));
+  TRY(apply_protection_headers(headers, blob.extras));
   blob.extras.owner = owner_of_new(call);
-  TRY_ASSIGN(blob.conditions, parse_conditions(fields));
+  TRY_ASSIGN(blob.conditions, parse_conditions(headers));
   return blob;
 }
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/base/result.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/blob_state.h"
 #include "objstore/azure/call/call.h"
 #include "objstore/azure/call/conditions.h"

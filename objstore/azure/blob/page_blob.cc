@@ -4,11 +4,11 @@
 
 #include "common/base/parse.h"
 #include "common/codec/xml.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/conditions.h"
+#include "objstore/azure/call/copy_source.h"
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/call/permission.h"
-#include "objstore/azure/call/source.h"
 #include "objstore/azure/call/transfer_body.h"
 #include "objstore/azure/request/errors.h"
 #include "objstore/object/ranges.h"
@@ -24,9 +24,9 @@ constexpr uint64_t kPagesAtOnceBytes = 4 * kMiB;
 constexpr size_t kRangesMax = 10'000;
 
 // Whole pages, from the first byte to the last.
-Result<object::Extent> page_range(const http::Fields& fields) {
-  const std::string* text = fields.find("x-ms-range");
-  if (text == nullptr) text = fields.find("range");
+Result<object::Extent> page_range(const http::Headers& headers) {
+  const std::string* text = headers.find("x-ms-range");
+  if (text == nullptr) text = headers.find("range");
   if (text == nullptr) return missing_header("range");
   const std::optional<object::ByteRange> range = object::parse_range(*text);
   if (!range || !range->first || !range->last || *range->first % kPage != 0 ||
@@ -37,9 +37,9 @@ Result<object::Extent> page_range(const http::Fields& fields) {
 }
 
 // Of a list: the pages that any range touches, also one without an end; nullopt: all.
-Result<std::optional<object::ByteRange>> pages_touched(const http::Fields& fields) {
-  const std::string* text = fields.find("x-ms-range");
-  if (text == nullptr) text = fields.find("range");
+Result<std::optional<object::ByteRange>> pages_touched(const http::Headers& headers) {
+  const std::string* text = headers.find("x-ms-range");
+  if (text == nullptr) text = headers.find("range");
   if (text == nullptr) return std::optional<object::ByteRange>();
   std::optional<object::ByteRange> range = object::parse_range(*text);
   if (!range || !range->first) return refuse(code::kInvalidPageRange);
@@ -58,9 +58,9 @@ constexpr SequenceRule kSequenceRules[] = {
     {"x-ms-if-sequence-number-eq", [](uint64_t a, uint64_t b) { return a == b; }},
 };
 
-Status check_sequence(const http::Fields& fields, const BlobState& state) {
+Status check_sequence(const http::Headers& headers, const BlobState& state) {
   for (const SequenceRule& rule : kSequenceRules) {
-    const std::string* const text = fields.find(rule.field);
+    const std::string* const text = headers.find(rule.field);
     if (text == nullptr) continue;
     const std::optional<uint64_t> number = front::parse_long(*text);
     if (!number) return bad_header(rule.field);
@@ -69,11 +69,11 @@ Status check_sequence(const http::Fields& fields, const BlobState& state) {
   return {};
 }
 
-AnswerTask change_pages(const Call& call, object::Extent pages, TransferBody* body) {
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+ResponseTask change_pages(const Call& call, object::Extent pages, TransferBody* body) {
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   StateEdit edit = [&](const object::ObjectInfo* before, BlobState& state) -> Status {
     if (state.type != BlobType::kPage) return refuse(code::kInvalidBlobType);
-    TRY(check_sequence(call.fields(), state));
+    TRY(check_sequence(call.headers(), state));
     if (pages.length > before->size_bytes || pages.first > before->size_bytes - pages.length) {
       return refuse(code::kInvalidPageRange);
     }
@@ -93,10 +93,10 @@ AnswerTask change_pages(const Call& call, object::Extent pages, TransferBody* bo
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.change_bytes(std::move(change), body));
   CO_TRY_ASSIGN(const BlobState state, state_of(info));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(201, info));
-  if (body != nullptr) body->add_fields(answer.head.fields);
-  answer.head.fields.add("x-ms-blob-sequence-number", std::to_string(state.sequence));
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  if (body != nullptr) body->add_headers(response.head.headers);
+  response.head.headers.add("x-ms-blob-sequence-number", std::to_string(state.sequence));
+  co_return std::move(response);
 }
 
 void write_range(codec::XmlWriter& xml, std::string_view name, const object::Extent& run) {
@@ -131,34 +131,34 @@ class PageList {
 
 }  // namespace
 
-AnswerTask put_page(const Call& call) {
-  CO_TRY_ASSIGN(const object::Extent pages, page_range(call.fields()));
-  const std::string_view write = call.fields().get("x-ms-page-write");
+ResponseTask put_page(const Call& call) {
+  CO_TRY_ASSIGN(const object::Extent pages, page_range(call.headers()));
+  const std::string_view write = call.headers().get("x-ms-page-write");
   if (ascii_iequals(write, "clear")) {
     if (call.head.content_length.value_or(0) != 0) co_return bad_header("content-length");
-    Result<Answer> cleared = co_await change_pages(call, pages, nullptr);
+    Result<Response> cleared = co_await change_pages(call, pages, nullptr);
     co_return std::move(cleared);
   }
   if (!ascii_iequals(write, "update")) co_return bad_header("x-ms-page-write");
-  CO_TRY_ASSIGN(StatedBody stated, stated_body(call.head));
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
   if (stated.bytes != pages.length) co_return refuse(code::kInvalidPageRange);
   if (pages.length > kPagesAtOnceBytes) co_return Error(Code::kTooLarge, "pages");
   TransferBody body(call.body, std::move(stated));
-  Result<Answer> answer = co_await change_pages(call, pages, &body);
-  co_return std::move(answer);
+  Result<Response> response = co_await change_pages(call, pages, &body);
+  co_return std::move(response);
 }
 
-AnswerTask put_page_from_url(const Call& call) {
-  CO_TRY_ASSIGN(const object::Extent pages, page_range(call.fields()));
+ResponseTask put_page_from_url(const Call& call) {
+  CO_TRY_ASSIGN(const object::Extent pages, page_range(call.headers()));
   if (pages.length > kPagesAtOnceBytes) co_return Error(Code::kTooLarge, "pages");
   CO_TRY_ASSIGN(SourceBytes source, co_await open_source(call));
   if (source.open.length != pages.length) co_return refuse(code::kInvalidPageRange);
   TransferBody body(*source.open.body, std::move(source.stated));
-  Result<Answer> answer = co_await change_pages(call, pages, &body);
-  co_return std::move(answer);
+  Result<Response> response = co_await change_pages(call, pages, &body);
+  co_return std::move(response);
 }
 
-AnswerTask get_page_ranges(const Call& call) {
+ResponseTask get_page_ranges(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call));
   std::optional<std::string> since;
   if (const std::string* before = call.query.find("prevsnapshot")) {
@@ -167,24 +167,24 @@ AnswerTask get_page_ranges(const Call& call) {
     const object::VersionName older{name.bucket, name.key, since};
     CO_TRY(co_await require(call, "s3:GetObject", older));
   }
-  CO_TRY_ASSIGN(const std::optional<object::ByteRange> range, pages_touched(call.fields()));
+  CO_TRY_ASSIGN(const std::optional<object::ByteRange> range, pages_touched(call.headers()));
   CO_TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("maxresults"));
   CO_TRY_ASSIGN(const std::optional<uint64_t> marker, call.query.number("marker"));
   CO_TRY_ASSIGN(const object::ComposedObjects::Written written,
                 co_await call.service.composed.written(std::move(name), range, std::move(since)));
   CO_TRY_ASSIGN(const BlobState state, state_of(written.info));
   if (state.type != BlobType::kPage) co_return refuse(code::kInvalidBlobType);
-  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
   CO_TRY(check_read(conditions, written.info, state, call.now()));
   PageList list(marker.value_or(0), std::min<size_t>(wanted.value_or(kRangesMax), kRangesMax));
   for (const object::Extent& run : written.runs) list.add("PageRange", run);
   for (const object::ChangedRun& change : written.changes) {
     list.add(change.cleared ? "ClearRange" : "PageRange", change.run);
   }
-  Answer answer = xml_answer(list.finish(wanted.has_value() || marker.has_value()));
-  add_version_fields(written.info, state, answer.head.fields);
-  answer.head.fields.add("x-ms-blob-content-length", std::to_string(written.info.size_bytes));
-  co_return std::move(answer);
+  Response response = xml_response(list.finish(wanted.has_value() || marker.has_value()));
+  add_version_headers(written.info, state, response.head.headers);
+  response.head.headers.add("x-ms-blob-content-length", std::to_string(written.info.size_bytes));
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

@@ -4,8 +4,8 @@
 #include "common/base/parse.h"
 #include "common/codec/text.h"
 #include "objstore/azure/blob/new_blob.h"
+#include "objstore/azure/call/copy_source.h"
 #include "objstore/azure/call/operations.h"
-#include "objstore/azure/call/source.h"
 #include "objstore/azure/call/transfer_body.h"
 #include "objstore/azure/request/errors.h"
 
@@ -17,8 +17,8 @@ constexpr size_t kMd5BytesOfBlob = 16;
 constexpr uint64_t kPageBytes = 512;
 constexpr uint64_t kPageBlobBytesMax = 8 * kTiB;
 
-Result<BlobType> type_field(const http::Fields& fields) {
-  const std::string* const name = fields.find("x-ms-blob-type");
+Result<BlobType> type_header(const http::Headers& headers) {
+  const std::string* const name = headers.find("x-ms-blob-type");
   if (name == nullptr) return missing_header("x-ms-blob-type");
   const std::optional<BlobType> type = parse_blob_type(*name);
   if (!type) return bad_header("x-ms-blob-type");
@@ -44,51 +44,51 @@ async::Task<Result<object::ObjectInfo>> store_bytes(const Call& call, const NewB
 }
 
 // The MD5 to be stored with the blob is verified instead of the transfer's.
-Status expect_md5_of(const NewBlob& blob, StatedBody& stated) {
+Status expect_md5_of(const NewBlob& blob, ExpectedBody& stated) {
   if (!blob.state.md5) return {};
   if (blob.state.md5->size() != kMd5BytesOfBlob) return refuse(code::kInvalidMd5);
   stated.md5 = *blob.state.md5;
   return {};
 }
 
-AnswerTask put_block_blob(const Call& call, NewBlob blob) {
+ResponseTask put_block_blob(const Call& call, NewBlob blob) {
   if (!call.head.content_length && !call.head.chunked) co_return refuse(code::kMissingLength);
   CO_TRY(
-      apply_tier(call.fields().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
-  CO_TRY_ASSIGN(StatedBody stated, stated_body(call.head));
+      apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
   CO_TRY(expect_md5_of(blob, stated));
   const std::optional<uint64_t> bytes = stated.bytes;
   TransferBody body(call.body, std::move(stated));
   CO_TRY_ASSIGN(const object::ObjectInfo info, co_await store_bytes(call, blob, body, bytes));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(201, info));
-  body.add_fields(answer.head.fields);
-  if (answer.head.fields.find("content-md5") == nullptr) {
+  CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  body.add_headers(response.head.headers);
+  if (response.head.headers.find("content-md5") == nullptr) {
     const std::string md5 = md5_of(info, blob.state);
-    if (!md5.empty()) answer.head.fields.add("content-md5", codec::to_base64(md5));
+    if (!md5.empty()) response.head.headers.add("content-md5", codec::to_base64(md5));
   }
-  co_return std::move(answer);
+  co_return std::move(response);
 }
 
 // Without bytes, but of the size that the client names.
-AnswerTask put_sparse(const Call& call, NewBlob blob) {
-  const http::Fields& fields = call.fields();
+ResponseTask put_sparse(const Call& call, NewBlob blob) {
+  const http::Headers& headers = call.headers();
   if (call.head.content_length.value_or(0) != 0) co_return bad_header("content-length");
   object::CreateSparseRequest create;
   create.cause = call.cause;
   if (blob.state.type == BlobType::kPage) {
-    const std::string* const size = fields.find("x-ms-blob-content-length");
+    const std::string* const size = headers.find("x-ms-blob-content-length");
     if (size == nullptr) co_return missing_header("x-ms-blob-content-length");
     const std::optional<uint64_t> bytes = parse_u64(*size);
     if (!bytes || *bytes % kPageBytes != 0 || *bytes > kPageBlobBytesMax) {
       co_return bad_header("x-ms-blob-content-length");
     }
     create.size_bytes = *bytes;
-    if (const std::string* sequence = fields.find("x-ms-blob-sequence-number")) {
+    if (const std::string* sequence = headers.find("x-ms-blob-sequence-number")) {
       const std::optional<uint64_t> number = front::parse_long(*sequence);
       if (!number) co_return bad_header("x-ms-blob-sequence-number");
       blob.state.sequence = *number;
     }
-    CO_TRY(apply_tier(fields.get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
+    CO_TRY(apply_tier(headers.get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
   }
   create.bucket = call.bucket.name;
   create.key = call.target.blob;
@@ -99,46 +99,46 @@ AnswerTask put_sparse(const Call& call, NewBlob blob) {
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.create_sparse(std::move(create)));
   CO_TRY(co_await call.service.composed.discard_blocks(call.bucket.name, call.target.blob));
-  co_return changed_answer(201, info);
+  co_return changed_response(201, info);
 }
 
 }  // namespace
 
-AnswerTask put_blob(const Call& call) {
-  CO_TRY_ASSIGN(const BlobType type, type_field(call.fields()));
+ResponseTask put_blob(const Call& call) {
+  CO_TRY_ASSIGN(const BlobType type, type_header(call.headers()));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfRequest));
   blob.state.type = type;
-  AnswerTask put = type == BlobType::kBlock ? put_block_blob(call, std::move(blob))
-                                            : put_sparse(call, std::move(blob));
-  Result<Answer> answer = co_await std::move(put);
-  co_return std::move(answer);
+  ResponseTask put = type == BlobType::kBlock ? put_block_blob(call, std::move(blob))
+                                              : put_sparse(call, std::move(blob));
+  Result<Response> response = co_await std::move(put);
+  co_return std::move(response);
 }
 
-AnswerTask put_blob_from_url(const Call& call) {
+ResponseTask put_blob_from_url(const Call& call) {
   CO_TRY_ASSIGN(const Source source, co_await find_source(call));
   CO_TRY_ASSIGN(NewBlob blob, new_blob(call, ContentType::kOfBlob));
-  const bool copies_fields =
-      !ascii_iequals(call.fields().get("x-ms-copy-source-blob-properties"), "false");
-  if (copies_fields) {
+  const bool copies_headers =
+      !ascii_iequals(call.headers().get("x-ms-copy-source-blob-properties"), "false");
+  if (copies_headers) {
     object::Attributes attributes = source.info.attributes;
     attributes.user_metadata = std::move(blob.attributes.user_metadata);
     attributes.storage_class.clear();
     blob.attributes = std::move(attributes);
-    CO_TRY(apply_content_fields(call.fields(), false, blob.attributes, blob.state));
+    CO_TRY(apply_content_headers(call.headers(), false, blob.attributes, blob.state));
   }
   if (blob.state.md5 == "") blob.state.md5.reset();
   if (!source.tags.empty()) blob.extras.tags = source.tags;
   CO_TRY(
-      apply_tier(call.fields().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
+      apply_tier(call.headers().get("x-ms-access-tier"), call.now(), blob.attributes, blob.state));
   object::GetRequest get = source.read();
   CO_TRY_ASSIGN(const object::OpenObject open, co_await call.service.store.get(std::move(get)));
-  CO_TRY_ASSIGN(StatedBody stated, stated_source(call.fields()));
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_source(call.headers()));
   if (stated.md5.empty()) CO_TRY(expect_md5_of(blob, stated));
   TransferBody body(*open.body, std::move(stated));
   CO_TRY_ASSIGN(const object::ObjectInfo info, co_await store_bytes(call, blob, body, open.length));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(201, info));
-  body.add_fields(answer.head.fields);
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, changed_response(201, info));
+  body.add_headers(response.head.headers);
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

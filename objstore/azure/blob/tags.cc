@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "common/codec/xml.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/call/permission.h"
@@ -31,28 +31,28 @@ Result<object::Tags> parse_tags(const std::string& text) {
 
 }  // namespace
 
-AnswerTask get_blob_tags(const Call& call) {
+ResponseTask get_blob_tags(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.describe(std::move(name)));
   if (info.delete_marker) co_return refuse(code::kBlobNotFound);
   CO_TRY_ASSIGN(const BlobState state, state_of(info));
-  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
   CO_TRY(check_read(conditions, info, state, call.now()));
   codec::XmlWriter xml("Tags", "");
   write_tag_set(xml, info.extras.tags);
-  co_return xml_answer(xml.finish());
+  co_return xml_response(xml.finish());
 }
 
-AnswerTask set_blob_tags(const Call& call) {
+ResponseTask set_blob_tags(const Call& call) {
   CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kTagsBytesMax));
   CO_TRY_ASSIGN(const object::Tags tags, parse_tags(body.text));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   object::UpdateRequest update;
   update.cause = call.cause;
   update.event = tags.empty() ? object::EventKind::kTagsDelete : object::EventKind::kTagsPut;
   CO_TRY_ASSIGN(update.name, named_version(call));
-  wire::Terms stated;
+  wire::ConditionValues stated;
   stated.tags = tags;
   CO_TRY(co_await require(call, call.operation.action, update.name, &stated));
   update.unseen = true;  // as on Azure, the entity tag stays
@@ -62,7 +62,7 @@ AnswerTask set_blob_tags(const Call& call) {
     return {};
   };
   CO_TRY(co_await call.service.store.update(std::move(update)));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
 }  // namespace strata::azure

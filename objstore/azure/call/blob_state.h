@@ -17,7 +17,7 @@ enum class BlobType : uint8_t { kBlock, kAppend, kPage };
 [[nodiscard]] std::optional<BlobType> parse_blob_type(std::string_view name) noexcept;
 
 // Where a blob was copied from.
-struct CopyNote {
+struct CopyInfo {
   std::string id;
   std::string source;  // without its signature
   io::WallTime completed{};
@@ -34,7 +34,7 @@ struct BlobState {
   std::string tier;                     // as named last: "Archive", "P10"; empty: by storage class
   io::WallTime tier_changed{};
   Lease lease;
-  std::optional<CopyNote> copy;
+  std::optional<CopyInfo> copy;
   bool directory = false;        // of the Data Lake API
   std::optional<uint16_t> mode;  // Data Lake permissions; absent: the default
   bool untyped = false;          // Content-Type was removed; no default applies

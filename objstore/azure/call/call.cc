@@ -16,11 +16,11 @@ std::string address_of_account(const Call& call) {
   return http::address_of_request(call.head) + "/" + call.target.account;
 }
 
-Answer xml_answer(std::string document, int status) {
-  Answer answer = empty_answer(status);
-  answer.head.fields.add("content-type", "application/xml");
-  answer.body = std::move(document);
-  return answer;
+Response xml_response(std::string document, int status) {
+  Response response = empty_response(status);
+  response.head.headers.add("content-type", "application/xml");
+  response.body = std::move(document);
+  return response;
 }
 
 async::Task<Result<front::Document>> read_document(const Call& call, size_t bytes_max) {

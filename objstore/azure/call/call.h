@@ -8,10 +8,10 @@
 
 #include "common/async/byte_source.h"
 #include "common/base/random.h"
-#include "common/front/answer.h"
 #include "common/front/document.h"
+#include "common/front/fault_injector.h"
 #include "common/front/parameters.h"
-#include "common/front/rules.h"
+#include "common/front/response.h"
 #include "common/http/message.h"
 #include "common/io/clock.h"
 #include "objstore/azure/call/operation.h"
@@ -22,9 +22,9 @@
 
 namespace strata::azure {
 
-using front::Answer;
-using front::AnswerTask;
-using front::empty_answer;
+using front::empty_response;
+using front::Response;
+using front::ResponseTask;
 
 // The dependencies of the operations.
 struct Service : wire::Service {
@@ -45,18 +45,18 @@ struct Call {
   const object::BucketInfo& bucket;
   const rules::BucketRules& rules;
   const rules::ParsedSettings& settings;
-  front::Treatment* treatment = nullptr;       // injected faults; null: none
+  front::FaultPlan* fault_plan = nullptr;      // injected faults; null: none
   const object::CauseSource* cause = nullptr;  // of the events that it makes
 
   [[nodiscard]] io::WallTime now() const { return service.clock.wall_now(); }
-  [[nodiscard]] const http::Fields& fields() const noexcept { return head.fields; }
+  [[nodiscard]] const http::Headers& headers() const noexcept { return head.headers; }
   [[nodiscard]] object::VersionName current() const { return {bucket.name, target.blob, {}}; }
 };
 
 // "http://HOST:PORT/ACCOUNT", without the account where the host names it.
 [[nodiscard]] std::string address_of_account(const Call& call);
 
-[[nodiscard]] Answer xml_answer(std::string document, int status = 200);
+[[nodiscard]] Response xml_response(std::string document, int status = 200);
 
 // Reads the request body and reserves memory for its parse tree. Keep the result alive while the
 // tree is in use. Fails with RequestBodyTooLarge.

@@ -16,17 +16,17 @@ auto in_seconds(io::WallTime time) {
   return std::chrono::floor<std::chrono::seconds>(time);
 }
 
-Result<std::optional<io::WallTime>> date_field(const http::Fields& fields,
-                                               const std::string& name) {
-  const std::string* const value = fields.find(name);
+Result<std::optional<io::WallTime>> date_header(const http::Headers& headers,
+                                                const std::string& name) {
+  const std::string* const value = headers.find(name);
   if (value == nullptr || value->empty()) return std::optional<io::WallTime>();
   const std::optional<io::WallTime> date = codec::parse_http_date(*value);
   if (!date) return bad_header(name);
   return date;
 }
 
-std::optional<std::string> text_field(const http::Fields& fields, const std::string& name) {
-  const std::string* const value = fields.find(name);
+std::optional<std::string> text_header(const http::Headers& headers, const std::string& name) {
+  const std::string* const value = headers.find(name);
   if (value == nullptr || value->empty()) return std::nullopt;
   return *value;
 }
@@ -68,18 +68,18 @@ BlobState successor_of(const BlobState& before) {
 
 }  // namespace
 
-Result<BlobConditions> parse_conditions(const http::Fields& fields, std::string_view prefix) {
+Result<BlobConditions> parse_conditions(const http::Headers& headers, std::string_view prefix) {
   const std::string head(prefix);
   BlobConditions conditions;
-  conditions.if_match = text_field(fields, head + "if-match");
-  conditions.if_none_match = text_field(fields, head + "if-none-match");
-  TRY_ASSIGN(conditions.if_modified_since, date_field(fields, head + "if-modified-since"));
-  TRY_ASSIGN(conditions.if_unmodified_since, date_field(fields, head + "if-unmodified-since"));
+  conditions.if_match = text_header(headers, head + "if-match");
+  conditions.if_none_match = text_header(headers, head + "if-none-match");
+  TRY_ASSIGN(conditions.if_modified_since, date_header(headers, head + "if-modified-since"));
+  TRY_ASSIGN(conditions.if_unmodified_since, date_header(headers, head + "if-unmodified-since"));
   const std::string of_tags = prefix.empty() ? "x-ms-if-tags" : head + "if-tags";
-  if (const std::string* tags = fields.find(of_tags)) {
+  if (const std::string* tags = headers.find(of_tags)) {
     TRY_ASSIGN(conditions.tags, parse_tag_condition(*tags, of_tags));
   }
-  conditions.lease_id = fields.get(prefix.empty() ? "x-ms-lease-id" : head + "lease-id");
+  conditions.lease_id = headers.get(prefix.empty() ? "x-ms-lease-id" : head + "lease-id");
   return conditions;
 }
 

@@ -27,7 +27,7 @@ struct BlobConditions {
 };
 
 // prefix: "" for the blob itself, "x-ms-source-" for a copy source. Fails with InvalidHeaderValue.
-[[nodiscard]] Result<BlobConditions> parse_conditions(const http::Fields& fields,
+[[nodiscard]] Result<BlobConditions> parse_conditions(const http::Headers& headers,
                                                       std::string_view prefix = "");
 
 // Checks a read. Fails with ConditionNotMet (412 or 304), or because the lease id is wrong.

@@ -135,9 +135,9 @@ io::WallTime modified_of(const object::BucketInfo& bucket, const ContainerState&
   return state.changed.value_or(bucket.created);
 }
 
-Status check_dates(const http::Fields& fields, const object::BucketInfo& bucket,
+Status check_dates(const http::Headers& headers, const object::BucketInfo& bucket,
                    const ContainerState& state) {
-  TRY_ASSIGN(const BlobConditions conditions, parse_conditions(fields));
+  TRY_ASSIGN(const BlobConditions conditions, parse_conditions(headers));
   const auto modified = std::chrono::floor<std::chrono::seconds>(modified_of(bucket, state));
   if ((conditions.if_modified_since && modified <= *conditions.if_modified_since) ||
       (conditions.if_unmodified_since && modified > *conditions.if_unmodified_since)) {
@@ -146,19 +146,19 @@ Status check_dates(const http::Fields& fields, const object::BucketInfo& bucket,
   return {};
 }
 
-Status apply_stored_policy(const object::BucketInfo& bucket, Grant& grant) {
+Status apply_stored_policy(const object::BucketInfo& bucket, SasToken& sas) {
   TRY_ASSIGN(const ContainerState state, decode_container(*bucket.settings));
   const auto found =
       std::find_if(state.policies.begin(), state.policies.end(),
-                   [&grant](const StoredPolicy& policy) { return policy.id == grant.identifier; });
+                   [&sas](const StoredPolicy& policy) { return policy.id == sas.identifier; });
   if (found == state.policies.end()) return refuse(code::kAuthenticationFailed);
   // Azure does not allow both the policy and the SAS to set this.
-  if (!found->permissions.empty() && !grant.permissions.empty()) {
+  if (!found->permissions.empty() && !sas.permissions.empty()) {
     return refuse(code::kAuthenticationFailed);
   }
-  if (!found->permissions.empty()) grant.permissions = found->permissions;
-  if (!grant.start && !found->start.empty()) grant.start = parse_grant_time(found->start);
-  if (!grant.expiry && !found->expiry.empty()) grant.expiry = parse_grant_time(found->expiry);
+  if (!found->permissions.empty()) sas.permissions = found->permissions;
+  if (!sas.start && !found->start.empty()) sas.start = parse_sas_time(found->start);
+  if (!sas.expiry && !found->expiry.empty()) sas.expiry = parse_sas_time(found->expiry);
   return {};
 }
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/base/result.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/lease.h"
 #include "objstore/azure/request/shared_access.h"
 #include "objstore/object/records/bucket_settings.h"
@@ -42,10 +42,10 @@ struct ContainerState {
                                        const ContainerState& state);
 
 // The dates of If-Modified-Since and If-Unmodified-Since. ConditionNotMet.
-[[nodiscard]] Status check_dates(const http::Fields& fields, const object::BucketInfo& bucket,
+[[nodiscard]] Status check_dates(const http::Headers& headers, const object::BucketInfo& bucket,
                                  const ContainerState& state);
 
 // Completes a SAS from the stored policy that it names. AuthenticationFailed if that is missing.
-[[nodiscard]] Status apply_stored_policy(const object::BucketInfo& bucket, Grant& grant);
+[[nodiscard]] Status apply_stored_policy(const object::BucketInfo& bucket, SasToken& sas);
 
 }  // namespace strata::azure

@@ -22,10 +22,10 @@ std::optional<encryption::Envelope> customer_envelope(const object::ObjectInfo& 
 }  // namespace
 
 Result<std::optional<encryption::CustomerKey>> customer_key_of(const Call& call) {
-  const std::string* const key = call.fields().find("x-ms-encryption-key");
+  const std::string* const key = call.headers().find("x-ms-encryption-key");
   if (key == nullptr) return std::optional<encryption::CustomerKey>();
   const std::optional<std::string> raw = codec::from_base64(*key);
-  const std::string_view digest = call.fields().get("x-ms-encryption-key-sha256");
+  const std::string_view digest = call.headers().get("x-ms-encryption-key-sha256");
   if (!raw || raw->size() != crypto::kKeyBytes) return bad_header("x-ms-encryption-key");
   if (digest != codec::to_base64(digest::sha256(as_bytes(*raw)))) {
     return bad_header("x-ms-encryption-key-sha256");

@@ -9,23 +9,23 @@
 #include "common/base/result.h"
 
 namespace strata::front {
-struct Answer;
+struct Response;
 }  // namespace strata::front
 
 namespace strata::azure {
 
 struct Call;
 // See call.h.
-using OperationHandler = async::Task<Result<front::Answer>> (*)(const Call& call);
+using OperationHandler = async::Task<Result<front::Response>> (*)(const Call& call);
 
 enum class Level : uint8_t { kService, kContainer, kBlob };
 
 enum class Trait : uint8_t {
   kNone = 0,
-  kMakesContainer = 1,  // its container does not exist yet
-  kAsksWhenRead = 2,    // like kOfVersion, but authorized by the contents of its body or query
-  kAnyLevel = 3,        // the same for an account, a container and a blob
-  kOfVersion = 4,       // acts on the version or snapshot in the query, which others ignore
+  kCreatesContainer = 1,  // its container does not exist yet
+  kAuthorizesItself = 2,  // like kOfVersion, but authorized by the contents of its body or query
+  kAnyLevel = 3,          // the same for an account, a container and a blob
+  kOfVersion = 4,         // acts on the version or snapshot in the query, which others ignore
 };
 
 struct OperationInfo {
@@ -39,12 +39,12 @@ struct OperationInfo {
   std::string_view selector{};
   OperationHandler handler = nullptr;  // null: known and refused
   std::string_view action;             // the S3 action to authorize
-  std::string_view letters;            // a SAS needs one of these letters
+  std::string_view sas_permissions;    // a SAS needs one of these letters
   Trait trait = Trait::kNone;
 
   [[nodiscard]] bool reads() const noexcept { return method == "GET" || method == "HEAD"; }
   [[nodiscard]] bool of_version() const noexcept {
-    return trait == Trait::kOfVersion || trait == Trait::kAsksWhenRead;
+    return trait == Trait::kOfVersion || trait == Trait::kAuthorizesItself;
   }
   [[nodiscard]] bool of_data_lake() const noexcept {
     return name.starts_with("Path") || name.starts_with("Filesystem");

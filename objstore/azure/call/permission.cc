@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "common/base/parse.h"
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 #include "common/io/movable_clock.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/container_state.h"
-#include "objstore/azure/call/source.h"
+#include "objstore/azure/call/copy_source.h"
 #include "objstore/azure/request/errors.h"
 
 namespace strata::azure {
@@ -31,42 +31,43 @@ char type_of(Level level) noexcept {
 // Of operations on a container, its own signature allows only these: listing, finding by tags, and
 // looking at the root directory.
 bool is_about_contents(const OperationInfo& operation) noexcept {
-  return operation.letters == "l" || operation.letters == "f" || operation.selector == "?action";
+  return operation.sas_permissions == "l" || operation.sas_permissions == "f" ||
+         operation.selector == "?action";
 }
 
 // Checks that the scope of the SAS covers the request's resource.
-Status check_resource(const Call& call, const Grant& grant) {
-  if (grant.kind == Grant::Kind::kAccount) {
+Status check_resource(const Call& call, const SasToken& sas) {
+  if (sas.kind == SasToken::Kind::kAccount) {
     if (call.query.get("ss").find('b') == std::string_view::npos) {
       return refuse(code::kServiceMismatch);
     }
     // Listing blobs is a container operation, like every other one that names no blob.
-    if (grant.types.find(type_of(call.operation.level)) == std::string::npos) {
+    if (sas.types.find(type_of(call.operation.level)) == std::string::npos) {
       return refuse(code::kResourceTypeMismatch);
     }
     return {};
   }
   if (call.operation.level == Level::kService) return refuse(code::kPermissionMismatch);
-  const bool of_blob = grant.resource.starts_with('b');
+  const bool of_blob = sas.resource.starts_with('b');
   if (of_blob && call.operation.level != Level::kBlob) return refuse(code::kAuthorizationFailure);
   if (call.operation.level == Level::kContainer && !is_about_contents(call.operation)) {
     return refuse(code::kAuthorizationFailure);
   }
   // The signature names the snapshot or version itself, and does not reach the current blob.
-  if (of_blob && grant.resource != "b" && !call.operation.of_version()) {
+  if (of_blob && sas.resource != "b" && !call.operation.of_version()) {
     return refuse(code::kPermissionMismatch);
   }
-  if (grant.resource == "bs" && !call.query.has("snapshot")) {
+  if (sas.resource == "bs" && !call.query.has("snapshot")) {
     return refuse(code::kPermissionMismatch);
   }
-  if (grant.resource == "bv" && !call.query.has("versionid")) {
+  if (sas.resource == "bv" && !call.query.has("versionid")) {
     return refuse(code::kPermissionMismatch);
   }
   return {};
 }
 
 // Only what the operation goes by: a parameter that it ignores must not satisfy a policy.
-void add_listing_terms(const Call& call, wire::Terms& terms) {
+void add_listing_terms(const Call& call, wire::ConditionValues& terms) {
   const front::Parameters& query = call.query;
   if (call.operation.name == "List Blobs") {
     for (const char* key : {"prefix", "delimiter"}) terms.add(key, query.find(key));
@@ -81,21 +82,21 @@ void add_listing_terms(const Call& call, wire::Terms& terms) {
   terms.add("max-keys", query.find("maxresults"));
 }
 
-void add_blob_terms(const Call& call, wire::Terms& terms) {
-  const http::Fields& fields = call.fields();
+void add_blob_terms(const Call& call, wire::ConditionValues& terms) {
+  const http::Headers& headers = call.headers();
   const OperationInfo& row = call.operation;
-  if (!fields.get("if-match").empty()) terms.add("if-match", fields.find("if-match"));
+  if (!headers.get("if-match").empty()) terms.add("if-match", headers.find("if-match"));
   // S3 takes no other value with a write, and no other keeps a blob from being replaced.
-  const std::string_view none_match = fields.get("if-none-match");
-  if (row.reads() || none_match == "*") terms.add("if-none-match", fields.find("if-none-match"));
-  if (Result<object::Tags> tags = parse_tags_field(fields); tags.ok())
+  const std::string_view none_match = headers.get("if-none-match");
+  if (row.reads() || none_match == "*") terms.add("if-none-match", headers.find("if-none-match"));
+  if (Result<object::Tags> tags = parse_tags_header(headers); tags.ok())
     terms.tags = std::move(*tags);
-  if (object::Extras extras; apply_protection_fields(fields, extras).ok()) {
-    const std::string* const hold = fields.find("x-ms-legal-hold");
+  if (object::Extras extras; apply_protection_headers(headers, extras).ok()) {
+    const std::string* const hold = headers.find("x-ms-legal-hold");
     if (hold != nullptr) extras.legal_hold = ascii_iequals(*hold, "true");
     terms.add_protection(extras.retention, extras.legal_hold);
   }
-  if (fields.find("x-ms-encryption-key") != nullptr) {
+  if (headers.find("x-ms-encryption-key") != nullptr) {
     terms.values.set("x-amz-server-side-encryption-customer-algorithm", "AES256");
   }
   if (row.selector.starts_with("x-ms-copy-source")) {
@@ -105,27 +106,27 @@ void add_blob_terms(const Call& call, wire::Terms& terms) {
   terms.values.set("objectcreationoperation", writes && row.comp != "block" ? "true" : "false");
   const bool takes_tier = !row.of_data_lake() && writes &&
                           (row.comp.empty() || row.comp == "blocklist" || row.comp == "tier") &&
-                          parse_blob_type(fields.get("x-ms-blob-type")) != BlobType::kAppend;
-  object::Attributes said;
+                          parse_blob_type(headers.get("x-ms-blob-type")) != BlobType::kAppend;
+  object::Attributes requested;
   BlobState state;
-  const std::string_view tier = fields.get("x-ms-access-tier");
-  if (takes_tier && !tier.empty() && apply_tier(tier, {}, said, state).ok()) {
+  const std::string_view tier = headers.get("x-ms-access-tier");
+  if (takes_tier && !tier.empty() && apply_tier(tier, {}, requested, state).ok()) {
     terms.values.set("x-amz-storage-class",
-                     said.storage_class.empty() ? "STANDARD" : said.storage_class);
+                     requested.storage_class.empty() ? "STANDARD" : requested.storage_class);
   }
 }
 
 // A SAS does not say when it was made: its start is often set back.
-io::WallTime time_of_grant(const Call& call) {
+io::WallTime time_of_sas(const Call& call) {
   return io::signer_now(call.service.clock, {}, call.query.get("sig"));
 }
 
-wire::Terms terms_of(const Call& call) {
-  wire::Terms terms;
+wire::ConditionValues terms_of(const Call& call) {
+  wire::ConditionValues terms;
   add_listing_terms(call, terms);
   if (call.operation.level == Level::kBlob) add_blob_terms(call, terms);
-  if (call.identity.grant) {
-    terms.add_url_age(call.identity.grant->start, time_of_grant(call));
+  if (call.identity.sas) {
+    terms.add_url_age(call.identity.sas->start, time_of_sas(call));
   } else if (!call.identity.caller.is_anonymous()) {
     terms.values.set("authtype", "REST-HEADER");
   }
@@ -140,11 +141,11 @@ Error denied(const access::Caller& caller, const rules::BucketRules& rules,
 }
 
 // Headers that need an extra action, because they change or reveal data that it guards.
-struct ActionOfField {
+struct ActionOfHeader {
   std::string_view field;
   std::string_view action;
 };
-constexpr ActionOfField kActionsOfFields[] = {
+constexpr ActionOfHeader kActionsOfHeaders[] = {
     {"x-ms-tags", "s3:PutObjectTagging"},
     {"x-ms-immutability-policy-until-date", "s3:PutObjectRetention"},
     {"x-ms-legal-hold", "s3:PutObjectLegalHold"},
@@ -152,69 +153,70 @@ constexpr ActionOfField kActionsOfFields[] = {
 
 }  // namespace
 
-wire::Asker asker_of(const Call& call) {
+wire::Requester requester_of(const Call& call) {
   return {call.service,
           call.identity.caller,
-          front::facts_of(call.head),
+          front::request_info_of(call.head),
           [&call] { return terms_of(call); },
           denied,
           nullptr,
           "azure.denied"};
 }
 
-Status check_grant_of(const Call& call) {
-  if (!call.identity.grant) return {};
-  Grant grant = *call.identity.grant;
-  TRY(check_resource(call, grant));
-  if (!grant.identifier.empty()) TRY(apply_stored_policy(call.bucket, grant));
-  TRY(check_grant(grant, call.head, time_of_grant(call)));
+Status authorize_sas(const Call& call) {
+  if (!call.identity.sas) return {};
+  SasToken sas = *call.identity.sas;
+  TRY(check_resource(call, sas));
+  if (!sas.identifier.empty()) TRY(apply_stored_policy(call.bucket, sas));
+  TRY(check_sas(sas, call.head, time_of_sas(call)));
   const bool allowed =
-      std::any_of(call.operation.letters.begin(), call.operation.letters.end(),
-                  [&grant](char c) { return grant.permissions.find(c) != std::string::npos; });
+      std::any_of(call.operation.sas_permissions.begin(), call.operation.sas_permissions.end(),
+                  [&sas](char c) { return sas.permissions.find(c) != std::string::npos; });
   if (!allowed) return refuse(code::kPermissionMismatch);
   return {};
 }
 
 async::Task<Status> require(const Call& call, std::string_view action,
-                            const object::VersionName& blob, const wire::Terms* stated) {
-  return wire::require(asker_of(call), {call.rules, action, blob.key, blob.version_id, stated});
+                            const object::VersionName& blob, const wire::ConditionValues* stated) {
+  return wire::require(requester_of(call), {call.rules, action, blob.key, blob.version_id, stated});
 }
 
 Status require_of_version(const Call& call, std::string_view action,
                           const object::ObjectInfo& version) {
-  return wire::require_of(asker_of(call), {call.rules, action, version.key, version.version_id},
+  return wire::require_of(requester_of(call), {call.rules, action, version.key, version.version_id},
                           &version.extras);
 }
 
 Status require_of_container(const Call& call, std::string_view action) {
   const std::string name = bucket_of_container(call.target.container);
-  return wire::require_of(asker_of(call), {call.rules, action, {}, {}, nullptr, name}, nullptr);
+  return wire::require_of(requester_of(call), {call.rules, action, {}, {}, nullptr, name}, nullptr);
 }
 
 Status require_of_bucket(const Call& call, std::string_view action,
                          const object::BucketInfo& bucket) {
   TRY_ASSIGN(const rules::BucketRules rules, call.service.rules->rules_of(bucket));
-  return wire::require_of(asker_of(call), {rules, action}, nullptr);
+  return wire::require_of(requester_of(call), {rules, action}, nullptr);
 }
 
 async::Task<Status> admit(const Call& call) {
-  CO_TRY(check_grant_of(call));
+  CO_TRY(authorize_sas(call));
   const OperationInfo& row = call.operation;
   if (row.trait == Trait::kAnyLevel) co_return Status();
   if (row.level != Level::kBlob) {
-    co_return row.trait == Trait::kAsksWhenRead ? Status() : require_of_container(call, row.action);
+    co_return row.trait == Trait::kAuthorizesItself ? Status()
+                                                    : require_of_container(call, row.action);
   }
-  const wire::Asker asker = asker_of(call);
-  if (wire::owns(asker, call.rules)) co_return Status();
+  const wire::Requester requester = requester_of(call);
+  if (wire::owns(requester, call.rules)) co_return Status();
   CO_TRY_ASSIGN(const object::VersionName blob,
                 row.of_version() ? named_version(call) : call.current());
-  if (row.trait != Trait::kAsksWhenRead) CO_TRY(co_await require(call, row.action, blob));
-  for (const ActionOfField& more : kActionsOfFields) {
-    if (!call.fields().get(more.field).empty()) CO_TRY(co_await require(call, more.action, blob));
+  if (row.trait != Trait::kAuthorizesItself) CO_TRY(co_await require(call, row.action, blob));
+  for (const ActionOfHeader& more : kActionsOfHeaders) {
+    if (!call.headers().get(more.field).empty()) CO_TRY(co_await require(call, more.action, blob));
   }
   if (row.reads()) co_return Status();
-  Status allowed =
-      co_await wire::require_match(asker, call.rules, blob.key, call.fields().find("if-match"));
+  Status allowed = co_await wire::require_match(requester, call.rules, blob.key,
+                                                call.headers().find("if-match"));
   co_return allowed;
 }
 

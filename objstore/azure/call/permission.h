@@ -16,16 +16,16 @@
 namespace strata::azure {
 
 // The call must outlive the result.
-[[nodiscard]] wire::Asker asker_of(const Call& call);
+[[nodiscard]] wire::Requester requester_of(const Call& call);
 
 // Checks that the request's SAS allows the operation. A stored policy that it names is looked up in
 // the container.
-[[nodiscard]] Status check_grant_of(const Call& call);
+[[nodiscard]] Status authorize_sas(const Call& call);
 
 // Whether the caller may do the action to the blob, or to a version or snapshot of it.
 [[nodiscard]] async::Task<Status> require(const Call& call, std::string_view action,
                                           const object::VersionName& blob,
-                                          const wire::Terms* stated = nullptr);
+                                          const wire::ConditionValues* stated = nullptr);
 // The same for a version or snapshot that is already loaded.
 [[nodiscard]] Status require_of_version(const Call& call, std::string_view action,
                                         const object::ObjectInfo& version);

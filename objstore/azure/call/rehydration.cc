@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "common/base/parse.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/request/errors.h"
 #include "objstore/object/records/archive.h"
 
@@ -17,7 +17,7 @@ using MaybeRestore = std::optional<object::Restore>;
 // A rehydration that starts now. It takes the longest time given in "Blob rehydration from the
 // archive tier".
 Result<object::Restore> rehydration_asked(const Call& call) {
-  const std::string priority = ascii_lower(call.fields().get("x-ms-rehydrate-priority"));
+  const std::string priority = ascii_lower(call.headers().get("x-ms-rehydrate-priority"));
   const bool high = priority == "high";
   if (!high && !priority.empty() && priority != "standard") {
     return bad_header("x-ms-rehydrate-priority");
@@ -51,32 +51,33 @@ Result<MaybeRestore> restore_after_tier(const Call& call, const object::ObjectIn
   }
   const bool waits = !object::is_archive_class(storage_class) &&
                      object::is_offline(blob.attributes, blob.extras, now) &&
-                     call.service.store.archive_rules().take_time_in(call.bucket.name);
+                     call.service.store.archive_rules().delays_restores_in(call.bucket.name);
   return waits ? MaybeRestore(asked) : MaybeRestore();
 }
 
 Result<MaybeRestore> restore_of_copy(const Call& call, std::string_view bucket,
                                      const object::ObjectInfo& source) {
   const object::ArchiveRules& rules = call.service.store.archive_rules();
-  if (!object::is_offline(source.attributes, source.extras, call.now()) || !rules.hold_in(bucket)) {
+  if (!object::is_offline(source.attributes, source.extras, call.now()) ||
+      !rules.applies_to(bucket)) {
     return MaybeRestore();
   }
-  const std::string_view tier = call.fields().get("x-ms-access-tier");
+  const std::string_view tier = call.headers().get("x-ms-access-tier");
   if (tier.empty() || ascii_iequals(tier, "archive") ||
-      ascii_iequals(call.fields().get("x-ms-requires-sync"), "true")) {
+      ascii_iequals(call.headers().get("x-ms-requires-sync"), "true")) {
     return refuse(code::kBlobArchived);
   }
   TRY_ASSIGN(const object::Restore asked, rehydration_asked(call));
-  return rules.take_time_in(bucket) ? MaybeRestore(asked) : MaybeRestore();
+  return rules.delays_restores_in(bucket) ? MaybeRestore(asked) : MaybeRestore();
 }
 
-void add_rehydration_fields(const object::ObjectInfo& info, const BlobState& state,
-                            io::WallTime now, http::Fields& fields) {
+void add_rehydration_headers(const object::ObjectInfo& info, const BlobState& state,
+                             io::WallTime now, http::Headers& headers) {
   const object::Restore* const pending = object::pending_rehydration(info.extras, now);
   if (pending == nullptr) return;
-  fields.set("x-ms-access-tier", "Archive");
-  fields.add("x-ms-archive-status", archive_status(info, state));
-  fields.add("x-ms-rehydrate-priority", priority_name(*pending));
+  headers.set("x-ms-access-tier", "Archive");
+  headers.add("x-ms-archive-status", archive_status(info, state));
+  headers.add("x-ms-rehydrate-priority", priority_name(*pending));
 }
 
 void write_tier(codec::XmlWriter& xml, const object::ObjectInfo& info, const BlobState& state,

@@ -21,8 +21,8 @@ namespace strata::azure {
     const Call& call, std::string_view bucket, const object::ObjectInfo& source);
 
 // While a block blob is rehydrated: its tier, archive status and priority.
-void add_rehydration_fields(const object::ObjectInfo& info, const BlobState& state,
-                            io::WallTime now, http::Fields& fields);
+void add_rehydration_headers(const object::ObjectInfo& info, const BlobState& state,
+                             io::WallTime now, http::Headers& headers);
 // Writes a listing's AccessTier, followed by archive status and priority.
 void write_tier(codec::XmlWriter& xml, const object::ObjectInfo& info, const BlobState& state,
                 io::WallTime now);

@@ -32,15 +32,15 @@ std::string reversed(std::string raw) {
   return raw;
 }
 
-Result<StatedBody> checksums_in(const http::Fields& fields, std::string_view md5_name,
-                                std::string_view crc_name) {
-  StatedBody stated;
-  if (const std::string_view md5 = fields.get(md5_name); !md5.empty()) {
+Result<ExpectedBody> checksums_in(const http::Headers& headers, std::string_view md5_name,
+                                  std::string_view crc_name) {
+  ExpectedBody stated;
+  if (const std::string_view md5 = headers.get(md5_name); !md5.empty()) {
     std::optional<std::string> raw = codec::from_base64(md5);
     if (!raw || raw->size() != kMd5Length) return refuse(code::kInvalidMd5);
     stated.md5 = std::move(*raw);
   }
-  if (const std::string_view crc = fields.get(crc_name); !crc.empty()) {
+  if (const std::string_view crc = headers.get(crc_name); !crc.empty()) {
     std::optional<std::string> raw = codec::from_base64(crc);
     if (!raw || raw->size() != kCrcLength) return bad_header(crc_name);
     stated.crc64 = reversed(std::move(*raw));
@@ -55,28 +55,28 @@ std::string crc64_text(std::string raw) {
   return codec::to_base64(reversed(std::move(raw)));
 }
 
-Result<bool> is_structured(const http::Fields& fields) {
-  const std::string* const said = fields.find("x-ms-structured-body");
-  if (said == nullptr) return false;
-  std::string form = ascii_lower(*said);
+Result<bool> is_structured(const http::Headers& headers) {
+  const std::string* const requested = headers.find("x-ms-structured-body");
+  if (requested == nullptr) return false;
+  std::string form = ascii_lower(*requested);
   std::erase(form, ' ');
   if (form != "xsm/1.0;properties=crc64") return bad_header("x-ms-structured-body");
   return true;
 }
 
-Result<StatedBody> stated_body(const http::RequestHead& head) {
-  TRY_ASSIGN(StatedBody stated, checksums_in(head.fields, "content-md5", "x-ms-content-crc64"));
+Result<ExpectedBody> expected_body(const http::RequestHead& head) {
+  TRY_ASSIGN(ExpectedBody stated, checksums_in(head.headers, "content-md5", "x-ms-content-crc64"));
   stated.bytes = head.content_length;
-  TRY_ASSIGN(stated.structured, is_structured(head.fields));
+  TRY_ASSIGN(stated.structured, is_structured(head.headers));
   if (stated.structured) {
-    stated.bytes = parse_u64(head.fields.get("x-ms-structured-content-length"));
+    stated.bytes = parse_u64(head.headers.get("x-ms-structured-content-length"));
     if (!stated.bytes) return missing_header("x-ms-structured-content-length");
   }
   return stated;
 }
 
-Result<StatedBody> stated_source(const http::Fields& fields) {
-  return checksums_in(fields, "x-ms-source-content-md5", "x-ms-source-content-crc64");
+Result<ExpectedBody> expected_source(const http::Headers& headers) {
+  return checksums_in(headers, "x-ms-source-content-md5", "x-ms-source-content-crc64");
 }
 
 // message := version:1 length:8 flags:2 count:2 { number:2 length:8 content crc:8 } crc:8
@@ -178,7 +178,7 @@ class TransferBody::Unpacker {
   std::unique_ptr<digest::Hasher> of_all_;
 };
 
-TransferBody::TransferBody(async::ByteSource& raw, StatedBody stated)
+TransferBody::TransferBody(async::ByteSource& raw, ExpectedBody stated)
     : raw_(raw),
       stated_(std::move(stated)),
       unpacker_(stated_.structured ? std::make_unique<Unpacker>(raw) : nullptr),
@@ -208,12 +208,12 @@ async::Task<Result<Bytes>> TransferBody::next() {
   co_return std::move(piece);
 }
 
-void TransferBody::add_fields(http::Fields& fields) const {
-  if (!stated_.md5.empty()) fields.add("content-md5", codec::to_base64(stated_.md5));
+void TransferBody::add_headers(http::Headers& headers) const {
+  if (!stated_.md5.empty()) headers.add("content-md5", codec::to_base64(stated_.md5));
   if (stated_.md5.empty() || !stated_.crc64.empty()) {
-    fields.add("x-ms-content-crc64", crc64_text(crc64_value_));
+    headers.add("x-ms-content-crc64", crc64_text(crc64_value_));
   }
-  if (stated_.structured) fields.add("x-ms-structured-body", std::string(kStructuredForm));
+  if (stated_.structured) headers.add("x-ms-structured-body", std::string(kStructuredForm));
 }
 
 }  // namespace strata::azure

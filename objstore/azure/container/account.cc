@@ -32,26 +32,26 @@ std::string iso8601_seconds(io::WallTime time) {
 
 }  // namespace
 
-AnswerTask get_account_information(const Call& call) {
+ResponseTask get_account_information(const Call& call) {
   if (call.identity.caller.is_anonymous()) co_return refuse(code::kNoAuthentication);
-  Answer answer = empty_answer(200);
-  answer.head.fields.add("x-ms-sku-name", "Standard_LRS");
-  answer.head.fields.add("x-ms-account-kind", "StorageV2");
-  answer.head.fields.add("x-ms-is-hns-enabled", "false");
-  answer.length = 0;
-  co_return std::move(answer);
+  Response response = empty_response(200);
+  response.head.headers.add("x-ms-sku-name", "Standard_LRS");
+  response.head.headers.add("x-ms-account-kind", "StorageV2");
+  response.head.headers.add("x-ms-is-hns-enabled", "false");
+  response.length = 0;
+  co_return std::move(response);
 }
 
-AnswerTask get_service_stats(const Call& call) {
+ResponseTask get_service_stats(const Call& call) {
   codec::XmlWriter xml("StorageServiceStats", "");
   xml.open("GeoReplication").element("Status", "live");
   xml.element("LastSyncTime", codec::format_http_date(call.now())).close();
-  co_return xml_answer(xml.finish());
+  co_return xml_response(xml.finish());
 }
 
-AnswerTask get_user_delegation_key(const Call& call) {
+ResponseTask get_user_delegation_key(const Call& call) {
   // The permissions of a SAS cannot be delegated.
-  if (call.identity.caller.is_anonymous() || call.identity.grant) {
+  if (call.identity.caller.is_anonymous() || call.identity.sas) {
     co_return refuse_with(code::kAuthenticationFailed, "AuthenticationErrorDetail",
                           "Only authentication scheme Bearer is supported");
   }
@@ -61,8 +61,8 @@ AnswerTask get_user_delegation_key(const Call& call) {
   if (!info->child_text("DelegatedUserTid").empty()) co_return not_supported("DelegatedUserTid");
   const std::string_view start_text = info->child_text("Start");
   const io::WallTime now = io::real_now(call.service.clock);
-  const auto start = start_text.empty() ? now : parse_grant_time(start_text);
-  const auto expiry = parse_grant_time(info->child_text("Expiry"));
+  const auto start = start_text.empty() ? now : parse_sas_time(start_text);
+  const auto expiry = parse_sas_time(info->child_text("Expiry"));
   if (!start || !expiry || *expiry <= now || *expiry - now > kKeyLifeMax) {
     co_return refuse(code::kInvalidXml);
   }
@@ -70,7 +70,7 @@ AnswerTask get_user_delegation_key(const Call& call) {
   if (!account) co_return refuse(code::kAuthenticationFailed);
   const std::string oid = uuid_of(call.target.account);
   const std::string tid = uuid_of("tenant");
-  std::string version(call.fields().get("x-ms-version"));
+  std::string version(call.headers().get("x-ms-version"));
   if (version.empty()) version = "2020-02-10";
   const std::string from = iso8601_seconds(*start);
   const std::string until = iso8601_seconds(*expiry);
@@ -83,7 +83,7 @@ AnswerTask get_user_delegation_key(const Call& call) {
   xml.element("SignedExpiry", until).element("SignedService", "b");
   xml.element("SignedVersion", version);
   xml.element("Value", codec::to_base64(delegation_key(account->keys.front(), parameters)));
-  co_return xml_answer(xml.finish());
+  co_return xml_response(xml.finish());
 }
 
 }  // namespace strata::azure

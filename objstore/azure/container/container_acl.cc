@@ -27,13 +27,13 @@ Result<std::vector<StoredPolicy>> parse_policies(const std::string& text) {
   for (const codec::XmlElement& child : root->children) {
     StoredPolicy policy;
     policy.id = child.child_text("Id");
-    if (const codec::XmlElement* said = child.child("AccessPolicy")) {
-      policy.start = said->child_text("Start");
-      policy.expiry = said->child_text("Expiry");
-      policy.permissions = said->child_text("Permission");
+    if (const codec::XmlElement* requested = child.child("AccessPolicy")) {
+      policy.start = requested->child_text("Start");
+      policy.expiry = requested->child_text("Expiry");
+      policy.permissions = requested->child_text("Permission");
     }
-    const bool times = (policy.start.empty() || parse_grant_time(policy.start)) &&
-                       (policy.expiry.empty() || parse_grant_time(policy.expiry));
+    const bool times = (policy.start.empty() || parse_sas_time(policy.start)) &&
+                       (policy.expiry.empty() || parse_sas_time(policy.expiry));
     if (policy.id.empty() || policy.id.size() > kIdCharactersMax || !times) {
       return refuse(code::kInvalidXml);
     }
@@ -45,8 +45,7 @@ Result<std::vector<StoredPolicy>> parse_policies(const std::string& text) {
 // As Azure returns it, however it was written: in UTC, with seven digits of a fraction.
 std::string policy_time(std::string_view written) {
   constexpr size_t kDigits = 7;
-  const std::string text =
-      codec::format_iso8601(parse_grant_time(written).value_or(io::WallTime()));
+  const std::string text = codec::format_iso8601(parse_sas_time(written).value_or(io::WallTime()));
   written.remove_prefix(std::min(written.find('.'), written.size() - 1) + 1);
   std::string fraction(written.substr(0, written.find_first_not_of("0123456789")));
   fraction.resize(kDigits, '0');
@@ -59,24 +58,24 @@ Status check_own_account(const Call& call) {
   return refuse(code::kAuthorizationFailure);
 }
 
-Answer acl_answer(const object::BucketInfo& bucket, const ContainerState& state) {
-  Answer answer = empty_answer(200);
-  http::Fields& fields = answer.head.fields;
-  fields.add("etag", "\"" + etag_of(bucket, state) + "\"");
-  fields.add("last-modified", codec::format_http_date(modified_of(bucket, state)));
-  return answer;
+Response acl_response(const object::BucketInfo& bucket, const ContainerState& state) {
+  Response response = empty_response(200);
+  http::Headers& headers = response.head.headers;
+  headers.add("etag", "\"" + etag_of(bucket, state) + "\"");
+  headers.add("last-modified", codec::format_http_date(modified_of(bucket, state)));
+  return response;
 }
 
 }  // namespace
 
-AnswerTask get_container_acl(const Call& call) {
+ResponseTask get_container_acl(const Call& call) {
   CO_TRY(check_own_account(call));
   CO_TRY_ASSIGN(const ContainerState state, decode_container(*call.bucket.settings));
-  CO_TRY(check_lease_of_read(state.lease, call.fields().get("x-ms-lease-id"), call.now(),
+  CO_TRY(check_lease_of_read(state.lease, call.headers().get("x-ms-lease-id"), call.now(),
                              LeaseOf::kContainer));
-  Answer answer = acl_answer(call.bucket, state);
+  Response response = acl_response(call.bucket, state);
   if (!state.public_access.empty()) {
-    answer.head.fields.add("x-ms-blob-public-access", state.public_access);
+    response.head.headers.add("x-ms-blob-public-access", state.public_access);
   }
   codec::XmlWriter xml("SignedIdentifiers", "");
   for (const StoredPolicy& policy : state.policies) {
@@ -86,22 +85,22 @@ AnswerTask get_container_acl(const Call& call) {
     if (!policy.permissions.empty()) xml.element("Permission", policy.permissions);
     xml.close().close();
   }
-  answer.head.fields.add("content-type", "application/xml");
-  answer.body = xml.finish();
-  co_return std::move(answer);
+  response.head.headers.add("content-type", "application/xml");
+  response.body = xml.finish();
+  co_return std::move(response);
 }
 
-AnswerTask set_container_acl(const Call& call) {
+ResponseTask set_container_acl(const Call& call) {
   CO_TRY(check_own_account(call));
   CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kAclBytesMax));
   CO_TRY_ASSIGN(const std::vector<StoredPolicy> policies, parse_policies(body.text));
-  CO_TRY_ASSIGN(const std::string access, public_access_field(call));
+  CO_TRY_ASSIGN(const std::string access, public_access_header(call));
   ContainerState changed;
   object::BucketEdit edit = [&](const object::BucketInfo& bucket,
                                 object::BucketSettings& settings) -> Status {
     TRY_ASSIGN(ContainerState state, decode_container(settings));
-    TRY(check_dates(call.fields(), bucket, state));
-    TRY(check_lease(state.lease, call.fields().get("x-ms-lease-id"), call.now(),
+    TRY(check_dates(call.headers(), bucket, state));
+    TRY(check_lease(state.lease, call.headers().get("x-ms-lease-id"), call.now(),
                     LeaseOf::kContainer));
     state.policies = policies;
     state.public_access = access;
@@ -111,7 +110,7 @@ AnswerTask set_container_acl(const Call& call) {
     return set_public_access(bucket.name, access, settings);
   };
   CO_TRY(co_await call.service.store.edit_bucket(call.bucket.name, std::move(edit)));
-  co_return acl_answer(call.bucket, changed);
+  co_return acl_response(call.bucket, changed);
 }
 
 }  // namespace strata::azure

@@ -5,7 +5,7 @@
 #include "common/async/when_all.h"
 #include "common/codec/http_date.h"
 #include "objstore/azure/call/container_state.h"
-#include "objstore/azure/call/lease_fields.h"
+#include "objstore/azure/call/lease_headers.h"
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/call/permission.h"
 #include "objstore/azure/container/public_access.h"
@@ -20,38 +20,39 @@ namespace {
 
 constexpr size_t kDeletedAtOnce = 32;
 
-void add_container_fields(const object::BucketInfo& bucket, const ContainerState& state,
-                          http::Fields& fields) {
-  fields.add("etag", "\"" + etag_of(bucket, state) + "\"");
-  fields.add("last-modified", codec::format_http_date(modified_of(bucket, state)));
+void add_container_headers(const object::BucketInfo& bucket, const ContainerState& state,
+                           http::Headers& headers) {
+  headers.add("etag", "\"" + etag_of(bucket, state) + "\"");
+  headers.add("last-modified", codec::format_http_date(modified_of(bucket, state)));
 }
 
-Answer container_answer(int status, const object::BucketInfo& bucket, const ContainerState& state) {
-  Answer answer = empty_answer(status);
-  add_container_fields(bucket, state, answer.head.fields);
-  return answer;
+Response container_response(int status, const object::BucketInfo& bucket,
+                            const ContainerState& state) {
+  Response response = empty_response(status);
+  add_container_headers(bucket, state, response.head.headers);
+  return response;
 }
 
 Status check_lease_of(const Call& call, const ContainerState& state) {
-  return check_lease(state.lease, call.fields().get("x-ms-lease-id"), call.now(),
+  return check_lease(state.lease, call.headers().get("x-ms-lease-id"), call.now(),
                      LeaseOf::kContainer);
 }
 
 // Where there never were versions, deleting a blob deletes it for good.
 Status require_removal(const Call& call, const object::ListVersionsPage& page) {
-  const wire::Asker asker = asker_of(call);
+  const wire::Requester requester = requester_of(call);
   for (const object::ListedVersion& version : page.versions) {
-    wire::Question question{call.rules, "s3:DeleteObject", version.info.key};
+    wire::AccessQuery question{call.rules, "s3:DeleteObject", version.info.key};
     if (object::versioning_of(call.bucket) != object::Versioning::kNever)
       question.version = version.info.version_id;
-    TRY(wire::require_of(asker, question, &version.info.extras));
+    TRY(wire::require_of(requester, question, &version.info.extras));
   }
   return {};
 }
 
 // Before the first is deleted, so that a refusal leaves the container whole.
 async::Task<Status> require_removal_of_all(const Call& call) {
-  if (wire::owns(asker_of(call), call.rules)) co_return Status();
+  if (wire::owns(requester_of(call), call.rules)) co_return Status();
   object::ListVersionsRequest list;
   list.bucket = call.bucket.name;
   for (;;) {
@@ -100,7 +101,7 @@ async::Task<Result<ContainerState>> change_container(const Call& call, Container
   object::BucketEdit edit = [&](const object::BucketInfo&,
                                 object::BucketSettings& settings) -> Status {
     TRY_ASSIGN(ContainerState state, decode_container(settings));
-    TRY(check_dates(call.fields(), call.bucket, state));
+    TRY(check_dates(call.headers(), call.bucket, state));
     TRY(change(state));
     settings.set(object::BucketSetting::kAzure, encode(state));
     changed = std::move(state);
@@ -112,11 +113,11 @@ async::Task<Result<ContainerState>> change_container(const Call& call, Container
 
 }  // namespace
 
-AnswerTask create_container(const Call& call) {
+ResponseTask create_container(const Call& call) {
   CO_TRY(check_container_name(call.target.container));
   ContainerState state;
   CO_TRY_ASSIGN(state.metadata, parse_metadata(call.head));
-  CO_TRY_ASSIGN(state.public_access, public_access_field(call));
+  CO_TRY_ASSIGN(state.public_access, public_access_header(call));
   object::CreateBucketRequest create;
   create.name = bucket_of_container(call.target.container);
   create.region = call.service.region;
@@ -128,43 +129,43 @@ AnswerTask create_container(const Call& call) {
   const std::string name = create.name;
   CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
   CO_TRY_ASSIGN(const object::BucketInfo bucket, co_await call.service.store.bucket(name));
-  co_return container_answer(201, bucket, state);
+  co_return container_response(201, bucket, state);
 }
 
-AnswerTask delete_container(const Call& call) {
+ResponseTask delete_container(const Call& call) {
   CO_TRY_ASSIGN(const ContainerState state, decode_container(*call.bucket.settings));
-  CO_TRY(check_dates(call.fields(), call.bucket, state));
+  CO_TRY(check_dates(call.headers(), call.bucket, state));
   CO_TRY(check_lease_of(call, state));
   CO_TRY(co_await require_removal_of_all(call));
   for (;;) {
     CO_TRY(co_await delete_versions(call));
     const Status deleted = co_await call.service.store.delete_bucket(call.bucket.name);
-    if (deleted.ok()) co_return empty_answer(202);
+    if (deleted.ok()) co_return empty_response(202);
     // Somebody wrote something meanwhile.
     if (deleted.error().reason != object::reason::kBucketNotEmpty) co_return deleted.error();
   }
 }
 
-AnswerTask get_container_properties(const Call& call) {
+ResponseTask get_container_properties(const Call& call) {
   CO_TRY_ASSIGN(const ContainerState state, decode_container(*call.bucket.settings));
-  CO_TRY(check_lease_of_read(state.lease, call.fields().get("x-ms-lease-id"), call.now(),
+  CO_TRY(check_lease_of_read(state.lease, call.headers().get("x-ms-lease-id"), call.now(),
                              LeaseOf::kContainer));
-  Answer answer = container_answer(200, call.bucket, state);
-  http::Fields& fields = answer.head.fields;
-  add_metadata(state.metadata, fields);
-  if (!state.public_access.empty()) fields.add("x-ms-blob-public-access", state.public_access);
-  add_lease_fields(state.lease, call.now(), fields);
+  Response response = container_response(200, call.bucket, state);
+  http::Headers& headers = response.head.headers;
+  add_metadata(state.metadata, headers);
+  if (!state.public_access.empty()) headers.add("x-ms-blob-public-access", state.public_access);
+  add_lease_headers(state.lease, call.now(), headers);
   const bool lock = call.bucket.settings->find(object::BucketSetting::kObjectLock) != nullptr;
-  fields.add("x-ms-has-immutability-policy", "false");
-  fields.add("x-ms-has-legal-hold", "false");
-  fields.add("x-ms-immutable-storage-with-versioning-enabled", lock ? "true" : "false");
-  fields.add("x-ms-default-encryption-scope", "$account-encryption-key");
-  fields.add("x-ms-deny-encryption-scope-override", "false");
-  answer.length = 0;
-  co_return std::move(answer);
+  headers.add("x-ms-has-immutability-policy", "false");
+  headers.add("x-ms-has-legal-hold", "false");
+  headers.add("x-ms-immutable-storage-with-versioning-enabled", lock ? "true" : "false");
+  headers.add("x-ms-default-encryption-scope", "$account-encryption-key");
+  headers.add("x-ms-deny-encryption-scope-override", "false");
+  response.length = 0;
+  co_return std::move(response);
 }
 
-AnswerTask set_container_metadata(const Call& call) {
+ResponseTask set_container_metadata(const Call& call) {
   CO_TRY_ASSIGN(const Metadata metadata, parse_metadata(call.head));
   ContainerEdit edit = [&](ContainerState& state) -> Status {
     TRY(check_lease_of(call, state));
@@ -173,11 +174,11 @@ AnswerTask set_container_metadata(const Call& call) {
     return {};
   };
   CO_TRY_ASSIGN(const ContainerState state, co_await change_container(call, std::move(edit)));
-  co_return container_answer(200, call.bucket, state);
+  co_return container_response(200, call.bucket, state);
 }
 
-AnswerTask lease_container(const Call& call) {
-  CO_TRY_ASSIGN(const LeaseRequest request, parse_lease_request(call.fields()));
+ResponseTask lease_container(const Call& call) {
+  CO_TRY_ASSIGN(const LeaseRequest request, parse_lease_request(call.headers()));
   const std::string new_id = make_uuid(call.service.random);
   LeaseOutcome outcome;
   ContainerEdit edit = [&](ContainerState& state) -> Status {
@@ -185,9 +186,9 @@ AnswerTask lease_container(const Call& call) {
     return {};
   };
   CO_TRY_ASSIGN(const ContainerState state, co_await change_container(call, std::move(edit)));
-  Answer answer = container_answer(outcome.status, call.bucket, state);
-  add_lease_outcome(outcome, state.lease, answer.head.fields);
-  co_return std::move(answer);
+  Response response = container_response(outcome.status, call.bucket, state);
+  add_lease_outcome(outcome, state.lease, response.head.headers);
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

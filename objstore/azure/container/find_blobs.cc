@@ -34,8 +34,8 @@ struct Search {
                object::decode_object(listed.record, object::ObjectDepth::kSummary));
     ++looked_at;
     if (record.extras.tags.empty() || !query.holds(record.extras.tags)) return {};
-    const wire::Question read{rules, "s3:GetObjectTagging", listed.key};
-    if (!wire::require_of(asker_of(call), read, &record.extras).ok()) return {};
+    const wire::AccessQuery read{rules, "s3:GetObjectTagging", listed.key};
+    if (!wire::require_of(requester_of(call), read, &record.extras).ok()) return {};
     ++found;
     xml.open("Blob");
     write_name(xml, listed.key);
@@ -68,11 +68,11 @@ struct Search {
 
 }  // namespace
 
-AnswerTask find_blobs_by_tags(const Call& call) {
+ResponseTask find_blobs_by_tags(const Call& call) {
   const std::string_view where = call.query.get("where");
   if (where.empty()) co_return refuse(code::kMissingQuery);
   CO_TRY_ASSIGN(const TagQuery query, parse_tag_search(where));
-  CO_TRY_ASSIGN(const size_t most, entries_wanted(call.query));
+  CO_TRY_ASSIGN(const size_t most, parse_max_results(call.query));
   const std::optional<std::string> marker = codec::from_base64(call.query.get("marker"));
   if (!marker) co_return bad_parameter("marker");
   const size_t end = std::min(marker->find('\0'), marker->size());
@@ -91,7 +91,7 @@ AnswerTask find_blobs_by_tags(const Call& call) {
       continue;
     if (!query.container.empty() && bucket_of_container(query.container) != bucket.name) continue;
     CO_TRY_ASSIGN(const rules::BucketRules rules, call.service.rules->rules_of(bucket));
-    if (!wire::require_of(asker_of(call), {rules, "s3:ListBucket"}, nullptr).ok()) continue;
+    if (!wire::require_of(requester_of(call), {rules, "s3:ListBucket"}, nullptr).ok()) continue;
     if (search.full()) {
       if (search.next.empty()) search.next = bucket.name + '\0';
       break;
@@ -100,7 +100,7 @@ AnswerTask find_blobs_by_tags(const Call& call) {
     CO_TRY(co_await search.in_bucket(rules, std::move(from)));
   }
   xml.close().element("NextMarker", codec::to_base64(search.next));
-  co_return xml_answer(xml.finish());
+  co_return xml_response(xml.finish());
 }
 
 }  // namespace strata::azure

@@ -11,7 +11,7 @@
 #include "objstore/azure/request/errors.h"
 #include "objstore/object/records/record_format.h"
 #include "objstore/object/records/row_keys.h"
-#include "objstore/wire/pages.h"
+#include "objstore/wire/listing_faults.h"
 
 namespace strata::azure {
 
@@ -147,16 +147,16 @@ async::Task<Status> Listing::add_uncommitted(const std::string& after, size_t mo
 
 void Listing::merge(std::vector<Entry> others, const std::string& others_next) {
   for (Entry& other : others) {
-    const auto place = std::lower_bound(
+    const auto position = std::lower_bound(
         entries.begin(), entries.end(), other.name,
         [](const Entry& entry, const std::string& name) { return entry.name < name; });
-    if (place == entries.end() || place->name != other.name) {
-      entries.insert(place, std::move(other));
+    if (position == entries.end() || position->name != other.name) {
+      entries.insert(position, std::move(other));
       continue;
     }
-    place->only_blocks = other.only_blocks && !place->blob;
-    if (!other.versions.empty()) place->versions = std::move(other.versions);
-    if (!other.deleted.empty()) place->deleted = std::move(other.deleted);
+    position->only_blocks = other.only_blocks && !position->blob;
+    if (!other.versions.empty()) position->versions = std::move(other.versions);
+    if (!other.deleted.empty()) position->deleted = std::move(other.deleted);
   }
   // A page ends where the first of its lists does.
   if (!others_next.empty() && (next.empty() || others_next < next)) next = others_next;
@@ -181,11 +181,11 @@ Status check_blob_includes(const front::Parameters& query) {
 }
 
 // Removes attributes that the caller could not read through S3.
-void hide_in(const wire::Asker& asker, const rules::BucketRules& rules, Entry& entry) {
+void hide_in(const wire::Requester& requester, const rules::BucketRules& rules, Entry& entry) {
   const auto hide_old = [&](object::ObjectInfo& info) {
-    wire::hide_from(asker, rules, wire::Seen::kListedVersion, info);
+    wire::redact_for(requester, rules, wire::Seen::kListedVersion, info);
   };
-  if (entry.blob) wire::hide_from(asker, rules, wire::Seen::kListed, *entry.blob);
+  if (entry.blob) wire::redact_for(requester, rules, wire::Seen::kListed, *entry.blob);
   for (object::ObjectInfo& info : entry.snapshots) hide_old(info);
   for (object::ObjectInfo& info : entry.deleted) hide_old(info);
   for (object::ListedVersion& version : entry.versions) hide_old(version.info);
@@ -225,7 +225,7 @@ async::Task<Status> fill(Listing& listing, const std::string& after, size_t want
   const bool uncommitted = includes(call.query, "uncommittedblobs");
   object::ListRequest asked{call.bucket.name, listing.prefix, listing.delimiter, after, wanted};
   CO_TRY_ASSIGN(const wire::PagePlan plan,
-                co_await wire::plan_page(call.treatment, call.service.store, std::move(asked),
+                co_await wire::plan_page(call.fault_plan, call.service.store, std::move(asked),
                                          !deleted && !uncommitted));
   listing.next = plan.gap;
   if (!plan.gap.empty()) co_return Status();
@@ -240,7 +240,7 @@ async::Task<Status> fill(Listing& listing, const std::string& after, size_t want
 
 }  // namespace
 
-AnswerTask list_blobs(const Call& call) {
+ResponseTask list_blobs(const Call& call) {
   const bool with_old = includes(call.query, "versions") || includes(call.query, "snapshots") ||
                         includes(call.query, "deleted");
   CO_TRY(require_of_container(call, with_old ? "s3:ListBucketVersions" : "s3:ListBucket"));
@@ -248,7 +248,7 @@ AnswerTask list_blobs(const Call& call) {
     CO_TRY(require_of_container(call, "s3:ListBucketMultipartUploads"));
   }
   CO_TRY(check_blob_includes(call.query));
-  CO_TRY_ASSIGN(const size_t most, entries_wanted(call.query));
+  CO_TRY_ASSIGN(const size_t most, parse_max_results(call.query));
   const std::string marker(call.query.get("marker"));
   const std::optional<std::string> after = codec::from_base64(marker);
   if (!after) co_return bad_parameter("marker");
@@ -257,8 +257,8 @@ AnswerTask list_blobs(const Call& call) {
   Listing listing{call, std::string(call.query.get("prefix")),
                   std::string(call.query.get("delimiter"))};
   CO_TRY(co_await fill(listing, *after, most));
-  const wire::Asker asker = asker_of(call);
-  for (Entry& entry : listing.entries) hide_in(asker, call.rules, entry);
+  const wire::Requester requester = requester_of(call);
+  for (Entry& entry : listing.entries) hide_in(requester, call.rules, entry);
   codec::XmlWriter xml("EnumerationResults", "");
   xml.attribute("ServiceEndpoint", address_of_account(call) + "/");
   xml.attribute("ContainerName", call.target.container);
@@ -269,9 +269,9 @@ AnswerTask list_blobs(const Call& call) {
   xml.open("Blobs");
   for (const Entry& entry : listing.entries) CO_TRY(write_entry(call, entry, xml));
   xml.close().element("NextMarker", codec::to_base64(listing.next));
-  Answer answer = xml_answer(xml.finish());
-  answer.memory = std::move(memory);
-  co_return std::move(answer);
+  Response response = xml_response(xml.finish());
+  response.memory = std::move(memory);
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

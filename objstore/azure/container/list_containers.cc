@@ -33,9 +33,9 @@ Status check_container_includes(const front::Parameters& query) {
 
 }  // namespace
 
-AnswerTask list_containers(const Call& call) {
+ResponseTask list_containers(const Call& call) {
   CO_TRY(check_container_includes(call.query));
-  CO_TRY_ASSIGN(const size_t most, entries_wanted(call.query));
+  CO_TRY_ASSIGN(const size_t most, parse_max_results(call.query));
   const std::string_view prefix = call.query.get("prefix");
   const std::string_view marker = call.query.get("marker");
   CO_TRY_ASSIGN(std::vector<object::BucketInfo> buckets,
@@ -64,7 +64,7 @@ AnswerTask list_containers(const Call& call) {
   xml.close();
   const bool more = buckets.size() > count;
   xml.element("NextMarker", more ? container_of_bucket(buckets[count - 1].name) : std::string());
-  co_return xml_answer(xml.finish());
+  co_return xml_response(xml.finish());
 }
 
 }  // namespace strata::azure

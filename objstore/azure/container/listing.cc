@@ -22,7 +22,7 @@ std::string_view take_item(std::string_view& list) {
   return trim(item);
 }
 
-void write_copy(codec::XmlWriter& xml, const CopyNote& copy, uint64_t size) {
+void write_copy(codec::XmlWriter& xml, const CopyInfo& copy, uint64_t size) {
   const std::string bytes = std::to_string(size);
   xml.element("CopyId", copy.id).element("CopySource", copy.source);
   xml.element("CopyStatus", "success").element("CopyProgress", bytes + "/" + bytes);
@@ -81,7 +81,7 @@ void write_properties(const Call& call, const ListedBlob& blob, const BlobState&
 
 }  // namespace
 
-Result<size_t> entries_wanted(const front::Parameters& query) {
+Result<size_t> parse_max_results(const front::Parameters& query) {
   TRY_ASSIGN(const std::optional<uint64_t> wanted, query.number("maxresults"));
   if (wanted == 0) return refuse(code::kOutOfRangeQuery);
   return std::min<size_t>(wanted.value_or(kEntriesMax), kEntriesMax);

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "common/codec/xml.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/call.h"
 
 namespace strata::azure {
@@ -14,7 +14,7 @@ namespace strata::azure {
 inline constexpr size_t kEntriesMax = 5000;
 
 // Parses "maxresults", capped at kEntriesMax. 0 fails with OutOfRangeQueryParameterValue.
-[[nodiscard]] Result<size_t> entries_wanted(const front::Parameters& query);
+[[nodiscard]] Result<size_t> parse_max_results(const front::Parameters& query);
 
 // InvalidQueryParameterValue if "include" names something else than these.
 [[nodiscard]] Status check_includes(const front::Parameters& query,

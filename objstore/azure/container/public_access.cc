@@ -20,8 +20,8 @@ constexpr PublicStatement kStatements[] = {{kBlobs, "s3:GetObject"},
 
 }  // namespace
 
-Result<std::string> public_access_field(const Call& call) {
-  std::string access = ascii_lower(call.fields().get("x-ms-blob-public-access"));
+Result<std::string> public_access_header(const Call& call) {
+  std::string access = ascii_lower(call.headers().get("x-ms-blob-public-access"));
   if (!access.empty() && access != "blob" && access != "container") {
     return bad_header("x-ms-blob-public-access");
   }

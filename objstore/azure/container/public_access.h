@@ -11,7 +11,7 @@
 namespace strata::azure {
 
 // Parses x-ms-blob-public-access and checks that the caller may grant it. Empty: private.
-[[nodiscard]] Result<std::string> public_access_field(const Call& call);
+[[nodiscard]] Result<std::string> public_access_header(const Call& call);
 
 // Applies the level to every API, by editing the bucket policy and lifting the public access block.
 [[nodiscard]] Status set_public_access(const std::string& bucket, const std::string& access,

@@ -83,9 +83,9 @@ Result<ServiceDocument> parse_service_document(const std::string& text,
   ServiceDocument document;
   document.root.name = parsed->name;
   for (const std::string_view part : kParts) {
-    const codec::XmlElement* said = parsed->child(part);
-    if (said == nullptr && before != nullptr) said = before->root.child(part);
-    if (said != nullptr) document.root.children.push_back(*said);
+    const codec::XmlElement* requested = parsed->child(part);
+    if (requested == nullptr && before != nullptr) requested = before->root.child(part);
+    if (requested != nullptr) document.root.children.push_back(*requested);
   }
   const codec::XmlElement& root = document.root;
   TRY_ASSIGN(document.cors, cors_of(root.child("Cors")));
@@ -110,7 +110,8 @@ Result<ServiceDocument> stored_service_document(const std::optional<std::string>
 }
 
 async::Task<Result<ServiceDocument>> read_service_document(object::ObjectStore& store) {
-  CO_TRY_ASSIGN(const std::optional<std::string> text, co_await store.note(kServiceNote));
+  CO_TRY_ASSIGN(const std::optional<std::string> text,
+                co_await store.metadata_record(kServiceRecord));
   co_return stored_service_document(text);
 }
 

@@ -38,6 +38,6 @@ struct ServiceDocument {
 [[nodiscard]] async::Task<Result<ServiceDocument>> read_service_document(
     object::ObjectStore& store);
 
-inline constexpr const char* kServiceNote = "azure-service";
+inline constexpr const char* kServiceRecord = "azure-service";
 
 }  // namespace strata::azure

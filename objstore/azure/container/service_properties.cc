@@ -5,7 +5,7 @@
 #include "objstore/azure/call/permission.h"
 #include "objstore/azure/container/service_document.h"
 #include "objstore/azure/request/errors.h"
-#include "objstore/object/again.h"
+#include "objstore/object/race_retry.h"
 #include "objstore/object/records/soft_delete.h"
 #include "objstore/settings/website.h"
 
@@ -55,8 +55,8 @@ async::Task<Status> serve_website(const Call& call, const StaticWebsite& website
     if (there.error().code != Code::kNotFound) co_return there.error();
     if (!document) co_return Status();
     for (const char* action : {"s3:CreateBucket", "s3:PutBucketWebsite"}) {
-      CO_TRY(
-          wire::require_of(asker_of(call), {call.rules, action, {}, {}, nullptr, name}, nullptr));
+      CO_TRY(wire::require_of(requester_of(call), {call.rules, action, {}, {}, nullptr, name},
+                              nullptr));
     }
     object::CreateBucketRequest create;
     create.name = name;
@@ -93,36 +93,36 @@ Status require_changes(const Call& call, const Buckets& all, const ServiceDocume
 
 // What the request leaves out stays as it is, also where another API has set it for one bucket.
 async::Task<Status> try_set_properties(const Call& call, const std::string& text) {
-  const std::string name = kServiceNote;
-  CO_TRY_ASSIGN(std::optional<std::string> note, co_await call.service.store.note(name));
+  const std::string name = kServiceRecord;
+  CO_TRY_ASSIGN(std::optional<std::string> note, co_await call.service.store.metadata_record(name));
   CO_TRY_ASSIGN(const ServiceDocument before, stored_service_document(note));
   CO_TRY_ASSIGN(const ServiceDocument document, parse_service_document(text, &before));
-  CO_TRY_ASSIGN(const codec::XmlElement said, codec::parse_xml(text));
+  CO_TRY_ASSIGN(const codec::XmlElement requested, codec::parse_xml(text));
   CO_TRY_ASSIGN(const Buckets all, co_await call.service.store.list_buckets());
-  const bool says_keep = said.child("DeleteRetentionPolicy") != nullptr;
+  const bool says_keep = requested.child("DeleteRetentionPolicy") != nullptr;
   CO_TRY(require_changes(call, all, before, document, says_keep));
-  if (said.child("StaticWebsite") != nullptr) {
+  if (requested.child("StaticWebsite") != nullptr) {
     CO_TRY(co_await serve_website(call, document.website));
   }
   if (says_keep) CO_TRY(co_await keep_deleted(call, all, document.keep_deleted));
   std::string rendered = render(document);
-  Status done =
-      co_await call.service.store.replace_note(name, std::move(note), std::move(rendered));
+  Status done = co_await call.service.store.replace_metadata_record(name, std::move(note),
+                                                                    std::move(rendered));
   co_return done;
 }
 
 }  // namespace
 
-AnswerTask get_service_properties(const Call& call) {
+ResponseTask get_service_properties(const Call& call) {
   CO_TRY_ASSIGN(const ServiceDocument document, co_await read_service_document(call));
-  co_return xml_answer(render(document));
+  co_return xml_response(render(document));
 }
 
-AnswerTask set_service_properties(const Call& call) {
+ResponseTask set_service_properties(const Call& call) {
   CO_TRY_ASSIGN(const front::Document body, co_await read_document(call, kPropertiesBytesMax));
   const auto attempt = [&call, &body] { return try_set_properties(call, body.text); };
-  CO_TRY(co_await object::until_not_raced(attempt));
-  co_return empty_answer(202);
+  CO_TRY(co_await object::retry_on_race(attempt));
+  co_return empty_response(202);
 }
 
 }  // namespace strata::azure

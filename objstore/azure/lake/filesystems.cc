@@ -16,7 +16,7 @@ constexpr size_t kFilesystemsMax = 5000;
 
 }  // namespace
 
-AnswerTask list_filesystems(const Call& call) {
+ResponseTask list_filesystems(const Call& call) {
   const std::string_view prefix = call.query.get("prefix");
   const std::string_view after = call.query.get("continuation");
   CO_TRY_ASSIGN(const std::vector<object::BucketInfo> buckets,
@@ -24,12 +24,12 @@ AnswerTask list_filesystems(const Call& call) {
   const std::string owner = call.service.owner_in_record(call.identity.caller.account);
   JsonList list("filesystems");
   size_t count = 0;
-  Answer answer = empty_answer(200);
+  Response response = empty_response(200);
   std::string last;
   for (const object::BucketInfo& bucket : buckets) {
     if (bucket.owner != owner || !bucket.name.starts_with(prefix) || bucket.name <= after) continue;
     if (count++ == kFilesystemsMax) {
-      answer.head.fields.add("x-ms-continuation", last);
+      response.head.headers.add("x-ms-continuation", last);
       break;
     }
     CO_TRY_ASSIGN(const ContainerState state, decode_container(*bucket.settings));
@@ -38,30 +38,30 @@ AnswerTask list_filesystems(const Call& call) {
     list.text("eTag", etag_of(bucket, state)).close();
     last = bucket.name;
   }
-  answer.head.fields.add("content-type", "application/json");
-  answer.body = std::move(list).finish();
-  co_return std::move(answer);
+  response.head.headers.add("content-type", "application/json");
+  response.body = std::move(list).finish();
+  co_return std::move(response);
 }
 
-AnswerTask get_filesystem_properties(const Call& call) {
+ResponseTask get_filesystem_properties(const Call& call) {
   CO_TRY_ASSIGN(const ContainerState state, decode_container(*call.bucket.settings));
-  Answer answer = empty_answer(200);
-  http::Fields& fields = answer.head.fields;
-  fields.add("etag", "\"" + etag_of(call.bucket, state) + "\"");
-  fields.add("last-modified", codec::format_http_date(modified_of(call.bucket, state)));
-  fields.add("x-ms-namespace-enabled", "true");
-  fields.add("x-ms-properties", properties_text(state.metadata));
-  answer.length = 0;
-  co_return std::move(answer);
+  Response response = empty_response(200);
+  http::Headers& headers = response.head.headers;
+  headers.add("etag", "\"" + etag_of(call.bucket, state) + "\"");
+  headers.add("last-modified", codec::format_http_date(modified_of(call.bucket, state)));
+  headers.add("x-ms-namespace-enabled", "true");
+  headers.add("x-ms-properties", properties_text(state.metadata));
+  response.length = 0;
+  co_return std::move(response);
 }
 
-AnswerTask set_filesystem_properties(const Call& call) {
-  CO_TRY_ASSIGN(const Metadata properties, parse_properties(call.fields().get("x-ms-properties")));
+ResponseTask set_filesystem_properties(const Call& call) {
+  CO_TRY_ASSIGN(const Metadata properties, parse_properties(call.headers().get("x-ms-properties")));
   object::BucketEdit edit = [&](const object::BucketInfo&,
                                 object::BucketSettings& settings) -> Status {
     TRY_ASSIGN(ContainerState state, decode_container(settings));
-    TRY(check_dates(call.fields(), call.bucket, state));
-    TRY(check_lease_of_read(state.lease, call.fields().get("x-ms-lease-id"), call.now(),
+    TRY(check_dates(call.headers(), call.bucket, state));
+    TRY(check_lease_of_read(state.lease, call.headers().get("x-ms-lease-id"), call.now(),
                             LeaseOf::kContainer));
     state.metadata = properties;
     state.changed = call.now();
@@ -69,7 +69,7 @@ AnswerTask set_filesystem_properties(const Call& call) {
     return {};
   };
   CO_TRY(co_await call.service.store.edit_bucket(call.bucket.name, std::move(edit)));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
 }  // namespace strata::azure

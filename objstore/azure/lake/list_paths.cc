@@ -11,7 +11,7 @@
 #include "objstore/azure/lake/mode.h"
 #include "objstore/azure/request/errors.h"
 #include "objstore/object/records/record_format.h"
-#include "objstore/wire/pages.h"
+#include "objstore/wire/listing_faults.h"
 
 namespace strata::azure {
 
@@ -75,7 +75,7 @@ Status add_page(const object::ListPage& page, PathListing& listing) {
 
 }  // namespace
 
-AnswerTask list_paths(const Call& call) {
+ResponseTask list_paths(const Call& call) {
   CO_TRY_ASSIGN(const bool recursive, call.query.flag("recursive"));
   CO_TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("maxresults"));
   const size_t most = std::clamp<uint64_t>(wanted.value_or(kPathsMax), 1, kPathsMax);
@@ -91,7 +91,7 @@ AnswerTask list_paths(const Call& call) {
                             recursive ? "" : "/", *after, most};
   object::ListRequest list = asked;
   CO_TRY_ASSIGN(const wire::PagePlan plan,
-                co_await wire::plan_page(call.treatment, call.service.store, std::move(list)));
+                co_await wire::plan_page(call.fault_plan, call.service.store, std::move(list)));
   std::string next = plan.gap;
   for (bool more = plan.gap.empty(); more;) {
     list = asked;
@@ -101,12 +101,12 @@ AnswerTask list_paths(const Call& call) {
     asked.after = next = page.truncated ? page.next : std::string();
     more = !next.empty() && listing.count < plan.entries_max;
   }
-  Answer answer = empty_answer(200);
-  answer.head.fields.add("content-type", "application/json");
-  if (!next.empty()) answer.head.fields.add("x-ms-continuation", codec::to_base64(next));
-  answer.body = std::move(listing.list).finish();
-  answer.memory = std::move(memory);
-  co_return std::move(answer);
+  Response response = empty_response(200);
+  response.head.headers.add("content-type", "application/json");
+  if (!next.empty()) response.head.headers.add("x-ms-continuation", codec::to_base64(next));
+  response.body = std::move(listing.list).finish();
+  response.memory = std::move(memory);
+  co_return std::move(response);
 }
 
 }  // namespace strata::azure

@@ -13,13 +13,13 @@
 namespace strata::azure {
 
 // x-ms-permissions without the bits of x-ms-umask; nullopt: the usual ones. InvalidHeaderValue.
-[[nodiscard]] Result<std::optional<uint16_t>> mode_of_new(const http::Fields& fields,
+[[nodiscard]] Result<std::optional<uint16_t>> mode_of_new(const http::Headers& headers,
                                                           bool directory);
 
 // "rwxr-x---"
 [[nodiscard]] std::string mode_text(const BlobState& state, bool directory);
 
 // Owner, group, permissions and their ACL: everybody here is the account.
-void add_access_fields(const BlobState& state, bool directory, http::Fields& fields);
+void add_access_headers(const BlobState& state, bool directory, http::Headers& headers);
 
 }  // namespace strata::azure

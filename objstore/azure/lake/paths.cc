@@ -3,7 +3,7 @@
 
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/customer_key.h"
 #include "objstore/azure/call/operations.h"
@@ -40,27 +40,27 @@ async::Task<Status> remove_below(const Call& call, const std::string& directory)
 
 }  // namespace
 
-AnswerTask create_path(const Call& call) {
+ResponseTask create_path(const Call& call) {
   const std::string_view resource = call.query.get("resource");
   const bool directory = ascii_iequals(resource, "directory");
   if (!directory && !ascii_iequals(resource, "file")) co_return bad_parameter("resource");
-  CO_TRY_ASSIGN(const std::optional<uint16_t> mode, mode_of_new(call.fields(), directory));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(const std::optional<uint16_t> mode, mode_of_new(call.headers(), directory));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   object::CreateSparseRequest create;
   create.cause = call.cause;
   create.bucket = call.bucket.name;
   create.key = call.target.blob;
   create.extras.owner = owner_of_new(call);
-  BlobState said;
-  http::Fields content;
-  for (const auto& [name, value] : call.fields().all()) {
+  BlobState requested;
+  http::Headers content;
+  for (const auto& [name, value] : call.headers().all()) {
     // Here the headers of the content are called x-ms-content-type and so on.
     if (name.starts_with("x-ms-content-")) content.add("x-ms-blob-" + name.substr(5), value);
     if (name == "x-ms-cache-control") content.add("x-ms-blob-cache-control", value);
   }
-  CO_TRY(apply_content_fields(content, true, create.attributes, said));
+  CO_TRY(apply_content_headers(content, true, create.attributes, requested));
   CO_TRY_ASSIGN(create.attributes.user_metadata,
-                parse_properties(call.fields().get("x-ms-properties")));
+                parse_properties(call.headers().get("x-ms-properties")));
   CO_TRY_ASSIGN(create.encryption, encryption_of_new(call));
   StateEdit edit = [directory, mode](const object::ObjectInfo* before, BlobState& state) -> Status {
     if (before != nullptr) {
@@ -76,37 +76,37 @@ AnswerTask create_path(const Call& call) {
       conditions_of_change(std::move(conditions), call.now(), Change::kNewVersion, std::move(edit));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.create_sparse(std::move(create)));
-  co_return changed_answer(201, info);
+  co_return changed_response(201, info);
 }
 
-AnswerTask get_path_properties(const Call& call) {
+ResponseTask get_path_properties(const Call& call) {
   CO_TRY_ASSIGN(Path path, co_await find_path(call, call.target.blob));
-  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.fields()));
-  Answer answer = empty_answer(200);
-  http::Fields& fields = answer.head.fields;
+  CO_TRY_ASSIGN(const BlobConditions conditions, parse_conditions(call.headers()));
+  Response response = empty_response(200);
+  http::Headers& headers = response.head.headers;
   if (path.info) {
     CO_TRY(check_read(conditions, *path.info, path.state, call.now()));
-    wire::hide_from(asker_of(call), call.rules, wire::Seen::kRead, *path.info);
+    wire::redact_for(requester_of(call), call.rules, wire::Seen::kRead, *path.info);
     // Status and permissions need no key; the metadata does.
     if (!check_customer_key(call, *path.info).ok()) path.info->attributes.user_metadata.clear();
-    add_blob_fields(*path.info, path.state, call.now(), false, fields);
-    fields.add("x-ms-properties", properties_text(path.info->attributes.user_metadata));
+    add_blob_headers(*path.info, path.state, call.now(), false, headers);
+    headers.add("x-ms-properties", properties_text(path.info->attributes.user_metadata));
   } else {
     CO_TRY(check_path(conditions, path, call.now()));
-    fields.add("etag", "\"" + std::string(kEtagOfPrefix) + "\"");
-    fields.add("last-modified", codec::format_http_date(call.bucket.created));
+    headers.add("etag", "\"" + std::string(kEtagOfPrefix) + "\"");
+    headers.add("last-modified", codec::format_http_date(call.bucket.created));
   }
-  fields.add("x-ms-resource-type", path.directory ? "directory" : "file");
-  add_access_fields(path.state, path.directory, fields);
-  answer.length = path.info ? path.info->size_bytes : 0;
-  co_return std::move(answer);
+  headers.add("x-ms-resource-type", path.directory ? "directory" : "file");
+  add_access_headers(path.state, path.directory, headers);
+  response.length = path.info ? path.info->size_bytes : 0;
+  co_return std::move(response);
 }
 
-AnswerTask delete_path(const Call& call) {
+ResponseTask delete_path(const Call& call) {
   CO_TRY_ASSIGN(const bool recursive, call.query.flag("recursive"));
   const std::string& name = call.target.blob;
   CO_TRY_ASSIGN(const Path path, co_await find_path(call, name));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   if (path.directory) {
     CO_TRY_ASSIGN(const bool full, co_await has_children(call, name));
     if (full && !recursive) co_return refuse(code::kDirectoryNotEmpty);
@@ -125,7 +125,7 @@ AnswerTask delete_path(const Call& call) {
     remove.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
     CO_TRY(co_await call.service.store.remove(std::move(remove)));
   }
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
 }  // namespace strata::azure

@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "common/codec/text.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/operations.h"
 #include "objstore/azure/call/permission.h"
@@ -18,7 +18,7 @@ constexpr size_t kMovedAtOnce = 1000;
 
 // "/FILESYSTEM/PATH", encoded, perhaps with a signature.
 Result<std::string> source_path(const Call& call) {
-  std::string_view text = call.fields().get("x-ms-rename-source");
+  std::string_view text = call.headers().get("x-ms-rename-source");
   text = text.substr(0, text.find('?'));
   const std::optional<std::string> decoded = codec::uri_decode(text);
   if (!decoded || !codec::is_utf8(*decoded)) return bad_header("x-ms-rename-source");
@@ -34,18 +34,18 @@ Result<std::string> source_path(const Call& call) {
 // request's, must allow to move or delete it.
 Result<Identity> mover_of(const Call& call, const std::string& from) {
   static constexpr OperationInfo kMoveAway = {
-      .name = "Path Create", .method = "PUT", .action = "s3:DeleteObject", .letters = "md"};
-  if (!call.identity.grant) return call.identity;
-  const std::string_view field = call.fields().get("x-ms-rename-source");
+      .name = "Path Create", .method = "PUT", .action = "s3:DeleteObject", .sas_permissions = "md"};
+  if (!call.identity.sas) return call.identity;
+  const std::string_view field = call.headers().get("x-ms-rename-source");
   const size_t question = field.find('?');
   TRY_ASSIGN(const front::Parameters own,
              parse_query(question == std::string_view::npos ? "" : field.substr(question + 1)));
-  const front::Parameters& query = has_grant(own) ? own : call.query;
+  const front::Parameters& query = has_sas(own) ? own : call.query;
   Target source = call.target;
   source.blob = from;
   TRY_ASSIGN(Identity mover, call.service.authenticator.identify_url(call.head, source, query));
-  TRY(check_grant_of({call.service, kMoveAway, call.head, source, query, mover, call.body,
-                      call.bucket, call.rules, call.settings}));
+  TRY(authorize_sas({call.service, kMoveAway, call.head, source, query, mover, call.body,
+                     call.bucket, call.rules, call.settings}));
   return mover;
 }
 
@@ -55,7 +55,7 @@ async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string 
                                                   const object::ObjectInfo* seen = nullptr) {
   const object::VersionName name{call.bucket.name, from, {}};
   const object::VersionName new_name{call.bucket.name, to, {}};
-  wire::Terms stated;
+  wire::ConditionValues stated;
   stated.values.set("x-amz-copy-source", call.bucket.name + "/" + from);
   CO_TRY(co_await require(call, "s3:GetObject", name));
   CO_TRY(co_await require(call, "s3:DeleteObject", name));
@@ -76,8 +76,8 @@ async::Task<Result<object::ObjectInfo>> move_blob(const Call& call, std::string 
   copy.attributes = info.attributes;
   copy.from_archive = true;  // and there it stays
   copy.extras.restore = info.extras.restore;
-  const wire::Asker asker = asker_of(call);
-  copy.may_copy_tags = co_await wire::may_copy_tags(asker, call.rules, copy, call.rules);
+  const wire::Requester requester = requester_of(call);
+  copy.may_copy_tags = co_await wire::may_copy_tags(requester, call.rules, copy, call.rules);
   copy.extras.owner = owner_of_new(call);
   copy.extras.azure = info.extras.azure;
   CO_TRY_ASSIGN(copy.encryption, encryption_of_new(call));
@@ -113,7 +113,7 @@ async::Task<Status> move_below(const Call& call, const std::string& from, const 
 async::Task<Result<Path>> find_moved(const Call& call, const std::string& from) {
   const object::VersionName name{call.bucket.name, from, {}};
   CO_TRY(co_await require(call, "s3:DeleteObject", name));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields(), "x-ms-source-"));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers(), "x-ms-source-"));
   if (conditions.tags) CO_TRY(co_await require(call, "s3:GetObjectTagging", name));
   CO_TRY_ASSIGN(Path source, co_await find_path(call, from));
   const Status holds = check_path(std::move(conditions), source, call.now());
@@ -125,13 +125,13 @@ async::Task<Result<Path>> find_moved(const Call& call, const std::string& from) 
 
 }  // namespace
 
-AnswerTask rename_path(const Call& call) {
+ResponseTask rename_path(const Call& call) {
   CO_TRY_ASSIGN(const std::string from, source_path(call));
   const std::string& to = call.target.blob;
   CO_TRY_ASSIGN(const Identity mover, mover_of(call, from));
   CO_TRY_ASSIGN(const Path source, co_await find_moved(call, from));
   if (to == from || to.starts_with(from + "/")) co_return refuse(code::kPathExists);
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   if (source.directory) {
     CO_TRY_ASSIGN(const bool taken, co_await has_children(call, to));
     if (taken) co_return refuse(code::kPathExists);
@@ -142,8 +142,8 @@ AnswerTask rename_path(const Call& call) {
     CO_TRY(require_below(call, call.identity, from));
     CO_TRY(co_await move_below(call, from, to));
   }
-  Answer answer = empty_answer(201);
-  if (!source.info) co_return std::move(answer);
+  Response response = empty_response(201);
+  if (!source.info) co_return std::move(response);
   const BlobState moved = source.state;
   StateEdit edit = [&moved](const object::ObjectInfo* before, BlobState& state) -> Status {
     if (before != nullptr) {
@@ -158,7 +158,7 @@ AnswerTask rename_path(const Call& call) {
       conditions_of_change(std::move(conditions), call.now(), Change::kNewVersion, std::move(edit));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await move_blob(call, from, to, std::move(rules), &*source.info));
-  co_return changed_answer(201, info);
+  co_return changed_response(201, info);
 }
 
 }  // namespace strata::azure

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
-#include "objstore/azure/call/blob_fields.h"
+#include "objstore/azure/call/blob_headers.h"
 #include "objstore/azure/call/conditions.h"
 #include "objstore/azure/call/customer_key.h"
 #include "objstore/azure/call/operations.h"
@@ -28,23 +28,23 @@ Result<uint64_t> position_of(const front::Parameters& query) {
   return *position;
 }
 
-AnswerTask append_piece(const Call& call) {
+ResponseTask append_piece(const Call& call) {
   CO_TRY_ASSIGN(const uint64_t position, position_of(call.query));
-  CO_TRY_ASSIGN(StatedBody stated, stated_body(call.head));
+  CO_TRY_ASSIGN(ExpectedBody stated, expected_body(call.head));
   object::PutBlockRequest put;
   put.bucket = call.bucket.name;
   put.key = call.target.blob;
   put.name = piece_name(position);
   put.size_bytes = stated.bytes;
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   put.conditions = conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion);
   CO_TRY_ASSIGN(put.encryption, encryption_of_new(call));
   TransferBody body(call.body, std::move(stated));
   CO_TRY(co_await call.service.composed.put_block(std::move(put), body));
-  Answer answer = empty_answer(202);
-  body.add_fields(answer.head.fields);
-  answer.head.fields.add("x-ms-request-server-encrypted", "true");
-  co_return std::move(answer);
+  Response response = empty_response(202);
+  body.add_headers(response.head.headers);
+  response.head.headers.add("x-ms-request-server-encrypted", "true");
+  co_return std::move(response);
 }
 
 // The pieces that make the file that long, if they leave no gap.
@@ -56,16 +56,16 @@ Result<std::vector<object::BlockChoice>> pieces_until(const object::BlockLists& 
   for (const object::BlockInfo& piece : lists.uncommitted) {
     if (at == position) break;
     if (piece.name != piece_name(at)) return refuse(code::kInvalidFlush);
-    pieces.push_back({piece.name, object::BlockPlace::kUncommitted});
+    pieces.push_back({piece.name, object::BlockSource::kUncommitted});
     at += piece.size_bytes;
   }
   if (at != position) return refuse(code::kInvalidFlush);
   return pieces;
 }
 
-AnswerTask flush(const Call& call) {
+ResponseTask flush(const Call& call) {
   CO_TRY_ASSIGN(const uint64_t position, position_of(call.query));
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
   object::CommitBlocksRequest commit;
   commit.cause = call.cause;
   commit.bucket = call.bucket.name;
@@ -78,9 +78,9 @@ AnswerTask flush(const Call& call) {
   if (commit.blocks.empty()) {
     CO_TRY_ASSIGN(const BlobState state, state_of(*lists.object));
     CO_TRY(check_write(conditions, &*lists.object, state, call.now()));
-    co_return changed_answer(200, *lists.object);
+    co_return changed_response(200, *lists.object);
   }
-  commit.behind_current = true;
+  commit.append_to_current = true;
   commit.attributes = lists.object->attributes;
   commit.extras = lists.object->extras;
   const uint64_t generation = lists.object->generation;
@@ -96,13 +96,13 @@ AnswerTask flush(const Call& call) {
       conditions_of_change(std::move(conditions), call.now(), Change::kOfVersion, std::move(edit));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.composed.commit_blocks(std::move(commit)));
-  CO_TRY_ASSIGN(Answer answer, changed_answer(200, info));
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, changed_response(200, info));
+  co_return std::move(response);
 }
 
-AnswerTask set_properties(const Call& call) {
-  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.fields()));
-  CO_TRY_ASSIGN(const Metadata properties, parse_properties(call.fields().get("x-ms-properties")));
+ResponseTask set_properties(const Call& call) {
+  CO_TRY_ASSIGN(BlobConditions conditions, parse_conditions(call.headers()));
+  CO_TRY_ASSIGN(const Metadata properties, parse_properties(call.headers().get("x-ms-properties")));
   object::UpdateRequest update;
   update.cause = call.cause;
   update.name = call.current();
@@ -117,25 +117,25 @@ AnswerTask set_properties(const Call& call) {
   };
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.update(std::move(update)));
-  co_return changed_answer(200, info);
+  co_return changed_response(200, info);
 }
 
 }  // namespace
 
-AnswerTask update_path(const Call& call) {
+ResponseTask update_path(const Call& call) {
   const std::string_view action = call.query.get("action");
   if (ascii_iequals(action, "append")) {
     CO_TRY_ASSIGN(const bool also_flush, call.query.flag("flush"));
     if (also_flush) co_return not_supported("An append that flushes");
-    Result<Answer> appended = co_await append_piece(call);
+    Result<Response> appended = co_await append_piece(call);
     co_return std::move(appended);
   }
   if (ascii_iequals(action, "flush")) {
-    Result<Answer> flushed = co_await flush(call);
+    Result<Response> flushed = co_await flush(call);
     co_return std::move(flushed);
   }
   if (ascii_iequals(action, "setProperties")) {
-    Result<Answer> set = co_await set_properties(call);
+    Result<Response> set = co_await set_properties(call);
     co_return std::move(set);
   }
   co_return not_supported("The action " + std::string(action));

@@ -34,20 +34,21 @@ bool signed_by(const std::vector<std::string>& keys, std::string_view text,
 bool signed_request(const SharedKeyClaim& claim, const std::vector<std::string>& keys,
                     const http::RequestHead& head, const Target& target,
                     const front::Parameters& query) {
-  for (const FieldOrder order : {FieldOrder::kOfBytes, FieldOrder::kOfAzure}) {
-    const std::string text = shared_key_text(head, target, query, claim.lite, order);
+  for (const HeaderOrder order : {HeaderOrder::kBytewise, HeaderOrder::kAzureCollation}) {
+    const std::string text = shared_key_string_to_sign(head, target, query, claim.lite, order);
     if (signed_by(keys, text, claim.signature)) return true;
   }
   if (target.account != kDevelopmentAccount) return false;
   // Go's older libraries, Terraform's too, take its name for a part of the path and leave it out.
   Target unnamed = target;
   unnamed.account.clear();
-  return signed_by(keys, shared_key_text(head, unnamed, query, claim.lite), claim.signature);
+  return signed_by(keys, shared_key_string_to_sign(head, unnamed, query, claim.lite),
+                   claim.signature);
 }
 
-Status check_date(const http::Fields& fields, io::WallTime now) {
-  const std::string* date = fields.find("x-ms-date");
-  if (date == nullptr) date = fields.find("date");
+Status check_date(const http::Headers& headers, io::WallTime now) {
+  const std::string* date = headers.find("x-ms-date");
+  if (date == nullptr) date = headers.find("date");
   const auto sent = date == nullptr ? std::nullopt : codec::parse_http_date(*date);
   if (!sent) return refuse(code::kAuthenticationFailed);
   if (now - *sent > kClockSkewMax || *sent - now > kClockSkewMax) {
@@ -101,10 +102,9 @@ std::string Authenticator::why_unknown(const std::string& name,
 
 Result<Identity> Authenticator::identify(const http::RequestHead& head, const Target& target,
                                          const front::Parameters& query) const {
-  const std::string_view authorization = trim(head.fields.get("authorization"));
-  if (head.fields.count("authorization") > 1) return refuse(code::kInvalidAuthentication);
-  if (authorization.empty())
-    return has_grant(query) ? identify_url(head, target, query) : Identity();
+  const std::string_view authorization = trim(head.headers.get("authorization"));
+  if (head.headers.count("authorization") > 1) return refuse(code::kInvalidAuthentication);
+  if (authorization.empty()) return has_sas(query) ? identify_url(head, target, query) : Identity();
   const std::optional<Account> account = find_account(target.account, head);
   if (ascii_iequals(authorization.substr(0, 7), "bearer ")) {
     if (options_.tokens == nullptr || !account) {
@@ -120,7 +120,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head, const Ta
       !signed_request(*claim, account->keys, head, target, query)) {
     return refuse(code::kAuthenticationFailed);
   }
-  TRY(check_date(head.fields, io::real_now(clock_)));
+  TRY(check_date(head.headers, io::real_now(clock_)));
   return Identity{account->caller, {}};
 }
 
@@ -128,18 +128,18 @@ Result<Identity> Authenticator::identify_url(const http::RequestHead& head, cons
                                              const front::Parameters& query) const {
   const std::optional<Account> account = find_account(target.account, head);
   if (!account) return refuse(code::kAuthenticationFailed);
-  TRY_ASSIGN(Grant grant, parse_grant(query));
+  TRY_ASSIGN(SasToken sas, parse_sas(query));
   std::vector<std::string> keys = account->keys;
-  if (grant.kind == Grant::Kind::kDelegation) {
+  if (sas.kind == SasToken::Kind::kDelegation) {
     for (std::string& key : keys) key = delegation_key(key, query);
   }
   std::string signature(query.get("sig"));
   std::replace(signature.begin(), signature.end(), ' ', '+');  // not escaped, as some send it
   const std::optional<std::string> raw = codec::from_base64(signature);
-  if (!raw || !signed_by(keys, grant_text(grant, target, query), *raw)) {
+  if (!raw || !signed_by(keys, sas_string_to_sign(sas, target, query), *raw)) {
     return refuse(code::kAuthenticationFailed, "Signature did not match.");
   }
-  return Identity{account->caller, std::move(grant)};
+  return Identity{account->caller, std::move(sas)};
 }
 
 }  // namespace strata::azure

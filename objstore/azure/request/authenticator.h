@@ -31,12 +31,12 @@ inline constexpr std::string_view kDevelopmentAccount = "devstoreaccount1";
 struct AuthenticatorOptions {
   wire::LocalPrograms local{};  // the development account's identity and allowed clients
   // Verifies bearer tokens; null: none is accepted.
-  std::shared_ptr<const TokenCheck> tokens{};
+  std::shared_ptr<const TokenVerifier> tokens{};
 };
 
 struct Identity {
   access::Caller caller;
-  std::optional<Grant> grant;  // the limits of a SAS; absent: the caller's full permissions
+  std::optional<SasToken> sas;  // the limits of a SAS; absent: the caller's full permissions
 };
 
 class Authenticator {

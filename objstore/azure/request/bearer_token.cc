@@ -20,7 +20,7 @@ Error not_genuine(std::string_view why) {
 
 }  // namespace
 
-Status TokenCheck::check(std::string_view token, io::WallTime now) const {
+Status TokenVerifier::check(std::string_view token, io::WallTime now) const {
   const std::optional<wire::WebToken> parsed = wire::WebToken::parse(token);
   if (!parsed) return not_genuine("it has another form");
   if (!parsed->signed_by(key_)) return not_genuine("another key signed it");

@@ -13,9 +13,9 @@
 
 namespace strata::azure {
 
-class TokenCheck {
+class TokenVerifier {
  public:
-  explicit TokenCheck(crypto::RsaKey key) : key_(std::move(key)) {}
+  explicit TokenVerifier(crypto::RsaKey key) : key_(std::move(key)) {}
 
   // Checks the signature, the audience (Azure Storage) and the validity period. Fails with
   // InvalidAuthenticationInfo.

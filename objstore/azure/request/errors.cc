@@ -50,7 +50,7 @@ constexpr CodeOfAzure kCodes[] = {
     {code::kInvalidMetadata, 400, "The metadata specified is invalid. It has characters that are not permitted."},
     {code::kMetadataTooLarge, 400, "The metadata specified exceeds the maximum permissible limit."},
     {code::kMissingLength, 411, "The content length for the request was not specified."},
-    {code::kUnsupportedVerb, 405, "The resource doesn't support specified Http Verb."},
+    {code::kUnsupportedMethod, 405, "The resource doesn't support specified Http Verb."},
     {code::kNotSupported, 501, "This server does not support that."},
     {code::kConditionNotMet, 412, kCondition},
     {code::kTargetConditionNotMet, 412, "The target condition specified using HTTP conditional header(s) is not met."},
@@ -247,7 +247,7 @@ std::string whole_message(std::string_view message, std::string_view request_id,
 
 }  // namespace
 
-WireError to_wire(const Error& error) {
+ApiError to_api_error(const Error& error) {
   // "Not modified" is one status, whatever the rule was.
   if (error.code == Code::kNotModified) {
     return {304, code::kConditionNotMet, std::string(kCondition)};
@@ -269,7 +269,7 @@ WireError to_wire(const Error& error) {
           "The server encountered an internal error. Please retry the request."};
 }
 
-WireError to_data_lake(WireError error) {
+ApiError to_data_lake(ApiError error) {
   constexpr ReasonName kCalled[] = {{code::kBlobNotFound, code::kPathNotFound},
                                     {code::kBlobExists, code::kPathExists},
                                     {code::kContainerNotFound, code::kFilesystemNotFound},
@@ -280,7 +280,7 @@ WireError to_data_lake(WireError error) {
   return error;
 }
 
-std::string xml_error(const WireError& error, std::string_view request_id, std::string_view time) {
+std::string xml_error(const ApiError& error, std::string_view request_id, std::string_view time) {
   codec::XmlWriter xml("Error", "");
   xml.element("Code", error.code);
   const std::string_view message = error.message;
@@ -294,7 +294,7 @@ std::string xml_error(const WireError& error, std::string_view request_id, std::
   return xml.finish();
 }
 
-std::string json_error(const WireError& error, std::string_view request_id, std::string_view time) {
+std::string json_error(const ApiError& error, std::string_view request_id, std::string_view time) {
   std::string out = R"({"error":{"code":")" + std::string(error.code) + R"(","message":")";
   for (const char c : whole_message(error.message, request_id, time)) {
     if (c == '"' || c == '\\') out += '\\';

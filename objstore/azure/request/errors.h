@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
-#include "common/front/answer.h"
+#include "common/front/response.h"
 
 namespace strata::azure {
 
@@ -35,7 +35,7 @@ inline constexpr std::string_view kInvalidResourceName = "InvalidResourceName";
 inline constexpr std::string_view kInvalidMetadata = "InvalidMetadata";
 inline constexpr std::string_view kMetadataTooLarge = "MetadataTooLarge";
 inline constexpr std::string_view kMissingLength = "MissingContentLengthHeader";
-inline constexpr std::string_view kUnsupportedVerb = "UnsupportedHttpVerb";
+inline constexpr std::string_view kUnsupportedMethod = "UnsupportedHttpVerb";
 inline constexpr std::string_view kNotSupported = "FeatureNotSupported";  // of this server
 inline constexpr std::string_view kConditionNotMet = "ConditionNotMet";
 inline constexpr std::string_view kTargetConditionNotMet = "TargetConditionNotMet";
@@ -83,18 +83,18 @@ inline constexpr std::string_view kDirectoryNotEmpty = "DirectoryNotEmpty";
 inline constexpr std::string_view kInvalidFlush = "InvalidFlushPosition";
 }  // namespace code
 
-using front::WireError;
+using front::ApiError;
 
 // Never reveals internal details; those belong in the log.
-[[nodiscard]] WireError to_wire(const Error& error);
+[[nodiscard]] ApiError to_api_error(const Error& error);
 
 // Translates a Blob error to its Data Lake equivalent.
-[[nodiscard]] WireError to_data_lake(WireError error);
+[[nodiscard]] ApiError to_data_lake(ApiError error);
 
-[[nodiscard]] std::string xml_error(const WireError& error, std::string_view request_id,
+[[nodiscard]] std::string xml_error(const ApiError& error, std::string_view request_id,
                                     std::string_view time);
 // The error body of the Data Lake API.
-[[nodiscard]] std::string json_error(const WireError& error, std::string_view request_id,
+[[nodiscard]] std::string json_error(const ApiError& error, std::string_view request_id,
                                      std::string_view time);
 
 // An error with Azure's code and the sentence that Azure has for it.

@@ -20,7 +20,7 @@ constexpr std::string_view kWithResource = "2018-11-09";
 constexpr std::string_view kWithOwners = "2020-02-10";
 constexpr std::string_view kWithScope = "2020-12-06";
 constexpr std::string_view kWithTenant = "2025-07-05";
-constexpr std::string_view kWithFields = "2026-04-06";
+constexpr std::string_view kWithHeaders = "2026-04-06";
 
 struct Override {
   std::string_view parameter;
@@ -61,11 +61,11 @@ class Lines {
 };
 
 // What the grant is about: of a directory the path up to its depth.
-std::string canonical_name(const Grant& grant, const Target& target,
+std::string canonical_name(const SasToken& sas, const Target& target,
                            const front::Parameters& query) {
   std::string name = "/blob/" + target.account + "/" + target.container;
-  if (grant.resource == "c" || target.blob.empty()) return name;
-  if (grant.resource != "d") return name + "/" + target.blob;
+  if (sas.resource == "c" || target.blob.empty()) return name;
+  if (sas.resource != "d") return name + "/" + target.blob;
   size_t end = 0;
   const uint64_t depth = query.number("sdd").ok() ? query.number("sdd")->value_or(0) : 0;
   for (uint64_t i = 0; i < depth && end != std::string::npos; ++i) {
@@ -88,22 +88,22 @@ bool in_range(std::string_view range, std::string_view client) {
 }
 
 // A user delegation SAS is valid only as long as its signing key.
-Status limit_to_key(const front::Parameters& query, Grant& grant) {
-  const std::optional<io::WallTime> from = parse_grant_time(query.get("skt"));
-  const std::optional<io::WallTime> until = parse_grant_time(query.get("ske"));
-  if (!from || !until || !grant.expiry) return malformed("ske");
-  grant.start = std::max(grant.start.value_or(*from), *from);
-  grant.expiry = std::min(*grant.expiry, *until);
+Status limit_to_key(const front::Parameters& query, SasToken& sas) {
+  const std::optional<io::WallTime> from = parse_sas_time(query.get("skt"));
+  const std::optional<io::WallTime> until = parse_sas_time(query.get("ske"));
+  if (!from || !until || !sas.expiry) return malformed("ske");
+  sas.start = std::max(sas.start.value_or(*from), *from);
+  sas.expiry = std::min(*sas.expiry, *until);
   return {};
 }
 
 }  // namespace
 
-bool has_grant(const front::Parameters& query) noexcept {
+bool has_sas(const front::Parameters& query) noexcept {
   return query.has("sig") && query.has("sv");
 }
 
-std::optional<io::WallTime> parse_grant_time(std::string_view text) {
+std::optional<io::WallTime> parse_sas_time(std::string_view text) {
   // A day, an hour or a minute is filled up to a second; without a zone it is UTC.
   constexpr std::string_view kFilling = "0000-00-00T00:00:00";
   constexpr size_t kDay = 10;
@@ -115,55 +115,56 @@ std::optional<io::WallTime> parse_grant_time(std::string_view text) {
   return codec::parse_iso8601(whole);
 }
 
-Result<Grant> parse_grant(const front::Parameters& query) {
-  Grant grant;
-  grant.permissions = query.get("sp");
-  grant.types = query.get("srt");
-  grant.resource = query.get("sr");
-  grant.identifier = query.get("si");
-  grant.addresses = query.get("sip");
-  grant.protocols = query.get("spr");
+Result<SasToken> parse_sas(const front::Parameters& query) {
+  SasToken sas;
+  sas.permissions = query.get("sp");
+  sas.types = query.get("srt");
+  sas.resource = query.get("sr");
+  sas.identifier = query.get("si");
+  sas.addresses = query.get("sip");
+  sas.protocols = query.get("spr");
   if (query.has("skoid")) {
-    grant.kind = Grant::Kind::kDelegation;
-  } else if (!grant.resource.empty()) {
-    grant.kind = Grant::Kind::kService;
+    sas.kind = SasToken::Kind::kDelegation;
+  } else if (!sas.resource.empty()) {
+    sas.kind = SasToken::Kind::kService;
   }
-  if (grant.kind == Grant::Kind::kAccount && (grant.types.empty() || !query.has("ss"))) {
+  if (sas.kind == SasToken::Kind::kAccount && (sas.types.empty() || !query.has("ss"))) {
     return malformed("sr");
   }
   if (const std::string* start = query.find("st"); start != nullptr && !start->empty()) {
-    grant.start = parse_grant_time(*start);
-    if (!grant.start) return malformed("st");
+    sas.start = parse_sas_time(*start);
+    if (!sas.start) return malformed("st");
   }
   if (const std::string* expiry = query.find("se"); expiry != nullptr && !expiry->empty()) {
-    grant.expiry = parse_grant_time(*expiry);
-    if (!grant.expiry) return malformed("se");
+    sas.expiry = parse_sas_time(*expiry);
+    if (!sas.expiry) return malformed("se");
   }
-  if (grant.identifier.empty() && !grant.expiry) return malformed("se");
+  if (sas.identifier.empty() && !sas.expiry) return malformed("se");
   // Only a service's signature covers the name of a stored policy.
-  if (!grant.identifier.empty() && grant.kind != Grant::Kind::kService) return malformed("si");
-  if (grant.kind == Grant::Kind::kDelegation) TRY(limit_to_key(query, grant));
+  if (!sas.identifier.empty() && sas.kind != SasToken::Kind::kService) return malformed("si");
+  if (sas.kind == SasToken::Kind::kDelegation) TRY(limit_to_key(query, sas));
   for (const std::string name : {"ses", "suoid", "sduoid", "skdutid", "srh", "srq"}) {
     if (!query.get(name).empty()) return not_supported("A shared access signature with " + name);
   }
   for (const Override& row : kOverrides) {
     if (const std::string* value = query.find(row.parameter)) {
-      grant.fields.emplace_back(row.field, *value);
+      sas.headers.emplace_back(row.field, *value);
     }
   }
-  return grant;
+  return sas;
 }
 
-std::string grant_text(const Grant& grant, const Target& target, const front::Parameters& query) {
+std::string sas_string_to_sign(const SasToken& sas, const Target& target,
+                               const front::Parameters& query) {
   const std::string_view version = query.get("sv");
   Lines lines(query);
-  if (grant.kind == Grant::Kind::kAccount) {
+  if (sas.kind == SasToken::Kind::kAccount) {
     lines.text(target.account).of({"sp", "ss", "srt", "st", "se", "sip", "spr", "sv"});
     if (version >= kWithScope) lines.of({"ses"});
     return std::move(lines).take();
   }
-  lines.of({"sp", "st", "se"}).text(canonical_name(grant, target, query));
-  if (grant.kind == Grant::Kind::kDelegation) {
+  lines.of({"sp", "st", "se"}).text(canonical_name(sas, target, query));
+  if (sas.kind == SasToken::Kind::kDelegation) {
     lines.of({"skoid", "sktid", "skt", "ske", "sks", "skv"});
     if (version >= kWithOwners) lines.of({"saoid", "suoid", "scid"});
     if (version >= kWithTenant) lines.of({"skdutid", "sduoid"});
@@ -173,10 +174,10 @@ std::string grant_text(const Grant& grant, const Target& target, const front::Pa
   if (version >= kWithAddresses) lines.of({"sip", "spr"});
   lines.of({"sv"});
   if (version >= kWithResource) {
-    lines.of({"sr"}).text(query.get(grant.resource == "bv" ? "versionid" : "snapshot"));
+    lines.of({"sr"}).text(query.get(sas.resource == "bv" ? "versionid" : "snapshot"));
   }
   if (version >= kWithScope) lines.of({"ses"});
-  if (grant.kind == Grant::Kind::kDelegation && version >= kWithFields) lines.of({"srh", "srq"});
+  if (sas.kind == SasToken::Kind::kDelegation && version >= kWithHeaders) lines.of({"srh", "srq"});
   for (const Override& row : kOverrides) lines.of({row.parameter});
   return std::move(lines).finish();
 }
@@ -189,15 +190,15 @@ std::string delegation_key(std::string_view account_key, const front::Parameters
   return digest::hmac_sha256(as_bytes(account_key), as_bytes(text));
 }
 
-Status check_grant(const Grant& grant, const http::RequestHead& head, io::WallTime now) {
-  if (grant.start && now < *grant.start) {
+Status check_sas(const SasToken& sas, const http::RequestHead& head, io::WallTime now) {
+  if (sas.start && now < *sas.start) {
     return refuse(code::kAuthenticationFailed, "Signature not valid in the specified time frame.");
   }
-  if (!grant.expiry || now >= *grant.expiry) {
+  if (!sas.expiry || now >= *sas.expiry) {
     return refuse(code::kAuthenticationFailed, "Signature not valid in the specified time frame.");
   }
-  if (grant.protocols == "https" && !head.secure) return refuse(code::kProtocolMismatch);
-  if (!grant.addresses.empty() && !in_range(grant.addresses, head.client)) {
+  if (sas.protocols == "https" && !head.secure) return refuse(code::kProtocolMismatch);
+  if (!sas.addresses.empty() && !in_range(sas.addresses, head.client)) {
     return refuse(code::kAddressMismatch);
   }
   return {};

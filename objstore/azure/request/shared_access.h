@@ -17,10 +17,10 @@
 namespace strata::azure {
 
 // The permissions and limits of a SAS. An absent time is unbounded.
-struct Grant {
+struct SasToken {
   enum class Kind : uint8_t { kAccount, kService, kDelegation };
   Kind kind = Kind::kAccount;
-  std::string permissions;  // letters: r w d l a c t x ...
+  std::string permissions;  // sas_permissions: r w d l a c t x ...
   std::string types;        // account SAS: s (service), c (container), o (object)
   std::string resource;     // other kinds: b, bs, bv, c, d
   std::string identifier;   // names a stored access policy, which supplies the rest
@@ -29,26 +29,26 @@ struct Grant {
   std::string addresses;  // "10.0.0.1" or "10.0.0.1-10.0.0.9"; empty: any
   std::string protocols;  // empty: any
   // Response header overrides for reads, as name and value.
-  std::vector<std::pair<std::string, std::string>> fields;
+  std::vector<std::pair<std::string, std::string>> headers;
 };
 
 // Whether the URL has one.
-[[nodiscard]] bool has_grant(const front::Parameters& query) noexcept;
+[[nodiscard]] bool has_sas(const front::Parameters& query) noexcept;
 // Does not verify the signature. AuthenticationFailed if the SAS is malformed, FeatureNotSupported
 // for a restriction that this server cannot enforce.
-[[nodiscard]] Result<Grant> parse_grant(const front::Parameters& query);
+[[nodiscard]] Result<SasToken> parse_sas(const front::Parameters& query);
 // The text that the signature covers.
-[[nodiscard]] std::string grant_text(const Grant& grant, const Target& target,
-                                     const front::Parameters& query);
+[[nodiscard]] std::string sas_string_to_sign(const SasToken& sas, const Target& target,
+                                             const front::Parameters& query);
 // Derives a user delegation key from the account key.
 [[nodiscard]] std::string delegation_key(std::string_view account_key,
                                          const front::Parameters& signed_key);
 
 // Checks that the SAS is valid now and for this client's connection. Returns Azure's error if not.
-[[nodiscard]] Status check_grant(const Grant& grant, const http::RequestHead& head,
-                                 io::WallTime now);
+[[nodiscard]] Status check_sas(const SasToken& sas, const http::RequestHead& head,
+                               io::WallTime now);
 
 // "2026-12-24", "2026-12-24T10:00Z" and all that codec::parse_iso8601 takes.
-[[nodiscard]] std::optional<io::WallTime> parse_grant_time(std::string_view text);
+[[nodiscard]] std::optional<io::WallTime> parse_sas_time(std::string_view text);
 
 }  // namespace strata::azure

@@ -12,7 +12,7 @@ namespace strata::azure {
 
 namespace {
 
-constexpr std::string_view kOwnFields = "x-ms-";
+constexpr std::string_view kMsHeaderPrefix = "x-ms-";
 
 // Joins the values of repeated headers and parameters.
 void join(std::map<std::string, std::string>& into, std::string name, std::string_view value) {
@@ -22,31 +22,31 @@ void join(std::map<std::string, std::string>& into, std::string name, std::strin
 
 // Azure sorts names as .NET does: signs before digits before letters, and hyphens count only where
 // all else is equal.
-std::pair<std::string, std::string> place_on_azure(std::string_view name) {
+std::pair<std::string, std::string> azure_sort_key(std::string_view name) {
   constexpr std::string_view kSignOrder = "!#$%&*.^_`|~+";
-  std::pair<std::string, std::string> place;
+  std::pair<std::string, std::string> sort_key;
   for (const char c : name) {
     const bool late = c == '-' || c == '\'';
     const size_t sign = kSignOrder.find(c);
-    if (!late) place.first += sign == std::string_view::npos ? c : static_cast<char>(sign + 1);
-    place.second += late ? c : ' ';
+    if (!late) sort_key.first += sign == std::string_view::npos ? c : static_cast<char>(sign + 1);
+    sort_key.second += late ? c : ' ';
   }
-  return place;
+  return sort_key;
 }
 
-std::string canonical_fields(const http::Fields& fields, FieldOrder order) {
+std::string canonical_headers(const http::Headers& headers, HeaderOrder order) {
   std::map<std::string, std::string> own;
-  for (const auto& [name, value] : fields.all()) {
-    if (name.starts_with(kOwnFields)) join(own, name, trim(value));
+  for (const auto& [name, value] : headers.all()) {
+    if (name.starts_with(kMsHeaderPrefix)) join(own, name, trim(value));
   }
   std::map<std::pair<std::string, std::string>, std::string> lines;
   for (const auto& [name, value] : own) {
-    auto place =
-        order == FieldOrder::kOfAzure ? place_on_azure(name) : std::pair(name, std::string());
-    lines[std::move(place)].append(name).append(":").append(value).append("\n");
+    auto sort_key = order == HeaderOrder::kAzureCollation ? azure_sort_key(name)
+                                                          : std::pair(name, std::string());
+    lines[std::move(sort_key)].append(name).append(":").append(value).append("\n");
   }
   std::string out;
-  for (const auto& [place, line] : lines) out += line;
+  for (const auto& [sort_key, line] : lines) out += line;
   return out;
 }
 
@@ -85,28 +85,29 @@ std::optional<SharedKeyClaim> parse_shared_key(std::string_view authorization) {
   return claim;
 }
 
-std::string shared_key_text(const http::RequestHead& head, const Target& target,
-                            const front::Parameters& query, bool lite, FieldOrder order) {
-  const http::Fields& fields = head.fields;
-  const std::string_view date = fields.find("x-ms-date") != nullptr ? "" : fields.get("date");
+std::string shared_key_string_to_sign(const http::RequestHead& head, const Target& target,
+                                      const front::Parameters& query, bool lite,
+                                      HeaderOrder order) {
+  const http::Headers& headers = head.headers;
+  const std::string_view date = headers.find("x-ms-date") != nullptr ? "" : headers.get("date");
   std::string out = head.method + "\n";
   const auto line = [&out](std::string_view value) { out.append(value).append("\n"); };
   if (!lite) {
-    const std::string_view length = fields.get("content-length");
-    line(fields.get("content-encoding"));
-    line(fields.get("content-language"));
+    const std::string_view length = headers.get("content-length");
+    line(headers.get("content-encoding"));
+    line(headers.get("content-language"));
     line(length == "0" ? "" : length);
   }
-  line(fields.get("content-md5"));
-  line(fields.get("content-type"));
+  line(headers.get("content-md5"));
+  line(headers.get("content-type"));
   line(date);
   if (!lite) {
     for (const char* name :
          {"if-modified-since", "if-match", "if-none-match", "if-unmodified-since", "range"}) {
-      line(fields.get(name));
+      line(headers.get(name));
     }
   }
-  return out + canonical_fields(fields, order) + canonical_resource(head, target, query, lite);
+  return out + canonical_headers(headers, order) + canonical_resource(head, target, query, lite);
 }
 
 }  // namespace strata::azure

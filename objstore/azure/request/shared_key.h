@@ -23,11 +23,12 @@ struct SharedKeyClaim {
 [[nodiscard]] std::optional<SharedKeyClaim> parse_shared_key(std::string_view authorization);
 
 // The order of the x-ms- headers. Current SDKs sort them as Azure does, other clients bytewise.
-enum class FieldOrder : uint8_t { kOfBytes, kOfAzure };
+enum class HeaderOrder : uint8_t { kBytewise, kAzureCollation };
 
 // Without the account where the target names none.
-[[nodiscard]] std::string shared_key_text(const http::RequestHead& head, const Target& target,
-                                          const front::Parameters& query, bool lite,
-                                          FieldOrder order = FieldOrder::kOfBytes);
+[[nodiscard]] std::string shared_key_string_to_sign(const http::RequestHead& head,
+                                                    const Target& target,
+                                                    const front::Parameters& query, bool lite,
+                                                    HeaderOrder order = HeaderOrder::kBytewise);
 
 }  // namespace strata::azure

@@ -47,7 +47,7 @@ void take_account(std::string name, Target& target) {
 }
 
 // Whether a parameter may not come twice.
-bool means_something(std::string_view name) {
+bool is_single_valued(std::string_view name) {
   return front::is_among(
       name,
       "action blockid blocklisttype comp continuation delimiter deletetype directory flush include "
@@ -84,7 +84,7 @@ Result<front::Parameters> parse_query(std::string_view raw_query) {
     if (c == '&' || c == '=') in_name = c == '&';
     if (in_name && c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   }
-  return front::parse_url_query(query, means_something);
+  return front::parse_url_query(query, is_single_valued);
 }
 
 std::string clean_path(std::string_view path) {

@@ -11,7 +11,7 @@
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/call/preconditions.h"
-#include "objstore/gcs/call/stated_access.h"
+#include "objstore/gcs/call/requested_acl.h"
 #include "objstore/gcs/call/writing.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/object/records/lock_configuration.h"
@@ -29,7 +29,7 @@ Status check_bucket_conditions(const Call& call, const object::BucketInfo& bucke
   const bool read = call.operation.method == "GET";
   const uint64_t metageneration = metageneration_of(bucket);
   TRY_ASSIGN(const object::Conditions conditions, generation_conditions(call));
-  TRY(check_etags(call.head.fields, codec::to_base64(std::to_string(metageneration))));
+  TRY(check_etags(call.head.headers, codec::to_base64(std::to_string(metageneration))));
   if (conditions.if_metageneration && *conditions.if_metageneration != metageneration) {
     return Error(Code::kPreconditionFailed, "on the metageneration");
   }
@@ -44,10 +44,10 @@ bool names_lists(const front::Parameters& query) {
 }
 
 // new_bucket: the name of one that is to be made.
-Status require_members(const Call& call, const Json& document, BucketSaying saying,
+Status require_members(const Call& call, const Json& document, BucketUpdateMode update_mode,
                        std::string_view new_bucket = {}) {
   const std::string_view predefined = call.query.get("predefinedAcl");
-  std::vector<std::string_view> actions = actions_of(document, saying);
+  std::vector<std::string_view> actions = actions_of(document, update_mode);
   // A new bucket is private anyway.
   for (const std::string_view list : {predefined, call.query.get("predefinedDefaultObjectAcl")}) {
     if (list.empty() || (!new_bucket.empty() && canned_name(list) == "private")) continue;
@@ -62,14 +62,14 @@ Status require_members(const Call& call, const Json& document, BucketSaying sayi
 std::string shown_bucket(const Call& call, const object::BucketInfo& bucket,
                          const std::string& owner_id = {}) {
   const Result<rules::BucketRules> rules = call.service.rules->rules_of(bucket);
-  const wire::Asker asker = asker_of(call);
+  const wire::Requester requester = requester_of(call);
   return bucket_json(bucket, address_of_request(call.head), owner_id, [&](std::string_view action) {
-    return rules.ok() && wire::require_of(asker, {*rules, action}, nullptr).ok();
+    return rules.ok() && wire::require_of(requester, {*rules, action}, nullptr).ok();
   });
 }
 
 // `full`: with its access control lists where nothing else is asked for.
-Answer bucket_answer(const Call& call, const object::BucketInfo& bucket, bool full) {
+Response bucket_response(const Call& call, const object::BucketInfo& bucket, bool full) {
   const std::string_view projection = call.query.get("projection");
   full = projection == "full" || (projection.empty() && full);
   const auto ownership =
@@ -81,35 +81,35 @@ Answer bucket_answer(const Call& call, const object::BucketInfo& bucket, bool fu
     owner_id =
         directory.canonical_id(bucket.owner.empty() ? directory.owner_account() : bucket.owner);
   }
-  return json_answer(shown_bucket(call, bucket, owner_id));
+  return json_response(shown_bucket(call, bucket, owner_id));
 }
 
-AnswerTask bucket_now(const Call& call, std::string name) {
+ResponseTask bucket_now(const Call& call, std::string name) {
   CO_TRY_ASSIGN(const object::BucketInfo bucket,
                 co_await call.service.store.bucket(std::move(name)));
-  co_return bucket_answer(call, bucket, names_lists(call.query));
+  co_return bucket_response(call, bucket, names_lists(call.query));
 }
 
-AnswerTask change_bucket(const Call& call, BucketSaying saying) {
+ResponseTask change_bucket(const Call& call, BucketUpdateMode update_mode) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
-  CO_TRY(require_members(call, document, saying));
+  CO_TRY(require_members(call, document, update_mode));
   object::BucketEdit edit = [&](const object::BucketInfo& bucket,
                                 object::BucketSettings& settings) -> Status {
     TRY(check_bucket_conditions(call, bucket));
-    TRY(apply_bucket_json(document, saying, call.service.clock.wall_now(), settings));
-    return apply_bucket_lists(call, call.rules.owner, document, settings);
+    TRY(apply_bucket_json(document, update_mode, call.service.clock.wall_now(), settings));
+    return apply_bucket_acls(call, call.rules.owner, document, settings);
   };
   CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
-  co_return bucket_answer(call, edited, names_lists(call.query));
+  co_return bucket_response(call, edited, names_lists(call.query));
 }
 
 }  // namespace
 
-AnswerTask list_buckets(const Call& call) {
+ResponseTask list_buckets(const Call& call) {
   CO_TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("maxResults"));
   const size_t most = std::clamp<size_t>(wanted.value_or(kBucketsOfPage), 1, kBucketsOfPage);
   CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));
-  if (soft_deleted) co_return json_answer(R"({"kind":"storage#buckets"})");  // none is kept
+  if (soft_deleted) co_return json_response(R"({"kind":"storage#buckets"})");  // none is kept
   const std::string_view prefix = call.query.get("prefix");
   const std::string after = codec::from_base64(call.query.get("pageToken")).value_or("");
   CO_TRY_ASSIGN(const std::vector<object::BucketInfo> all,
@@ -126,7 +126,7 @@ AnswerTask list_buckets(const Call& call) {
     items.push_back(shown_bucket(call, bucket));
     last = bucket.name;
   }
-  JsonText out;
+  JsonWriter out;
   out.open().text("kind", "storage#buckets");
   if (more) out.text("nextPageToken", codec::to_base64(last));
   if (!items.empty()) {
@@ -135,10 +135,10 @@ AnswerTask list_buckets(const Call& call) {
     out.close_list();
   }
   out.close();
-  co_return json_answer(std::move(out).take());
+  co_return json_response(std::move(out).take());
 }
 
-AnswerTask insert_bucket(const Call& call) {
+ResponseTask insert_bucket(const Call& call) {
   CO_TRY_ASSIGN(Json document, co_await read_document(call));
   object::CreateBucketRequest create;
   create.name = text_in(document, "name");
@@ -148,7 +148,7 @@ AnswerTask insert_bucket(const Call& call) {
   // As on Google nothing is public, and nothing keeps the owner from making it so.
   create.settings.set(object::BucketSetting::kPublicAccessBlock, std::string(access::kDeleted));
   create.settings.set(object::BucketSetting::kOwnership, std::string(access::kDeleted));
-  CO_TRY(require_members(call, document, BucketSaying::kNew, create.name));
+  CO_TRY(require_members(call, document, BucketUpdateMode::kNew, create.name));
   CO_TRY_ASSIGN(const bool lockable, call.query.flag("enableObjectRetention"));
   if (lockable) {
     CO_TRY(require_of_bucket(call, "s3:PutBucketObjectLockConfiguration", {}, create.name));
@@ -156,40 +156,40 @@ AnswerTask insert_bucket(const Call& call) {
     document["versioning"] = {{"enabled", true}};
     create.settings.set(object::BucketSetting::kObjectLock, object::lock_document({}));
   }
-  CO_TRY(apply_bucket_json(document, BucketSaying::kNew, call.service.clock.wall_now(),
+  CO_TRY(apply_bucket_json(document, BucketUpdateMode::kNew, call.service.clock.wall_now(),
                            create.settings));
-  CO_TRY(apply_bucket_lists(call, call.caller.account, document, create.settings));
+  CO_TRY(apply_bucket_acls(call, call.caller.account, document, create.settings));
   create.region = call.service.region;
   create.owner = call.service.owner_in_record(call.caller.account);
   std::string name = create.name;
   CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
-  Result<Answer> answer = co_await bucket_now(call, std::move(name));
-  co_return std::move(answer);
+  Result<Response> response = co_await bucket_now(call, std::move(name));
+  co_return std::move(response);
 }
 
-AnswerTask get_bucket(const Call& call) {
+ResponseTask get_bucket(const Call& call) {
   CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));
   if (soft_deleted) co_return Error(Code::kNotFound, object::reason::kNoSuchBucket, "none is kept");
   CO_TRY(check_bucket_conditions(call, call.bucket));
-  co_return bucket_answer(call, call.bucket, false);
+  co_return bucket_response(call, call.bucket, false);
 }
 
-AnswerTask patch_bucket(const Call& call) {
-  return change_bucket(call, BucketSaying::kPatch);
+ResponseTask patch_bucket(const Call& call) {
+  return change_bucket(call, BucketUpdateMode::kPatch);
 }
 
-AnswerTask update_bucket(const Call& call) {
-  return change_bucket(call, BucketSaying::kWhole);
+ResponseTask update_bucket(const Call& call) {
+  return change_bucket(call, BucketUpdateMode::kWhole);
 }
 
-AnswerTask delete_bucket(const Call& call) {
+ResponseTask delete_bucket(const Call& call) {
   CO_TRY(check_bucket_conditions(call, call.bucket));
   CO_TRY(co_await call.service.store.delete_bucket(call.bucket_name,
-                                                   object::ObjectStore::Markers::kGoToo));
-  co_return empty_answer(204);
+                                                   object::ObjectStore::Markers::kRemove));
+  co_return empty_response(204);
 }
 
-AnswerTask lock_retention(const Call& call) {
+ResponseTask lock_retention(const Call& call) {
   CO_TRY_ASSIGN(const object::Conditions conditions, generation_conditions(call));
   if (!conditions.if_metageneration) {
     co_return Error(Code::kInvalidArgument, code::kRequired,
@@ -199,22 +199,22 @@ AnswerTask lock_retention(const Call& call) {
                                 object::BucketSettings& settings) -> Status {
     TRY(check_bucket_conditions(call, bucket));
     TRY(object::lock_retention_policy(settings));
-    count_change(settings);
+    bump_metageneration(settings);
     return {};
   };
   CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
-  co_return bucket_answer(call, edited, names_lists(call.query));
+  co_return bucket_response(call, edited, names_lists(call.query));
 }
 
-AnswerTask get_storage_layout(const Call& call) {
+ResponseTask get_storage_layout(const Call& call) {
   const Json bucket = codec::json_or_null(bucket_json(call.bucket, ""), codec::kOwnJson);
-  JsonText out;
+  JsonWriter out;
   out.open().text("kind", "storage#storageLayout").text("bucket", call.bucket_name);
   out.text("location", text_in(bucket, "location"));
   out.text("locationType", text_in(bucket, "locationType"));
   // Always false: otherwise clients switch to gRPC calls, which are not supported.
   out.open("hierarchicalNamespace").boolean("enabled", false).close().close();
-  co_return json_answer(std::move(out).take());
+  co_return json_response(std::move(out).take());
 }
 
 }  // namespace strata::gcs

@@ -33,7 +33,7 @@ Error no_folder() {
 }
 
 std::string folder_json(const Call& call, const ManagedFolder& folder) {
-  JsonText out;
+  JsonWriter out;
   out.open().text("kind", "storage#managedFolder");
   out.text("id", call.bucket_name + "/" + folder.name);
   out.text("selfLink", address_of_request(call.head) + "/storage/v1/b/" + call.bucket_name +
@@ -45,7 +45,7 @@ std::string folder_json(const Call& call, const ManagedFolder& folder) {
 
 }  // namespace
 
-AnswerTask list_managed_folders(const Call& call) {
+ResponseTask list_managed_folders(const Call& call) {
   CO_TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("pageSize"));
   const size_t most = wanted.value_or(0) == 0 ? kFoldersOfPage : *wanted;
   const std::string after = codec::from_base64(call.query.get("pageToken")).value_or("");
@@ -53,7 +53,7 @@ AnswerTask list_managed_folders(const Call& call) {
   std::erase_if(folders, [&](const ManagedFolder& one) {
     return one.name <= after || !one.name.starts_with(call.query.get("prefix"));
   });
-  JsonText out;
+  JsonWriter out;
   out.open().text("kind", "storage#managedFolders");
   if (folders.size() > most) {
     folders.resize(most);
@@ -65,10 +65,10 @@ AnswerTask list_managed_folders(const Call& call) {
     out.close_list();
   }
   out.close();
-  co_return json_answer(std::move(out).take());
+  co_return json_response(std::move(out).take());
 }
 
-AnswerTask insert_managed_folder(const Call& call) {
+ResponseTask insert_managed_folder(const Call& call) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
   ManagedFolder folder;
   CO_TRY_ASSIGN(folder.name, folder_name(text_in(document, "name")));
@@ -82,19 +82,19 @@ AnswerTask insert_managed_folder(const Call& call) {
                  "perform this operation.");
   };
   CO_TRY(co_await call.service.store.edit_bucket(call.bucket_name, std::move(edit)));
-  co_return json_answer(folder_json(call, folder));
+  co_return json_response(folder_json(call, folder));
 }
 
-AnswerTask get_managed_folder(const Call& call) {
+ResponseTask get_managed_folder(const Call& call) {
   CO_TRY(require_of_bucket(call, "s3:ListBucket"));
   CO_TRY_ASSIGN(const std::string name, folder_name(call.object_name));
   for (const ManagedFolder& folder : managed_folders_of(*call.bucket.settings)) {
-    if (folder.name == name) co_return json_answer(folder_json(call, folder));
+    if (folder.name == name) co_return json_response(folder_json(call, folder));
   }
   co_return no_folder();
 }
 
-AnswerTask delete_managed_folder(const Call& call) {
+ResponseTask delete_managed_folder(const Call& call) {
   CO_TRY_ASSIGN(const std::string name, folder_name(call.object_name));
   CO_TRY(co_await require(call, "s3:DeleteObject", name));
   CO_TRY_ASSIGN(const bool may_hold, call.query.flag("allowNonEmpty"));
@@ -114,7 +114,7 @@ AnswerTask delete_managed_folder(const Call& call) {
     return Error(Code::kConflict, "The managed folder you tried to delete is not empty.");
   };
   CO_TRY(co_await call.service.store.edit_bucket(call.bucket_name, std::move(edit)));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
 }  // namespace strata::gcs

@@ -8,7 +8,7 @@
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
 #include "common/codec/text.h"
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 #include "objstore/gcs/call/member_names.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
@@ -33,7 +33,7 @@ std::string email_of(const std::string& user, const std::string& project) {
   return user + "@" + project + ".iam.gserviceaccount.com";
 }
 
-void write_key(JsonText& out, const iam::AccessKey& key, const std::string& user,
+void write_key(JsonWriter& out, const iam::AccessKey& key, const std::string& user,
                const std::string& project) {
   const std::string created =
       codec::format_iso8601(io::WallTime(std::chrono::milliseconds(key.created_ms)));
@@ -49,8 +49,8 @@ void write_key(JsonText& out, const iam::AccessKey& key, const std::string& user
 class UserContext final : public access::GlobalContext {
  public:
   // user: null if there is none yet.
-  UserContext(const Call& call, const access::RequestFacts& facts, const iam::User* user)
-      : GlobalContext(*call.caller.principal, facts), user_(user) {}
+  UserContext(const Call& call, const access::RequestInfo& info, const iam::User* user)
+      : GlobalContext(*call.caller.principal, info), user_(user) {}
 
   [[nodiscard]] Values find(std::string_view key) const override {
     if (user_ != nullptr &&
@@ -70,12 +70,12 @@ class UserContext final : public access::GlobalContext {
 Status require_of_user(const Call& call, std::string_view action, const std::string& name) {
   const std::shared_ptr<const iam::State> state = call.service.directory.state();
   const iam::User* const user = state->user(call.caller.account, name);
-  access::RequestFacts facts = front::facts_of(call.head);
-  facts.now_ms = call.service.clock.wall_now().time_since_epoch().count();
-  facts.region = call.service.region;
+  access::RequestInfo info = front::request_info_of(call.head);
+  info.now_ms = call.service.clock.wall_now().time_since_epoch().count();
+  info.region = call.service.region;
   const std::string arn = user != nullptr ? iam::user_arn(*user)
                                           : "arn:aws:iam::" + call.caller.account + ":user/" + name;
-  const UserContext context(call, facts, user);
+  const UserContext context(call, info, user);
   if (access::authorize_own(call.caller, action, arn, context).allowed) return {};
   return refused(call.caller, action);
 }
@@ -110,10 +110,10 @@ Result<FoundKey> find_hmac_key(const Call& call) {
   return no_such_key_id(call.object_name);
 }
 
-Answer key_answer(const FoundKey& found, const std::string& project) {
-  JsonText out;
+Response key_response(const FoundKey& found, const std::string& project) {
+  JsonWriter out;
   write_key(out, found.key, found.user, project);
-  return json_answer(std::move(out).take());
+  return json_response(std::move(out).take());
 }
 
 async::Task<Result<FoundKey>> make_hmac_key(const Call& call, std::string email) {
@@ -141,7 +141,7 @@ async::Task<Result<FoundKey>> make_hmac_key(const Call& call, std::string email)
 
 }  // namespace
 
-AnswerTask create_hmac_key(const Call& call) {
+ResponseTask create_hmac_key(const Call& call) {
   std::string email(call.query.get("serviceAccountEmail"));
   if (email.empty()) {
     co_return Error(Code::kInvalidArgument, code::kRequired,
@@ -149,15 +149,15 @@ AnswerTask create_hmac_key(const Call& call) {
   }
   if (call.service.secrets == nullptr) co_return not_implemented(call.operation.name);
   CO_TRY_ASSIGN(const FoundKey made, co_await make_hmac_key(call, std::move(email)));
-  JsonText metadata;
+  JsonWriter metadata;
   write_key(metadata, made.key, made.user, call.bucket_name);
-  JsonText out;
+  JsonWriter out;
   out.open().text("kind", "storage#hmacKey").raw("metadata", std::move(metadata).take());
   out.text("secret", made.key.secret).close();
-  co_return json_answer(std::move(out).take());
+  co_return json_response(std::move(out).take());
 }
 
-AnswerTask list_hmac_keys(const Call& call) {
+ResponseTask list_hmac_keys(const Call& call) {
   CO_TRY_ASSIGN(const std::optional<uint64_t> wanted, call.query.number("maxResults"));
   const size_t most = std::clamp<size_t>(wanted.value_or(kKeysOfPage), 1, kKeysOfPage);
   const std::string after = codec::from_base64(call.query.get("pageToken")).value_or("");
@@ -166,7 +166,7 @@ AnswerTask list_hmac_keys(const Call& call) {
     return !require_of_user(call, call.operation.action, one.user).ok();
   });
   if (keys.empty()) CO_TRY(require_of_user(call, call.operation.action, "*"));
-  JsonText out;
+  JsonWriter out;
   out.open().text("kind", "storage#hmacKeysMetadata").open_list("items");
   size_t count = 0;
   std::string last;
@@ -182,15 +182,15 @@ AnswerTask list_hmac_keys(const Call& call) {
   out.close_list();
   if (more) out.text("nextPageToken", codec::to_base64(last));
   out.close();
-  co_return json_answer(std::move(out).take());
+  co_return json_response(std::move(out).take());
 }
 
-AnswerTask get_hmac_key(const Call& call) {
+ResponseTask get_hmac_key(const Call& call) {
   CO_TRY_ASSIGN(const FoundKey found, find_hmac_key(call));
-  co_return key_answer(found, call.bucket_name);
+  co_return key_response(found, call.bucket_name);
 }
 
-AnswerTask update_hmac_key(const Call& call) {
+ResponseTask update_hmac_key(const Call& call) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
   const std::string state = text_in(document, "state");
   if (state != "ACTIVE" && state != "INACTIVE") co_return invalid("state is ACTIVE or INACTIVE.");
@@ -199,10 +199,10 @@ AnswerTask update_hmac_key(const Call& call) {
   std::string id = found.key.id;
   CO_TRY(co_await iam::set_key_active(call.service.directory, call.caller.account, found.user,
                                       std::move(id), found.key.active));
-  co_return key_answer(found, call.bucket_name);
+  co_return key_response(found, call.bucket_name);
 }
 
-AnswerTask delete_hmac_key(const Call& call) {
+ResponseTask delete_hmac_key(const Call& call) {
   CO_TRY_ASSIGN(const FoundKey found, find_hmac_key(call));
   if (found.key.active) {
     co_return invalid("Cannot delete the HMAC key: it is ACTIVE. Make it INACTIVE first.");
@@ -210,16 +210,16 @@ AnswerTask delete_hmac_key(const Call& call) {
   std::string id = found.key.id;
   CO_TRY(co_await iam::remove_key(call.service.directory, call.caller.account, found.user,
                                   std::move(id)));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
-AnswerTask get_service_account(const Call& call) {
-  JsonText out;
+ResponseTask get_service_account(const Call& call) {
+  JsonWriter out;
   out.open().text("kind", "storage#serviceAccount");
   out.text("email_address",
            "service-" + call.bucket_name + "@gs-project-accounts.iam.gserviceaccount.com");
   out.close();
-  co_return json_answer(std::move(out).take());
+  co_return json_response(std::move(out).take());
 }
 
 }  // namespace strata::gcs

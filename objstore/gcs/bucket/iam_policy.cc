@@ -103,7 +103,7 @@ Json policy_in(const object::BucketSettings& settings) {
 std::string etag_of_policy(const object::BucketSettings& settings) {
   const std::string* const policy = settings.find(object::BucketSetting::kPolicy);
   std::string text = policy == nullptr ? std::string() : *policy;
-  const Json own = own_settings(settings);
+  const Json own = google_settings(settings);
   if (own.contains(kAsWritten)) text += own[kAsWritten].dump();
   return codec::to_base64(std::to_string(text.empty() ? 0 : digest::xxh3(as_bytes(text))));
 }
@@ -112,7 +112,7 @@ std::string etag_of_policy(const object::BucketSettings& settings) {
 Json bindings_as_written(const object::BucketSettings& settings) {
   const Json policy = policy_in(settings);
   Json bindings = Json::array();
-  for (Json binding : own_settings(settings).value(kAsWritten, Json::array())) {
+  for (Json binding : google_settings(settings).value(kAsWritten, Json::array())) {
     const std::string sid = text_in(binding, "sid");
     binding.erase("sid");
     const Json& statements = policy["Statement"];
@@ -153,7 +153,7 @@ std::vector<std::string> members_of(const Json& statement, const Json& written) 
 }
 
 std::string iam_json(const object::BucketInfo& bucket) {
-  const Json written = own_settings(*bucket.settings).value(kMembers, Json::object());
+  const Json written = google_settings(*bucket.settings).value(kMembers, Json::object());
   const Json policy = policy_in(*bucket.settings);
   Json bindings = Json::array();
   const auto add = [&bindings](const std::string& role, const Json& members) {
@@ -174,7 +174,7 @@ std::string iam_json(const object::BucketInfo& bucket) {
       add(text_in(binding, "role"), binding.value("members", Json::array()));
     }
   }
-  JsonText out;
+  JsonWriter out;
   out.open().text("kind", "storage#policy");
   out.text("resourceId", "projects/_/buckets/" + bucket.name);
   out.number("version", has_condition(bindings) ? kVersionWithConditions : 1);
@@ -382,18 +382,18 @@ Status apply_bindings(const Bindings& bindings, const object::BucketInfo& bucket
     TRY(access::parse_bucket_policy(*text, bucket.name));
   }
   settings.set(object::BucketSetting::kPolicy, std::move(text));
-  Json own = own_settings(settings);
+  Json own = google_settings(settings);
   own.erase(kMembers);
   if (!bindings.written.empty()) own[kMembers] = bindings.written;
   own.erase(kAsWritten);
   if (!bindings.as_written.empty()) own[kAsWritten] = bindings.as_written;
-  keep_own_settings(settings, own);
+  set_google_settings(settings, own);
   return {};
 }
 
 }  // namespace
 
-AnswerTask get_iam_policy(const Call& call) {
+ResponseTask get_iam_policy(const Call& call) {
   CO_TRY_ASSIGN(const std::optional<uint64_t> version,
                 call.query.number("optionsRequestedPolicyVersion"));
   // A client that knows no conditions would write the bindings back without them.
@@ -401,10 +401,10 @@ AnswerTask get_iam_policy(const Call& call) {
       has_condition(bindings_as_written(*call.bucket.settings))) {
     co_return version_too_low();
   }
-  co_return json_answer(iam_json(call.bucket));
+  co_return json_response(iam_json(call.bucket));
 }
 
-AnswerTask set_iam_policy(const Call& call) {
+ResponseTask set_iam_policy(const Call& call) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
   CO_TRY_ASSIGN(const Bindings bindings, bindings_of(call, document));
   const std::string etag = text_in(document, "etag");
@@ -424,11 +424,11 @@ AnswerTask set_iam_policy(const Call& call) {
     return apply_bindings(bindings, bucket, settings);
   };
   CO_TRY_ASSIGN(const object::BucketInfo edited, co_await edited_bucket(call, std::move(edit)));
-  co_return json_answer(iam_json(edited));
+  co_return json_response(iam_json(edited));
 }
 
-AnswerTask test_iam_permissions(const Call& call) {
-  JsonText out;
+ResponseTask test_iam_permissions(const Call& call) {
+  JsonWriter out;
   out.open().text("kind", "storage#testIamPermissionsResponse").open_list("permissions");
   for (const auto& [name, permission] : call.query.all()) {
     if (name != "permissions") continue;
@@ -442,7 +442,7 @@ AnswerTask test_iam_permissions(const Call& call) {
     }
   }
   out.close_list().close();
-  co_return json_answer(std::move(out).take());
+  co_return json_response(std::move(out).take());
 }
 
 }  // namespace strata::gcs

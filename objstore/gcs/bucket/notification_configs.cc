@@ -35,9 +35,9 @@ async::Task<Status> edit_notifications(const Call& call,
 
 }  // namespace
 
-AnswerTask list_notifications(const Call& call) {
+ResponseTask list_notifications(const Call& call) {
   CO_TRY_ASSIGN(const Notifications all, notifications_in(*call.bucket.settings));
-  JsonText out;
+  JsonWriter out;
   out.open().text("kind", "storage#notifications");
   if (!all.empty()) {
     out.open_list("items");
@@ -45,39 +45,39 @@ AnswerTask list_notifications(const Call& call) {
     out.close_list();
   }
   out.close();
-  co_return json_answer(std::move(out).take());
+  co_return json_response(std::move(out).take());
 }
 
-AnswerTask insert_notification(const Call& call) {
+ResponseTask insert_notification(const Call& call) {
   if (call.service.events == nullptr) co_return not_implemented("notifications");
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
   CO_TRY_ASSIGN(const object::Subscription wanted,
                 notification_of(document, call.service.events->targets));
-  std::string answer;
+  std::string response;
   auto add = [&](Notifications& all) -> Status {
     TRY(add_notification(all, wanted));
-    answer = shown_notification(call, all.back());
+    response = shown_notification(call, all.back());
     return {};
   };
   CO_TRY(co_await edit_notifications(call, add));
-  co_return json_answer(std::move(answer));
+  co_return json_response(std::move(response));
 }
 
-AnswerTask get_notification(const Call& call) {
+ResponseTask get_notification(const Call& call) {
   CO_TRY_ASSIGN(const Notifications all, notifications_in(*call.bucket.settings));
   const auto found = std::ranges::find(all, call.object_name, &object::Subscription::id);
   if (found == all.end()) co_return no_notification();
-  co_return json_answer(shown_notification(call, *found));
+  co_return json_response(shown_notification(call, *found));
 }
 
-AnswerTask delete_notification(const Call& call) {
+ResponseTask delete_notification(const Call& call) {
   auto remove = [&](Notifications& all) -> Status {
     const auto named = [&](const object::Subscription& one) { return one.id == call.object_name; };
     if (std::erase_if(all, named) == 0) return no_notification();
     return {};
   };
   CO_TRY(co_await edit_notifications(call, remove));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
 }  // namespace strata::gcs

@@ -46,7 +46,7 @@ bool fits_in_entity(std::string_view name) {
 // Null where the list names none.
 const access::Grant* uploader_in(const access::Acl& acl) {
   const auto found = std::ranges::find_if(acl.grants, [](const access::Grant& grant) {
-    return grant.grantee.canonical_id.starts_with(access::kUploaderHead);
+    return grant.grantee.canonical_id.starts_with(access::kUploaderPrefix);
   });
   return found == acl.grants.end() ? nullptr : &*found;
 }
@@ -57,8 +57,8 @@ std::string entity_of(const access::Grantee& grantee, std::string_view owner_id)
   if (grantee.group) return {};
   if (grantee.canonical_id == owner_id) return std::string(kOwners) + "0";
   const std::string& id = grantee.canonical_id;
-  if (id.starts_with(access::kUploaderHead)) {
-    return std::string(kUser) + id.substr(access::kUploaderHead.size());
+  if (id.starts_with(access::kUploaderPrefix)) {
+    return std::string(kUser) + id.substr(access::kUploaderPrefix.size());
   }
   return access::is_named_grantee(id) ? id : std::string(kUser) + id;
 }
@@ -106,7 +106,7 @@ std::vector<AclEntry> entries_of(const access::Acl& acl, AclOf of) {
 
 std::string uploader_of(const access::Acl& acl) {
   const access::Grant* const grant = uploader_in(acl);
-  return grant == nullptr ? "" : grant->grantee.canonical_id.substr(access::kUploaderHead.size());
+  return grant == nullptr ? "" : grant->grantee.canonical_id.substr(access::kUploaderPrefix.size());
 }
 
 void set_uploader(access::Acl& acl, const std::string& name) {
@@ -115,7 +115,7 @@ void set_uploader(access::Acl& acl, const std::string& name) {
   (void)revoke_roles(acl, std::string(kUser) + name);
   if (acl.grants.size() == access::kGrantsMax) return;
   acl.grants.push_back(
-      {{std::string(access::kUploaderHead) + name, std::nullopt}, Permission::kFullControl});
+      {{std::string(access::kUploaderPrefix) + name, std::nullopt}, Permission::kFullControl});
 }
 
 std::string owner_entity(const access::Acl& acl) {
@@ -181,21 +181,21 @@ Result<access::Acl> predefined_acl(std::string_view name, AclOf of, const std::s
   return invalid("Invalid predefined access control list: '" + std::string(name) + "'.");
 }
 
-void write_entry(JsonText& out, const AclEntry& entry, const AclPlace& place) {
-  const std::string bucket(place.bucket);
-  const std::string generation = std::to_string(place.generation);
+void write_entry(JsonWriter& out, const AclEntry& entry, const AclContext& context) {
+  const std::string bucket(context.bucket);
+  const std::string generation = std::to_string(context.generation);
   std::string id = bucket + "/";
-  std::string link = std::string(place.address) + "/storage/v1/b/" + bucket;
-  if (!place.object.empty()) {
-    id += std::string(place.object) + "/" + generation + "/";
-    link += "/o/" + codec::uri_encode(place.object, true) + "/acl/";
+  std::string link = std::string(context.address) + "/storage/v1/b/" + bucket;
+  if (!context.object.empty()) {
+    id += std::string(context.object) + "/" + generation + "/";
+    link += "/o/" + codec::uri_encode(context.object, true) + "/acl/";
   } else {
-    link += place.of_objects ? "/defaultObjectAcl/" : "/acl/";
+    link += context.of_objects ? "/defaultObjectAcl/" : "/acl/";
   }
-  out.open().text("kind",
-                  place.of_objects ? "storage#objectAccessControl" : "storage#bucketAccessControl");
+  out.open().text(
+      "kind", context.of_objects ? "storage#objectAccessControl" : "storage#bucketAccessControl");
   out.text("id", id + entry.entity).text("selfLink", link + entry.entity).text("bucket", bucket);
-  if (!place.object.empty()) out.text("object", place.object).text("generation", generation);
+  if (!context.object.empty()) out.text("object", context.object).text("generation", generation);
   out.text("entity", entry.entity).text("role", entry.role);
   const std::string name = entry.entity.substr(entry.entity.find('-') + 1);
   if (entry.entity.starts_with("domain-")) {
@@ -210,11 +210,11 @@ void write_entry(JsonText& out, const AclEntry& entry, const AclPlace& place) {
   out.text("etag", codec::to_base64(entry.entity + entry.role.data())).close();
 }
 
-void write_entries(JsonText& out, std::string_view name, const access::Acl& acl,
-                   const AclPlace& place) {
+void write_entries(JsonWriter& out, std::string_view name, const access::Acl& acl,
+                   const AclContext& context) {
   out.open_list(name);
-  const AclOf of = place.of_objects ? AclOf::kObject : AclOf::kBucket;
-  for (const AclEntry& entry : entries_of(acl, of)) write_entry(out, entry, place);
+  const AclOf of = context.of_objects ? AclOf::kObject : AclOf::kBucket;
+  for (const AclEntry& entry : entries_of(acl, of)) write_entry(out, entry, context);
   out.close_list();
 }
 

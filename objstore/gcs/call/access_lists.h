@@ -48,16 +48,16 @@ void set_uploader(access::Acl& acl, const std::string& name);
 [[nodiscard]] std::string_view canned_name(std::string_view predefined) noexcept;
 
 // The bucket or object that an ACL belongs to.
-struct AclPlace {
+struct AclContext {
   std::string_view address;
   std::string_view bucket;
   std::string_view object{};  // empty: the bucket's own, or that of its new objects
   uint64_t generation = 0;
   bool of_objects = false;
 };
-void write_entry(JsonText& out, const AclEntry& entry, const AclPlace& place);
+void write_entry(JsonWriter& out, const AclEntry& entry, const AclContext& context);
 // Writes the whole ACL as the JSON member `name`.
-void write_entries(JsonText& out, std::string_view name, const access::Acl& acl,
-                   const AclPlace& place);
+void write_entries(JsonWriter& out, std::string_view name, const access::Acl& acl,
+                   const AclContext& context);
 
 }  // namespace strata::gcs

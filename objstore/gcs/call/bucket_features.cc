@@ -133,9 +133,10 @@ Status apply_hierarchy(const Json& document, bool is_new, Json& own) {
 
 }  // namespace
 
-Status apply_features(const Json& document, BucketSaying saying, object::WallTime now, Json& own) {
-  const bool is_new = saying == BucketSaying::kNew;
-  const bool whole = saying == BucketSaying::kWhole;
+Status apply_features(const Json& document, BucketUpdateMode update_mode, object::WallTime now,
+                      Json& own) {
+  const bool is_new = update_mode == BucketUpdateMode::kNew;
+  const bool whole = update_mode == BucketUpdateMode::kWhole;
   if (is_new) {
     TRY_ASSIGN(const std::string location, checked_location(text_in(document, "location")));
     if (!location.empty()) own["location"] = location;

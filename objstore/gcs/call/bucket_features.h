@@ -2,7 +2,7 @@
 // autoclass, requester pays and the hierarchical namespace. They are checked, kept and shown, and
 // have no effect.
 //
-// `own`: see own_settings. Pure functions, safe from any thread. Source: JSON API reference,
+// `own`: see google_settings. Pure functions, safe from any thread. Source: JSON API reference,
 // "Buckets".
 #pragma once
 
@@ -12,8 +12,8 @@
 
 namespace strata::gcs {
 
-[[nodiscard]] Status apply_features(const Json& document, BucketSaying saying, object::WallTime now,
-                                    Json& own);
+[[nodiscard]] Status apply_features(const Json& document, BucketUpdateMode update_mode,
+                                    object::WallTime now, Json& own);
 void add_features(const Json& own, Json& out);
 
 [[nodiscard]] bool is_hierarchical(const Json& own);

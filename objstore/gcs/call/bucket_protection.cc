@@ -47,9 +47,9 @@ Status apply_soft_delete(const Json& policy, object::WallTime now, BucketSetting
   }
   if (keep == object::soft_delete_of(settings)) return {};
   TRY(object::set_soft_delete(settings, keep));
-  Json own = own_settings(settings);
+  Json own = google_settings(settings);
   own[kSoftDeleteSince] = codec::format_iso8601(now);
-  keep_own_settings(settings, own);
+  set_google_settings(settings, own);
   return {};
 }
 
@@ -86,7 +86,7 @@ Status apply_protection(const Json& document, bool whole, object::WallTime now,
 void add_protection(const BucketSettings& settings, Json& out) {
   const seconds keep = object::soft_delete_of(settings);
   out["softDeletePolicy"]["retentionDurationSeconds"] = std::to_string(keep.count());
-  const std::string since = text_in(own_settings(settings), kSoftDeleteSince);
+  const std::string since = text_in(google_settings(settings), kSoftDeleteSince);
   if (keep.count() > 0 && !since.empty()) out["softDeletePolicy"]["effectiveTime"] = since;
   const Result<object::RetentionPolicy> policy = object::retention_policy_of(settings);
   if (!policy.ok()) return;

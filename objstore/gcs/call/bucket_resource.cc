@@ -19,7 +19,7 @@
 #include "objstore/gcs/call/guard_members.h"
 #include "objstore/gcs/call/json_members.h"
 #include "objstore/gcs/call/lifecycle_rules.h"
-#include "objstore/gcs/call/stated_access.h"
+#include "objstore/gcs/call/requested_acl.h"
 #include "objstore/gcs/call/storage_class.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/object/records/lock_configuration.h"
@@ -215,11 +215,11 @@ Status apply_access(const Json& document, BucketSettings& settings) {
   return {};
 }
 
-Status apply_own(const Json& document, BucketSaying saying, object::WallTime now,
+Status apply_own(const Json& document, BucketUpdateMode update_mode, object::WallTime now,
                  BucketSettings& settings) {
-  Json own = own_settings(settings);
-  if (saying != BucketSaying::kNew) own["metageneration"] = metageneration_in(own) + 1;
-  TRY(apply_features(document, saying, now, own));
+  Json own = google_settings(settings);
+  if (update_mode != BucketUpdateMode::kNew) own["metageneration"] = metageneration_in(own) + 1;
+  TRY(apply_features(document, update_mode, now, own));
   TRY(apply_guards(document, now, own));
   if (is_hierarchical(own) && !has_uniform_access(settings)) {
     return invalid("Hierarchical namespace buckets must use uniform bucket-level access.");
@@ -229,7 +229,7 @@ Status apply_own(const Json& document, BucketSaying saying, object::WallTime now
     TRY_ASSIGN(const std::string_view stored, stored_class(storage_class));
     own["storageClass"] = google_class(stored);
   }
-  keep_own_settings(settings, own);
+  set_google_settings(settings, own);
   return {};
 }
 
@@ -264,7 +264,7 @@ void add_lists(const object::BucketInfo& bucket, std::string_view address,
                const std::string& owner_id, Json& out) {
   const auto add = [&](const char* name, const Result<access::Acl>& acl, bool of_objects) {
     if (!acl.ok()) return;
-    JsonText text;
+    JsonWriter text;
     text.open();
     write_entries(text, name, *acl, {address, bucket.name, {}, 0, of_objects});
     text.close();
@@ -287,14 +287,14 @@ Json access_json(const BucketSettings& settings) {
 
 }  // namespace
 
-Json own_settings(const BucketSettings& settings) {
+Json google_settings(const BucketSettings& settings) {
   const std::string* const kept = settings.find(BucketSetting::kGoogle);
   if (kept == nullptr) return Json::object();
   Json parsed = codec::json_or_null(*kept, codec::kOwnJson);
   return parsed.is_object() ? parsed : Json::object();
 }
 
-void keep_own_settings(BucketSettings& settings, const Json& own) {
+void set_google_settings(BucketSettings& settings, const Json& own) {
   std::optional<std::string> text;
   if (!own.empty()) text = own.dump();
   settings.set(BucketSetting::kGoogle, std::move(text));
@@ -305,21 +305,21 @@ bool has_uniform_access(const BucketSettings& settings) {
   return ownership.ok() && *ownership == access::Ownership::kBucketOwnerEnforced;
 }
 
-void count_change(BucketSettings& settings) {
-  Json own = own_settings(settings);
+void bump_metageneration(BucketSettings& settings) {
+  Json own = google_settings(settings);
   own["metageneration"] = metageneration_in(own) + 1;
-  keep_own_settings(settings, own);
+  set_google_settings(settings, own);
 }
 
 uint64_t metageneration_of(const object::BucketInfo& bucket) {
-  return metageneration_in(own_settings(*bucket.settings));
+  return metageneration_in(google_settings(*bucket.settings));
 }
 
 std::string bucket_json(const object::BucketInfo& bucket, std::string_view address,
                         const std::string& owner_id,
                         const std::function<bool(std::string_view)>& may) {
   const BucketSettings& settings = *bucket.settings;
-  const Json own = own_settings(settings);
+  const Json own = google_settings(settings);
   const std::string created = codec::format_iso8601(bucket.created);
   const std::string metageneration = std::to_string(metageneration_in(own));
   const std::string storage_class = text_in(own, "storageClass");
@@ -352,9 +352,9 @@ std::string bucket_json(const object::BucketInfo& bucket, std::string_view addre
   return out.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
-Status apply_bucket_json(const Json& document, BucketSaying saying, object::WallTime now,
+Status apply_bucket_json(const Json& document, BucketUpdateMode update_mode, object::WallTime now,
                          BucketSettings& settings) {
-  const bool whole = saying == BucketSaying::kWhole;
+  const bool whole = update_mode == BucketUpdateMode::kWhole;
   TRY(check_bucket_extras(document, settings));
   TRY(apply_versioning(document, whole, settings));
   TRY(apply_labels(document, whole, settings));
@@ -363,12 +363,12 @@ Status apply_bucket_json(const Json& document, BucketSaying saying, object::Wall
   TRY(apply_encryption(document, whole, settings));
   TRY(apply_access(document, settings));
   TRY(apply_protection(document, whole, now, settings));
-  return apply_own(document, saying, now, settings);
+  return apply_own(document, update_mode, now, settings);
 }
 
-std::vector<std::string_view> actions_of(const Json& document, BucketSaying saying) {
-  const bool is_new = saying == BucketSaying::kNew;
-  const bool whole = saying == BucketSaying::kWhole;
+std::vector<std::string_view> actions_of(const Json& document, BucketUpdateMode update_mode) {
+  const bool is_new = update_mode == BucketUpdateMode::kNew;
+  const bool whole = update_mode == BucketUpdateMode::kWhole;
   std::vector<std::string_view> actions = {is_new ? "s3:CreateBucket" : "s3:PutBucketTagging"};
   if (document.contains("ipFilter")) actions.emplace_back("s3:PutBucketPolicy");
   for (const MemberActions& row : kMemberActions) {

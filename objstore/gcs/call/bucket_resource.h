@@ -27,19 +27,20 @@ namespace strata::gcs {
 // Applies a bucket resource to the settings; kWhole removes omitted members. Increments the
 // metageneration unless the bucket is new. Errors: `invalid`, and notImplemented for unsupported
 // features.
-enum class BucketSaying { kNew, kPatch, kWhole };
-[[nodiscard]] Status apply_bucket_json(const Json& document, BucketSaying saying,
+enum class BucketUpdateMode { kNew, kPatch, kWhole };
+[[nodiscard]] Status apply_bucket_json(const Json& document, BucketUpdateMode update_mode,
                                        object::WallTime now, object::BucketSettings& settings);
 
 // The bucket's Google-only settings, as one JSON object.
-[[nodiscard]] Json own_settings(const object::BucketSettings& settings);
-void keep_own_settings(object::BucketSettings& settings, const Json& own);
+[[nodiscard]] Json google_settings(const object::BucketSettings& settings);
+void set_google_settings(object::BucketSettings& settings, const Json& own);
 [[nodiscard]] bool has_uniform_access(const object::BucketSettings& settings);
 // For changes that do not go through apply_bucket_json().
-void count_change(object::BucketSettings& settings);
+void bump_metageneration(object::BucketSettings& settings);
 
 // The S3 actions that a caller needs to apply the document. With kWhole, an omitted member counts
 // as a removal.
-[[nodiscard]] std::vector<std::string_view> actions_of(const Json& document, BucketSaying saying);
+[[nodiscard]] std::vector<std::string_view> actions_of(const Json& document,
+                                                       BucketUpdateMode update_mode);
 
 }  // namespace strata::gcs

@@ -12,8 +12,8 @@ Call Call::at(const wire::Bucket& other, const std::string& key) const {
       other.settings(), nullptr,         nullptr, nullptr,    cause};
 }
 
-Answer json_answer(std::string document, int status) {
-  return front::text_answer(status, kJsonType, std::move(document));
+Response json_response(std::string document, int status) {
+  return front::text_response(status, kJsonType, std::move(document));
 }
 
 async::Task<Result<object::BucketInfo>> edited_bucket(const Call& call, object::BucketEdit edit) {

@@ -12,12 +12,12 @@
 #include "common/base/memory_account.h"
 #include "common/base/random.h"
 #include "common/base/result.h"
-#include "common/front/answer.h"
+#include "common/front/fault_injector.h"
 #include "common/front/parameters.h"
-#include "common/front/rules.h"
+#include "common/front/response.h"
 #include "common/http/message.h"
 #include "common/http/site.h"
-#include "objstore/gcs/call/known_crcs.h"
+#include "objstore/gcs/call/crc_cache.h"
 #include "objstore/gcs/call/operation.h"
 #include "objstore/gcs/call/upload_sessions.h"
 #include "objstore/gcs/request/authenticator.h"
@@ -25,16 +25,16 @@
 
 namespace strata::gcs {
 
-using front::Answer;
-using front::AnswerTask;
-using front::empty_answer;
+using front::empty_response;
+using front::Response;
+using front::ResponseTask;
 using http::address_of_request;
 
 // The dependencies of the operations.
 struct Service : wire::Service {
   RandomSource* secrets = nullptr;  // fit for access keys; null: none are made
   UploadSessions sessions;
-  std::shared_ptr<KnownCrcs> crcs = std::make_shared<KnownCrcs>();
+  std::shared_ptr<CrcCache> crcs = std::make_shared<CrcCache>();
 };
 
 struct Call {
@@ -56,7 +56,7 @@ struct Call {
   const rules::BucketRules& rules;
   const rules::ParsedSettings& settings;
   const forms::FormFields* form = nullptr;  // of an upload by form, whose file is the body
-  front::Treatment* treatment = nullptr;    // injected faults; null: none
+  front::FaultPlan* fault_plan = nullptr;   // injected faults; null: none
   std::string* resource = nullptr;  // of its record, for an upload that has its name in the body
   const object::CauseSource* cause = nullptr;  // of the events that it makes
 
@@ -66,7 +66,7 @@ struct Call {
 
 inline constexpr std::string_view kJsonType = "application/json; charset=UTF-8";
 
-[[nodiscard]] Answer json_answer(std::string document, int status = 200);
+[[nodiscard]] Response json_response(std::string document, int status = 200);
 
 // Edits the call's bucket and returns the result, unaffected by later requests.
 [[nodiscard]] async::Task<Result<object::BucketInfo>> edited_bucket(const Call& call,

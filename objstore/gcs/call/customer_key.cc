@@ -10,13 +10,13 @@
 
 namespace strata::gcs {
 
-Result<std::optional<encryption::CustomerKey>> customer_key(const http::Fields& fields,
+Result<std::optional<encryption::CustomerKey>> customer_key(const http::Headers& headers,
                                                             KeyOf which) {
   const std::string head =
       which == KeyOf::kObject ? "x-goog-encryption-" : "x-goog-copy-source-encryption-";
-  const std::string* const algorithm = fields.find(head + "algorithm");
-  const std::string* const key = fields.find(head + "key");
-  const std::string* const hash = fields.find(head + "key-sha256");
+  const std::string* const algorithm = headers.find(head + "algorithm");
+  const std::string* const key = headers.find(head + "key");
+  const std::string* const hash = headers.find(head + "key-sha256");
   if (algorithm == nullptr && key == nullptr && hash == nullptr) {
     return std::optional<encryption::CustomerKey>();
   }

@@ -15,7 +15,7 @@ namespace strata::gcs {
 enum class KeyOf { kObject, kCopySource };
 // nullopt: no key was sent. `invalid` if it is incomplete or its hash does not match.
 [[nodiscard]] Result<std::optional<encryption::CustomerKey>> customer_key(
-    const http::Fields& fields, KeyOf which = KeyOf::kObject);
+    const http::Headers& headers, KeyOf which = KeyOf::kObject);
 
 // Builds a customer key from a secret, including the MD5 that S3 responses report.
 [[nodiscard]] encryption::CustomerKey customer_key_of(const crypto::Secret& secret);

@@ -8,7 +8,7 @@
 #include "common/codec/http_date.h"
 #include "objstore/gcs/call/json_members.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/rules/bucket_guards.h"
+#include "objstore/rules/bucket_restrictions.h"
 
 namespace strata::gcs {
 

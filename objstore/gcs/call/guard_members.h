@@ -1,7 +1,7 @@
 // Parses and renders a bucket's ipFilter and encryption enforcement. Both are enforced on every
-// API: see objstore/rules/bucket_guards.h.
+// API: see objstore/rules/bucket_restrictions.h.
 //
-// `own`: see own_settings. Pure functions, safe from any thread. Source: JSON API reference,
+// `own`: see google_settings. Pure functions, safe from any thread. Source: JSON API reference,
 // "Buckets".
 #pragma once
 

@@ -169,7 +169,7 @@ Status add_rule(const Json& item, size_t number, KeptRules& kept) {
 }
 
 // Where a rule stood in its list; S3's own come first.
-size_t place_of_rule(std::string_view id) {
+size_t position_of_rule(std::string_view id) {
   if (!id.starts_with(kIdHead)) return 0;
   id.remove_prefix(kIdHead.size());
   return static_cast<size_t>(parse_u64(id.substr(0, id.find('.'))).value_or(0));
@@ -245,14 +245,14 @@ void add_s3_rules(const settings::LifecycleConfiguration& configuration, PlacedR
         !rule.filter.tags.empty() || rule.filter.size_above_bytes || rule.filter.size_below_bytes;
     if (!rule.enabled || filtered) continue;
     const std::string prefix(rule.prefix());
-    const size_t place = place_of_rule(rule.id);
-    if (place > 0 && !out.empty() && out.back().first == place) {
+    const size_t position = position_of_rule(rule.id);
+    if (position > 0 && !out.empty() && out.back().first == position) {
       out.back().second["condition"]["matchesPrefix"].push_back(prefix);
       continue;
     }
     for (Json& item : rules_of_s3_rule(rule)) {
       if (!prefix.empty()) item["condition"]["matchesPrefix"] = Json::array({prefix});
-      out.emplace_back(place, std::move(item));
+      out.emplace_back(position, std::move(item));
     }
   }
 }
@@ -300,7 +300,7 @@ Json json_of_lifecycle(const object::BucketSettings& settings) {
     if (parsed.ok()) {
       for (const ConditionRule& rule : parsed->rules) {
         if (rule.id.ends_with(kSecondHalf)) continue;
-        rules.emplace_back(place_of_rule(rule.id), json_of_conditions(rule));
+        rules.emplace_back(position_of_rule(rule.id), json_of_conditions(rule));
       }
     }
   }
@@ -308,7 +308,7 @@ Json json_of_lifecycle(const object::BucketSettings& settings) {
   std::stable_sort(rules.begin(), rules.end(),
                    [](const auto& one, const auto& other) { return one.first < other.first; });
   Json list = Json::array();
-  for (auto& [place, rule] : rules) list.push_back(std::move(rule));
+  for (auto& [position, rule] : rules) list.push_back(std::move(rule));
   return {{"rule", std::move(list)}};
 }
 

@@ -14,14 +14,14 @@ constexpr size_t kFoldersBytesMax = 64 * kKiB;
 }  // namespace
 
 std::vector<ManagedFolder> managed_folders_of(const object::BucketSettings& settings) {
-  const Json kept = own_settings(settings).value(kFoldersMember, Json::object());
+  const Json kept = google_settings(settings).value(kFoldersMember, Json::object());
   std::vector<ManagedFolder> folders;
   for (const auto& item : kept.items()) folders.push_back({item.key(), text_in(kept, item.key())});
   return folders;
 }
 
 Status add_managed_folder(object::BucketSettings& settings, const ManagedFolder& folder) {
-  Json own = own_settings(settings);
+  Json own = google_settings(settings);
   Json& kept = own[kFoldersMember];
   if (kept.contains(folder.name)) {
     return Error(Code::kAlreadyExists, "The specified managed folder already exists.");
@@ -30,14 +30,14 @@ Status add_managed_folder(object::BucketSettings& settings, const ManagedFolder&
   if (kept.dump().size() > kFoldersBytesMax) {
     return invalid("The managed folders of a bucket take at most 64 KiB on this server.");
   }
-  keep_own_settings(settings, own);
+  set_google_settings(settings, own);
   return {};
 }
 
 bool remove_managed_folder(object::BucketSettings& settings, const std::string& name) {
-  Json own = own_settings(settings);
+  Json own = google_settings(settings);
   if (!own.contains(kFoldersMember) || own[kFoldersMember].erase(name) == 0) return false;
-  keep_own_settings(settings, own);
+  set_google_settings(settings, own);
   return true;
 }
 

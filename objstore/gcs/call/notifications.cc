@@ -141,11 +141,11 @@ events::Payload message_of(const object::Event& event, const Subscription& subsc
   events::Payload message{.attributes = {attributes.begin(), attributes.end()}};
   if (format == "NONE") return message;
   // A change by another API came to another port, where these links would lead nowhere.
-  ObjectPlace place{event.cause.api == "gcs" ? event.cause.host : "https://storage.googleapis.com",
-                    event.bucket};
-  place.keyed = false;
-  if (event.kind == EventKind::kArchived) place.deleted = event.time;
-  message.body = object_json(event.object, place);
+  ObjectJsonContext context{
+      event.cause.api == "gcs" ? event.cause.host : "https://storage.googleapis.com", event.bucket};
+  context.keyed = false;
+  if (event.kind == EventKind::kArchived) context.deleted = event.time;
+  message.body = object_json(event.object, context);
   return message;
 }
 
@@ -198,7 +198,7 @@ Status add_notification(std::vector<Subscription>& present, Subscription added) 
 
 std::string notification_json(const Subscription& subscription, std::string_view address,
                               std::string_view bucket) {
-  JsonText out;
+  JsonWriter out;
   out.open().text("kind", "storage#notification");
   out.text("selfLink", fmt::format("{}/storage/v1/b/{}/notificationConfigs/{}", address, bucket,
                                    subscription.id));
@@ -221,7 +221,7 @@ std::string notification_json(const Subscription& subscription, std::string_view
   return std::move(out).take();
 }
 
-void write_message(JsonText& out, const events::Payload& message) {
+void write_message(JsonWriter& out, const events::Payload& message) {
   out.open("attributes");
   for (const auto& [name, value] : message.attributes) out.text(name, value);
   out.close().text_if_any("data", codec::to_base64(message.body));
@@ -236,7 +236,7 @@ events::Payload notification_payload(const object::Event& event, const Subscript
   const std::string time = codec::format_iso8601(event.time);
   std::string name = extra_of(subscription, kTopicExtra);
   RE2::Replace(&name, "/topics/", "/subscriptions/");
-  JsonText out;
+  JsonWriter out;
   write_message(out.open().open("message"), message);
   out.text("messageId", id).text("message_id", id);
   out.text("publishTime", time).text("publish_time", time).close();

@@ -31,6 +31,6 @@ inline constexpr std::string_view kPubsubScheme = "pubsub";  // "pubsub:projects
 [[nodiscard]] events::Payload notification_payload(const object::Event& event,
                                                    const object::Subscription& subscription);
 // Writes the members `attributes` and `data` of a Pub/Sub message.
-void write_message(JsonText& out, const events::Payload& message);
+void write_message(JsonWriter& out, const events::Payload& message);
 
 }  // namespace strata::gcs

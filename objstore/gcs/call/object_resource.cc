@@ -71,14 +71,15 @@ Result<std::optional<std::string>> text_member(const Json& document, std::string
   return std::optional<std::string>(std::move(text));
 }
 
-Status apply_metadata(const Json& document, Saying saying, object::Attributes& attributes) {
+Status apply_metadata(const Json& document, UpdateMode update_mode,
+                      object::Attributes& attributes) {
   auto& metadata = attributes.user_metadata;
   const auto found = document.find("metadata");
   if (found == document.end()) {
-    if (saying == Saying::kWhole) metadata.clear();
+    if (update_mode == UpdateMode::kWhole) metadata.clear();
     return {};
   }
-  if (saying == Saying::kWhole || found->is_null()) metadata.clear();
+  if (update_mode == UpdateMode::kWhole || found->is_null()) metadata.clear();
   if (found->is_null()) return {};
   if (!found->is_object()) return invalid("Invalid value for metadata.");
   for (const auto& [name, value] : found->items()) {
@@ -93,10 +94,10 @@ Status apply_metadata(const Json& document, Saying saying, object::Attributes& a
   return {};
 }
 
-Status apply_retention(const Json& document, Saying saying, object::Extras& extras) {
+Status apply_retention(const Json& document, UpdateMode update_mode, object::Extras& extras) {
   const auto found = document.find("retention");
   if (found == document.end()) {
-    if (saying == Saying::kWhole) extras.retention.reset();
+    if (update_mode == UpdateMode::kWhole) extras.retention.reset();
     return {};
   }
   if (!found->is_null() && !found->is_object()) return invalid("Invalid value for retention.");
@@ -107,7 +108,7 @@ Status apply_retention(const Json& document, Saying saying, object::Extras& extr
   std::string mode = text_in(*found, "mode");
   std::optional<object::WallTime> time =
       codec::parse_iso8601(upper_case(text_in(*found, "retainUntilTime")));
-  if (extras.retention && saying == Saying::kPatch) {
+  if (extras.retention && update_mode == UpdateMode::kPatch) {
     const bool locked = extras.retention->mode == object::RetentionMode::kCompliance;
     if (!found->contains("mode")) mode = locked ? "Locked" : "Unlocked";
     if (!found->contains("retainUntilTime")) time = extras.retention->until;
@@ -181,7 +182,7 @@ Status apply_custom_time(const Json& document, object::Extras& extras) {
   return {};
 }
 
-void write_encryption(JsonText& out, const object::Extras& extras) {
+void write_encryption(JsonWriter& out, const object::Extras& extras) {
   if (extras.encryption.empty()) return;
   if (const std::optional<std::string> hash = customer_hash_of(extras.encryption)) {
     out.open("customerEncryption").text("encryptionAlgorithm", "AES256");
@@ -194,13 +195,14 @@ void write_encryption(JsonText& out, const object::Extras& extras) {
   out.text_if_any("kmsKeyName", key);
 }
 
-void write_protection(JsonText& out, const object::ObjectInfo& info, const ObjectPlace& place) {
+void write_protection(JsonWriter& out, const object::ObjectInfo& info,
+                      const ObjectJsonContext& context) {
   const object::Extras& extras = info.extras;
   if (extras.legal_hold) out.boolean("temporaryHold", *extras.legal_hold);
   if (extras.event_hold) out.boolean("eventBasedHold", extras.event_hold->on);
   if (extras.custom_time) out.text("customTime", custom_time_text(extras));
   std::optional<object::WallTime> kept =
-      object::policy_keeps_until(place.retention, extras, info.modified);
+      object::policy_keeps_until(context.retention, extras, info.modified);
   if (extras.retention && (!kept || *kept < extras.retention->until)) {
     kept = extras.retention->until;
   }
@@ -216,15 +218,17 @@ void write_protection(JsonText& out, const object::ObjectInfo& info, const Objec
   out.text("retainUntilTime", until).close();
 }
 
-void write_access(JsonText& out, const object::ObjectInfo& info, const ObjectPlace& place) {
-  if (!place.full) return;
+void write_access(JsonWriter& out, const object::ObjectInfo& info,
+                  const ObjectJsonContext& context) {
+  if (!context.full) return;
   access::Acl acl = access::private_acl("owner");
   if (!info.extras.acl.empty()) {
     Result<access::Acl> kept = access::decode_acl(info.extras.acl);
     if (!kept.ok()) return;
     acl = std::move(*kept);
   }
-  write_entries(out, "acl", acl, {place.address, place.bucket, info.key, info.generation, true});
+  write_entries(out, "acl", acl,
+                {context.address, context.bucket, info.key, info.generation, true});
   out.open("owner").text("entity", owner_entity(acl)).close();
 }
 
@@ -239,26 +243,26 @@ std::string md5_of(const object::ObjectInfo& info) {
   return codec::to_base64(wire::content_md5(info));
 }
 
-std::string object_json(const object::ObjectInfo& info, const ObjectPlace& place) {
+std::string object_json(const object::ObjectInfo& info, const ObjectJsonContext& context) {
   const std::string name = codec::uri_encode(info.key, true);
   const std::string generation = std::to_string(info.generation);
   std::string path = "/storage/v1/b/";
-  path.append(place.bucket).append("/o/").append(name);
+  path.append(context.bucket).append("/o/").append(name);
   const std::string created = codec::format_iso8601(info.modified);
   const object::Attributes& attributes = info.attributes;
-  JsonText out;
+  JsonWriter out;
   out.reserve(1024 + info.key.size() * 4);
   out.open().text("kind", "storage#object");
-  out.text("id", place.bucket + "/" + info.key + "/" + generation);
-  out.text("selfLink", place.address + path);
+  out.text("id", context.bucket + "/" + info.key + "/" + generation);
+  out.text("selfLink", context.address + path);
   out.text("mediaLink",
-           place.address + "/download" + path + "?generation=" + generation + "&alt=media");
-  out.text("name", info.key).text("bucket", place.bucket).text("generation", generation);
+           context.address + "/download" + path + "?generation=" + generation + "&alt=media");
+  out.text("name", info.key).text("bucket", context.bucket).text("generation", generation);
   out.long_number("metageneration", info.metageneration);
   for (const TextMember& text : kTexts) out.text_if_any(text.name, attributes.*text.member);
   out.text("storageClass", google_class(attributes.storage_class));
   out.long_number("size", info.size_bytes);
-  if (place.keyed || !customer_hash_of(info.extras.encryption)) {
+  if (context.keyed || !customer_hash_of(info.extras.encryption)) {
     out.text_if_any("md5Hash", md5_of(info)).text_if_any("crc32c", crc32c_of(info));
   }
   out.text("etag", etag_of(info));
@@ -267,25 +271,25 @@ std::string object_json(const object::ObjectInfo& info, const ObjectPlace& place
   }
   out.text("timeCreated", created).text("updated", created);
   out.text("timeStorageClassUpdated", created).text("timeFinalized", created);
-  if (place.deleted) out.text("timeDeleted", codec::format_iso8601(*place.deleted));
+  if (context.deleted) out.text("timeDeleted", codec::format_iso8601(*context.deleted));
   if (!attributes.user_metadata.empty()) {
     out.open("metadata");
     for (const auto& [key, value] : attributes.user_metadata) out.text(key, value);
     out.close();
   }
-  write_protection(out, info, place);
-  write_access(out, info, place);
+  write_protection(out, info, context);
+  write_access(out, info, context);
   write_encryption(out, info.extras);
   out.close();
   return std::move(out).take();
 }
 
-Status apply_object_json(const Json& document, Saying saying, object::Attributes& attributes,
-                         object::Extras& extras) {
+Status apply_object_json(const Json& document, UpdateMode update_mode,
+                         object::Attributes& attributes, object::Extras& extras) {
   TRY(check_unsupported(document));
   for (const TextMember& text : kTexts) {
     TRY_ASSIGN(std::optional<std::string> value, text_member(document, text.name));
-    if (!value && saying == Saying::kWhole) value.emplace();
+    if (!value && update_mode == UpdateMode::kWhole) value.emplace();
     if (value) attributes.*text.member = std::move(*value);
   }
   TRY_ASSIGN(const std::optional<std::string> storage_class, text_member(document, "storageClass"));
@@ -293,13 +297,13 @@ Status apply_object_json(const Json& document, Saying saying, object::Attributes
     TRY_ASSIGN(const std::string_view stored, stored_class(*storage_class));
     object::set_online_class(stored, attributes, extras);
   }
-  TRY(apply_metadata(document, saying, attributes));
+  TRY(apply_metadata(document, update_mode, attributes));
   TRY_ASSIGN(const std::optional<bool> hold, flag_in(document, "temporaryHold"));
   // Where none was ever set, "off" is nothing to remember.
   if (hold && (*hold || extras.legal_hold)) extras.legal_hold = hold;
   TRY(apply_event_hold(document, extras));
   TRY(apply_custom_time(document, extras));
-  return apply_retention(document, saying, extras);
+  return apply_retention(document, update_mode, extras);
 }
 
 bool describes_object(const Json& document) {
@@ -327,13 +331,13 @@ Result<std::string> checksum_from_text(std::string_view text, size_t bytes, std:
   return *std::move(raw);
 }
 
-Result<std::string> stated_crc32c(const Json& document) {
+Result<std::string> expected_crc32c(const Json& document) {
   TRY_ASSIGN(const std::optional<std::string> text, text_member(document, "crc32c"));
   if (!text || text->empty()) return std::string();
   return checksum_from_text(*text, kCrc32cBytes, "crc32c");
 }
 
-Result<std::string> stated_md5(const Json& document) {
+Result<std::string> expected_md5(const Json& document) {
   TRY_ASSIGN(const std::optional<std::string> text, text_member(document, "md5Hash"));
   if (!text || text->empty()) return std::string();
   return checksum_from_text(*text, kMd5Bytes, "md5Hash");

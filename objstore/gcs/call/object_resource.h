@@ -14,8 +14,8 @@
 
 namespace strata::gcs {
 
-// See object_context_of() in objstore/gcs/call/object_answer.h.
-struct ObjectPlace {
+// See object_context_of() in objstore/gcs/call/object_response.h.
+struct ObjectJsonContext {
   std::string address;  // of this server, see address_of_request
   std::string bucket;
   object::RetentionPolicy retention{};        // the bucket's
@@ -24,7 +24,8 @@ struct ObjectPlace {
   bool keyed = true;  // false: omit the checksums of an object with a customer key
 };
 
-[[nodiscard]] std::string object_json(const object::ObjectInfo& info, const ObjectPlace& place);
+[[nodiscard]] std::string object_json(const object::ObjectInfo& info,
+                                      const ObjectJsonContext& context);
 
 // Google's checksums of the whole object, in base64; empty where it has none.
 [[nodiscard]] std::string crc32c_of(const object::ObjectInfo& info);
@@ -32,8 +33,8 @@ struct ObjectPlace {
 
 // Applies an object resource. kPatch: omitted members stay, `null` removes. kWhole: omitted members
 // are removed. Read-only members are ignored, as on Google; unsupported features are an error.
-enum class Saying { kPatch, kWhole };
-[[nodiscard]] Status apply_object_json(const Json& document, Saying saying,
+enum class UpdateMode { kPatch, kWhole };
+[[nodiscard]] Status apply_object_json(const Json& document, UpdateMode update_mode,
                                        object::Attributes& attributes, object::Extras& extras);
 
 // Whether the body of a copy request sets more than the destination's identity.
@@ -44,8 +45,8 @@ enum class Saying { kPatch, kWhole };
 [[nodiscard]] std::string kms_key_in(const object::Extras& extras);
 
 // The raw checksum in the document; empty if absent, `invalid` if malformed.
-[[nodiscard]] Result<std::string> stated_crc32c(const Json& document);
-[[nodiscard]] Result<std::string> stated_md5(const Json& document);
+[[nodiscard]] Result<std::string> expected_crc32c(const Json& document);
+[[nodiscard]] Result<std::string> expected_md5(const Json& document);
 // From base64; `bytes` long. invalid otherwise.
 [[nodiscard]] Result<std::string> checksum_from_text(std::string_view text, size_t bytes,
                                                      std::string_view what);

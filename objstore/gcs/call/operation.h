@@ -10,21 +10,21 @@
 #include "objstore/gcs/request/target.h"
 
 namespace strata::front {
-struct Answer;
+struct Response;
 }  // namespace strata::front
 
 namespace strata::gcs {
 
 struct Call;
 // See call.h.
-using OperationHandler = async::Task<Result<front::Answer>> (*)(const Call& call);
+using OperationHandler = async::Task<Result<front::Response>> (*)(const Call& call);
 
 enum class Trait : uint8_t {
   kNone = 0,
-  kBySession = 1,    // the upload session in the URL authorizes it
-  kAsksItself = 2,   // the permissions it needs depend on more than the URL
-  kMakesBucket = 3,  // its bucket does not exist yet; authorizes itself
-  kForm = 4,         // name, headers and signature are form fields; authorizes itself
+  kBySession = 1,         // the upload session in the URL authorizes it
+  kAuthorizesItself = 2,  // the permissions it needs depend on more than the URL
+  kCreatesBucket = 3,     // its bucket does not exist yet; authorizes itself
+  kForm = 4,              // name, headers and signature are form fields; authorizes itself
 };
 
 struct OperationInfo {

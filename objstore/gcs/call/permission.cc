@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "common/codec/text.h"
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 #include "common/io/movable_clock.h"
 #include "objstore/gcs/call/access_lists.h"
 #include "objstore/gcs/call/preconditions.h"
@@ -15,7 +15,7 @@ namespace strata::gcs {
 
 namespace {
 
-void add_proof_terms(const Call& call, wire::Terms& terms) {
+void add_proof_terms(const Call& call, wire::ConditionValues& terms) {
   const Identity& identity = call.identity;
   if (identity.caller.is_anonymous()) return;
   terms.values.set("signatureversion", identity.version_2 ? "AWS" : "AWS4-HMAC-SHA256");
@@ -30,10 +30,10 @@ void add_proof_terms(const Call& call, wire::Terms& terms) {
 }
 
 // Only what the operation applies: a parameter that it ignores must not satisfy a policy.
-wire::Terms terms_of(const Call& call) {
-  const http::Fields& fields = call.head.fields;
+wire::ConditionValues terms_of(const Call& call) {
+  const http::Headers& headers = call.head.headers;
   const std::string_view name = call.operation.name;
-  wire::Terms terms;
+  wire::ConditionValues terms;
   if (name.ends_with(".list") || name.starts_with("GET Bucket")) {
     const bool xml = call.operation.surface == Surface::kXml;
     terms.add("prefix", call.query.find("prefix"));
@@ -49,9 +49,9 @@ wire::Terms terms_of(const Call& call) {
     terms.values.set(generation == 0 ? "if-none-match" : "if-match",
                      generation == 0 ? "*" : std::to_string(generation));
   }
-  for (const char* key : {"if-match", "if-none-match"}) terms.add(key, fields.find(key));
+  for (const char* key : {"if-match", "if-none-match"}) terms.add(key, headers.find(key));
   terms.add("x-amz-server-side-encryption-customer-algorithm",
-            fields.find("x-goog-encryption-algorithm"));
+            headers.find("x-goog-encryption-algorithm"));
   add_kms_terms(kms_key_of(call, {}), terms);
   const bool piece = name == "Initiate a multipart upload" || name == "Upload a part";
   terms.values.set("objectcreationoperation",
@@ -72,27 +72,29 @@ Error refused(const access::Caller& caller, std::string_view action) {
           caller.principal->arn + " does not have permission for " + what};
 }
 
-wire::Asker asker_of(const Call& call) {
-  wire::Asker asker{call.service, call.caller, front::facts_of(call.head),
-                    [&call] { return terms_of(call); }};
-  asker.denied = [](const access::Caller& caller, const rules::BucketRules& /*rules*/,
-                    std::string_view action) { return refused(caller, action); };
-  asker.denied_event = "gcs.denied";
-  return asker;
+wire::Requester requester_of(const Call& call) {
+  wire::Requester requester{call.service, call.caller, front::request_info_of(call.head),
+                            [&call] { return terms_of(call); }};
+  requester.denied = [](const access::Caller& caller, const rules::BucketRules& /*rules*/,
+                        std::string_view action) { return refused(caller, action); };
+  requester.denied_event = "gcs.denied";
+  return requester;
 }
 
 async::Task<Status> require(const Call& call, std::string_view action, const std::string& key,
-                            std::optional<uint64_t> generation, const wire::Terms* stated) {
-  const wire::Asker asker = asker_of(call);
-  if (wire::owns(asker, call.rules)) co_return Status();
-  wire::Question question{call.rules, action, key, {}, stated};
-  if (!generation) co_return co_await wire::require(asker, question);
+                            std::optional<uint64_t> generation,
+                            const wire::ConditionValues* stated) {
+  const wire::Requester requester = requester_of(call);
+  if (wire::owns(requester, call.rules)) co_return Status();
+  wire::AccessQuery question{call.rules, action, key, {}, stated};
+  if (!generation) co_return co_await wire::require(requester, question);
   object::ObjectStore& store = call.service.store;
   object::VersionName name{call.bucket_name, key, {}};
   Result<object::ObjectInfo> info = co_await store.describe(std::move(name));
   if (!info.ok() || info->delete_marker || info->generation != *generation) {
     info = co_await store.find_generation(call.bucket_name, key, *generation);
-  } else if (action != "s3:DeleteObject" && wire::require_of(asker, question, &info->extras).ok()) {
+  } else if (action != "s3:DeleteObject" &&
+             wire::require_of(requester, question, &info->extras).ok()) {
     co_return Status();
   }
   if (!info.ok() && info.error().code == Code::kNotFound) {
@@ -101,15 +103,15 @@ async::Task<Status> require(const Call& call, std::string_view action, const std
   }
   if (!info.ok() && info.error().code != Code::kNotFound) co_return std::move(info).error();
   question.version = info.ok() ? info->version_id : std::to_string(*generation);
-  co_return wire::require_of(asker, question, info.ok() ? &info->extras : nullptr);
+  co_return wire::require_of(requester, question, info.ok() ? &info->extras : nullptr);
 }
 
 Status require_of_bucket(const Call& call, std::string_view action, std::string_view predefined,
                          std::string_view new_bucket) {
-  wire::Terms stated;
+  wire::ConditionValues stated;
   if (!predefined.empty()) stated.values.set("x-amz-acl", std::string(canned_name(predefined)));
   if (!new_bucket.empty()) stated.add("locationconstraint", &call.service.region);
-  return wire::require_of(asker_of(call), {call.rules, action, {}, {}, &stated, new_bucket},
+  return wire::require_of(requester_of(call), {call.rules, action, {}, {}, &stated, new_bucket},
                           nullptr);
 }
 

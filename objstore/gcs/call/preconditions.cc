@@ -35,7 +35,7 @@ std::string_view after_head(std::string_view name, std::string_view head) {
 }
 
 Result<object::Conditions> number_conditions(const Call& call, std::string_view parameter_head,
-                                             std::string_view field_head) {
+                                             std::string_view header_prefix) {
   object::Conditions conditions;
   const auto read = [&](const auto& pairs, std::string_view head, auto name_in_row) -> Status {
     for (const auto& [name, value] : pairs) {
@@ -52,15 +52,15 @@ Result<object::Conditions> number_conditions(const Call& call, std::string_view 
     return {};
   };
   TRY(read(call.query.all(), parameter_head, &NumberCondition::parameter));
-  TRY(read(call.head.fields.all(), field_head, &NumberCondition::field));
+  TRY(read(call.head.headers.all(), header_prefix, &NumberCondition::field));
   return conditions;
 }
 
 // head: what the names have before "if-".
-Status add_http_conditions(const http::Fields& fields, std::string_view head,
+Status add_http_conditions(const http::Headers& headers, std::string_view head,
                            object::Conditions& conditions) {
   constexpr size_t kTagsBytesMax = 4096;
-  for (const auto& [name, value] : fields.all()) {
+  for (const auto& [name, value] : headers.all()) {
     const std::string_view rest = after_head(name, head);
     if (!rest.starts_with("if-")) continue;
     if (value.size() > kTagsBytesMax)
@@ -82,23 +82,23 @@ Result<object::Conditions> generation_conditions(const Call& call) {
 
 Result<object::Conditions> xml_conditions(const Call& call) {
   TRY_ASSIGN(object::Conditions conditions, generation_conditions(call));
-  TRY(add_http_conditions(call.head.fields, "", conditions));
+  TRY(add_http_conditions(call.head.headers, "", conditions));
   return conditions;
 }
 
 Result<object::Conditions> source_conditions(const Call& call) {
   TRY_ASSIGN(object::Conditions conditions,
              number_conditions(call, "ifSource", "x-goog-copy-source-if-"));
-  TRY(add_http_conditions(call.head.fields, "x-goog-copy-source-", conditions));
+  TRY(add_http_conditions(call.head.headers, "x-goog-copy-source-", conditions));
   return conditions;
 }
 
-void add_date_conditions(const http::Fields& fields, object::Conditions& conditions) {
-  if (fields.find("if-none-match") == nullptr) {
-    conditions.if_modified_since = codec::parse_http_date(fields.get("if-modified-since"));
+void add_date_conditions(const http::Headers& headers, object::Conditions& conditions) {
+  if (headers.find("if-none-match") == nullptr) {
+    conditions.if_modified_since = codec::parse_http_date(headers.get("if-modified-since"));
   }
-  if (fields.find("if-match") == nullptr) {
-    conditions.if_unmodified_since = codec::parse_http_date(fields.get("if-unmodified-since"));
+  if (headers.find("if-match") == nullptr) {
+    conditions.if_unmodified_since = codec::parse_http_date(headers.get("if-unmodified-since"));
   }
 }
 
@@ -119,9 +119,9 @@ std::string etag_of(const object::ObjectInfo& info) {
                           std::to_string(info.metageneration));
 }
 
-Status check_etags(const http::Fields& fields, const std::string& etag) {
-  const std::string* const match = fields.find("if-match");
-  const std::string* const none = fields.find("if-none-match");
+Status check_etags(const http::Headers& headers, const std::string& etag) {
+  const std::string* const match = headers.find("if-match");
+  const std::string* const none = headers.find("if-none-match");
 
   if (match != nullptr && !object::etag_list_matches(*match, etag, false)) {
     return Error(Code::kPreconditionFailed, "If-Match does not hold");

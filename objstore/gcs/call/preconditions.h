@@ -21,7 +21,7 @@ namespace strata::gcs {
 // For a copy source: the ifSourceGenerationMatch-style parameters and x-goog-copy-source-if-*.
 [[nodiscard]] Result<object::Conditions> source_conditions(const Call& call);
 // If-Modified-Since and If-Unmodified-Since, unless an entity tag comes in their place.
-void add_date_conditions(const http::Fields& fields, object::Conditions& conditions);
+void add_date_conditions(const http::Headers& headers, object::Conditions& conditions);
 
 // Whether "generation" names a version: some clients send 0 for the current one.
 [[nodiscard]] bool names_generation(const front::Parameters& query) noexcept;
@@ -33,6 +33,6 @@ void add_date_conditions(const http::Fields& fields, object::Conditions& conditi
 [[nodiscard]] std::string etag_of(const object::ObjectInfo& info);
 
 // If-Match and If-None-Match against what was read: kPreconditionFailed, kNotModified.
-[[nodiscard]] Status check_etags(const http::Fields& fields, const std::string& etag);
+[[nodiscard]] Status check_etags(const http::Headers& headers, const std::string& etag);
 
 }  // namespace strata::gcs

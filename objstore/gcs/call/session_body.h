@@ -19,9 +19,9 @@ class SessionBody final : public async::ByteSource {
   // The object offset of the next byte to be returned.
   [[nodiscard]] uint64_t position() const noexcept { return position_; }
   // Skips bytes that are already stored. `offset` must be at least position().
-  void skip_to(uint64_t place) noexcept {
-    skip_ += place - position_;
-    position_ = place;
+  void skip_to(uint64_t offset) noexcept {
+    skip_ += offset - position_;
+    position_ = offset;
   }
 
   // Whether data remains for another part. Returns body errors other than a broken connection.

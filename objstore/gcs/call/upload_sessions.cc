@@ -77,7 +77,7 @@ std::string UploadSessions::seal(const UploadSession& session, std::string_view 
       .substr(0, kSealBytes);
 }
 
-std::string UploadSessions::hide_key(const UploadSession& session) const {
+std::string UploadSessions::wrap_key(const UploadSession& session) const {
   if (!session.customer_key) return {};
   crypto::AesGcm cipher(key_of_session(secret_, session.upload_id));
   std::string hidden(crypto::kKeyBytes + crypto::kTagBytes, '\0');
@@ -86,19 +86,20 @@ std::string UploadSessions::hide_key(const UploadSession& session) const {
   return hidden;
 }
 
-std::optional<encryption::CustomerKey> UploadSessions::find_key(const std::string& upload_id,
-                                                                std::string_view hidden) const {
+std::optional<encryption::CustomerKey> UploadSessions::unwrap_key(const std::string& upload_id,
+                                                                  std::string_view hidden) const {
   if (hidden.size() != crypto::kKeyBytes + crypto::kTagBytes) return std::nullopt;
   crypto::AesGcm cipher(key_of_session(secret_, upload_id));
   crypto::Secret secret;
-  if (!cipher.open(crypto::Nonce{}, as_bytes(upload_id), as_bytes(hidden), secret.room())) {
+  if (!cipher.open(crypto::Nonce{}, as_bytes(upload_id), as_bytes(hidden),
+                   secret.mutable_bytes())) {
     return std::nullopt;
   }
   return customer_key_of(secret);
 }
 
 std::string UploadSessions::token_of(const UploadSession& session) const {
-  const std::string text = text_of(session, hide_key(session));
+  const std::string text = text_of(session, wrap_key(session));
   return seal(session, text) + codec::to_hex(std::string_view(text));
 }
 
@@ -126,7 +127,7 @@ Result<UploadSession> UploadSessions::open(std::string_view token, std::string b
   session.source_generation = front::parse_long(part[8]);
   session.xml = part[9].starts_with('x');
   if (part[9].size() > 1) TRY(session.size_range.narrow(part[9].substr(1)));
-  session.customer_key = find_key(session.upload_id, codec::from_hex(part[10]).value_or(""));
+  session.customer_key = unwrap_key(session.upload_id, codec::from_hex(part[10]).value_or(""));
   return session;
 }
 

@@ -47,9 +47,9 @@ class UploadSessions {
  private:
   [[nodiscard]] std::string seal(const UploadSession& session, std::string_view text) const;
   // The wrapping key is used for nothing else, because each upload has its own id.
-  [[nodiscard]] std::string hide_key(const UploadSession& session) const;
-  [[nodiscard]] std::optional<encryption::CustomerKey> find_key(const std::string& upload_id,
-                                                                std::string_view hidden) const;
+  [[nodiscard]] std::string wrap_key(const UploadSession& session) const;
+  [[nodiscard]] std::optional<encryption::CustomerKey> unwrap_key(const std::string& upload_id,
+                                                                  std::string_view hidden) const;
 
   const std::string secret_;
 };

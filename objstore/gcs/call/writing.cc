@@ -49,13 +49,13 @@ std::string owner_of_new(const Call& call) {
 std::string_view kms_key_of(const Call& call, std::string_view stated) {
   for (const std::string_view key :
        {call.query.get("kmsKeyName"), call.query.get("destinationKmsKeyName"),
-        call.head.fields.get("x-goog-encryption-kms-key-name")}) {
+        call.head.headers.get("x-goog-encryption-kms-key-name")}) {
     if (!key.empty()) return unversioned_key(key);
   }
   return unversioned_key(stated);
 }
 
-void add_kms_terms(std::string_view key, wire::Terms& terms) {
+void add_kms_terms(std::string_view key, wire::ConditionValues& terms) {
   if (key.empty()) return;
   terms.values.set("x-amz-server-side-encryption", "aws:kms");
   terms.values.set("x-amz-server-side-encryption-aws-kms-key-id", std::string(key));
@@ -64,9 +64,9 @@ void add_kms_terms(std::string_view key, wire::Terms& terms) {
 Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call,
                                                             std::string_view stated_key) {
   const std::string_view key = kms_key_of(call, stated_key);
-  TRY_ASSIGN(std::optional<encryption::CustomerKey> customer, customer_key(call.head.fields));
+  TRY_ASSIGN(std::optional<encryption::CustomerKey> customer, customer_key(call.head.headers));
   if (!customer && key.empty())
-    return rules::default_choice(call.service.key_place(), call.settings);
+    return rules::default_choice(call.service.key_context(), call.settings);
   if (customer && !key.empty())
     return invalid("An object has a KMS key or a customer-supplied key, not both.");
   encryption::Choice choice;
@@ -75,7 +75,7 @@ Result<std::optional<encryption::Choice>> encryption_of_new(const Call& call,
     choice.key_text = sha256_of(*customer);
     choice.customer = std::move(customer);
   } else {
-    TRY_ASSIGN(choice, rules::kms_choice(call.service.key_place(), key));
+    TRY_ASSIGN(choice, rules::kms_choice(call.service.key_context(), key));
   }
   return rules::permitted_choice(call.settings, std::move(choice));
 }
@@ -94,12 +94,12 @@ async::Task<Result<Json>> read_document(const Call& call) {
   co_return parse_document(call, std::move(body));
 }
 
-Status add_stated_fields(const http::Fields& fields, StatedHashes& stated) {
-  if (const std::string* md5 = fields.find("content-md5")) {
+Status add_expected_hashes(const http::Headers& headers, ExpectedHashes& stated) {
+  if (const std::string* md5 = headers.find("content-md5")) {
     TRY_ASSIGN(std::string value, checksum_from_text(*md5, kDigestBytes, "Content-MD5"));
     TRY(add_stated(std::move(value), "MD5", stated.md5));
   }
-  for (const auto& [name, value] : fields.all()) {
+  for (const auto& [name, value] : headers.all()) {
     if (name == "x-goog-content-length-range") TRY(stated.size.narrow(value));
     if (name != "x-goog-hash") continue;
     std::string_view list = value;
@@ -120,7 +120,7 @@ Status add_stated_fields(const http::Fields& fields, StatedHashes& stated) {
   return {};
 }
 
-HashedUpload::HashedUpload(async::ByteSource& raw, StatedHashes stated)
+HashedUpload::HashedUpload(async::ByteSource& raw, ExpectedHashes stated)
     : raw_(raw),
       stated_(std::move(stated)),
       crc32c_(digest::make_hasher(digest::ChecksumAlgorithm::kCrc32c)),

@@ -20,7 +20,7 @@ namespace strata::gcs {
 [[nodiscard]] std::string owner_of_new(const Call& call);
 // The KMS key named in the request head, else `stated` (from the body); may be empty.
 [[nodiscard]] std::string_view kms_key_of(const Call& call, std::string_view stated);
-void add_kms_terms(std::string_view key, wire::Terms& terms);
+void add_kms_terms(std::string_view key, wire::ConditionValues& terms);
 
 // By the key that came with the request or is named in it, else by the bucket's default; nullopt:
 // in the clear.
@@ -33,27 +33,27 @@ void add_kms_terms(std::string_view key, wire::Terms& terms);
 [[nodiscard]] async::Task<Result<Json>> document_of(const Call& call, std::string_view text);
 
 // The checksums and size that a client declares for an upload. Raw; empty if not declared.
-struct StatedHashes {
+struct ExpectedHashes {
   std::string crc32c;
   std::string md5;
   SizeRange size{};
 };
 // Merges x-goog-hash, Content-MD5 and x-goog-content-length-range into the values from the body.
 // `invalid` if one is malformed or two disagree.
-[[nodiscard]] Status add_stated_fields(const http::Fields& fields, StatedHashes& stated);
+[[nodiscard]] Status add_expected_hashes(const http::Headers& headers, ExpectedHashes& stated);
 
 // Streams an upload and computes its CRC32C. If the declared checksums or size do not match, it
 // fails instead of reporting the end of the stream.
 class HashedUpload final : public async::ByteSource {
  public:
   // raw outlives this.
-  HashedUpload(async::ByteSource& raw, StatedHashes stated);
+  HashedUpload(async::ByteSource& raw, ExpectedHashes stated);
   [[nodiscard]] async::Task<Result<Bytes>> next() override;
   [[nodiscard]] object::ChecksumsAtEnd checksums_at_end();
 
  private:
   async::ByteSource& raw_;
-  const StatedHashes stated_;
+  const ExpectedHashes stated_;
   std::unique_ptr<digest::Hasher> crc32c_;
   std::unique_ptr<digest::Hasher> md5_;  // null: none was stated
   std::string crc32c_value_;

@@ -1,11 +1,11 @@
 // storage.objects.patch, update and delete.
 #include <utility>
 
-#include "objstore/gcs/call/object_answer.h"
+#include "objstore/gcs/call/object_response.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/call/preconditions.h"
-#include "objstore/gcs/call/stated_access.h"
+#include "objstore/gcs/call/requested_acl.h"
 #include "objstore/gcs/call/writing.h"
 #include "objstore/gcs/object/named_version.h"
 #include "objstore/gcs/request/errors.h"
@@ -14,7 +14,7 @@ namespace strata::gcs {
 
 namespace {
 
-AnswerTask change_object(const Call& call, Saying saying) {
+ResponseTask change_object(const Call& call, UpdateMode update_mode) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
   object::UpdateRequest update;
   update.cause = call.cause;
@@ -28,7 +28,8 @@ AnswerTask change_object(const Call& call, Saying saying) {
   }
   CO_TRY_ASSIGN(update.conditions, write_conditions(call));
   CO_TRY_ASSIGN(const object::ObjectInfo named, co_await named_object(call));
-  if (saying == Saying::kWhole && named.extras.retention && !document.contains("retention")) {
+  if (update_mode == UpdateMode::kWhole && named.extras.retention &&
+      !document.contains("retention")) {
     CO_TRY(co_await require(call, "s3:PutObjectRetention", call.object_name, generation));
   }
   const std::string key = text_in(document, "kmsKeyName");
@@ -41,33 +42,33 @@ AnswerTask change_object(const Call& call, Saying saying) {
     if (!update.conditions.if_generation) update.conditions.if_generation = named.generation;
   }
   update.edit = [&](object::Attributes& attributes, object::Extras& extras) -> Status {
-    TRY(apply_object_json(document, saying, attributes, extras));
-    return apply_stated_acl(call, predefined, document, extras);
+    TRY(apply_object_json(document, update_mode, attributes, extras));
+    return apply_requested_acl(call, predefined, document, extras);
   };
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.update(std::move(update)));
   // Who may change an object need not be allowed to read it.
-  co_return co_await found_object_answer(
+  co_return co_await found_object_response(
       call, info, document.contains("acl") || !predefined.empty(),
       generation ? wire::Seen::kListedVersion : wire::Seen::kListed);
 }
 
 }  // namespace
 
-AnswerTask patch_object(const Call& call) {
-  return change_object(call, Saying::kPatch);
+ResponseTask patch_object(const Call& call) {
+  return change_object(call, UpdateMode::kPatch);
 }
 
-AnswerTask update_object(const Call& call) {
-  return change_object(call, Saying::kWhole);
+ResponseTask update_object(const Call& call) {
+  return change_object(call, UpdateMode::kWhole);
 }
 
-AnswerTask delete_object(const Call& call) {
+ResponseTask delete_object(const Call& call) {
   CO_TRY_ASSIGN(object::Conditions conditions, write_conditions(call));
   co_return co_await remove_named(call, std::move(conditions));
 }
 
-AnswerTask remove_named(const Call& call, object::Conditions conditions) {
+ResponseTask remove_named(const Call& call, object::Conditions conditions) {
   // Unlike S3, Google reports an error for deleting a missing object.
   CO_TRY_ASSIGN(const object::ObjectInfo named, co_await named_object(call));
   object::RemoveRequest remove;
@@ -86,7 +87,7 @@ AnswerTask remove_named(const Call& call, object::Conditions conditions) {
   }
   CO_TRY(co_await call.service.store.remove(std::move(remove)));
   // Without a body: some of Google's tools stumble over any.
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
 }  // namespace strata::gcs

@@ -4,11 +4,11 @@
 
 #include "common/front/parameters.h"
 #include "objstore/gcs/call/customer_key.h"
-#include "objstore/gcs/call/object_answer.h"
+#include "objstore/gcs/call/object_response.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/call/preconditions.h"
-#include "objstore/gcs/call/stated_access.h"
+#include "objstore/gcs/call/requested_acl.h"
 #include "objstore/gcs/call/writing.h"
 #include "objstore/gcs/object/named_version.h"
 #include "objstore/gcs/object/uploading.h"
@@ -86,7 +86,7 @@ async::Task<Status> append_source(const Call& call, const std::string& upload_id
     part.bucket = call.bucket_name;
     part.key = call.object_name;
     part.upload_id = upload_id;
-    CO_TRY_ASSIGN(part.customer_key, customer_key(call.head.fields));
+    CO_TRY_ASSIGN(part.customer_key, customer_key(call.head.headers));
     part.source_customer_key = part.customer_key;
     part.part_number = static_cast<uint32_t>(parts.size()) + 1;
     CO_TRY_ASSIGN(const object::CopyPartResult copied,
@@ -110,7 +110,7 @@ async::Task<Result<object::ObjectInfo>> compose(const Call& call, std::string up
   complete.upload_id = std::move(upload_id);
   complete.conditions = std::move(conditions);
   complete.any_part_size = true;
-  CO_TRY_ASSIGN(complete.customer_key, customer_key(call.head.fields));
+  CO_TRY_ASSIGN(complete.customer_key, customer_key(call.head.headers));
   Result<object::ObjectInfo> done =
       co_await call.service.store.complete_upload(std::move(complete));
   co_return std::move(done);
@@ -118,7 +118,7 @@ async::Task<Result<object::ObjectInfo>> compose(const Call& call, std::string up
 
 }  // namespace
 
-AnswerTask compose_object(const Call& call) {
+ResponseTask compose_object(const Call& call) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
   CO_TRY_ASSIGN(std::vector<ComposeSource> sources, parse_sources(document));
   NewObject create;
@@ -127,7 +127,7 @@ AnswerTask compose_object(const Call& call) {
   Json destination = document.value("destination", Json::object());
   if (destination.is_null()) destination = Json::object();
   if (!destination.is_object()) co_return invalid("Invalid value for destination.");
-  CO_TRY(apply_object_json(destination, Saying::kPatch, create.attributes, create.extras));
+  CO_TRY(apply_object_json(destination, UpdateMode::kPatch, create.attributes, create.extras));
   const std::string_view predefined = call.query.get("destinationPredefinedAcl");
   for (const ComposeSource& source : sources) {
     const std::string from = call.bucket_name + "/" + source.name;
@@ -145,7 +145,7 @@ AnswerTask compose_object(const Call& call) {
     (void)aborted;  // else it expires
     co_return done.error();
   }
-  co_return object_answer(call, *done);
+  co_return object_response(call, *done);
 }
 
 }  // namespace strata::gcs

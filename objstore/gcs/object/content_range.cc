@@ -17,7 +17,7 @@ Error bad_content_range(std::string_view text) {
 
 Result<ContentRange> parse_content_range(const http::RequestHead& head) {
   ContentRange range;
-  const std::string* const field = head.fields.find("content-range");
+  const std::string* const field = head.headers.find("content-range");
   if (field == nullptr) {
     range.first = 0;
     return range;

@@ -19,7 +19,7 @@ struct ContentRange {
   std::optional<uint64_t> last;  // inclusive
   std::optional<uint64_t> total;
 
-  [[nodiscard]] bool question() const noexcept { return !first; }
+  [[nodiscard]] bool is_status_query() const noexcept { return !first; }
   // Whether a piece that begins at the beginning reaches the end of so many bytes.
   [[nodiscard]] bool ends_at(uint64_t size_bytes) const noexcept {
     return first == 0 && (!last || *last + 1 == size_bytes);

@@ -4,14 +4,14 @@
 #include "common/codec/encoded_word.h"
 #include "common/codec/http_date.h"
 #include "objstore/gcs/call/customer_key.h"
-#include "objstore/gcs/call/later_crc32c.h"
-#include "objstore/gcs/call/object_answer.h"
+#include "objstore/gcs/call/lazy_crc32c.h"
+#include "objstore/gcs/call/object_response.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/call/preconditions.h"
 #include "objstore/gcs/call/storage_class.h"
 #include "objstore/gcs/object/named_version.h"
-#include "objstore/gcs/object/unpacked.h"
+#include "objstore/gcs/object/transcoding.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/object/ranges.h"
 #include "objstore/wire/ranges.h"
@@ -20,8 +20,8 @@ namespace strata::gcs {
 
 namespace {
 
-void add_if_any(http::Fields& fields, const char* name, std::string value) {
-  if (!value.empty()) fields.add(name, std::move(value));
+void add_if_any(http::Headers& headers, const char* name, std::string value) {
+  if (!value.empty()) headers.add(name, std::move(value));
 }
 
 std::string hashes_of(const object::ObjectInfo& info) {
@@ -41,46 +41,46 @@ async::Task<Result<object::OpenObject>> open_with_crc32c(const Call& call,
   constexpr int kAttempts = 3;  // the object may be replaced while it is read
   for (int attempt = 1;; ++attempt) {
     Result<object::OpenObject> open = co_await open_object(call, get);
-    if (!open.ok() || recall_crc32c(call, open->info)) co_return std::move(open);
+    if (!open.ok() || lookup_crc32c(call, open->info)) co_return std::move(open);
     if (open->partial && open->info.size_bytes > kReadForPartBytes) co_return std::move(open);
-    const bool known = co_await learn_crc32c(call, open->info, get.customer_key);
+    const bool known = co_await ensure_crc32c(call, open->info, get.customer_key);
     if (known || attempt == kAttempts) co_return std::move(open);
   }
 }
 
 }  // namespace
 
-void add_media_fields(const object::ObjectInfo& info, http::Fields& fields) {
+void add_media_headers(const object::ObjectInfo& info, http::Headers& headers) {
   const object::Attributes& attributes = info.attributes;
-  fields.add("content-type", attributes.content_type.empty() ? "application/octet-stream"
-                                                             : attributes.content_type);
-  add_if_any(fields, "content-encoding", attributes.content_encoding);
-  add_if_any(fields, "content-language", attributes.content_language);
-  add_if_any(fields, "content-disposition", attributes.content_disposition);
-  add_if_any(fields, "cache-control", attributes.cache_control);
-  fields.add("last-modified", codec::format_http_date(info.modified));
-  fields.add("accept-ranges", "bytes");
-  add_if_any(fields, "x-goog-hash", hashes_of(info));
-  fields.add("x-goog-generation", std::to_string(info.generation));
-  fields.add("x-goog-metageneration", std::to_string(info.metageneration));
-  fields.add("x-goog-storage-class", std::string(google_class(attributes.storage_class)));
-  fields.add("x-goog-stored-content-encoding",
-             attributes.content_encoding.empty() ? "identity" : attributes.content_encoding);
-  fields.add("x-goog-stored-content-length", std::to_string(info.size_bytes));
+  headers.add("content-type", attributes.content_type.empty() ? "application/octet-stream"
+                                                              : attributes.content_type);
+  add_if_any(headers, "content-encoding", attributes.content_encoding);
+  add_if_any(headers, "content-language", attributes.content_language);
+  add_if_any(headers, "content-disposition", attributes.content_disposition);
+  add_if_any(headers, "cache-control", attributes.cache_control);
+  headers.add("last-modified", codec::format_http_date(info.modified));
+  headers.add("accept-ranges", "bytes");
+  add_if_any(headers, "x-goog-hash", hashes_of(info));
+  headers.add("x-goog-generation", std::to_string(info.generation));
+  headers.add("x-goog-metageneration", std::to_string(info.metageneration));
+  headers.add("x-goog-storage-class", std::string(google_class(attributes.storage_class)));
+  headers.add("x-goog-stored-content-encoding",
+              attributes.content_encoding.empty() ? "identity" : attributes.content_encoding);
+  headers.add("x-goog-stored-content-length", std::to_string(info.size_bytes));
   const std::optional<std::string> key_hash = customer_hash_of(info.extras.encryption);
   if (!info.extras.encryption.empty()) {
-    add_if_any(fields, "x-goog-encryption-kms-key-name", kms_key_in(info.extras));
+    add_if_any(headers, "x-goog-encryption-kms-key-name", kms_key_in(info.extras));
   }
   if (!key_hash) return;
-  fields.add("x-goog-encryption-algorithm", "AES256");
-  add_if_any(fields, "x-goog-encryption-key-sha256", *key_hash);
+  headers.add("x-goog-encryption-algorithm", "AES256");
+  add_if_any(headers, "x-goog-encryption-key-sha256", *key_hash);
 }
 
-void add_xml_fields(const object::ObjectInfo& info, http::Fields& fields) {
-  add_media_fields(info, fields);
-  fields.add("etag", "\"" + info.etag + "\"");
+void add_xml_headers(const object::ObjectInfo& info, http::Headers& headers) {
+  add_media_headers(info, headers);
+  headers.add("etag", "\"" + info.etag + "\"");
   for (const auto& [name, value] : info.attributes.user_metadata) {
-    fields.add(std::string(kMetaHead) + name, codec::to_header_text(value));
+    headers.add(std::string(kMetaPrefix) + name, codec::to_header_text(value));
   }
 }
 
@@ -105,13 +105,13 @@ async::Task<Result<object::ObjectInfo>> named_object(const Call& call) {
   co_return co_await find_object(call, call.object_name, generation);
 }
 
-AnswerTask get_object(const Call& call) {
+ResponseTask get_object(const Call& call) {
   if (call.query.get("alt") == "media") {
-    Result<Answer> media = co_await download_object(call);
+    Result<Response> media = co_await download_object(call);
     co_return std::move(media);
   }
   CO_TRY_ASSIGN(object::Conditions conditions, generation_conditions(call));
-  add_date_conditions(call.head.fields, conditions);
+  add_date_conditions(call.head.headers, conditions);
   CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));
   Result<object::ObjectInfo> found = Error(Code::kInternal, "not looked for");
   if (soft_deleted) {
@@ -123,27 +123,27 @@ AnswerTask get_object(const Call& call) {
   const object::ObjectInfo& info = *found;
   CO_TRY(object::check_read_conditions(conditions, {info.etag, info.modified, info.size_bytes,
                                                     info.generation, info.metageneration}));
-  CO_TRY(check_etags(call.head.fields, etag_of(info)));
-  co_return co_await found_object_answer(call, std::move(*found));
+  CO_TRY(check_etags(call.head.headers, etag_of(info)));
+  co_return co_await found_object_response(call, std::move(*found));
 }
 
-AnswerTask download(const Call& call, object::Conditions conditions) {
-  const http::Fields& fields = call.head.fields;
+ResponseTask download(const Call& call, object::Conditions conditions) {
+  const http::Headers& headers = call.head.headers;
   const bool xml = call.operation.surface == Surface::kXml;
   object::GetRequest get;
   get.bucket = call.bucket_name;
   get.key = call.object_name;
   get.conditions = std::move(conditions);
-  CO_TRY_ASSIGN(get.customer_key, customer_key(fields));
+  CO_TRY_ASSIGN(get.customer_key, customer_key(headers));
   CO_TRY_ASSIGN(const std::optional<uint64_t> generation, generation_of(call.query));
   if (generation) {
     CO_TRY_ASSIGN(const object::ObjectInfo info, co_await named_object(call));
     get.version_id = info.version_id;
   }
-  wire::ask_for_range(fields.find("range"), fields, get);
+  wire::apply_range(headers.find("range"), headers, get);
   // This API sends its entity tags without quotes, and gets them back so.
   if (!xml && get.if_range && !get.if_range->etag && !get.if_range->modified) {
-    get.if_range->etag = std::string(fields.get("if-range"));
+    get.if_range->etag = std::string(headers.get("if-range"));
   }
   if (!xml && get.if_range) co_await wire::translate_if_range(call.service.store, etag_of, get);
   Result<object::OpenObject> open = co_await open_with_crc32c(call, get);
@@ -158,18 +158,18 @@ AnswerTask download(const Call& call, object::Conditions conditions) {
     co_return Error(Code::kNotFound, object::reason::kNoSuchKey, "No such object");
   }
   const std::string etag = xml ? std::string() : etag_of(info);
-  if (!xml) CO_TRY(check_etags(fields, etag));
-  if (must_unpack(fields, info)) co_return unpacked_answer(std::move(*open));
-  Answer answer = wire::ranged_answer(*open);
-  answer.head.fields.reserve(20);
-  (xml ? add_xml_fields : add_media_fields)(info, answer.head.fields);
-  if (!xml) answer.head.fields.add("etag", etag);
-  co_return std::move(answer);
+  if (!xml) CO_TRY(check_etags(headers, etag));
+  if (must_decompress(headers, info)) co_return decompressed_response(std::move(*open));
+  Response response = wire::ranged_response(*open);
+  response.head.headers.reserve(20);
+  (xml ? add_xml_headers : add_media_headers)(info, response.head.headers);
+  if (!xml) response.head.headers.add("etag", etag);
+  co_return std::move(response);
 }
 
-AnswerTask download_object(const Call& call) {
+ResponseTask download_object(const Call& call) {
   CO_TRY_ASSIGN(object::Conditions conditions, generation_conditions(call));
-  add_date_conditions(call.head.fields, conditions);
+  add_date_conditions(call.head.headers, conditions);
   co_return co_await download(call, std::move(conditions));
 }
 

@@ -5,14 +5,14 @@
 #include "common/codec/text.h"
 #include "common/front/parameters.h"
 #include "objstore/gcs/call/customer_key.h"
-#include "objstore/gcs/call/object_answer.h"
+#include "objstore/gcs/call/object_response.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/call/preconditions.h"
-#include "objstore/gcs/call/stated_access.h"
+#include "objstore/gcs/call/requested_acl.h"
 #include "objstore/gcs/object/uploading.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/gcs/request/related.h"
+#include "objstore/gcs/request/multipart_related.h"
 #include "objstore/object/conditions.h"
 
 namespace strata::gcs {
@@ -32,15 +32,15 @@ async::Task<Result<NewObject>> new_object(const Call& call, const Json& document
   }
   const std::string_view predefined = call.query.get("predefinedAcl");
   CO_TRY(co_await require_write(call, object.name, predefined, document));
-  CO_TRY(apply_object_json(document, Saying::kPatch, object.attributes, object.extras));
-  CO_TRY_ASSIGN(object.stated.crc32c, stated_crc32c(document));
-  CO_TRY_ASSIGN(object.stated.md5, stated_md5(document));
-  CO_TRY(add_stated_fields(call.head.fields, object.stated));
+  CO_TRY(apply_object_json(document, UpdateMode::kPatch, object.attributes, object.extras));
+  CO_TRY_ASSIGN(object.stated.crc32c, expected_crc32c(document));
+  CO_TRY_ASSIGN(object.stated.md5, expected_md5(document));
+  CO_TRY(add_expected_hashes(call.head.headers, object.stated));
   CO_TRY_ASSIGN(object.conditions, write_conditions(call));
   if (const std::string* encoding = call.query.find("contentEncoding")) {
     Json said;
     said["contentEncoding"] = *encoding;
-    CO_TRY(apply_object_json(said, Saying::kPatch, object.attributes, object.extras));
+    CO_TRY(apply_object_json(said, UpdateMode::kPatch, object.attributes, object.extras));
   }
   object.kms_key = text_in(document, "kmsKeyName");
   object.extras.owner = owner_of_new(call);
@@ -48,19 +48,19 @@ async::Task<Result<NewObject>> new_object(const Call& call, const Json& document
   co_return std::move(object);
 }
 
-AnswerTask insert_bytes(const Call& call) {
+ResponseTask insert_bytes(const Call& call) {
   const Json nothing_said = Json::object();
   CO_TRY_ASSIGN(NewObject object, co_await new_object(call, nothing_said));
-  object.attributes.content_type = call.head.fields.get("content-type");
+  object.attributes.content_type = call.head.headers.get("content-type");
   CO_TRY_ASSIGN(
       const object::ObjectInfo info,
       co_await store_object(call, std::move(object), call.body, call.head.content_length));
-  co_return object_answer(call, info, call.query.has("predefinedAcl"));
+  co_return object_response(call, info, call.query.has("predefinedAcl"));
 }
 
-AnswerTask insert_related(const Call& call) {
+ResponseTask insert_related(const Call& call) {
   CO_TRY_ASSIGN(const std::string boundary,
-                http::boundary_of(call.head.fields.get("content-type"), "multipart/related"));
+                http::boundary_of(call.head.headers.get("content-type"), "multipart/related"));
   RelatedBody body(call.body, boundary);
   CO_TRY(co_await body.read_head());
   CO_TRY_ASSIGN(const Json document, co_await document_of(call, body.json()));
@@ -68,25 +68,25 @@ AnswerTask insert_related(const Call& call) {
   if (object.attributes.content_type.empty()) object.attributes.content_type = body.content_type();
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await store_object(call, std::move(object), body, std::nullopt));
-  co_return object_answer(call, info, call.query.has("predefinedAcl"));
+  co_return object_response(call, info, call.query.has("predefinedAcl"));
 }
 
-AnswerTask insert_resumable(const Call& call) {
+ResponseTask insert_resumable(const Call& call) {
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
   CO_TRY_ASSIGN(NewObject object, co_await new_object(call, document));
   if (object.attributes.content_type.empty()) {
-    object.attributes.content_type = call.head.fields.get("x-upload-content-type");
+    object.attributes.content_type = call.head.headers.get("x-upload-content-type");
   }
   const std::string path = "/upload/storage/v1/b/" + call.bucket_name +
                            "/o?uploadType=resumable&name=" + codec::uri_encode(object.name, true) +
                            "&";
-  Result<Answer> begun = co_await begin_upload(call, std::move(object), path, false);
+  Result<Response> begun = co_await begin_upload(call, std::move(object), path, false);
   co_return std::move(begun);
 }
 
 }  // namespace
 
-async::Task<Result<object::Conditions>> lasting_conditions(const Call& call,
+async::Task<Result<object::Conditions>> session_conditions(const Call& call,
                                                            const NewObject& object) {
   object::Conditions conditions = object.conditions;
   // What holds of the generation that is there now holds for as long as that is there.
@@ -132,7 +132,7 @@ async::Task<Result<object::UploadInfo>> begin_parts(const Call& call, NewObject 
   co_return std::move(begun);
 }
 
-AnswerTask begin_upload(const Call& call, NewObject object, std::string_view path, bool xml) {
+ResponseTask begin_upload(const Call& call, NewObject object, std::string_view path, bool xml) {
   UploadSession session;
   session.bucket = call.bucket_name;
   session.object = object.name;
@@ -140,36 +140,36 @@ AnswerTask begin_upload(const Call& call, NewObject object, std::string_view pat
   session.crc32c = std::move(object.stated.crc32c);
   session.md5 = std::move(object.stated.md5);
   session.xml = xml;
-  if (const std::string* length = call.head.fields.find("x-upload-content-length")) {
+  if (const std::string* length = call.head.headers.find("x-upload-content-length")) {
     session.size_bytes = front::parse_long(trim(*length));
     if (!session.size_bytes) co_return invalid("X-Upload-Content-Length is no number.");
   }
-  CO_TRY_ASSIGN(session.conditions, co_await lasting_conditions(call, object));
-  CO_TRY_ASSIGN(session.customer_key, customer_key(call.head.fields));
+  CO_TRY_ASSIGN(session.conditions, co_await session_conditions(call, object));
+  CO_TRY_ASSIGN(session.customer_key, customer_key(call.head.headers));
   CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(object)));
   session.upload_id = upload.upload_id;
   const std::string token = call.service.sessions.token_of(session);
-  Answer answer = empty_answer(xml ? 201 : 200);
+  Response response = empty_response(xml ? 201 : 200);
   std::string location = address_of_request(call.head);
   location.append(path).append("upload_id=").append(token);
-  answer.head.fields.add("location", std::move(location));
-  answer.head.fields.add("x-guploader-uploadid", token);
-  co_return std::move(answer);
+  response.head.headers.add("location", std::move(location));
+  response.head.headers.add("x-guploader-uploadid", token);
+  co_return std::move(response);
 }
 
-AnswerTask insert_object(const Call& call) {
+ResponseTask insert_object(const Call& call) {
   const std::string_view type = call.query.get("uploadType");
-  Result<Answer> answer = Error(Code::kInvalidArgument, code::kInvalid,
-                                "Invalid upload request: uploadType is media, multipart or "
-                                "resumable.");
+  Result<Response> response = Error(Code::kInvalidArgument, code::kInvalid,
+                                    "Invalid upload request: uploadType is media, multipart or "
+                                    "resumable.");
   if (type == "media") {
-    answer = co_await insert_bytes(call);
+    response = co_await insert_bytes(call);
   } else if (type == "multipart") {
-    answer = co_await insert_related(call);
+    response = co_await insert_related(call);
   } else if (type == "resumable") {
-    answer = co_await insert_resumable(call);
+    response = co_await insert_resumable(call);
   }
-  co_return std::move(answer);
+  co_return std::move(response);
 }
 
 }  // namespace strata::gcs

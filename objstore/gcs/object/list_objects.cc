@@ -3,15 +3,15 @@
 #include <utility>
 
 #include "common/async/take_memory.h"
-#include "objstore/gcs/call/later_crc32c.h"
+#include "objstore/gcs/call/lazy_crc32c.h"
 #include "objstore/gcs/call/managed_folders.h"
-#include "objstore/gcs/call/object_answer.h"
+#include "objstore/gcs/call/object_response.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/object/listing.h"
 #include "objstore/gcs/request/errors.h"
 #include "objstore/object/records/record_format.h"
-#include "objstore/wire/pages.h"
+#include "objstore/wire/listing_faults.h"
 
 namespace strata::gcs {
 
@@ -24,20 +24,20 @@ constexpr int kPagesPassedMax = 20;         // pages filtered out by a glob, per
 class ObjectsPage {
  public:
   // All outlive this.
-  ObjectsPage(const Call& call, const ListWish& wish)
-      : call_(call), wish_(wish), place_(place_of(call)), budget_(call) {
-    place_.keyed = false;
+  ObjectsPage(const Call& call, const ListOptions& options)
+      : call_(call), options_(options), context_(object_context_of(call)), budget_(call) {
+    context_.keyed = false;
   }
 
   async::Task<Status> fill(std::string after) {
     for (int pages = 0; pages < kPagesPassedMax; ++pages) {
       object::ListRequest request;
       request.bucket = call_.bucket_name;
-      request.prefix = wish_.prefix;
-      request.delimiter = wish_.delimiter;
+      request.prefix = options_.prefix;
+      request.delimiter = options_.delimiter;
       request.after = std::move(after);
-      request.from = wish_.start;
-      request.keys_max = wish_.most - entries_;
+      request.from = options_.start;
+      request.keys_max = options_.most - entries_;
       CO_TRY_ASSIGN(const object::ListPage page,
                     co_await call_.service.store.list(std::move(request)));
       CO_TRY(co_await take(page));
@@ -46,7 +46,7 @@ class ObjectsPage {
         break;
       }
       next_ = page.truncated && !at_end_ ? page.next : std::string();
-      if (next_.empty() || entries_ >= wish_.most) break;
+      if (next_.empty() || entries_ >= options_.most) break;
       after = next_;
     }
     co_return Status();
@@ -55,10 +55,11 @@ class ObjectsPage {
   // Managed folders as prefixes, those that belong between this page's beginning and its end.
   void add_folders(const std::string& after) {
     for (const ManagedFolder& folder : managed_folders_of(*call_.bucket.settings)) {
-      const size_t slash = folder.name.find('/', wish_.prefix.size());
-      if (!folder.name.starts_with(wish_.prefix) || slash == std::string::npos) continue;
+      const size_t slash = folder.name.find('/', options_.prefix.size());
+      if (!folder.name.starts_with(options_.prefix) || slash == std::string::npos) continue;
       std::string prefix = folder.name.substr(0, slash + 1);
-      if (prefix <= after || (!next_.empty() && prefix > next_) || !wish_.takes(prefix)) continue;
+      if (prefix <= after || (!next_.empty() && prefix > next_) || !options_.takes(prefix))
+        continue;
       prefixes_.push_back(std::move(prefix));
     }
     std::ranges::sort(prefixes_);
@@ -66,7 +67,7 @@ class ObjectsPage {
   }
 
   std::string finish() {
-    JsonText out;
+    JsonWriter out;
     size_t bytes = 256;
     for (const std::string& item : items_) bytes += item.size() + 1;
     out.reserve(bytes);
@@ -85,7 +86,7 @@ class ObjectsPage {
   async::Task<Status> take(const object::ListPage& page) {
     for (const object::ListedObject& listed : page.objects) {
       if (is_past_end(listed.key)) break;
-      if (!wish_.glob.matches(listed.key)) continue;
+      if (!options_.glob.matches(listed.key)) continue;
       CO_TRY_ASSIGN(object::ObjectRecord record,
                     object::decode_object(listed.record, object::ObjectDepth::kSummary));
       co_await add(record.take_info(std::string(listed.key)));
@@ -98,22 +99,22 @@ class ObjectsPage {
       if (!cut_after_.empty() && prefix > cut_after_) break;
       CO_TRY_ASSIGN(const bool outside, co_await begins_past_end(prefix));
       if (outside) break;
-      if (!wish_.glob.matches(prefix)) continue;
+      if (!options_.glob.matches(prefix)) continue;
       prefixes_.push_back(prefix);
       ++entries_;
-      if (wish_.trailing) CO_TRY(co_await add_trailing(prefix));
+      if (options_.trailing) CO_TRY(co_await add_trailing(prefix));
     }
     co_return Status();
   }
 
   async::Task<void> add(object::ObjectInfo info) {
     co_await budget_.learn(info);
-    items_.push_back(shown_json(call_, info, place_, wire::Seen::kListed));
+    items_.push_back(visible_json(call_, info, context_, wire::Seen::kListed));
     ++entries_;
   }
 
   bool is_past_end(std::string_view key) {
-    if (wish_.end.empty() || key < wish_.end) return false;
+    if (options_.end.empty() || key < options_.end) return false;
     at_end_ = true;
     return true;
   }
@@ -121,11 +122,11 @@ class ObjectsPage {
   // A common prefix counts if one of its names does.
   async::Task<Result<bool>> begins_past_end(const std::string& prefix) {
     if (is_past_end(prefix)) co_return true;
-    if (wish_.end.empty() || !wish_.end.starts_with(prefix)) co_return false;
+    if (options_.end.empty() || !options_.end.starts_with(prefix)) co_return false;
     object::ListRequest request;
     request.bucket = call_.bucket_name;
     request.prefix = prefix;
-    request.from = wish_.start;
+    request.from = options_.start;
     request.keys_max = 1;
     CO_TRY_ASSIGN(const object::ListPage page,
                   co_await call_.service.store.list(std::move(request)));
@@ -141,8 +142,8 @@ class ObjectsPage {
   }
 
   const Call& call_;
-  const ListWish& wish_;
-  ObjectPlace place_;
+  const ListOptions& options_;
+  ObjectJsonContext context_;
   CrcBudget budget_;
   std::string cut_after_;  // the name at which the budget was spent
   std::vector<std::string> items_;
@@ -152,51 +153,52 @@ class ObjectsPage {
   std::string next_;
 };
 
-Answer empty_page(std::string_view next) {
-  JsonText out;
+Response empty_page(std::string_view next) {
+  JsonWriter out;
   write_page_head(out.open(), page_token(next), {});
   out.close();
-  return json_answer(std::move(out).take());
+  return json_response(std::move(out).take());
 }
 
 }  // namespace
 
-AnswerTask list_objects(const Call& call) {
-  CO_TRY_ASSIGN(ListWish wish, parse_wish(call.query));
+ResponseTask list_objects(const Call& call) {
+  CO_TRY_ASSIGN(ListOptions options, parse_list_options(call.query));
   CO_TRY_ASSIGN(PageStart start, page_start(call.query));
   CO_TRY_ASSIGN(const bool versions, call.query.flag("versions"));
   CO_TRY_ASSIGN(const bool soft_deleted, call.query.flag("softDeleted"));
   CO_TRY_ASSIGN(const bool with_folders, call.query.flag("includeFoldersAsPrefixes"));
-  const bool folders = with_folders && wish.delimiter == "/";
+  const bool folders = with_folders && options.delimiter == "/";
   if (!call.query.get("filter").empty()) co_return not_implemented("A filter by object contexts");
   if (versions && soft_deleted) co_return invalid("Ask for versions or for softDeleted.");
   CO_TRY(require_of_bucket(call,
                            versions || soft_deleted ? "s3:ListBucketVersions" : "s3:ListBucket"));
   const uint64_t needed =
-      wish.most * kEntryBytes + (call.query.has("matchGlob") ? Glob::kMemoryBytesMax : 0);
+      options.most * kEntryBytes + (call.query.has("matchGlob") ? Glob::kMemoryBytesMax : 0);
   CO_TRY_ASSIGN(MemoryLease memory, co_await async::take_memory(call.service.memory, needed));
-  object::ListRequest asked{call.bucket_name, wish.prefix, wish.delimiter, start.name, wish.most};
+  object::ListRequest asked{call.bucket_name, options.prefix, options.delimiter, start.name,
+                            options.most};
   CO_TRY_ASSIGN(const wire::PagePlan plan,
-                co_await wire::plan_page(call.treatment, call.service.store, std::move(asked),
+                co_await wire::plan_page(call.fault_plan, call.service.store, std::move(asked),
                                          !soft_deleted && start.version.empty()));
-  wish.most = plan.entries_max;
+  options.most = plan.entries_max;
   if (!plan.gap.empty()) co_return empty_page(plan.gap);
   if (versions || soft_deleted) {
-    Result<Answer> listed = Error(Code::kInternal, "not listed");
+    Result<Response> listed = Error(Code::kInternal, "not listed");
     if (versions) {
-      listed = co_await list_all_versions(call, wish, std::move(start));
+      listed = co_await list_all_versions(call, options, std::move(start));
     } else {
-      listed = co_await list_soft_deleted(call, wish, std::move(start));
+      listed = co_await list_soft_deleted(call, options, std::move(start));
     }
     if (listed.ok()) listed->memory = std::move(memory);
     co_return std::move(listed);
   }
-  ObjectsPage page(call, wish);
+  ObjectsPage page(call, options);
   CO_TRY(co_await page.fill(start.name));
   if (folders) page.add_folders(start.name);
-  Answer answer = json_answer(page.finish());
-  answer.memory = std::move(memory);
-  co_return std::move(answer);
+  Response response = json_response(page.finish());
+  response.memory = std::move(memory);
+  co_return std::move(response);
 }
 
 }  // namespace strata::gcs

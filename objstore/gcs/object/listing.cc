@@ -10,24 +10,25 @@
 
 namespace strata::gcs {
 
-bool ListWish::takes(std::string_view name) const {
+bool ListOptions::takes(std::string_view name) const {
   return name >= start && (end.empty() || name < end) && glob.matches(name);
 }
 
-Result<ListWish> parse_wish(const front::Parameters& query) {
-  ListWish wish;
-  wish.prefix = query.get("prefix");
-  wish.delimiter = query.get("delimiter");
-  wish.start = query.get("startOffset");
-  wish.end = query.get("endOffset");
-  TRY_ASSIGN(wish.glob, Glob::parse(query.get("matchGlob")));
-  if (std::max({wish.prefix.size(), wish.start.size(), wish.end.size()}) > object::kKeyBytesMax) {
+Result<ListOptions> parse_list_options(const front::Parameters& query) {
+  ListOptions options;
+  options.prefix = query.get("prefix");
+  options.delimiter = query.get("delimiter");
+  options.start = query.get("startOffset");
+  options.end = query.get("endOffset");
+  TRY_ASSIGN(options.glob, Glob::parse(query.get("matchGlob")));
+  if (std::max({options.prefix.size(), options.start.size(), options.end.size()}) >
+      object::kKeyBytesMax) {
     return invalid("prefix, startOffset and endOffset are no longer than a name may be.");
   }
-  TRY_ASSIGN(wish.trailing, query.flag("includeTrailingDelimiter"));
+  TRY_ASSIGN(options.trailing, query.flag("includeTrailingDelimiter"));
   TRY_ASSIGN(const std::optional<uint64_t> most, query.number("maxResults"));
-  if (most && *most > 0) wish.most = std::min<uint64_t>(*most, object::kListKeysMax);
-  return wish;
+  if (most && *most > 0) options.most = std::min<uint64_t>(*most, object::kListKeysMax);
+  return options;
 }
 
 std::string page_token(std::string_view name, std::string_view version) {
@@ -46,7 +47,7 @@ Result<PageStart> page_start(const front::Parameters& query) {
   return PageStart{text->substr(0, end), text->substr(end + 1)};
 }
 
-void write_page_head(JsonText& out, std::string_view next_token,
+void write_page_head(JsonWriter& out, std::string_view next_token,
                      const std::vector<std::string>& prefixes) {
   out.text("kind", "storage#objects").text_if_any("nextPageToken", next_token);
   if (prefixes.empty()) return;

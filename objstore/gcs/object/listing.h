@@ -14,7 +14,7 @@
 
 namespace strata::gcs {
 
-struct ListWish {
+struct ListOptions {
   std::string prefix;
   std::string delimiter;
   std::string start;  // included
@@ -26,7 +26,7 @@ struct ListWish {
   // Whether the name passes the offsets and the glob. The store applies prefix and delimiter.
   [[nodiscard]] bool takes(std::string_view name) const;
 };
-[[nodiscard]] Result<ListWish> parse_wish(const front::Parameters& query);
+[[nodiscard]] Result<ListOptions> parse_list_options(const front::Parameters& query);
 
 // Where the previous page ended: its last name and, in a version listing, its last version.
 struct PageStart {
@@ -37,12 +37,14 @@ struct PageStart {
 [[nodiscard]] Result<PageStart> page_start(const front::Parameters& query);
 
 // What begins every page; the list of items comes after it.
-void write_page_head(JsonText& out, std::string_view next_token,
+void write_page_head(JsonWriter& out, std::string_view next_token,
                      const std::vector<std::string>& prefixes);
 
 // In list_versions.cc: list all versions, or soft-deleted objects. Both references outlive the
 // task.
-[[nodiscard]] AnswerTask list_all_versions(const Call& call, const ListWish& wish, PageStart start);
-[[nodiscard]] AnswerTask list_soft_deleted(const Call& call, const ListWish& wish, PageStart start);
+[[nodiscard]] ResponseTask list_all_versions(const Call& call, const ListOptions& options,
+                                             PageStart start);
+[[nodiscard]] ResponseTask list_soft_deleted(const Call& call, const ListOptions& options,
+                                             PageStart start);
 
 }  // namespace strata::gcs

@@ -16,9 +16,9 @@ namespace strata::gcs {
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> named_object(const Call& call);
 
 // The bytes of that object, for either API.
-[[nodiscard]] AnswerTask download(const Call& call, object::Conditions conditions);
+[[nodiscard]] ResponseTask download(const Call& call, object::Conditions conditions);
 // Removes it.
-[[nodiscard]] AnswerTask remove_named(const Call& call, object::Conditions conditions);
+[[nodiscard]] ResponseTask remove_named(const Call& call, object::Conditions conditions);
 
 // Copies a version that was found, as `to` says. `from` and `to` are calls at the two objects.
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> copy_found(const Call& from, const Call& to,
@@ -30,10 +30,10 @@ namespace strata::gcs {
 [[nodiscard]] async::Task<Result<object::ObjectInfo>> soft_deleted_object(const Call& call);
 
 // Adds all headers of a download except the entity tag and the range.
-void add_media_fields(const object::ObjectInfo& info, http::Fields& fields);
+void add_media_headers(const object::ObjectInfo& info, http::Headers& headers);
 // The same, plus entity tag and metadata in the XML API's form.
-void add_xml_fields(const object::ObjectInfo& info, http::Fields& fields);
+void add_xml_headers(const object::ObjectInfo& info, http::Headers& headers);
 
-inline constexpr std::string_view kMetaHead = "x-goog-meta-";
+inline constexpr std::string_view kMetaPrefix = "x-goog-meta-";
 
 }  // namespace strata::gcs

@@ -1,9 +1,9 @@
 // storage.objectAccessControls: the operations on an object's ACL.
 #include <utility>
 
-#include "objstore/gcs/call/list_call.h"
+#include "objstore/gcs/call/acl_call.h"
 #include "objstore/gcs/call/operations.h"
-#include "objstore/gcs/call/stated_access.h"
+#include "objstore/gcs/call/requested_acl.h"
 #include "objstore/gcs/call/writing.h"
 #include "objstore/gcs/object/named_version.h"
 
@@ -19,13 +19,13 @@ Result<access::Acl> list_of_object(const Call& call, const object::Extras& extra
 
 }  // namespace
 
-AnswerTask object_access_controls(const Call& call) {
-  CO_TRY(check_lists_count(call));
+ResponseTask object_access_controls(const Call& call) {
+  CO_TRY(check_acls_enabled(call));
   CO_TRY_ASSIGN(const Json document, co_await read_document(call));
-  const ListCall what = parse_list_call(call, call.third_name, document);
+  const AclCall what = parse_acl_call(call, call.third_name, document);
   CO_TRY_ASSIGN(object::ObjectInfo info, co_await named_object(call));
   CO_TRY_ASSIGN(access::Acl acl, list_of_object(call, info.extras));
-  if (changes_list(call)) {
+  if (changes_acl(call)) {
     object::UpdateRequest update;
     update.cause = call.cause;
     update.event = object::EventKind::kAclPut;
@@ -33,7 +33,7 @@ AnswerTask object_access_controls(const Call& call) {
     update.conditions.if_generation = info.generation;
     update.edit = [&](object::Attributes&, object::Extras& extras) -> Status {
       TRY_ASSIGN(acl, list_of_object(call, extras));
-      TRY(change_list(call, what, access::AclOf::kObject, acl));
+      TRY(apply_acl_call(call, what, access::AclOf::kObject, acl));
       TRY(check_public(*call.bucket.settings, acl));
       extras.acl = access::encode_acl(acl);
       return {};
@@ -41,8 +41,8 @@ AnswerTask object_access_controls(const Call& call) {
     CO_TRY_ASSIGN(info, co_await call.service.store.update(std::move(update)));
   }
   const std::string address = address_of_request(call.head);
-  const AclPlace place{address, call.bucket_name, call.object_name, info.generation, true};
-  co_return list_answer(call, what, acl, place);
+  const AclContext context{address, call.bucket_name, call.object_name, info.generation, true};
+  co_return acl_response(call, what, acl, context);
 }
 
 }  // namespace strata::gcs

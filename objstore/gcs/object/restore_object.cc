@@ -1,7 +1,7 @@
 // storage.objects.restore: makes a soft-deleted object current again.
 #include <utility>
 
-#include "objstore/gcs/call/object_answer.h"
+#include "objstore/gcs/call/object_response.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/call/preconditions.h"
@@ -29,7 +29,7 @@ async::Task<Result<object::ObjectInfo>> soft_deleted_object(const Call& call) {
   co_return missing_error(call, call.object_name, std::move(found).error());
 }
 
-AnswerTask restore_object(const Call& call) {
+ResponseTask restore_object(const Call& call) {
   object::RestoreRequest restore;
   restore.cause = call.cause;
   CO_TRY_ASSIGN(restore.name, named_removed(call));
@@ -38,7 +38,7 @@ AnswerTask restore_object(const Call& call) {
   if (restore.keep_acl) CO_TRY(co_await require(call, "s3:PutObjectAcl", call.object_name));
   Result<object::ObjectInfo> restored = co_await call.service.store.restore(std::move(restore));
   if (!restored.ok()) co_return missing_error(call, call.object_name, std::move(restored).error());
-  co_return co_await found_object_answer(call, std::move(*restored));
+  co_return co_await found_object_response(call, std::move(*restored));
 }
 
 }  // namespace strata::gcs

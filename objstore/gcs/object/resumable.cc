@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/base/parse.h"
-#include "objstore/gcs/call/object_answer.h"
+#include "objstore/gcs/call/object_response.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/session_body.h"
 #include "objstore/gcs/call/writing.h"
@@ -33,24 +33,24 @@ bool is_overtaken(const Status& status) noexcept {
 }
 
 // Some of Google's libraries cannot handle a 308, and ask for a different status.
-Answer progress_answer(const Call& call, uint64_t received) {
-  const bool no_308 = ascii_iequals(call.head.fields.get("x-guploader-no-308"), "yes");
-  Answer answer = empty_answer(no_308 ? 200 : 308);
-  if (no_308) answer.head.fields.add("x-http-status-code-override", "308");
+Response progress_response(const Call& call, uint64_t received) {
+  const bool no_308 = ascii_iequals(call.head.headers.get("x-guploader-no-308"), "yes");
+  Response response = empty_response(no_308 ? 200 : 308);
+  if (no_308) response.head.headers.add("x-http-status-code-override", "308");
   if (received > 0) {
-    answer.head.fields.add("range", "bytes=0-" + std::to_string(received - 1));
+    response.head.headers.add("range", "bytes=0-" + std::to_string(received - 1));
   }
-  return answer;
+  return response;
 }
 
-Answer finished_answer(const Call& call, const UploadSession& session,
-                       const object::ObjectInfo& info) {
-  if (!session.xml) return object_answer(call, info);
-  Answer answer = empty_answer(200);
-  add_media_fields(info, answer.head.fields);
-  answer.head.fields.set("content-type", "text/html; charset=UTF-8");
-  answer.head.fields.add("etag", "\"" + info.etag + "\"");
-  return answer;
+Response finished_response(const Call& call, const UploadSession& session,
+                           const object::ObjectInfo& info) {
+  if (!session.xml) return object_response(call, info);
+  Response response = empty_response(200);
+  add_media_headers(info, response.head.headers);
+  response.head.headers.set("content-type", "text/html; charset=UTF-8");
+  response.head.headers.add("etag", "\"" + info.etag + "\"");
+  return response;
 }
 
 // Handles one request that carries data or queries the status.
@@ -60,9 +60,10 @@ class Writer {
   Writer(const Call& call, const UploadSession& session, const ContentRange& range)
       : call_(call), session_(session), range_(range), upload_(upload_of(call, session)) {}
 
-  AnswerTask run() {
-    CO_TRY(co_await upload_.look());
-    if (range_.question() && !range_.total) co_return progress_answer(call_, upload_.bytes());
+  ResponseTask run() {
+    CO_TRY(co_await upload_.refresh());
+    if (range_.is_status_query() && !range_.total)
+      co_return progress_response(call_, upload_.bytes());
     SessionBody body(call_.body, range_.first.value_or(upload_.bytes()));
     if (body.position() > upload_.bytes()) {
       co_return invalid("The upload continues at byte " + std::to_string(upload_.bytes()) +
@@ -71,8 +72,8 @@ class Writer {
     CO_TRY(co_await store_parts(body));
     if (body.broken()) co_return *body.broken();
     if (upload_.parts() == 0 && is_complete()) CO_TRY(co_await store_part(body));  // an empty one
-    if (!is_complete()) co_return progress_answer(call_, upload_.bytes());
-    Result<Answer> done = co_await finish();
+    if (!is_complete()) co_return progress_response(call_, upload_.bytes());
+    Result<Response> done = co_await finish();
     co_return std::move(done);
   }
 
@@ -105,16 +106,16 @@ class Writer {
     const Status stored = co_await upload_.append(body, std::move(at_end), is_one_part());
     if (!is_overtaken(stored)) co_return stored;
     // Bytes that were sent twice count once, also where both came at the same time.
-    CO_TRY(co_await upload_.look());
+    CO_TRY(co_await upload_.refresh());
     co_return upload_.bytes() >= body.position() ? Status() : stored;
   }
 
   [[nodiscard]] bool is_complete() const {
     if (range_.total) return upload_.bytes() == *range_.total;
-    return !range_.question() && !range_.last;  // what was sent to its end
+    return !range_.is_status_query() && !range_.last;  // what was sent to its end
   }
 
-  AnswerTask finish() {
+  ResponseTask finish() {
     object::CompleteRequest complete;
     complete.cause = call_.cause;
     complete.conditions = session_.conditions;
@@ -122,17 +123,17 @@ class Writer {
     CO_TRY(add_checksums(md5, complete));
     Result<object::ObjectInfo> done = co_await upload_.complete(std::move(complete));
     if (!done.ok()) {
-      Result<Answer> refused = co_await refuse(std::move(done).error());
+      Result<Response> refused = co_await refuse(std::move(done).error());
       co_return std::move(refused);
     }
-    co_return finished_answer(call_, session_, *done);
+    co_return finished_response(call_, session_, *done);
   }
 
   // What is known of the whole, and what the client says of it.
   Status add_checksums(const std::string& md5, object::CompleteRequest& complete) const {
     if (!md5.empty()) complete.known.push_back({digest::ChecksumAlgorithm::kMd5, md5, false, 0});
-    StatedHashes stated{session_.crc32c, session_.md5, session_.size_range};
-    TRY(add_stated_fields(call_.head.fields, stated));
+    ExpectedHashes stated{session_.crc32c, session_.md5, session_.size_range};
+    TRY(add_expected_hashes(call_.head.headers, stated));
     TRY(stated.size.check(upload_.bytes(), true));
     if (!stated.crc32c.empty()) {
       complete.checksums.push_back({digest::ChecksumAlgorithm::kCrc32c, stated.crc32c, false, 0});
@@ -148,7 +149,7 @@ class Writer {
   }
 
   // Also aborts the upload if its data is wrong or another object is in the way.
-  AnswerTask refuse(Error error) {
+  ResponseTask refuse(Error error) {
     if (error.reason == object::reason::kBadDigest || error.code == Code::kPreconditionFailed) {
       const Status aborted = co_await call_.service.store.abort_upload(
           session_.bucket, session_.object, session_.upload_id);
@@ -160,14 +161,14 @@ class Writer {
   const Call& call_;
   const UploadSession& session_;
   const ContentRange& range_;
-  object::GrowingUpload upload_;
+  object::ResumableUpload upload_;
 };
 
 }  // namespace
 
-object::GrowingUpload upload_of(const Call& call, const UploadSession& session) {
+object::ResumableUpload upload_of(const Call& call, const UploadSession& session) {
   return object::ComposedObjects(call.service.store)
-      .growing({session.bucket, session.object, session.upload_id, session.customer_key});
+      .resumable({session.bucket, session.object, session.upload_id, session.customer_key});
 }
 
 async::Task<Result<object::ObjectInfo>> outcome_of_failed(const Call& call,
@@ -178,33 +179,33 @@ async::Task<Result<object::ObjectInfo>> outcome_of_failed(const Call& call,
   }
   if (error.reason != object::reason::kNoSuchUpload) co_return std::move(error);
   Result<object::ObjectInfo> made =
-      co_await call.service.store.made_by_upload(session.bucket, session.object, session.upload_id);
+      co_await call.service.store.find_by_upload(session.bucket, session.object, session.upload_id);
   co_return std::move(made);
 }
 
-AnswerTask continue_upload(const Call& call) {
+ResponseTask continue_upload(const Call& call) {
   CO_TRY_ASSIGN(
       const UploadSession session,
       call.service.sessions.open(call.query.get("upload_id"), call.bucket_name, call.object_name));
   if (session.source_generation) co_return invalid("That is the token of a rewrite.");
   CO_TRY_ASSIGN(const ContentRange range, parse_content_range(call.head));
   Writer writer(call, session, range);
-  Result<Answer> written = co_await writer.run();
+  Result<Response> written = co_await writer.run();
   if (written.ok()) co_return std::move(written);
   Error why = std::move(written).error();
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await outcome_of_failed(call, session, std::move(why)));
-  co_return finished_answer(call, session, info);
+  co_return finished_response(call, session, info);
 }
 
-AnswerTask cancel_upload(const Call& call) {
+ResponseTask cancel_upload(const Call& call) {
   CO_TRY_ASSIGN(
       const UploadSession session,
       call.service.sessions.open(call.query.get("upload_id"), call.bucket_name, call.object_name));
   CO_TRY(
       co_await call.service.store.abort_upload(session.bucket, session.object, session.upload_id));
   constexpr int kClientClosedRequest = 499;
-  co_return empty_answer(kClientClosedRequest);
+  co_return empty_response(kClientClosedRequest);
 }
 
 }  // namespace strata::gcs

@@ -7,7 +7,7 @@
 #include "objstore/gcs/call/call.h"
 #include "objstore/gcs/call/writing.h"
 #include "objstore/gcs/request/json.h"
-#include "objstore/object/growing_upload.h"
+#include "objstore/object/resumable_upload.h"
 
 namespace strata::gcs {
 
@@ -16,18 +16,18 @@ struct NewObject {
   object::Attributes attributes;
   object::Extras extras;
   object::Conditions conditions;
-  StatedHashes stated;
+  ExpectedHashes stated;
   std::string kms_key;  // that its document names
 };
 
 // Reduces the conditions to conditions on generations, which a session can store. Also checks them
 // now, so that a doomed upload fails before gigabytes are sent. Both arguments outlive the task.
-[[nodiscard]] async::Task<Result<object::Conditions>> lasting_conditions(const Call& call,
+[[nodiscard]] async::Task<Result<object::Conditions>> session_conditions(const Call& call,
                                                                          const NewObject& object);
 
 // Starts a resumable upload. The response has the session URL: `path` plus one parameter.
-[[nodiscard]] AnswerTask begin_upload(const Call& call, NewObject object, std::string_view path,
-                                      bool xml);
+[[nodiscard]] ResponseTask begin_upload(const Call& call, NewObject object, std::string_view path,
+                                        bool xml);
 
 // The beginning of an upload in parts, encrypted as the call says.
 [[nodiscard]] async::Task<Result<object::UploadInfo>> begin_parts(const Call& call,
@@ -40,7 +40,7 @@ struct NewObject {
                                                                    std::optional<uint64_t> size);
 
 // The session's upload in the store; nothing is read yet.
-[[nodiscard]] object::GrowingUpload upload_of(const Call& call, const UploadSession& session);
+[[nodiscard]] object::ResumableUpload upload_of(const Call& call, const UploadSession& session);
 
 // Handles an error in a session. A missing upload may have been completed by another request, or by
 // one whose response was lost; then this returns the object. Both references outlive the task.

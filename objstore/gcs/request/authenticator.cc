@@ -89,16 +89,16 @@ Result<std::optional<access::Caller>> Authenticator::bearer(std::string_view aut
   return std::optional<access::Caller>(owner->caller);
 }
 
-Result<access::Caller> Authenticator::signer_of(const forms::FormFields& fields,
+Result<access::Caller> Authenticator::signer_of(const forms::FormFields& form_fields,
                                                 const access::Caller& sender) const {
-  TRY_ASSIGN(const std::optional<FormClaim> claim, find_signature(fields));
+  TRY_ASSIGN(const std::optional<FormClaim> claim, find_signature(form_fields));
   if (claim) {
     const auto owner = credentials_.find(claim->credential.access_key);
     if (owner == nullptr || !owner->session_token.empty()) return unknown_key();
-    TRY(check_signature(fields.get("policy"), *claim, owner->secret));
+    TRY(check_signature(form_fields.get("policy"), *claim, owner->secret));
     return owner->caller;
   }
-  TRY_ASSIGN(const UrlClaim by_account, parse_signed_form(fields));
+  TRY_ASSIGN(const UrlClaim by_account, parse_signed_form(form_fields));
   TRY_ASSIGN(const std::optional<access::Caller> caller, caller_of(by_account));
   if (caller) return *caller;
   if (sender.is_anonymous()) return not_believed();
@@ -106,7 +106,7 @@ Result<access::Caller> Authenticator::signer_of(const forms::FormFields& fields,
 }
 
 Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
-  if (head.fields.count("authorization") > 1) return invalid("Two Authorization headers came.");
+  if (head.headers.count("authorization") > 1) return invalid("Two Authorization headers came.");
   Identity identity;
   TRY_ASSIGN(const std::optional<SignatureClaim> claim, find_signature(head, clock_));
   if (claim) {
@@ -126,7 +126,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
     identity.version_2 = url.version_2;
     identity.signed_at = url.signed_at;
     if (url.signer.find('@') != std::string::npos) identity.service_account = url.signer;
-    if (const std::string* hash = head.fields.find("x-goog-content-sha256")) {
+    if (const std::string* hash = head.headers.find("x-goog-content-sha256")) {
       TRY(expect_body(*hash, identity));
     }
     TRY_ASSIGN(const std::optional<access::Caller> caller, caller_of(url));
@@ -136,8 +136,8 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
     }
   }
   TRY_ASSIGN(const std::optional<access::Caller> holder,
-             bearer(trim(head.fields.get("authorization"))));
-  if (!signed_url) identity.service_account = issuer_of(trim(head.fields.get("authorization")));
+             bearer(trim(head.headers.get("authorization"))));
+  if (!signed_url) identity.service_account = issuer_of(trim(head.headers.get("authorization")));
   if (holder) {
     identity.caller = *holder;
     return identity;
@@ -151,7 +151,7 @@ Result<Identity> Authenticator::identify(const http::RequestHead& head) const {
       return identity;
     }
   }
-  const std::string_view sent = trim(head.fields.get("authorization"));
+  const std::string_view sent = trim(head.headers.get("authorization"));
   // An empty token is what libraries make of "no credentials".
   if (signed_url || (!sent.empty() && !ascii_iequals(sent, "bearer")))
     return not_believed(identity.hint);

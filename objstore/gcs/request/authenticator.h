@@ -54,7 +54,7 @@ class Authenticator {
 
   // Returns the signer of a form's policy. If the request's `sender` needs no signature, an
   // unverifiable one is accepted.
-  [[nodiscard]] Result<access::Caller> signer_of(const forms::FormFields& fields,
+  [[nodiscard]] Result<access::Caller> signer_of(const forms::FormFields& form_fields,
                                                  const access::Caller& sender) const;
 
  private:

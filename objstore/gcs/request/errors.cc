@@ -7,7 +7,7 @@
 #include "objstore/gcs/request/json.h"
 #include "objstore/object/records/types.h"
 #include "objstore/rules/encryption_choice.h"
-#include "objstore/settings/document.h"
+#include "objstore/settings/xml_reading.h"
 
 namespace strata::gcs {
 
@@ -117,7 +117,7 @@ constexpr CodeRow kCodes[] = {
 
 }  // namespace
 
-WireError to_wire(const Error& error) {
+ApiError to_api_error(const Error& error) {
   for (const ReasonRow& row : kReasons) {
     if (row.reason != error.reason) continue;
     // The same word stands for "no credentials" and for "no such parameter".
@@ -133,8 +133,8 @@ WireError to_wire(const Error& error) {
   return {500, "internalError", "We encountered an internal error. Try again.", "InternalError"};
 }
 
-std::string json_error(const WireError& error) {
-  JsonText out;
+std::string json_error(const ApiError& error) {
+  JsonWriter out;
   out.open().open("error").number("code", static_cast<uint64_t>(error.status));
   out.text("message", error.message).open_list("errors").open();
   out.text("message", error.message).text("domain", "global").text("reason", error.code);
@@ -146,7 +146,7 @@ std::string json_error(const WireError& error) {
   return std::move(out).take();
 }
 
-std::string xml_error(const WireError& error) {
+std::string xml_error(const ApiError& error) {
   codec::XmlWriter xml("Error", "");
   xml.element("Code", error.detail).element("Message", error.message);
   return xml.finish();

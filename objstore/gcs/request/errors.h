@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.h"
-#include "common/front/answer.h"
+#include "common/front/response.h"
 
 namespace strata::gcs {
 
@@ -29,13 +29,13 @@ inline constexpr std::string_view kGone = "gone";  // an upload that has to begi
 }  // namespace code
 
 // Its code is the JSON API's reason ("notFound"), its detail the XML API's code ("NoSuchKey").
-using front::WireError;
+using front::ApiError;
 
 // Never reveals internal details; those belong in the log.
-[[nodiscard]] WireError to_wire(const Error& error);
+[[nodiscard]] ApiError to_api_error(const Error& error);
 
-[[nodiscard]] std::string json_error(const WireError& error);
-[[nodiscard]] std::string xml_error(const WireError& error);
+[[nodiscard]] std::string json_error(const ApiError& error);
+[[nodiscard]] std::string xml_error(const ApiError& error);
 
 [[nodiscard]] Error invalid(std::string message);
 [[nodiscard]] Error not_implemented(std::string_view what);

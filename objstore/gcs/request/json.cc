@@ -72,11 +72,11 @@ std::string text_in(const Json& object, std::string_view name) {
   return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
 
-void JsonText::comma() {
+void JsonWriter::comma() {
   if (!out_.empty() && out_.back() != '{' && out_.back() != '[') out_ += ',';
 }
 
-void JsonText::quoted(std::string_view value) {
+void JsonWriter::quoted(std::string_view value) {
   if (!codec::is_utf8(value)) {
     const std::string converted = from_latin1(value);
     return quoted(converted);
@@ -94,57 +94,57 @@ void JsonText::quoted(std::string_view value) {
   out_ += '"';
 }
 
-void JsonText::key(std::string_view name) {
+void JsonWriter::key(std::string_view name) {
   comma();
   quoted(name);
   out_ += ':';
 }
 
-JsonText& JsonText::open() {
+JsonWriter& JsonWriter::open() {
   comma();
   out_ += '{';
   return *this;
 }
 
-JsonText& JsonText::open(std::string_view name) {
+JsonWriter& JsonWriter::open(std::string_view name) {
   key(name);
   out_ += '{';
   return *this;
 }
 
-JsonText& JsonText::close() {
+JsonWriter& JsonWriter::close() {
   out_ += '}';
   return *this;
 }
 
-JsonText& JsonText::open_list(std::string_view name) {
+JsonWriter& JsonWriter::open_list(std::string_view name) {
   key(name);
   out_ += '[';
   return *this;
 }
 
-JsonText& JsonText::close_list() {
+JsonWriter& JsonWriter::close_list() {
   out_ += ']';
   return *this;
 }
 
-JsonText& JsonText::text(std::string_view name, std::string_view value) {
+JsonWriter& JsonWriter::text(std::string_view name, std::string_view value) {
   key(name);
   quoted(value);
   return *this;
 }
 
-JsonText& JsonText::text_if_any(std::string_view name, std::string_view value) {
+JsonWriter& JsonWriter::text_if_any(std::string_view name, std::string_view value) {
   return value.empty() ? *this : text(name, value);
 }
 
-JsonText& JsonText::number(std::string_view name, uint64_t value) {
+JsonWriter& JsonWriter::number(std::string_view name, uint64_t value) {
   key(name);
   out_ += std::to_string(value);
   return *this;
 }
 
-JsonText& JsonText::long_number(std::string_view name, uint64_t value) {
+JsonWriter& JsonWriter::long_number(std::string_view name, uint64_t value) {
   key(name);
   out_ += '"';
   out_ += std::to_string(value);
@@ -152,25 +152,25 @@ JsonText& JsonText::long_number(std::string_view name, uint64_t value) {
   return *this;
 }
 
-JsonText& JsonText::boolean(std::string_view name, bool value) {
+JsonWriter& JsonWriter::boolean(std::string_view name, bool value) {
   key(name);
   out_ += value ? "true" : "false";
   return *this;
 }
 
-JsonText& JsonText::item(std::string_view value) {
+JsonWriter& JsonWriter::item(std::string_view value) {
   comma();
   quoted(value);
   return *this;
 }
 
-JsonText& JsonText::raw_item(std::string_view json) {
+JsonWriter& JsonWriter::raw_item(std::string_view json) {
   comma();
   out_ += json;
   return *this;
 }
 
-JsonText& JsonText::raw(std::string_view name, std::string_view json) {
+JsonWriter& JsonWriter::raw(std::string_view name, std::string_view json) {
   key(name);
   out_ += json;
   return *this;

@@ -25,22 +25,22 @@ inline constexpr size_t kJsonValuesMax = 120'000;  // 100 lifecycle rules of 1,0
 [[nodiscard]] std::string text_in(const Json& object, std::string_view name);
 
 // Builds a document. Text that is no UTF-8 is taken for ISO 8859-1.
-class JsonText {
+class JsonWriter {
  public:
-  JsonText& open();                       // an object: the document, or an item of a list
-  JsonText& open(std::string_view name);  // an object that is a member
-  JsonText& close();
-  JsonText& open_list(std::string_view name);
-  JsonText& close_list();
+  JsonWriter& open();                       // an object: the document, or an item of a list
+  JsonWriter& open(std::string_view name);  // an object that is a member
+  JsonWriter& close();
+  JsonWriter& open_list(std::string_view name);
+  JsonWriter& close_list();
 
-  JsonText& text(std::string_view name, std::string_view value);
-  JsonText& text_if_any(std::string_view name, std::string_view value);
-  JsonText& number(std::string_view name, uint64_t value);
-  JsonText& long_number(std::string_view name, uint64_t value);  // as text, as Google has 64 bits
-  JsonText& boolean(std::string_view name, bool value);
-  JsonText& item(std::string_view value);     // a text in a list
-  JsonText& raw_item(std::string_view json);  // a document in a list
-  JsonText& raw(std::string_view name, std::string_view json);
+  JsonWriter& text(std::string_view name, std::string_view value);
+  JsonWriter& text_if_any(std::string_view name, std::string_view value);
+  JsonWriter& number(std::string_view name, uint64_t value);
+  JsonWriter& long_number(std::string_view name, uint64_t value);  // as text, as Google has 64 bits
+  JsonWriter& boolean(std::string_view name, bool value);
+  JsonWriter& item(std::string_view value);     // a text in a list
+  JsonWriter& raw_item(std::string_view json);  // a document in a list
+  JsonWriter& raw(std::string_view name, std::string_view json);
 
   void reserve(size_t bytes) { out_.reserve(bytes); }
   [[nodiscard]] std::string take() && { return std::move(out_); }

@@ -20,11 +20,11 @@ namespace strata::gcs {
 
 // The names that differ between the two schemes.
 struct SignatureScheme {
-  std::string_view algorithm;     // "GOOG4-HMAC-SHA256"
-  std::string_view secret_head;   // "GOOG4"
-  std::string_view request_word;  // "goog4_request"
-  std::string_view field_head;    // "x-goog-"
-  std::string_view query_head;    // "X-Goog-"
+  std::string_view algorithm;      // "GOOG4-HMAC-SHA256"
+  std::string_view secret_prefix;  // "GOOG4"
+  std::string_view request_type;   // "goog4_request"
+  std::string_view header_prefix;  // "x-goog-"
+  std::string_view query_prefix;   // "X-Goog-"
 };
 
 // A parsed, unverified signature.
@@ -47,8 +47,8 @@ struct SignatureClaim {
 
 // Keeps a signed URL from being repurposed: kPermissionDenied for an unsigned header that would
 // change what the request does.
-[[nodiscard]] Status check_signed_fields(const http::Fields& fields,
-                                         const std::vector<std::string>& signed_names);
+[[nodiscard]] Status check_signed_headers(const http::Headers& headers,
+                                          const std::vector<std::string>& signed_names);
 
 // The same for a form, whose fields name the signer of its policy.
 struct FormClaim {
@@ -56,7 +56,7 @@ struct FormClaim {
   sigv4::Credential credential;
   std::string signature;
 };
-[[nodiscard]] Result<std::optional<FormClaim>> find_signature(const forms::FormFields& fields);
+[[nodiscard]] Result<std::optional<FormClaim>> find_signature(const forms::FormFields& form_fields);
 [[nodiscard]] Status check_signature(std::string_view policy, const FormClaim& claim,
                                      std::string_view secret);
 

@@ -67,10 +67,10 @@ Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const front::
       !scope.ends_with("/storage/goog4_request") || names.empty()) {
     return invalid("The signature of the URL is malformed.");
   }
-  TRY(check_signed_fields(head.fields, names));
+  TRY(check_signed_headers(head.headers, names));
   const std::string without = query_without_signature(head.query);
-  const sigv4::RequestView view{head.method, head.path, without, head.fields.all()};
-  const std::string_view stated = head.fields.get("x-goog-content-sha256");
+  const sigv4::RequestView view{head.method, head.path, without, head.headers.all()};
+  const std::string_view stated = head.headers.get("x-goog-content-sha256");
   TRY_ASSIGN(
       const std::string canonical,
       sigv4::canonical_request(view, names, stated.empty() ? sigv4::kUnsignedPayload : stated));
@@ -83,9 +83,9 @@ Result<UrlClaim> claim_of_version_4(const http::RequestHead& head, const front::
   return claim;
 }
 
-std::string extension_headers(const http::Fields& fields) {
+std::string extension_headers(const http::Headers& headers) {
   std::map<std::string, std::string> joined;
-  for (const auto& [name, value] : fields.all()) {
+  for (const auto& [name, value] : headers.all()) {
     const bool secret = name == "x-goog-encryption-key" || name == "x-goog-encryption-key-sha256";
     if (!name.starts_with("x-goog-") || secret) continue;
     std::string& text = joined[name];
@@ -126,15 +126,15 @@ Result<UrlClaim> claim_of_version_2(const http::RequestHead& head, const front::
   if (now > io::WallTime(std::chrono::seconds(static_cast<int64_t>(*seconds)))) return expired();
   std::optional<std::string> signature = codec::from_base64(query.get("Signature"));
   if (!signature) return invalid("The signature of the URL is malformed.");
-  if (head.fields.find("x-http-method-override") != nullptr) {
+  if (head.headers.find("x-http-method-override") != nullptr) {
     return invalid("A URL of this scheme cannot sign the header x-http-method-override.");
   }
   UrlClaim claim;
   claim.version_2 = true;
   claim.signer = query.get("GoogleAccessId");
-  claim.text = head.method + "\n" + std::string(head.fields.get("content-md5")) + "\n" +
-               std::string(head.fields.get("content-type")) + "\n" + expires + "\n" +
-               extension_headers(head.fields) + signed_resource(head, query);
+  claim.text = head.method + "\n" + std::string(head.headers.get("content-md5")) + "\n" +
+               std::string(head.headers.get("content-type")) + "\n" + expires + "\n" +
+               extension_headers(head.headers) + signed_resource(head, query);
   claim.signature = *std::move(signature);
   return claim;
 }
@@ -152,18 +152,18 @@ Result<UrlClaim> parse_signed_url(const http::RequestHead& head, const io::Clock
   return claim_of_version_4(head, query, clock);
 }
 
-Result<UrlClaim> parse_signed_form(const forms::FormFields& fields) {
+Result<UrlClaim> parse_signed_form(const forms::FormFields& form_fields) {
   UrlClaim claim;
-  claim.text = fields.get("policy");
-  claim.version_2 = fields.find("googleaccessid") != nullptr;
+  claim.text = form_fields.get("policy");
+  claim.version_2 = form_fields.find("googleaccessid") != nullptr;
   std::optional<std::string> signature;
   if (claim.version_2) {
-    claim.signer = fields.get("googleaccessid");
-    signature = codec::from_base64(fields.get("signature"));
-  } else if (fields.get("x-goog-algorithm") == kRsaAlgorithm) {
-    const std::string_view credential = fields.get("x-goog-credential");
+    claim.signer = form_fields.get("googleaccessid");
+    signature = codec::from_base64(form_fields.get("signature"));
+  } else if (form_fields.get("x-goog-algorithm") == kRsaAlgorithm) {
+    const std::string_view credential = form_fields.get("x-goog-credential");
     claim.signer = credential.substr(0, credential.find('/'));
-    signature = codec::from_hex(fields.get("x-goog-signature"));
+    signature = codec::from_hex(form_fields.get("x-goog-signature"));
   }
   if (claim.signer.empty() || !signature || signature->empty()) {
     return invalid("The form has a policy, but no signature that could be checked.");

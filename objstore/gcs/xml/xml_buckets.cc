@@ -12,9 +12,9 @@
 #include "objstore/gcs/call/permission.h"
 #include "objstore/gcs/call/storage_class.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/gcs/xml/xml_fields.h"
+#include "objstore/gcs/xml/xml_headers.h"
 #include "objstore/object/records/record_format.h"
-#include "objstore/wire/pages.h"
+#include "objstore/wire/listing_faults.h"
 
 namespace strata::gcs {
 
@@ -32,7 +32,7 @@ void write_listed(codec::XmlWriter& xml, const object::ObjectInfo& info) {
 
 }  // namespace
 
-AnswerTask xml_list_buckets(const Call& call) {
+ResponseTask xml_list_buckets(const Call& call) {
   CO_TRY_ASSIGN(const std::vector<object::BucketInfo> all,
                 co_await call.service.store.list_buckets());
   const std::string owner = call.service.owner_in_record(call.caller.account);
@@ -43,10 +43,10 @@ AnswerTask xml_list_buckets(const Call& call) {
     xml.open("Bucket").element("Name", bucket.name);
     xml.element("CreationDate", codec::format_iso8601(bucket.created)).close();
   }
-  co_return xml_answer(xml.finish());
+  co_return xml_response(xml.finish());
 }
 
-AnswerTask xml_list_objects(const Call& call) {
+ResponseTask xml_list_objects(const Call& call) {
   const bool version_2 = call.query.get("list-type") == "2";
   object::ListRequest request;
   request.bucket = call.bucket_name;
@@ -68,7 +68,7 @@ AnswerTask xml_list_objects(const Call& call) {
   if (!request.delimiter.empty()) xml.element("Delimiter", request.delimiter);
   xml.element("MaxKeys", static_cast<uint64_t>(request.keys_max));
   CO_TRY_ASSIGN(const object::ListPage page,
-                co_await wire::list_page(call.treatment, call.service.store, std::move(request)));
+                co_await wire::list_page(call.fault_plan, call.service.store, std::move(request)));
   xml.element("IsTruncated", page.truncated);
   if (version_2) {
     const uint64_t count = page.objects.size() + page.common_prefixes.size();
@@ -85,23 +85,23 @@ AnswerTask xml_list_objects(const Call& call) {
   for (const std::string& prefix : page.common_prefixes) {
     xml.open("CommonPrefixes").element("Prefix", prefix).close();
   }
-  Answer answer = xml_answer(xml.finish());
-  answer.memory = std::move(memory);
-  co_return std::move(answer);
+  Response response = xml_response(xml.finish());
+  response.memory = std::move(memory);
+  co_return std::move(response);
 }
 
-AnswerTask xml_head_bucket(const Call& /*call*/) {
-  co_return empty_answer(200);
+ResponseTask xml_head_bucket(const Call& /*call*/) {
+  co_return empty_response(200);
 }
 
-AnswerTask xml_put_bucket(const Call& call) {
+ResponseTask xml_put_bucket(const Call& call) {
   object::CreateBucketRequest create;
   create.name = call.bucket_name;
   create.region = call.service.region;
   create.owner = call.service.owner_in_record(call.caller.account);
   create.settings.set(object::BucketSetting::kPublicAccessBlock, std::string(access::kDeleted));
   create.settings.set(object::BucketSetting::kOwnership, std::string(access::kDeleted));
-  const std::string_view acl = call.head.fields.get("x-goog-acl");
+  const std::string_view acl = call.head.headers.get("x-goog-acl");
   CO_TRY(require_of_bucket(call, "s3:CreateBucket", acl, create.name));
   if (!acl.empty() && canned_name(acl) != "private")
     CO_TRY(require_of_bucket(call, "s3:PutBucketAcl", acl, create.name));
@@ -112,13 +112,13 @@ AnswerTask xml_put_bucket(const Call& call) {
     create.settings.set(object::BucketSetting::kAcl, access::encode_acl(list));
   }
   CO_TRY(co_await call.service.store.create_bucket(std::move(create)));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
-AnswerTask xml_delete_bucket(const Call& call) {
+ResponseTask xml_delete_bucket(const Call& call) {
   CO_TRY(co_await call.service.store.delete_bucket(call.bucket_name,
-                                                   object::ObjectStore::Markers::kGoToo));
-  co_return empty_answer(204);
+                                                   object::ObjectStore::Markers::kRemove));
+  co_return empty_response(204);
 }
 
 }  // namespace strata::gcs

@@ -4,10 +4,10 @@
 #include <utility>
 
 #include "common/codec/text.h"
-#include "objstore/forms/form_answer.h"
+#include "objstore/forms/form_response.h"
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/gcs/xml/xml_fields.h"
+#include "objstore/gcs/xml/xml_headers.h"
 
 namespace strata::gcs {
 
@@ -37,39 +37,40 @@ std::string header_of_field(std::string_view name) {
 }  // namespace
 
 Result<http::RequestHead> head_of_form(const http::RequestHead& post,
-                                       const forms::FormFields& fields) {
+                                       const forms::FormFields& form_fields) {
   http::RequestHead head = post;
-  head.fields = http::Fields();
+  head.headers = http::Headers();
   head.content_length.reset();
-  for (const auto& [name, value] : post.fields.all()) {
-    if (is_listed_in(kKeptHeaders, name)) head.fields.add(name, value);
+  for (const auto& [name, value] : post.headers.all()) {
+    if (is_listed_in(kKeptHeaders, name)) head.headers.add(name, value);
   }
-  for (const auto& [name, value] : fields.all()) {
+  for (const auto& [name, value] : form_fields.all()) {
     std::string header = header_of_field(name);
     if (header.empty()) continue;
     if (!forms::is_header_value(header) || !forms::is_header_value(value)) {
       return invalid("The field '" + name + "' holds a control character.");
     }
-    head.fields.add(std::move(header), value);
+    head.headers.add(std::move(header), value);
   }
   return head;
 }
 
-AnswerTask xml_post_form(const Call& call) {
+ResponseTask xml_post_form(const Call& call) {
   const std::string& object_name = call.object_name;
-  CO_TRY_ASSIGN(NewObject object, co_await object_of_fields(call));
+  CO_TRY_ASSIGN(NewObject object, co_await object_of_headers(call));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await store_object(call, std::move(object), call.body, std::nullopt));
   const std::string etag = "\"" + info.etag + "\"";
   const std::string location = address_of_request(call.head) + "/" + call.bucket_name + "/" +
                                codec::uri_encode(object_name, false);
-  forms::FormAnswer told =
-      forms::answer_to_form(*call.form, {location, call.bucket_name, object_name, etag});
-  Answer answer = told.xml.empty() ? empty_answer(told.status) : xml_answer(std::move(told.xml));
-  answer.head.status = told.status;
-  answer.head.fields.set("location", std::move(told.location));
-  answer.head.fields.set("etag", etag);
-  co_return std::move(answer);
+  forms::FormResponse told =
+      forms::form_response(*call.form, {location, call.bucket_name, object_name, etag});
+  Response response =
+      told.xml.empty() ? empty_response(told.status) : xml_response(std::move(told.xml));
+  response.head.status = told.status;
+  response.head.headers.set("location", std::move(told.location));
+  response.head.headers.set("etag", etag);
+  co_return std::move(response);
 }
 
 }  // namespace strata::gcs

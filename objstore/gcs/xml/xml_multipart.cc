@@ -10,7 +10,7 @@
 #include "objstore/gcs/call/operations.h"
 #include "objstore/gcs/call/preconditions.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/gcs/xml/xml_fields.h"
+#include "objstore/gcs/xml/xml_headers.h"
 
 namespace strata::gcs {
 
@@ -40,20 +40,20 @@ Result<std::vector<object::CompletePart>> parse_parts(std::string_view text) {
 
 }  // namespace
 
-AnswerTask xml_begin_parts(const Call& call) {
-  CO_TRY_ASSIGN(NewObject object, co_await object_of_fields(call));
+ResponseTask xml_begin_parts(const Call& call) {
+  CO_TRY_ASSIGN(NewObject object, co_await object_of_headers(call));
   CO_TRY_ASSIGN(const object::UploadInfo upload, co_await begin_parts(call, std::move(object)));
   codec::XmlWriter xml("InitiateMultipartUploadResult", kXmlNamespace);
   xml.element("Bucket", call.bucket_name).element("Key", call.object_name);
   xml.element("UploadId", upload.upload_id);
-  co_return xml_answer(xml.finish());
+  co_return xml_response(xml.finish());
 }
 
-AnswerTask xml_put_part(const Call& call) {
+ResponseTask xml_put_part(const Call& call) {
   const std::optional<uint64_t> number = parse_u64(call.query.get("partNumber"));
   if (!number || *number > object::kPartNumberMax) co_return invalid("partNumber is no number.");
-  StatedHashes stated;
-  CO_TRY(add_stated_fields(call.head.fields, stated));
+  ExpectedHashes stated;
+  CO_TRY(add_expected_hashes(call.head.headers, stated));
   HashedUpload upload(call.body, std::move(stated));
   object::UploadPartRequest part;
   part.bucket = call.bucket_name;
@@ -61,20 +61,20 @@ AnswerTask xml_put_part(const Call& call) {
   part.upload_id = call.query.get("uploadId");
   part.part_number = static_cast<uint32_t>(*number);
   part.size_bytes = call.head.content_length;
-  CO_TRY_ASSIGN(part.customer_key, customer_key(call.head.fields));
+  CO_TRY_ASSIGN(part.customer_key, customer_key(call.head.headers));
   part.checksums = upload.checksums_at_end();
   CO_TRY_ASSIGN(const object::PartInfo info,
                 co_await call.service.store.upload_part(std::move(part), upload));
-  Answer answer = empty_answer(200);
-  answer.head.fields.add("etag", "\"" + info.etag + "\"");
+  Response response = empty_response(200);
+  response.head.headers.add("etag", "\"" + info.etag + "\"");
   for (const object::StoredChecksum& checksum : info.checksums) {
     if (checksum.algorithm != digest::ChecksumAlgorithm::kCrc32c) continue;
-    answer.head.fields.add("x-goog-hash", "crc32c=" + codec::to_base64(checksum.value));
+    response.head.headers.add("x-goog-hash", "crc32c=" + codec::to_base64(checksum.value));
   }
-  co_return std::move(answer);
+  co_return std::move(response);
 }
 
-AnswerTask xml_complete_parts(const Call& call) {
+ResponseTask xml_complete_parts(const Call& call) {
   CO_TRY_ASSIGN(front::Document list,
                 co_await front::read_document(call.body, call.head.content_length, kPartsDocument,
                                               call.service.memory));
@@ -86,7 +86,7 @@ AnswerTask xml_complete_parts(const Call& call) {
   complete.bucket = call.bucket_name;
   complete.key = call.object_name;
   complete.upload_id = call.query.get("uploadId");
-  CO_TRY_ASSIGN(complete.customer_key, customer_key(call.head.fields));
+  CO_TRY_ASSIGN(complete.customer_key, customer_key(call.head.headers));
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.complete_upload(std::move(complete)));
   codec::XmlWriter xml("CompleteMultipartUploadResult", kXmlNamespace);
@@ -94,15 +94,15 @@ AnswerTask xml_complete_parts(const Call& call) {
                               codec::uri_encode(call.object_name, false));
   xml.element("Bucket", call.bucket_name).element("Key", call.object_name);
   xml.element("ETag", "\"" + info.etag + "\"");
-  Answer answer = xml_answer(xml.finish());
-  answer.head.fields.add("x-goog-generation", std::to_string(info.generation));
-  co_return std::move(answer);
+  Response response = xml_response(xml.finish());
+  response.head.headers.add("x-goog-generation", std::to_string(info.generation));
+  co_return std::move(response);
 }
 
-AnswerTask xml_abort_parts(const Call& call) {
+ResponseTask xml_abort_parts(const Call& call) {
   CO_TRY(co_await call.service.store.abort_upload(call.bucket_name, call.object_name,
                                                   std::string(call.query.get("uploadId"))));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
 }  // namespace strata::gcs

@@ -11,7 +11,7 @@
 #include "objstore/gcs/call/preconditions.h"
 #include "objstore/gcs/object/named_version.h"
 #include "objstore/gcs/request/errors.h"
-#include "objstore/gcs/xml/xml_fields.h"
+#include "objstore/gcs/xml/xml_headers.h"
 #include "objstore/object/ranges.h"
 
 namespace strata::gcs {
@@ -19,7 +19,7 @@ namespace strata::gcs {
 namespace {
 
 // Applies the response header overrides of a signed URL.
-Status apply_overrides(const Call& call, http::Fields& fields) {
+Status apply_overrides(const Call& call, http::Headers& headers) {
   struct Override {
     std::string_view parameter;
     std::string_view field;
@@ -38,7 +38,7 @@ Status apply_overrides(const Call& call, http::Fields& fields) {
         return invalid("The parameter " + std::string(row.parameter) + " is no header's value.");
       }
     }
-    fields.set(row.field, *value);
+    headers.set(row.field, *value);
   }
   return {};
 }
@@ -59,13 +59,13 @@ Result<SourceName> parse_source(std::string_view field) {
   return SourceName{std::string(rest.substr(0, slash)), std::string(rest.substr(slash + 1))};
 }
 
-AnswerTask copy_here(const Call& call, std::string_view source_field) {
-  const http::Fields& fields = call.head.fields;
-  CO_TRY_ASSIGN(const SourceName name, parse_source(source_field));
+ResponseTask copy_here(const Call& call, std::string_view source_header) {
+  const http::Headers& headers = call.head.headers;
+  CO_TRY_ASSIGN(const SourceName name, parse_source(source_header));
   const std::string whole_name = name.bucket + "/" + name.object;
-  CO_TRY_ASSIGN(NewObject target, co_await object_of_fields(call, whole_name));
+  CO_TRY_ASSIGN(NewObject target, co_await object_of_headers(call, whole_name));
   std::optional<uint64_t> generation;
-  if (const std::string* stated = fields.find("x-goog-copy-source-generation")) {
+  if (const std::string* stated = headers.find("x-goog-copy-source-generation")) {
     generation = front::parse_long(*stated);
     if (!generation) co_return invalid("x-goog-copy-source-generation is no number.");
   }
@@ -75,7 +75,7 @@ AnswerTask copy_here(const Call& call, std::string_view source_field) {
   CO_TRY_ASSIGN(const object::ObjectInfo source,
                 co_await find_object(from, name.object, generation));
   CO_TRY(target.stated.size.check(source.size_bytes, true));
-  if (fields.get("x-goog-metadata-directive") != "REPLACE") {
+  if (headers.get("x-goog-metadata-directive") != "REPLACE") {
     // The storage class is the request's even where the rest is the source's.
     std::string storage_class = std::move(target.attributes.storage_class);
     target.attributes = source.attributes;
@@ -87,45 +87,45 @@ AnswerTask copy_here(const Call& call, std::string_view source_field) {
   codec::XmlWriter xml("CopyObjectResult", kXmlNamespace);
   xml.element("LastModified", codec::format_iso8601(info.modified));
   xml.element("ETag", "\"" + info.etag + "\"");
-  Answer answer = xml_answer(xml.finish());
-  answer.head.fields.add("x-goog-generation", std::to_string(info.generation));
-  co_return std::move(answer);
+  Response response = xml_response(xml.finish());
+  response.head.headers.add("x-goog-generation", std::to_string(info.generation));
+  co_return std::move(response);
 }
 
 }  // namespace
 
-AnswerTask xml_get_object(const Call& call) {
+ResponseTask xml_get_object(const Call& call) {
   CO_TRY_ASSIGN(object::Conditions conditions, xml_conditions(call));
-  CO_TRY_ASSIGN(Answer answer, co_await download(call, std::move(conditions)));
-  if (!answer.error) CO_TRY(apply_overrides(call, answer.head.fields));
-  co_return std::move(answer);
+  CO_TRY_ASSIGN(Response response, co_await download(call, std::move(conditions)));
+  if (!response.error) CO_TRY(apply_overrides(call, response.head.headers));
+  co_return std::move(response);
 }
 
-AnswerTask xml_put_object(const Call& call) {
-  if (const std::string* source = call.head.fields.find("x-goog-copy-source")) {
+ResponseTask xml_put_object(const Call& call) {
+  if (const std::string* source = call.head.headers.find("x-goog-copy-source")) {
     co_return co_await copy_here(call, *source);
   }
-  CO_TRY_ASSIGN(NewObject object, co_await object_of_fields(call));
+  CO_TRY_ASSIGN(NewObject object, co_await object_of_headers(call));
   CO_TRY_ASSIGN(
       const object::ObjectInfo info,
       co_await store_object(call, std::move(object), call.body, call.head.content_length));
-  Answer answer = empty_answer(200);
-  add_xml_fields(info, answer.head.fields);
-  answer.head.fields.set("content-type", "text/html; charset=UTF-8");
-  co_return std::move(answer);
+  Response response = empty_response(200);
+  add_xml_headers(info, response.head.headers);
+  response.head.headers.set("content-type", "text/html; charset=UTF-8");
+  co_return std::move(response);
 }
 
-AnswerTask xml_post_object(const Call& call) {
-  if (call.head.fields.get("x-goog-resumable") != "start") {
+ResponseTask xml_post_object(const Call& call) {
+  if (call.head.headers.get("x-goog-resumable") != "start") {
     co_return not_implemented("A POST without x-goog-resumable: start");
   }
-  CO_TRY_ASSIGN(NewObject object, co_await object_of_fields(call));
+  CO_TRY_ASSIGN(NewObject object, co_await object_of_headers(call));
   const std::string path = call.head.path + "?";  // the bucket may be in the host's name
-  Result<Answer> begun = co_await begin_upload(call, std::move(object), path, true);
+  Result<Response> begun = co_await begin_upload(call, std::move(object), path, true);
   co_return std::move(begun);
 }
 
-AnswerTask xml_delete_object(const Call& call) {
+ResponseTask xml_delete_object(const Call& call) {
   CO_TRY_ASSIGN(object::Conditions conditions, xml_conditions(call));
   co_return co_await remove_named(call, std::move(conditions));
 }

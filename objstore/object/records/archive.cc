@@ -60,35 +60,35 @@ void set_online_class(std::string_view storage_class, Attributes& attributes, Ex
   if (archive) extras.restore = Restore{.kind = RestoreKind::kNotNeeded};
 }
 
-Result<bool> restore_archived(const RestoreWish& wish, const Attributes& attributes, Extras& extras,
-                              WallTime now) {
-  Error under_way(Code::kConflict, reason::kRestoreUnderWay,
-                  "Object restore is already in progress");
-  if (pending_rehydration(extras, now) != nullptr) return under_way;
+Result<bool> restore_archived(const RestoreOptions& options, const Attributes& attributes,
+                              Extras& extras, WallTime now) {
+  Error in_progress(Code::kConflict, reason::kRestoreInProgress,
+                    "Object restore is already in progress");
+  if (pending_rehydration(extras, now) != nullptr) return in_progress;
   if (!is_archive_class(attributes.storage_class)) {
     return Error(Code::kConflict, reason::kNotArchived,
                  "Restore is not allowed for the object's current storage class");
   }
-  if (!wish.days) return Error(Code::kInvalidArgument, "A restore from this class needs Days.");
+  if (!options.days) return Error(Code::kInvalidArgument, "A restore from this class needs Days.");
   const bool deep = attributes.storage_class == "DEEP_ARCHIVE";
-  if (wish.takes_time && deep && wish.speed == RestoreSpeed::kExpedited) {
+  if (options.takes_time && deep && options.speed == RestoreSpeed::kExpedited) {
     return Error(Code::kInvalidArgument, reason::kNoSuchSpeed,
                  "Retrieval option is not supported by this storage class");
   }
   if (is_always_online(extras)) return true;
   const Restore* const before = temporary_copy(attributes, extras, now);
   if (before != nullptr && before->ready <= now) {
-    extras.restore->until = end_of_copy(now, *wish.days);
+    extras.restore->until = end_of_copy(now, *options.days);
     return true;
   }
   WallTime ready = now;
-  if (wish.takes_time) {
-    if (before != nullptr && wish.speed >= before->speed) return under_way;
-    ready += restore_time(deep, wish.speed);
+  if (options.takes_time) {
+    if (before != nullptr && options.speed >= before->speed) return in_progress;
+    ready += restore_time(deep, options.speed);
     if (before != nullptr) ready = std::min(ready, before->ready);
   }
   extras.restore =
-      Restore{RestoreKind::kTemporaryCopy, wish.speed, ready, end_of_copy(ready, *wish.days)};
+      Restore{RestoreKind::kTemporaryCopy, options.speed, ready, end_of_copy(ready, *options.days)};
   return false;
 }
 

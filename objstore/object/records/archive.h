@@ -18,11 +18,11 @@ struct ArchiveRules {
   std::function<bool(std::string_view bucket)> need_restore{};
   bool at_once = false;  // even there a restore takes no time
 
-  [[nodiscard]] bool hold_in(std::string_view bucket) const {
+  [[nodiscard]] bool applies_to(std::string_view bucket) const {
     return need_restore && need_restore(bucket);
   }
-  [[nodiscard]] bool take_time_in(std::string_view bucket) const {
-    return !at_once && hold_in(bucket);
+  [[nodiscard]] bool delays_restores_in(std::string_view bucket) const {
+    return !at_once && applies_to(bucket);
   }
 };
 
@@ -48,15 +48,16 @@ inline constexpr WallTime kRestoreAnnounced{};
 // Sets a storage class as GCS does: its archive class is readable without a restore.
 void set_online_class(std::string_view storage_class, Attributes& attributes, Extras& extras);
 
-struct RestoreWish {
+struct RestoreOptions {
   RestoreSpeed speed = RestoreSpeed::kStandard;
   std::optional<std::chrono::days> days;  // for which the copy is kept
   bool takes_time = false;
 };
 // S3's restore: begins one, speeds up the one in progress, or gives the finished copy a new end.
-// Returns whether the copy was there before. Errors: reason::kNotArchived, kRestoreUnderWay,
+// Returns whether the copy was there before. Errors: reason::kNotArchived, kRestoreInProgress,
 // kNoSuchSpeed, and kInvalidArgument without days.
-[[nodiscard]] Result<bool> restore_archived(const RestoreWish& wish, const Attributes& attributes,
-                                            Extras& extras, WallTime now);
+[[nodiscard]] Result<bool> restore_archived(const RestoreOptions& options,
+                                            const Attributes& attributes, Extras& extras,
+                                            WallTime now);
 
 }  // namespace strata::object

@@ -194,7 +194,7 @@ Description describe_row(std::string_view name, std::string_view value) {
       out.what = "bucket";
       describe_value(decode_bucket(value), value.size(), describe_bucket, out);
       break;
-    case rows::RowName::Kind::kNote:
+    case rows::RowName::Kind::kMetadataRecord:
       out.what = "note";
       out.add("text", printable(value));
       break;

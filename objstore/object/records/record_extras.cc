@@ -324,13 +324,13 @@ void read_extras(RecordReader& in, Extras& extras, VersionMarks* marks, bool may
   });
 }
 
-ExtrasGlance glance_at_extras(RecordReader& in, bool may_be_empty) {
-  ExtrasGlance glance;
+ExtrasSummary read_extras_summary(RecordReader& in, bool may_be_empty) {
+  ExtrasSummary summary;
   for_each_extra(in, may_be_empty, [&](Kind kind, std::string_view value) {
-    if (kind == Kind::kOwner) glance.owner = value;
-    if (kind == Kind::kDeleteMarker) glance.delete_marker = true;
+    if (kind == Kind::kOwner) summary.owner = value;
+    if (kind == Kind::kDeleteMarker) summary.delete_marker = true;
   });
-  return glance;
+  return summary;
 }
 
 Status check_extras(const Extras& extras) {

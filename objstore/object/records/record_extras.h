@@ -34,12 +34,12 @@ void write_extras(RecordWriter& out, const Extras& extras, const VersionMarks& m
 void read_extras(RecordReader& in, Extras& extras, VersionMarks* marks, bool may_be_empty = false);
 
 // The few extras that a listing needs, as views into the record.
-struct ExtrasGlance {
+struct ExtrasSummary {
   std::string_view owner;
   bool delete_marker = false;
 };
 // Skips the list; the reader fails on kinds that are unknown or do not ascend.
-[[nodiscard]] ExtrasGlance glance_at_extras(RecordReader& in, bool may_be_empty = false);
+[[nodiscard]] ExtrasSummary read_extras_summary(RecordReader& in, bool may_be_empty = false);
 
 // Validates a caller's extras: kInvalidArgument/invalid_tag, kTooLarge for the rest.
 [[nodiscard]] Status check_extras(const Extras& extras);

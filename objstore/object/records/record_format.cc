@@ -371,7 +371,7 @@ Result<ListedObject> decode_listed(std::string_view key, std::string_view value)
     (void)in.varint(kPartNumberMax);
     if (in.boolean()) (void)in.raw(UploadId::kBytes);
     (void)read_optional_algorithm(in);
-    const ExtrasGlance extras = glance_at_extras(in, version >= kWithLaterExtras);
+    const ExtrasSummary extras = read_extras_summary(in, version >= kWithLaterExtras);
     object.owner = extras.owner;
     object.delete_marker = extras.delete_marker;
   }

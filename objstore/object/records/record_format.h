@@ -90,7 +90,7 @@ struct UploadRecord {
   std::optional<digest::ChecksumAlgorithm> checksum_algorithm;
   bool checksum_full_object = false;
   Extras extras{};
-  std::optional<UploadProgress> progress{};  // of a GrowingUpload that has parts
+  std::optional<UploadProgress> progress{};  // of a ResumableUpload that has parts
 };
 
 struct PartRecord {

@@ -15,7 +15,7 @@ constexpr char kUploadKind = 'u';
 constexpr char kPartKind = 'p';
 constexpr char kBlockKind = 'k';
 constexpr char kSnapshotKind = 's';
-constexpr char kNoteKind = 'n';
+constexpr char kMetadataKind = 'n';
 constexpr char kPartsMarkKind = 'm';
 constexpr char kBucketChangeKind = 'c';
 constexpr char kEventKind = 'e';
@@ -100,7 +100,7 @@ std::string upload(std::string_view bucket, std::string_view key, const UploadId
 
 std::string part(std::string_view bucket, std::string_view key, const UploadId& id,
                  uint32_t number) {
-  std::string name = parts_head(bucket, key, id);
+  std::string name = parts_prefix(bucket, key, id);
   append_big(name, number);
   return name;
 }
@@ -129,61 +129,61 @@ std::string bucket_change(std::string_view bucket) {
   return name;
 }
 
-std::string note(std::string_view name) {
-  std::string row(1, kNoteKind);
+std::string metadata_record(std::string_view name) {
+  std::string row(1, kMetadataKind);
   row += name;
   return row;
 }
 
-std::string buckets_head() {
+std::string buckets_prefix() {
   return std::string(1, kBucketKind);
 }
 
-std::string objects_head(std::string_view bucket) {
+std::string objects_prefix(std::string_view bucket) {
   return head(kObjectKind, bucket);
 }
 
-std::string versions_head(std::string_view bucket) {
+std::string versions_prefix(std::string_view bucket) {
   return head(kVersionKind, bucket);
 }
 
-std::string versions_head(std::string_view bucket, std::string_view key) {
+std::string versions_prefix(std::string_view bucket, std::string_view key) {
   return keyed(kVersionKind, bucket, key);
 }
 
-std::string parts_head(std::string_view bucket) {
+std::string parts_prefix(std::string_view bucket) {
   return head(kPartKind, bucket);
 }
 
-std::string blocks_head(std::string_view bucket) {
+std::string blocks_prefix(std::string_view bucket) {
   return head(kBlockKind, bucket);
 }
 
-std::string blocks_head(std::string_view bucket, std::string_view key) {
+std::string blocks_prefix(std::string_view bucket, std::string_view key) {
   return keyed(kBlockKind, bucket, key);
 }
 
-std::string snapshots_head(std::string_view bucket) {
+std::string snapshots_prefix(std::string_view bucket) {
   return head(kSnapshotKind, bucket);
 }
 
-std::string snapshots_head(std::string_view bucket, std::string_view key) {
+std::string snapshots_prefix(std::string_view bucket, std::string_view key) {
   return keyed(kSnapshotKind, bucket, key);
 }
 
-std::string soft_deleted_head(std::string_view bucket) {
+std::string soft_deleted_prefix(std::string_view bucket) {
   return head(kSoftDeletedKind, bucket);
 }
 
-std::string soft_deleted_head(std::string_view bucket, std::string_view key) {
+std::string soft_deleted_prefix(std::string_view bucket, std::string_view key) {
   return keyed(kSoftDeletedKind, bucket, key);
 }
 
-std::string uploads_head(std::string_view bucket) {
+std::string uploads_prefix(std::string_view bucket) {
   return head(kUploadKind, bucket);
 }
 
-std::string parts_head(std::string_view bucket, std::string_view key, const UploadId& id) {
+std::string parts_prefix(std::string_view bucket, std::string_view key, const UploadId& id) {
   CHECK(id.raw.size() == UploadId::kBytes);
   std::string name = keyed(kPartKind, bucket, key);
   name += id.raw;
@@ -216,7 +216,7 @@ std::optional<uint32_t> part_number_of_tail(std::string_view tail) {
   return load_big<uint32_t>(as_bytes(tail).data());
 }
 
-std::string events_head() {
+std::string events_prefix() {
   return {kEventKind};
 }
 
@@ -263,8 +263,8 @@ std::optional<RowName> parse(std::string_view name) {
   RowName row;
   row.bucket = name.substr(0, bucket_end);
   if (row.bucket.empty()) return std::nullopt;
-  if (kind == kNoteKind) row.kind = RowName::Kind::kNote;
-  if (kind == kBucketKind || kind == kNoteKind) {
+  if (kind == kMetadataKind) row.kind = RowName::Kind::kMetadataRecord;
+  if (kind == kBucketKind || kind == kMetadataKind) {
     return bucket_end == std::string_view::npos ? std::optional(row) : std::nullopt;
   }
   if (bucket_end == std::string_view::npos) return std::nullopt;

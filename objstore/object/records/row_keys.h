@@ -59,7 +59,7 @@ namespace rows {
 // An event that waits for its target. Those of a target sort by their numbers.
 [[nodiscard]] std::string event(std::string_view target, uint64_t number, std::string_view bucket,
                                 std::string_view key);
-[[nodiscard]] std::string events_head();
+[[nodiscard]] std::string events_prefix();
 // Sorts before the target's events from this number on, and after the others.
 [[nodiscard]] std::string events_from(std::string_view target, uint64_t number);
 // Only in a shared store: the number of the last event of a key that waits.
@@ -67,25 +67,25 @@ namespace rows {
                                      std::string_view key);
 
 // See ObjectStore::metadata_record. All such rows share one placement.
-[[nodiscard]] std::string note(std::string_view name);
-inline constexpr std::string_view kNotesPlacement = "strata:notes";
+[[nodiscard]] std::string metadata_record(std::string_view name);
+inline constexpr std::string_view kMetadataPlacement = "strata:notes";
 
 // The common prefix of all rows of a kind, within a bucket or an upload.
-[[nodiscard]] std::string buckets_head();
-[[nodiscard]] std::string objects_head(std::string_view bucket);
-[[nodiscard]] std::string versions_head(std::string_view bucket);
+[[nodiscard]] std::string buckets_prefix();
+[[nodiscard]] std::string objects_prefix(std::string_view bucket);
+[[nodiscard]] std::string versions_prefix(std::string_view bucket);
 // Of one key.
-[[nodiscard]] std::string versions_head(std::string_view bucket, std::string_view key);
-[[nodiscard]] std::string soft_deleted_head(std::string_view bucket);
-[[nodiscard]] std::string soft_deleted_head(std::string_view bucket, std::string_view key);
-[[nodiscard]] std::string uploads_head(std::string_view bucket);
-[[nodiscard]] std::string parts_head(std::string_view bucket);
-[[nodiscard]] std::string blocks_head(std::string_view bucket);
-[[nodiscard]] std::string blocks_head(std::string_view bucket, std::string_view key);
-[[nodiscard]] std::string snapshots_head(std::string_view bucket);
-[[nodiscard]] std::string snapshots_head(std::string_view bucket, std::string_view key);
-[[nodiscard]] std::string parts_head(std::string_view bucket, std::string_view key,
-                                     const UploadId& id);
+[[nodiscard]] std::string versions_prefix(std::string_view bucket, std::string_view key);
+[[nodiscard]] std::string soft_deleted_prefix(std::string_view bucket);
+[[nodiscard]] std::string soft_deleted_prefix(std::string_view bucket, std::string_view key);
+[[nodiscard]] std::string uploads_prefix(std::string_view bucket);
+[[nodiscard]] std::string parts_prefix(std::string_view bucket);
+[[nodiscard]] std::string blocks_prefix(std::string_view bucket);
+[[nodiscard]] std::string blocks_prefix(std::string_view bucket, std::string_view key);
+[[nodiscard]] std::string snapshots_prefix(std::string_view bucket);
+[[nodiscard]] std::string snapshots_prefix(std::string_view bucket, std::string_view key);
+[[nodiscard]] std::string parts_prefix(std::string_view bucket, std::string_view key,
+                                       const UploadId& id);
 
 // Parts of a row name, `head` removed. Empty or nullopt for what cannot be a row of that kind.
 [[nodiscard]] std::string_view key_of_tail(std::string_view tail);
@@ -104,7 +104,7 @@ struct RowName {
     kUpload,
     kPart,
     kBlock,
-    kNote,
+    kMetadataRecord,
     kEvent
   };
   Kind kind = Kind::kBucket;

@@ -11,7 +11,7 @@ namespace strata::object {
 struct UploadProgress {
   uint32_t parts = 0;  // the number of the last one
   uint64_t bytes = 0;
-  digest::Md5::Midway md5{};  // MD5 state after a prefix of those bytes
+  digest::Md5::Midstate md5{};  // MD5 state after a prefix of those bytes
 };
 
 void write_progress(RecordWriter& out, const UploadProgress& progress);

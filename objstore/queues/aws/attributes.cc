@@ -19,7 +19,7 @@ constexpr size_t kAttributeBytesMax = 20 * kKiB;
 enum class Takes : uint8_t { kNumber, kOneOf, kOnly, kText, kPolicy, kRedrive, kAllow, kFilter };
 
 struct AttributeRule {
-  Holder holder;
+  ResourceKind holder;
   std::string_view name;  // "*" at the start stands for a protocol
   Takes takes;
   std::string_view at_first{};
@@ -30,44 +30,47 @@ struct AttributeRule {
 
 // kOnly: other values ask for what this server does not do.
 constexpr AttributeRule kAttributeRules[] = {
-    {Holder::kQueue, "DelaySeconds", Takes::kNumber, "0", 0, kDelaySecondsMax},
-    {Holder::kQueue, "MaximumMessageSize", Takes::kNumber, "1048576", 1024, kQueueMessageBytesMax},
-    {Holder::kQueue, "MessageRetentionPeriod", Takes::kNumber, "345600", 60, 1'209'600},
-    {Holder::kQueue, "ReceiveMessageWaitTimeSeconds", Takes::kNumber, "0", 0, kWaitSecondsMax},
-    {Holder::kQueue, "VisibilityTimeout", Takes::kNumber, "30", 0, kHideSecondsMax},
-    {Holder::kQueue, "KmsDataKeyReusePeriodSeconds", Takes::kNumber, "", 60, 86'400},
-    {Holder::kQueue, "Policy", Takes::kPolicy},
-    {Holder::kQueue, "RedrivePolicy", Takes::kRedrive},
-    {Holder::kQueue, "RedriveAllowPolicy", Takes::kAllow},
-    {Holder::kQueue, "SqsManagedSseEnabled", Takes::kOnly, "false", 0, 0, "|false|"},
-    {Holder::kQueue, "FifoQueue", Takes::kOnly, "", 0, 0, "|false|"},
-    {Holder::kQueue, "ContentBasedDeduplication", Takes::kOnly, "", 0, 0, "|false|"},
-    {Holder::kQueue, "DeduplicationScope", Takes::kOnly},
-    {Holder::kQueue, "FifoThroughputLimit", Takes::kOnly},
-    {Holder::kQueue, "KmsMasterKeyId", Takes::kOnly},
-    {Holder::kTopic, "DisplayName", Takes::kText},
-    {Holder::kTopic, "Policy", Takes::kPolicy},
-    {Holder::kTopic, "*SuccessFeedbackSampleRate", Takes::kNumber, "", 0, 100},
-    {Holder::kTopic, "*SuccessFeedbackRoleArn", Takes::kOnly},
-    {Holder::kTopic, "*FailureFeedbackRoleArn", Takes::kOnly},
-    {Holder::kTopic, "FifoTopic", Takes::kOnly, "", 0, 0, "|false|"},
-    {Holder::kTopic, "ContentBasedDeduplication", Takes::kOnly, "", 0, 0, "|false|"},
-    {Holder::kTopic, "SignatureVersion", Takes::kOnly, "", 0, 0, "|1|"},
-    {Holder::kTopic, "TracingConfig", Takes::kOnly, "", 0, 0, "|passthrough|"},
-    {Holder::kTopic, "KmsMasterKeyId", Takes::kOnly},
-    {Holder::kTopic, "DeliveryPolicy", Takes::kOnly},
-    {Holder::kTopic, "ArchivePolicy", Takes::kOnly},
-    {Holder::kSubscription, "RawMessageDelivery", Takes::kOneOf, "false", 0, 0, "|true|false|"},
-    {Holder::kSubscription, "FilterPolicy", Takes::kFilter},
-    {Holder::kSubscription, "FilterPolicyScope", Takes::kOneOf, "", 0, 0,
+    {ResourceKind::kQueue, "DelaySeconds", Takes::kNumber, "0", 0, kDelaySecondsMax},
+    {ResourceKind::kQueue, "MaximumMessageSize", Takes::kNumber, "1048576", 1024,
+     kQueueMessageBytesMax},
+    {ResourceKind::kQueue, "MessageRetentionPeriod", Takes::kNumber, "345600", 60, 1'209'600},
+    {ResourceKind::kQueue, "ReceiveMessageWaitTimeSeconds", Takes::kNumber, "0", 0,
+     kWaitSecondsMax},
+    {ResourceKind::kQueue, "VisibilityTimeout", Takes::kNumber, "30", 0, kVisibilitySecondsMax},
+    {ResourceKind::kQueue, "KmsDataKeyReusePeriodSeconds", Takes::kNumber, "", 60, 86'400},
+    {ResourceKind::kQueue, "Policy", Takes::kPolicy},
+    {ResourceKind::kQueue, "RedrivePolicy", Takes::kRedrive},
+    {ResourceKind::kQueue, "RedriveAllowPolicy", Takes::kAllow},
+    {ResourceKind::kQueue, "SqsManagedSseEnabled", Takes::kOnly, "false", 0, 0, "|false|"},
+    {ResourceKind::kQueue, "FifoQueue", Takes::kOnly, "", 0, 0, "|false|"},
+    {ResourceKind::kQueue, "ContentBasedDeduplication", Takes::kOnly, "", 0, 0, "|false|"},
+    {ResourceKind::kQueue, "DeduplicationScope", Takes::kOnly},
+    {ResourceKind::kQueue, "FifoThroughputLimit", Takes::kOnly},
+    {ResourceKind::kQueue, "KmsMasterKeyId", Takes::kOnly},
+    {ResourceKind::kTopic, "DisplayName", Takes::kText},
+    {ResourceKind::kTopic, "Policy", Takes::kPolicy},
+    {ResourceKind::kTopic, "*SuccessFeedbackSampleRate", Takes::kNumber, "", 0, 100},
+    {ResourceKind::kTopic, "*SuccessFeedbackRoleArn", Takes::kOnly},
+    {ResourceKind::kTopic, "*FailureFeedbackRoleArn", Takes::kOnly},
+    {ResourceKind::kTopic, "FifoTopic", Takes::kOnly, "", 0, 0, "|false|"},
+    {ResourceKind::kTopic, "ContentBasedDeduplication", Takes::kOnly, "", 0, 0, "|false|"},
+    {ResourceKind::kTopic, "SignatureVersion", Takes::kOnly, "", 0, 0, "|1|"},
+    {ResourceKind::kTopic, "TracingConfig", Takes::kOnly, "", 0, 0, "|passthrough|"},
+    {ResourceKind::kTopic, "KmsMasterKeyId", Takes::kOnly},
+    {ResourceKind::kTopic, "DeliveryPolicy", Takes::kOnly},
+    {ResourceKind::kTopic, "ArchivePolicy", Takes::kOnly},
+    {ResourceKind::kSubscription, "RawMessageDelivery", Takes::kOneOf, "false", 0, 0,
+     "|true|false|"},
+    {ResourceKind::kSubscription, "FilterPolicy", Takes::kFilter},
+    {ResourceKind::kSubscription, "FilterPolicyScope", Takes::kOneOf, "", 0, 0,
      "|messageattributes|messagebody|"},
-    {Holder::kSubscription, "RedrivePolicy", Takes::kRedrive},
-    {Holder::kSubscription, "DeliveryPolicy", Takes::kOnly},
-    {Holder::kSubscription, "ReplayPolicy", Takes::kOnly},
-    {Holder::kSubscription, "SubscriptionRoleArn", Takes::kOnly},
+    {ResourceKind::kSubscription, "RedrivePolicy", Takes::kRedrive},
+    {ResourceKind::kSubscription, "DeliveryPolicy", Takes::kOnly},
+    {ResourceKind::kSubscription, "ReplayPolicy", Takes::kOnly},
+    {ResourceKind::kSubscription, "SubscriptionRoleArn", Takes::kOnly},
 };
 
-const AttributeRule* rule_for(Holder holder, std::string_view name) {
+const AttributeRule* rule_for(ResourceKind holder, std::string_view name) {
   std::string general(name);
   for (const std::string_view protocol : {"Application", "Firehose", "HTTP", "Lambda", "SQS"}) {
     if (name.starts_with(protocol)) general = "*" + std::string(name.substr(protocol.size()));
@@ -84,12 +87,12 @@ nlohmann::json member_in(std::string_view attribute, const char* name) {
   return object.ok() && object->is_object() ? object->value(name, nlohmann::json()) : nullptr;
 }
 
-Status check_redrive(Holder holder, const std::string& value) {
+Status check_redrive(ResourceKind holder, const std::string& value) {
   const Redrive redrive = redrive_of({{"RedrivePolicy", value}});
   if (!Arn::parse(redrive.queue_arn, "sqs")) {
     return bad_parameter("deadLetterTargetArn must be the ARN of a queue");
   }
-  if (holder == Holder::kQueue && (redrive.receives_max < 1 || redrive.receives_max > 1000)) {
+  if (holder == ResourceKind::kQueue && (redrive.receives_max < 1 || redrive.receives_max > 1000)) {
     return bad_parameter("maxReceiveCount must be between 1 and 1000");
   }
   return {};
@@ -133,8 +136,8 @@ Status check_value(const AttributeRule& rule, const std::string& value) {
 
 }  // namespace
 
-Status check_attributes(Holder holder, const Texts& asked) {
-  const bool of_queue = holder == Holder::kQueue;
+Status check_attributes(ResourceKind holder, const Texts& asked) {
+  const bool of_queue = holder == ResourceKind::kQueue;
   for (const auto& [name, value] : asked) {
     const AttributeRule* const rule = rule_for(holder, name);
     if (rule == nullptr) {
@@ -160,7 +163,7 @@ void apply_attributes(Texts& attributes, const Texts& asked) {
   }
 }
 
-Texts default_attributes(Holder holder) {
+Texts default_attributes(ResourceKind holder) {
   Texts attributes;
   for (const AttributeRule& rule : kAttributeRules) {
     if (rule.holder == holder && !rule.at_first.empty())
@@ -170,7 +173,7 @@ Texts default_attributes(Holder holder) {
 }
 
 bool is_queue_attribute(std::string_view name) {
-  return rule_for(Holder::kQueue, name) != nullptr;
+  return rule_for(ResourceKind::kQueue, name) != nullptr;
 }
 
 uint64_t number_at(const Resource& queue, const std::string& name) {

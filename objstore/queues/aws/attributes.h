@@ -1,22 +1,22 @@
 // Validation and defaults for the attributes of queues, topics and subscriptions.
 #pragma once
 
-#include "objstore/queues/aws/ground.h"
+#include "objstore/queues/aws/deps.h"
 
 namespace strata::queues {
 
-enum class Holder : uint8_t { kQueue, kTopic, kSubscription };
+enum class ResourceKind : uint8_t { kQueue, kTopic, kSubscription };
 
 inline constexpr uint64_t kQueueMessageBytesMax = kMiB;
-inline constexpr uint64_t kHideSecondsMax = 43'200;
+inline constexpr uint64_t kVisibilitySecondsMax = 43'200;
 inline constexpr uint64_t kDelaySecondsMax = 900;
 inline constexpr uint64_t kWaitSecondsMax = 20;
 
 // Returns AWS's error for an attribute that is unknown, invalid or unsupported.
-[[nodiscard]] Status check_attributes(Holder holder, const Texts& asked);
+[[nodiscard]] Status check_attributes(ResourceKind holder, const Texts& asked);
 // `asked` must have passed check_attributes(). An empty value removes an attribute.
 void apply_attributes(Texts& attributes, const Texts& asked);
-[[nodiscard]] Texts default_attributes(Holder holder);
+[[nodiscard]] Texts default_attributes(ResourceKind holder);
 [[nodiscard]] bool is_queue_attribute(std::string_view name);
 
 // Of an attribute that is a number.

@@ -96,44 +96,44 @@ Result<Arn> Call::subject() const {
     default:
       return named_topic(*this);
   }
-  if (!Arn::parse(named.text(), "sqs")) return not_there("");
+  if (!Arn::parse(named.text(), "sqs")) return resource_not_found("");
   return named;
 }
 
 async::Task<Status> Call::admit() {
   CO_TRY_ASSIGN(arn, subject());
   if (!arn.name.empty()) {
-    CO_TRY_ASSIGN(std::optional<Resource> found, co_await ground.catalog.find(arn.text()));
+    CO_TRY_ASSIGN(std::optional<Resource> found, co_await deps.catalog.find(arn.text()));
     if (found) resource = std::move(*found);
   }
   std::string_view action = operation->name;
   if (action.ends_with("Batch")) action.remove_suffix(std::string_view("Batch").size());
-  facts.now_ms = ground.clock.wall_now().time_since_epoch().count();
+  info.now_ms = deps.clock.wall_now().time_since_epoch().count();
   const Subscriber* const subscriber = resource.subscriber(text("SubscriptionArn"));
   if (operation->subject == Subject::kSubscription && subscriber != nullptr &&
       subscriber->owner == caller.account && caller.account != arn.account) {
     Arn own = arn;  // a subscription to the topic of another account
     own.account = caller.account;
-    co_return check_caller(*caller.principal, facts, fmt::format("sns:{}", action), own, nullptr);
+    co_return check_caller(*caller.principal, info, fmt::format("sns:{}", action), own, nullptr);
   }
   if (!follows_link(*this)) {
-    CO_TRY(check_caller(*caller.principal, facts, fmt::format("{}:{}", service, action), arn,
+    CO_TRY(check_caller(*caller.principal, info, fmt::format("{}:{}", service, action), arn,
                         &resource));
   }
   const bool needs_it = operation->subject > Subject::kNewName &&
                         operation->name != "DeleteTopic" && operation->name != "Unsubscribe";
   if (!needs_it || !resource.arn.empty()) co_return Status();
-  Error missing = not_there(arn.text());
+  Error missing = resource_not_found(arn.text());
   if (operation->subject == Subject::kTaggedTopic) missing.reason = "ResourceNotFound";
   co_return missing;
 }
 
 async::Task<Status> Call::edit(std::function<Status(Resource&)> change) const {
   Catalog::Change whole = [&](std::optional<Resource>& found) -> Status {
-    if (!found) return not_there(arn.text());
+    if (!found) return resource_not_found(arn.text());
     return change(*found);
   };
-  CO_TRY(co_await ground.catalog.edit(arn.text(), std::move(whole)));
+  CO_TRY(co_await deps.catalog.edit(arn.text(), std::move(whole)));
   co_return Status();
 }
 

@@ -8,19 +8,19 @@
 
 #include "common/access/caller.h"
 #include "common/access/global_context.h"
-#include "objstore/queues/aws/ground.h"
+#include "objstore/queues/aws/deps.h"
 #include "objstore/queues/aws/operation_table.h"
-#include "objstore/queues/aws/protocol.h"
+#include "objstore/queues/aws/query_codec.h"
 
 namespace strata::queues {
 
 struct Call {
-  const Ground& ground;
+  const Deps& deps;
   std::string service{};
   const Operation* operation = nullptr;
-  Json input{};  // has passed settle_types
+  Json input{};  // has passed normalize_types
   access::Caller caller{};
-  access::RequestFacts facts{};
+  access::RequestInfo info{};
   std::string region{};
   std::string address{};  // of the server, as the client knows it
   // Waits for so long; false if the client has gone or the server stops. Empty: it cannot wait.

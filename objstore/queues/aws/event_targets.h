@@ -2,12 +2,11 @@
 #pragma once
 
 #include "objstore/events/target.h"
-#include "objstore/queues/aws/ground.h"
+#include "objstore/queues/aws/deps.h"
 
 namespace strata::queues {
 
 // `deps` and `formats` outlive every use of the targets.
-void add_event_targets(const Ground& ground, events::Targets& targets,
-                       const events::Formats& formats);
+void add_event_targets(const Deps& deps, events::Targets& targets, const events::Formats& formats);
 
 }  // namespace strata::queues

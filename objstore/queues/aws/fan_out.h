@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "objstore/queues/aws/ground.h"
+#include "objstore/queues/aws/deps.h"
 
 namespace strata::queues {
 
@@ -15,15 +15,15 @@ struct Publication {
 
 // On success the messages are stored for every subscriber whose filter they pass. If one queue is
 // full, it fails before any subscriber gets them. All arguments outlive the task.
-[[nodiscard]] async::Task<Status> fan_out(const Ground& ground, const Resource& topic,
+[[nodiscard]] async::Task<Status> fan_out(const Deps& deps, const Resource& topic,
                                           std::span<const Publication> publications);
 
 // The POST that asks an HTTP subscriber to confirm. As in all posts, `system` holds the headers.
-[[nodiscard]] Message confirmation_post(const Ground& ground, const std::string& topic_arn,
+[[nodiscard]] Message confirmation_post(const Deps& deps, const std::string& topic_arn,
                                         const Subscriber& subscriber);
 
 // Builds the queue message for a body that comes from a topic or a bucket.
-[[nodiscard]] Message for_queue(const Ground& ground, const Resource& queue, std::string body,
+[[nodiscard]] Message for_queue(const Deps& deps, const Resource& queue, std::string body,
                                 std::string sender);
 
 }  // namespace strata::queues

@@ -6,7 +6,7 @@
 
 #include "common/base/parse.h"
 #include "common/codec/json.h"
-#include "objstore/queues/aws/ground.h"
+#include "objstore/queues/aws/deps.h"
 
 namespace strata::queues {
 namespace {

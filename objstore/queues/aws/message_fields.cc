@@ -150,7 +150,7 @@ void Entries::fail(const Json& entry, const Error& error) {
   error_ = error;
   failed_.push_back({{"Id", entry.value("Id", "")},
                      {"SenderFault", true},
-                     {"Code", std::string(word_error(sqs_, error).code)},
+                     {"Code", std::string(to_api_error(sqs_, error).code)},
                      {"Message", error.message}});
 }
 

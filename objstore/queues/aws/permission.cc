@@ -11,7 +11,7 @@ namespace {
 class SourceContext final : public access::GlobalContext {
  public:
   // Both outlive this.
-  SourceContext(const access::Principal& service, const access::RequestFacts& known,
+  SourceContext(const access::Principal& service, const access::RequestInfo& known,
                 const Source& source)
       : GlobalContext(service, known), source_(source) {}
 
@@ -36,7 +36,7 @@ Result<access::NamedPolicy> policy_of(const Resource* resource) {
                              std::make_shared<const access::Policy>(std::move(policy))};
 }
 
-Status check_source(const Ground& ground, const Resource& resource, const Source& source) {
+Status check_source(const Deps& deps, const Resource& resource, const Source& source) {
   const bool to_queue = resource.arn.starts_with("arn:aws:sqs:");
   const Arn arn = Arn::parse(resource.arn, to_queue ? "sqs" : "sns").value_or(Arn());
   const std::string_view action = to_queue ? "sqs:SendMessage" : "sns:Publish";
@@ -45,13 +45,13 @@ Status check_source(const Ground& ground, const Resource& resource, const Source
   if (policy.policy) {
     access::Principal service;
     service.arn = source.service;
-    const access::RequestFacts facts{.secure = true,
-                                     .now_ms = ground.clock.wall_now().time_since_epoch().count(),
-                                     .region = arn.region,
-                                     .resource_account = arn.account};
-    const SourceContext context(service, facts, source);
-    allowed = access::ask_policy(policy, service, {action, resource.arn, &context}).says ==
-              access::Says::kAllow;
+    const access::RequestInfo info{.secure = true,
+                                   .now_ms = deps.clock.wall_now().time_since_epoch().count(),
+                                   .region = arn.region,
+                                   .resource_account = arn.account};
+    const SourceContext context(service, info, source);
+    allowed = access::evaluate_policy(policy, service, {action, resource.arn, &context}).effect ==
+              access::PolicyEffect::kAllow;
   }
   if (allowed) return {};
   return Error(Code::kPermissionDenied,
@@ -61,12 +61,12 @@ Status check_source(const Ground& ground, const Resource& resource, const Source
 
 }  // namespace
 
-Status check_caller(const access::Principal& who, access::RequestFacts facts,
-                    std::string_view action, const Arn& arn, const Resource* resource) {
+Status check_caller(const access::Principal& who, access::RequestInfo info, std::string_view action,
+                    const Arn& arn, const Resource* resource) {
   TRY_ASSIGN(const access::NamedPolicy policy, policy_of(resource));
-  facts.region = arn.region;
-  facts.resource_account = arn.account;
-  const access::GlobalContext context(who, facts);
+  info.region = arn.region;
+  info.resource_account = arn.account;
+  const access::GlobalContext context(who, info);
   const std::string name = arn.text();
   const access::ResourceSide side{.account = arn.account,
                                   .policy = policy.policy ? &policy : nullptr,
@@ -79,11 +79,10 @@ Status check_caller(const access::Principal& who, access::RequestFacts facts,
                            who.arn.empty() ? "anonymous" : who.arn, action, name, decision.reason));
 }
 
-async::Task<Result<Resource>> find_destination(const Ground& ground, std::string arn,
-                                               Source source) {
-  CO_TRY_ASSIGN(std::optional<Resource> found, co_await ground.catalog.find(arn));
-  if (!found) co_return not_there(arn).with_context(arn);
-  CO_TRY(check_source(ground, *found, source));
+async::Task<Result<Resource>> find_destination(const Deps& deps, std::string arn, Source source) {
+  CO_TRY_ASSIGN(std::optional<Resource> found, co_await deps.catalog.find(arn));
+  if (!found) co_return resource_not_found(arn).with_context(arn);
+  CO_TRY(check_source(deps, *found, source));
   co_return std::move(*found);
 }
 

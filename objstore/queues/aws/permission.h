@@ -2,12 +2,12 @@
 #pragma once
 
 #include "common/access/global_context.h"
-#include "objstore/queues/aws/ground.h"
+#include "objstore/queues/aws/deps.h"
 
 namespace strata::queues {
 
 // kPermissionDenied. resource: null if there is none of that ARN.
-[[nodiscard]] Status check_caller(const access::Principal& who, access::RequestFacts facts,
+[[nodiscard]] Status check_caller(const access::Principal& who, access::RequestInfo info,
                                   std::string_view action, const Arn& arn,
                                   const Resource* resource);
 
@@ -20,7 +20,7 @@ struct Source {
 
 // Returns the queue or topic if it exists and accepts the source's messages. Without a policy it
 // accepts those of its own account. `deps` outlives the task.
-[[nodiscard]] async::Task<Result<Resource>> find_destination(const Ground& ground, std::string arn,
+[[nodiscard]] async::Task<Result<Resource>> find_destination(const Deps& deps, std::string arn,
                                                              Source source);
 
 }  // namespace strata::queues

@@ -31,7 +31,7 @@ async::Task<Status> create_resource(const Call& call, Resource fresh, Texts aske
   if (call.resource.arn.empty()) {
     const std::string from_start;
     CO_TRY_ASSIGN(const std::vector<Resource> all,
-                  co_await call.ground.catalog.list(call.arn_prefix(), from_start, kResourcesMax));
+                  co_await call.deps.catalog.list(call.arn_prefix(), from_start, kResourcesMax));
     if (all.size() == kResourcesMax) {
       co_return refusal(call.service == "sqs" ? "OverLimit" : "TopicLimitExceeded",
                         "An account has at most 1000 queues and 1000 topics in a region.");
@@ -46,7 +46,7 @@ async::Task<Status> create_resource(const Call& call, Resource fresh, Texts aske
     }
     return {};
   };
-  CO_TRY(co_await call.ground.catalog.edit(fresh.arn, std::move(make)));
+  CO_TRY(co_await call.deps.catalog.edit(fresh.arn, std::move(make)));
   co_return Status();
 }
 
@@ -56,11 +56,11 @@ async::Task<Status> delete_resource(const Call& call) {
     gone = std::exchange(found, std::nullopt);
     return Status();
   };
-  CO_TRY(co_await call.ground.catalog.edit(call.arn.text(), std::move(erase)));
+  CO_TRY(co_await call.deps.catalog.edit(call.arn.text(), std::move(erase)));
   if (!gone) co_return Status();
-  if (!gone->mailbox.empty()) call.ground.attend(gone->mailbox);
+  if (!gone->queue_id.empty()) call.deps.schedule(gone->queue_id);
   for (const Subscriber& one : gone->subscribers) {
-    if (one.protocol != "sqs") call.ground.attend(one.arn);
+    if (one.protocol != "sqs") call.deps.schedule(one.arn);
   }
   co_return Status();
 }
@@ -70,8 +70,8 @@ async::Task<Result<Page>> list_page(const Call& call, std::string name_prefix, s
   if (!after || after->size() > 512) co_return bad_parameter("Invalid NextToken value.");
   Page page;
   if (name_prefix.size() > 256) co_return std::move(page);
-  CO_TRY_ASSIGN(page.resources, co_await call.ground.catalog.list(call.arn_prefix() + name_prefix,
-                                                                  *after, count + 1));
+  CO_TRY_ASSIGN(page.resources, co_await call.deps.catalog.list(call.arn_prefix() + name_prefix,
+                                                                *after, count + 1));
   if (page.resources.size() > count) {
     page.resources.pop_back();
     page.next_token = codec::to_hex(page.resources.back().arn);

@@ -3,29 +3,29 @@
 
 #include "objstore/events/hub.h"
 #include "objstore/queues/aws/call.h"
-#include "objstore/queues/aws/courier.h"
-#include "objstore/queues/aws/dialect.h"
+#include "objstore/queues/aws/dispatcher.h"
 #include "objstore/queues/aws/event_targets.h"
+#include "objstore/queues/aws/queue_protocol.h"
 
 namespace strata::queues {
 
 struct Service::Impl {
   explicit Impl(const Parts& parts)
       : catalog(parts.store),
-        mailboxes(parts.store, parts.clock),
-        ground{catalog, mailboxes, parts.clock, parts.random, parts.owner_account, parts.region},
-        sqs("sqs", ground, parts.authenticate_sqs, &parts.memory),
-        sns("sns", ground, parts.authenticate_sns, &parts.memory),
+        message_store(parts.store, parts.clock),
+        deps{catalog, message_store, parts.clock, parts.random, parts.owner_account, parts.region},
+        sqs("sqs", deps, parts.authenticate_sqs, &parts.memory),
+        sns("sns", deps, parts.authenticate_sns, &parts.memory),
         address(parts.address),
-        courier(ground) {}
+        dispatcher(deps) {}
 
   Catalog catalog;
-  Mailboxes mailboxes;
-  Ground ground;
-  QueueDialect sqs;
-  QueueDialect sns;
+  MessageStore message_store;
+  Deps deps;
+  QueueProtocol sqs;
+  QueueProtocol sns;
   std::function<std::string()> address;
-  Courier courier;
+  Dispatcher dispatcher;
 };
 
 Service::Service(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -33,34 +33,34 @@ Service::~Service() = default;
 
 Result<std::unique_ptr<Service>> Service::open(Parts parts) {
   auto impl = std::make_unique<Impl>(parts);
-  impl->ground.attend = std::bind_front(&Courier::attend, &impl->courier);
-  TRY(impl->courier.start());
-  add_event_targets(impl->ground, parts.events.targets, parts.events.formats);
+  impl->deps.schedule = std::bind_front(&Dispatcher::schedule, &impl->dispatcher);
+  TRY(impl->dispatcher.start());
+  add_event_targets(impl->deps, parts.events.targets, parts.events.formats);
   return std::unique_ptr<Service>(new Service(std::move(impl)));
 }
 
 void Service::begin() {
-  impl_->courier.begin_rounds();
+  impl_->dispatcher.begin_rounds();
 }
 
-front::Dialect* Service::dialect_for(const http::RequestHead& head, std::string_view signed_for) {
+front::Protocol* Service::protocol_for(const http::RequestHead& head, std::string_view signed_for) {
   if (signed_for == "sqs") return &impl_->sqs;
   if (signed_for == "sns") return &impl_->sns;
   if (!signed_for.empty() || head.path != "/") return nullptr;
-  if (head.fields.get("x-amz-target").starts_with(kSqsTarget)) return &impl_->sqs;
+  if (head.headers.get("x-amz-target").starts_with(kSqsTarget)) return &impl_->sqs;
   const bool is_link = head.query.starts_with("Action=ConfirmSubscription&") ||
                        head.query.starts_with("Action=Unsubscribe&");
   return is_link ? &impl_->sns : nullptr;
 }
 
 Reply Service::call_as_owner(std::string service, std::string operation, Json input) {
-  const Ground& ground = impl_->ground;
-  CO_TRY(settle_types(input));
-  Call call{ground, std::move(service)};
+  const Deps& deps = impl_->deps;
+  CO_TRY(normalize_types(input));
+  Call call{deps, std::move(service)};
   CO_TRY_ASSIGN(call.operation, find_operation(call.service, operation));
   call.input = std::move(input);
-  call.caller = access::Caller::root(ground.owner_account);
-  call.region = ground.region;
+  call.caller = access::Caller::root(deps.owner_account);
+  call.region = deps.region;
   call.address = impl_->address();
   CO_TRY(co_await call.admit());
   Result<Json> result = co_await call.operation->run(call);
@@ -68,18 +68,18 @@ Reply Service::call_as_owner(std::string service, std::string operation, Json in
 }
 
 std::string Service::own_arn(std::string service, std::string name) const {
-  const Ground& ground = impl_->ground;
-  return Arn{std::move(service), ground.region, ground.owner_account, std::move(name)}.text();
+  const Deps& deps = impl_->deps;
+  return Arn{std::move(service), deps.region, deps.owner_account, std::move(name)}.text();
 }
 
 async::Task<Status> Service::wipe() {
   CO_TRY(co_await impl_->catalog.wipe());
-  CO_TRY(co_await impl_->mailboxes.wipe());
+  CO_TRY(co_await impl_->message_store.wipe());
   co_return Status();
 }
 
 void Service::stop() {
-  impl_->courier.stop();
+  impl_->dispatcher.stop();
 }
 
 }  // namespace strata::queues

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "common/base/random.h"
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 #include "common/io/clock.h"
 #include "objstore/replica/store.h"
 
@@ -41,8 +41,8 @@ class Service {
   Service& operator=(const Service&) = delete;
 
   // Null if the request is for neither. signed_for: the service that its signature names.
-  [[nodiscard]] front::Dialect* dialect_for(const http::RequestHead& head,
-                                            std::string_view signed_for);
+  [[nodiscard]] front::Protocol* protocol_for(const http::RequestHead& head,
+                                              std::string_view signed_for);
 
   // Any operation of "sqs" or "sns", with its input and result in the shape of AWS's JSON.
   [[nodiscard]] async::Task<Result<nlohmann::json>> call_as_owner(std::string service,

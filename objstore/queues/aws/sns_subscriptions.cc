@@ -18,7 +18,7 @@ Error no_subscription() {
 }
 
 Status set_on_subscriber(Subscriber& subscriber, const Texts& asked) {
-  TRY(check_attributes(Holder::kSubscription, asked));
+  TRY(check_attributes(ResourceKind::kSubscription, asked));
   Texts& attributes = subscriber.attributes;
   apply_attributes(attributes, asked);
   if (attributes.contains("RedrivePolicy") && subscriber.protocol != "sqs") {
@@ -42,7 +42,7 @@ Status check_endpoint(const Call& call, const Subscriber& subscriber) {
         "Invalid parameter: this server has the protocols sqs, http and https, not " +
         clipped(subscriber.protocol));
   }
-  if (!access::is_owner(*call.caller.principal, call.ground.owner_account)) {
+  if (!access::is_owner(*call.caller.principal, call.deps.owner_account)) {
     return Error(Code::kPermissionDenied,
                  "Only the server's owner names addresses that the server calls.");
   }
@@ -55,14 +55,14 @@ Status check_endpoint(const Call& call, const Subscriber& subscriber) {
 }
 
 Result<Subscriber> read_subscriber(const Call& call) {
-  Subscriber fresh{.arn = call.resource.arn + ":" + call.ground.new_uuid(),
+  Subscriber fresh{.arn = call.resource.arn + ":" + call.deps.new_uuid(),
                    .protocol = call.text("Protocol"),
                    .endpoint = call.text("Endpoint"),
                    .owner = call.caller.account,
                    .address = clipped(call.address),
-                   .token = call.ground.new_uuid(),
+                   .token = call.deps.new_uuid(),
                    .pending = call.text("Protocol") != "sqs",
-                   .attributes = default_attributes(Holder::kSubscription)};
+                   .attributes = default_attributes(ResourceKind::kSubscription)};
   TRY(check_endpoint(call, fresh));
   TRY(set_on_subscriber(fresh, call.texts("Attributes")));
   return fresh;
@@ -119,9 +119,9 @@ Reply subscribe(const Call& call) {
   };
   CO_TRY(co_await call.edit(change));
   if (fresh.pending) {
-    const Message post = confirmation_post(call.ground, call.resource.arn, fresh);
-    CO_TRY(co_await call.ground.mailboxes.send(fresh.arn, std::span(&post, 1)));
-    call.ground.attend(fresh.arn);
+    const Message post = confirmation_post(call.deps, call.resource.arn, fresh);
+    CO_TRY(co_await call.deps.message_store.send(fresh.arn, std::span(&post, 1)));
+    call.deps.schedule(fresh.arn);
     if (!ascii_iequals(call.text("ReturnSubscriptionArn"), "true"))
       fresh.arn = "pending confirmation";
   }
@@ -152,7 +152,7 @@ Reply unsubscribe(const Call& call) {
     return Status();
   };
   CO_TRY(co_await call.edit(change));
-  call.ground.attend(arn);
+  call.deps.schedule(arn);
   co_return Json();
 }
 

@@ -44,7 +44,7 @@ Status split_by_protocol(Publication& one) {
 }
 
 Result<Publication> read_publication(const Call& call, const Json& entry) {
-  Publication one{{call.ground.new_uuid(), entry.value("Message", "")}, entry.value("Subject", "")};
+  Publication one{{call.deps.new_uuid(), entry.value("Message", "")}, entry.value("Subject", "")};
   if (one.message.body.empty()) return bad_parameter("Invalid parameter: Empty message");
   if (one.subject.size() > 100 || one.subject.find_first_of("\r\n") != std::string::npos) {
     return bad_parameter("Invalid parameter: Subject");
@@ -84,7 +84,7 @@ Reply publish_entries(const Call& call, const char* member) {
   if (bytes > kTopicMessageBytesMax) {
     co_return refusal("BatchRequestTooLong", "Batch requests cannot be longer than 262144 bytes.");
   }
-  CO_TRY(co_await fan_out(call.ground, call.resource, publications));
+  CO_TRY(co_await fan_out(call.deps, call.resource, publications));
   co_return entries.finish();
 }
 
@@ -92,7 +92,7 @@ Reply publish_entries(const Call& call, const char* member) {
 
 Reply create_topic(const Call& call) {
   Texts asked = call.texts("Attributes");
-  CO_TRY(check_attributes(Holder::kTopic, asked));
+  CO_TRY(check_attributes(ResourceKind::kTopic, asked));
   if (call.input.contains("DataProtectionPolicy")) {
     co_return bad_parameter("DataProtectionPolicy: this server does not have that feature.");
   }
@@ -140,7 +140,7 @@ Reply get_topic_attributes(const Call& call) {
 Reply set_topic_attributes(const Call& call) {
   Texts asked;
   asked[call.text("AttributeName")] = call.text("AttributeValue");
-  CO_TRY(check_attributes(Holder::kTopic, asked));
+  CO_TRY(check_attributes(ResourceKind::kTopic, asked));
   const auto change = [&asked](Resource& topic) {
     apply_attributes(topic.attributes, asked);
     return Status();

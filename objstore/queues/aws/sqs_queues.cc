@@ -16,13 +16,13 @@ Json with_queue_url(const Call& call) {
   return {{"QueueUrl", queue_url(call, call.arn.text())}};
 }
 
-std::string new_mailbox(const Call& call) {
-  return call.arn.text() + "/" + call.ground.new_uuid().substr(24);
+std::string new_queue_id(const Call& call) {
+  return call.arn.text() + "/" + call.deps.new_uuid().substr(24);
 }
 
 async::Task<Result<Texts>> asked_of_queue(const Call& call) {
   Texts asked = call.texts("Attributes");
-  CO_TRY(check_attributes(Holder::kQueue, asked));
+  CO_TRY(check_attributes(ResourceKind::kQueue, asked));
   const std::string target = redrive_of(asked).queue_arn;
   if (target.empty()) co_return std::move(asked);
   const std::string own = call.arn.text();
@@ -30,7 +30,7 @@ async::Task<Result<Texts>> asked_of_queue(const Call& call) {
     co_return bad_parameter(
         "RedrivePolicy: the dead-letter target is another queue of the same account and region.");
   }
-  CO_TRY_ASSIGN(const std::optional<Resource> queue, co_await call.ground.catalog.find(target));
+  CO_TRY_ASSIGN(const std::optional<Resource> queue, co_await call.deps.catalog.find(target));
   if (!queue) co_return bad_parameter("RedrivePolicy: Dead letter target does not exist.");
   if (!allows_redrive(*queue, own)) {
     co_return bad_parameter("RedrivePolicy: the target's RedriveAllowPolicy does not allow it.");
@@ -55,11 +55,11 @@ Reply list_urls(const Call& call, const char* member, std::string source_of) {
 }
 
 async::Task<Status> add_counts(const Call& call, Texts& attributes) {
-  Mailboxes& mailboxes = call.ground.mailboxes;
+  MessageStore& message_store = call.deps.message_store;
   const Resource& queue = call.resource;
   const uint64_t age_ms = 1000 * number_at(queue, "MessageRetentionPeriod");
-  CO_TRY(co_await mailboxes.expire(queue.mailbox, age_ms));
-  CO_TRY_ASSIGN(const MessageCounts counts, co_await mailboxes.count(queue.mailbox));
+  CO_TRY(co_await message_store.expire(queue.queue_id, age_ms));
+  CO_TRY_ASSIGN(const MessageCounts counts, co_await message_store.count(queue.queue_id));
   attributes["ApproximateNumberOfMessages"] = std::to_string(counts.visible);
   attributes["ApproximateNumberOfMessagesNotVisible"] = std::to_string(counts.in_flight);
   attributes["ApproximateNumberOfMessagesDelayed"] = std::to_string(counts.delayed);
@@ -70,9 +70,9 @@ async::Task<Status> add_counts(const Call& call, Texts& attributes) {
 
 Reply create_queue(const Call& call) {
   CO_TRY_ASSIGN(Texts asked, co_await asked_of_queue(call));
-  Resource fresh{call.arn.text(), new_mailbox(call), default_attributes(Holder::kQueue)};
-  fresh.attributes["CreatedTimestamp"] = call.ground.now_seconds();
-  fresh.attributes["LastModifiedTimestamp"] = call.ground.now_seconds();
+  Resource fresh{call.arn.text(), new_queue_id(call), default_attributes(ResourceKind::kQueue)};
+  fresh.attributes["CreatedTimestamp"] = call.deps.now_seconds();
+  fresh.attributes["LastModifiedTimestamp"] = call.deps.now_seconds();
   Error differs =
       refusal("QueueNameExists",
               "A queue already exists with the same name and a different value for attribute ");
@@ -100,11 +100,11 @@ Reply delete_queue(const Call& call) {
 Reply purge_queue(const Call& call) {
   std::string before;
   const auto change = [&](Resource& queue) {
-    before = std::exchange(queue.mailbox, new_mailbox(call));
+    before = std::exchange(queue.queue_id, new_queue_id(call));
     return Status();
   };
   CO_TRY(co_await call.edit(change));
-  call.ground.attend(before);
+  call.deps.schedule(before);
   co_return Json();
 }
 
@@ -131,7 +131,7 @@ Reply get_queue_attributes(const Call& call) {
 
 Reply set_queue_attributes(const Call& call) {
   CO_TRY_ASSIGN(Texts asked, co_await asked_of_queue(call));
-  asked["LastModifiedTimestamp"] = call.ground.now_seconds();
+  asked["LastModifiedTimestamp"] = call.deps.now_seconds();
   const auto change = [&asked](Resource& queue) {
     apply_attributes(queue.attributes, asked);
     return Status();

@@ -11,20 +11,20 @@ namespace {
 
 // A long poll notices a message that this process sent within the first, and one that became due
 // or came through another server within the second.
-constexpr std::chrono::milliseconds kPollGlance{20};
+constexpr std::chrono::milliseconds kLocalPollInterval{20};
 constexpr std::chrono::milliseconds kPollLook{250};
 
 // A receipt handle: the message key, the receive count, and a hash that binds both to the queue.
-std::string handle_of(const Call& call, const std::string& place_and_count) {
-  return codec::to_hex(place_and_count) + md5_of(call.resource.arn + place_and_count);
+std::string handle_of(const Call& call, const std::string& key_and_count) {
+  return codec::to_hex(key_and_count) + md5_of(call.resource.arn + key_and_count);
 }
 
-Result<std::string> place_in_handle(const Call& call, const Json& entry) {
+Result<std::string> key_in_handle(const Call& call, const Json& entry) {
   const std::string handle = entry.value("ReceiptHandle", "");
   if (handle.empty()) return missing_parameter("ReceiptHandle");
-  const size_t bytes = kPlaceBytes + sizeof(uint64_t);
+  const size_t bytes = kMessageKeyBytes + sizeof(uint64_t);
   const std::string raw = codec::from_hex(handle.substr(0, 2 * bytes)).value_or("");
-  if (raw.size() == bytes && handle == handle_of(call, raw)) return raw.substr(0, kPlaceBytes);
+  if (raw.size() == bytes && handle == handle_of(call, raw)) return raw.substr(0, kMessageKeyBytes);
   return refusal("ReceiptHandleIsInvalid", "The input receipt handle \"" + clipped(handle) +
                                                "\" is not a valid receipt handle.");
 }
@@ -42,7 +42,7 @@ bool is_asked_for(const Call& call, const char* member, const std::string& name)
 Json received_as_json(const Call& call, Received one) {
   Message& message = one.message;
   Json out{{"MessageId", message.id},
-           {"ReceiptHandle", handle_of(call, one.place + sortable(one.head.receives))},
+           {"ReceiptHandle", handle_of(call, one.message_key + sortable(one.head.receives))},
            {"MD5OfBody", md5_of(message.body)}};
   out["Body"] = std::move(message.body);
   message.system["SentTimestamp"] = std::to_string(message.sent_ms);
@@ -65,35 +65,35 @@ Json received_as_json(const Call& call, Received one) {
 }
 
 // First there, then gone here: a failure in between leaves the message in both.
-async::Task<Status> move_dead(Mailboxes& mailboxes, const Resource& from, const Resource& to,
+async::Task<Status> move_dead(MessageStore& message_store, const Resource& from, const Resource& to,
                               std::vector<Received>& taken) {
   std::vector<Message> letters;
-  std::vector<std::string> places;
+  std::vector<std::string> message_keys;
   for (Received& one : taken) {
     if (!one.dead) continue;
     one.message.system["DeadLetterQueueSourceArn"] = from.arn;
     letters.push_back(std::move(one.message));
-    places.push_back(one.place);
+    message_keys.push_back(one.message_key);
   }
-  CO_TRY(co_await mailboxes.send(to.mailbox, letters));
-  CO_TRY(co_await mailboxes.remove(from.mailbox, std::move(places)));
+  CO_TRY(co_await message_store.send(to.queue_id, letters));
+  CO_TRY(co_await message_store.remove(from.queue_id, std::move(message_keys)));
   co_return Status();
 }
 
-async::Task<Result<std::vector<Received>>> receive_now(const Ground& ground, const Resource& queue,
-                                                       Receiving how, Deadline end) {
+async::Task<Result<std::vector<Received>>> receive_now(const Deps& deps, const Resource& queue,
+                                                       ReceiveOptions how, Deadline end) {
   const uint64_t age_ms = 1000 * number_at(queue, "MessageRetentionPeriod");
-  CO_TRY(co_await ground.mailboxes.expire(queue.mailbox, age_ms));
+  CO_TRY(co_await deps.message_store.expire(queue.queue_id, age_ms));
   const Redrive redrive = redrive_of(queue.attributes);
   std::optional<Resource> target;
   if (!redrive.queue_arn.empty()) {
-    CO_TRY_ASSIGN(target, co_await ground.catalog.find(redrive.queue_arn));
+    CO_TRY_ASSIGN(target, co_await deps.catalog.find(redrive.queue_arn));
     if (target) how.receives_max = redrive.receives_max;
   }
   while (true) {
-    CO_TRY_ASSIGN(auto taken, co_await ground.mailboxes.receive(queue.mailbox, how));
+    CO_TRY_ASSIGN(auto taken, co_await deps.message_store.receive(queue.queue_id, how));
     if (!target || std::ranges::none_of(taken, &Received::dead)) co_return std::move(taken);
-    const Status moved = co_await move_dead(ground.mailboxes, queue, *target, taken);
+    const Status moved = co_await move_dead(deps.message_store, queue, *target, taken);
     if (!moved.ok()) {
       log::warning("queue.dead_letter", {{"queue", queue.arn}, {"error", moved.error().message}});
     }
@@ -108,7 +108,7 @@ async::Task<bool> await_arrival(const Call& call, const std::atomic<uint64_t>& a
   if (!call.pause || end.passed(std::chrono::steady_clock::now())) co_return false;
   const Deadline look = end.earlier(Deadline::after(kPollLook));
   while (true) {
-    const bool still_there = co_await call.pause(kPollGlance);
+    const bool still_there = co_await call.pause(kLocalPollInterval);
     if (!still_there) co_return false;
     if (arrivals.load() != seen || look.passed(std::chrono::steady_clock::now())) co_return true;
   }
@@ -116,41 +116,43 @@ async::Task<bool> await_arrival(const Call& call, const std::atomic<uint64_t>& a
 
 Reply delete_entries(const Call& call, const char* member) {
   CO_TRY_ASSIGN(Entries entries, Entries::of(call, member));
-  std::vector<std::string> places;
+  std::vector<std::string> message_keys;
   for (const Json* const entry : entries.all()) {
-    Result<std::string> place = place_in_handle(call, *entry);
-    if (place.ok()) {
-      places.push_back(std::move(*place));
+    Result<std::string> message_key = key_in_handle(call, *entry);
+    if (message_key.ok()) {
+      message_keys.push_back(std::move(*message_key));
       entries.succeed(*entry, Json());
     } else {
-      entries.fail(*entry, place.error());
+      entries.fail(*entry, message_key.error());
     }
   }
-  CO_TRY(co_await call.ground.mailboxes.remove(call.resource.mailbox, std::move(places)));
+  CO_TRY(co_await call.deps.message_store.remove(call.resource.queue_id, std::move(message_keys)));
   co_return entries.finish();
 }
 
-Result<Hiding> read_hiding(const Call& call, const Json& entry) {
-  TRY_ASSIGN(std::string place, place_in_handle(call, entry));
+Result<VisibilityChange> read_visibility_change(const Call& call, const Json& entry) {
+  TRY_ASSIGN(std::string message_key, key_in_handle(call, entry));
   if (!entry.contains("VisibilityTimeout")) return missing_parameter("VisibilityTimeout");
-  TRY_ASSIGN(const uint64_t seconds, number_of(entry, "VisibilityTimeout", 0, kHideSecondsMax, 0));
-  return Hiding{std::move(place), 1000 * seconds};
+  TRY_ASSIGN(const uint64_t seconds,
+             number_of(entry, "VisibilityTimeout", 0, kVisibilitySecondsMax, 0));
+  return VisibilityChange{std::move(message_key), 1000 * seconds};
 }
 
 Reply hide_entries(const Call& call, const char* member) {
   CO_TRY_ASSIGN(Entries entries, Entries::of(call, member));
-  std::vector<Hiding> hidings;
+  std::vector<VisibilityChange> changes;
   for (const Json* const entry : entries.all()) {
-    Result<Hiding> one = read_hiding(call, *entry);
-    if (one.ok()) hidings.push_back(std::move(*one));
+    Result<VisibilityChange> one = read_visibility_change(call, *entry);
+    if (one.ok()) changes.push_back(std::move(*one));
   }
-  CO_TRY_ASSIGN(const std::vector<std::string> refused,
-                co_await call.ground.mailboxes.hide(call.resource.mailbox, std::move(hidings)));
+  CO_TRY_ASSIGN(
+      const std::vector<std::string> refused,
+      co_await call.deps.message_store.set_visibility(call.resource.queue_id, std::move(changes)));
   for (const Json* const entry : entries.all()) {
-    const Result<Hiding> one = read_hiding(call, *entry);
+    const Result<VisibilityChange> one = read_visibility_change(call, *entry);
     if (!one.ok()) {
       entries.fail(*entry, one.error());
-    } else if (std::ranges::count(refused, one->place) != 0) {
+    } else if (std::ranges::count(refused, one->message_key) != 0) {
       entries.fail(*entry, refusal("MessageNotInflight", "The message is not in flight."));
     } else {
       entries.succeed(*entry, Json());
@@ -164,26 +166,27 @@ Reply hide_entries(const Call& call, const char* member) {
 Reply receive_message(const Call& call) {
   std::optional<Resource> queue = call.resource;
   CO_TRY_ASSIGN(const uint64_t count, number_of(call.input, "MaxNumberOfMessages", 1, 10, 1));
-  CO_TRY_ASSIGN(const uint64_t hide, number_of(call.input, "VisibilityTimeout", 0, kHideSecondsMax,
-                                               number_at(*queue, "VisibilityTimeout")));
+  CO_TRY_ASSIGN(const uint64_t hide,
+                number_of(call.input, "VisibilityTimeout", 0, kVisibilitySecondsMax,
+                          number_at(*queue, "VisibilityTimeout")));
   CO_TRY_ASSIGN(const uint64_t wait, number_of(call.input, "WaitTimeSeconds", 0, kWaitSecondsMax,
                                                number_at(*queue, "ReceiveMessageWaitTimeSeconds")));
   const Deadline end = Deadline::after(std::chrono::seconds(wait));
   const Deadline moving_end = Deadline::after(std::chrono::seconds(1));
-  const Receiving how{count, 1000 * hide};
+  const ReceiveOptions how{count, 1000 * hide};
   Json result = Json::object();
   while (queue) {
-    const std::atomic<uint64_t>& arrivals = call.ground.mailboxes.arrivals(queue->mailbox);
+    const std::atomic<uint64_t>& arrivals = call.deps.message_store.arrivals(queue->queue_id);
     const uint64_t seen = arrivals.load();
-    CO_TRY_ASSIGN(auto taken, co_await receive_now(call.ground, *queue, how, moving_end));
+    CO_TRY_ASSIGN(auto taken, co_await receive_now(call.deps, *queue, how, moving_end));
     for (Received& one : taken)
       result["Messages"].push_back(received_as_json(call, std::move(one)));
     if (!taken.empty()) co_return std::move(result);
     const bool again = co_await await_arrival(call, arrivals, seen, end);
     if (!again) co_return std::move(result);
-    CO_TRY_ASSIGN(queue, co_await call.ground.catalog.find(call.resource.arn));
+    CO_TRY_ASSIGN(queue, co_await call.deps.catalog.find(call.resource.arn));
   }
-  co_return not_there(call.resource.arn);
+  co_return resource_not_found(call.resource.arn);
 }
 
 Reply delete_message(const Call& call) {

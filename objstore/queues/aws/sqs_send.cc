@@ -9,7 +9,7 @@ namespace {
 
 // result: what the sender is told of it.
 Result<Message> read_message(const Call& call, const Json& entry, Json& result) {
-  Message message{call.ground.new_uuid(), entry.value("MessageBody", "")};
+  Message message{call.deps.new_uuid(), entry.value("MessageBody", "")};
   if (message.body.empty()) return missing_parameter("MessageBody");
   if (!is_message_text(message.body)) {
     return refusal("InvalidMessageContents", "The message has characters that are not allowed.");
@@ -37,7 +37,7 @@ Result<Message> read_message(const Call& call, const Json& entry, Json& result) 
     message.system[name] = one.value;
   }
   const std::string& user = call.caller.principal->user_id;
-  message.system["SenderId"] = user.empty() ? std::string(call.facts.client) : user;
+  message.system["SenderId"] = user.empty() ? std::string(call.info.client) : user;
   result = {{"MessageId", message.id}, {"MD5OfMessageBody", md5_of(message.body)}};
   if (!message.attributes.empty()) result["MD5OfMessageAttributes"] = md5_of(message.attributes);
   if (!system.empty()) result["MD5OfMessageSystemAttributes"] = md5_of(system);
@@ -63,7 +63,7 @@ Reply send_entries(const Call& call, const char* member) {
     co_return refusal("BatchRequestTooLong", "Batch requests cannot be longer than 1048576 bytes.");
   }
   if (!messages.empty())
-    CO_TRY(co_await call.ground.mailboxes.send(call.resource.mailbox, messages));
+    CO_TRY(co_await call.deps.message_store.send(call.resource.queue_id, messages));
   co_return entries.finish();
 }
 

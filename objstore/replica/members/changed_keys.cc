@@ -21,7 +21,7 @@ class Gathered {
         });
     // Then all keys are compared.
     if (!read.ok() && read.error().code == Code::kCorrupt) {
-      drive.note_index_damage(read.error());
+      drive.mark_index_damaged(read.error());
       return false;
     }
     TRY(read);
@@ -41,13 +41,13 @@ class Gathered {
 
 }  // namespace
 
-Result<std::optional<ChangedKeys>> changed_keys(Core& core, size_t seat,
+Result<std::optional<ChangedKeys>> changed_keys(Core& core, size_t instance,
                                                 const std::vector<size_t>& sources,
                                                 uint64_t agreed) {
   Gathered gathered;
-  std::vector<size_t> seats = sources;
-  seats.push_back(seat);  // what only it has must go
-  for (const size_t one : seats) {
+  std::vector<size_t> instances = sources;
+  instances.push_back(instance);  // what only it has must go
+  for (const size_t one : instances) {
     TRY_ASSIGN(const bool whole, gathered.read(core.drive(one), agreed));
     if (!whole) return std::optional<ChangedKeys>();
   }

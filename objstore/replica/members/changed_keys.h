@@ -24,7 +24,7 @@ struct ChangedKeys {
 // The keys changed after `agreed`, up to which the drive at this instance agrees with the others.
 // `sources` serve, and know together all that was stored. nullopt when a log does not reach back so
 // far, or too much has changed.
-[[nodiscard]] Result<std::optional<ChangedKeys>> changed_keys(Core& core, size_t seat,
+[[nodiscard]] Result<std::optional<ChangedKeys>> changed_keys(Core& core, size_t instance,
                                                               const std::vector<size_t>& sources,
                                                               uint64_t agreed);
 

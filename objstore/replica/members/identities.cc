@@ -3,19 +3,20 @@
 
 #include <algorithm>
 
-#include "objstore/replica/members/milestone.h"
+#include "objstore/replica/members/barrier.h"
 
 namespace strata::replica {
 
 namespace {
 
-std::vector<Place> distinct_places(const View& view) {
-  std::vector<Place> places = view.current.places;
-  if (!view.next) return places;
-  for (const Place& place : view.next->places) {
-    if (view.current.place_of(place.seat) == nullptr) places.push_back(place);
+std::vector<Assignment> distinct_assignments(const View& view) {
+  std::vector<Assignment> assignments = view.current.assignments;
+  if (!view.next) return assignments;
+  for (const Assignment& assignment : view.next->assignments) {
+    if (view.current.assignment_of(assignment.instance) == nullptr)
+      assignments.push_back(assignment);
   }
-  return places;
+  return assignments;
 }
 
 }  // namespace
@@ -26,43 +27,46 @@ drive::Identity identity_of(const Core& core, const View& view, const drive::Id1
   identity.drive = drive;
   identity.replicas = static_cast<uint32_t>(core.replicas);
   identity.layout = view.layout;
-  for (const Place& place : view.current.places) identity.members.push_back(place.member);
+  for (const Assignment& assignment : view.current.assignments)
+    identity.members.push_back(assignment.member);
   if (view.next) {
-    for (const Place& place : view.next->places) identity.next.push_back(place.member);
+    for (const Assignment& assignment : view.next->assignments)
+      identity.next.push_back(assignment.member);
   }
   return identity;
 }
 
 Status write_identities(const Core& core, const View& view, const View& before) {
-  std::vector<Place> places = distinct_places(view);
-  for (const Place& place : distinct_places(before)) {
-    const auto same = [&](const Place& p) { return p.seat == place.seat; };
-    if (std::ranges::none_of(places, same)) places.push_back(place);
+  std::vector<Assignment> assignments = distinct_assignments(view);
+  for (const Assignment& assignment : distinct_assignments(before)) {
+    const auto same = [&](const Assignment& p) { return p.instance == assignment.instance; };
+    if (std::ranges::none_of(assignments, same)) assignments.push_back(assignment);
   }
   size_t written = 0;
   Status failure;
-  for (const Place& place : places) {
-    if (!core.seat(place.seat).in_service()) continue;
-    const Status one =
-        core.drive(place.seat).change_identity(identity_of(core, view, place.member.drive));
+  for (const Assignment& assignment : assignments) {
+    if (!core.instance(assignment.instance).in_service()) continue;
+    const Status one = core.drive(assignment.instance)
+                           .change_identity(identity_of(core, view, assignment.member.drive));
     if (!one.ok()) failure = one;
-    if (one.ok() && before.current.place_of(place.seat) != nullptr) ++written;
+    if (one.ok() && before.current.assignment_of(assignment.instance) != nullptr) ++written;
   }
   // A start tolerates fewer than a quorum of missing members, not counting lost ones, so it sees at
   // least one of this many drives. With one replica it needs fewer, and uses the newest member
   // list.
   const auto left = static_cast<size_t>(std::ranges::count_if(
-      before.current.places, [](const Place& place) { return !place.member.is_lost(); }));
+      before.current.assignments,
+      [](const Assignment& assignment) { return !assignment.member.is_lost(); }));
   if (written >= std::min(before.current.placement.quorum(), left)) return {};
   if (!failure.ok()) return failure;
   return Error(Code::kIo, "too few drives are in service to change who the members are");
 }
 
 Status mark_strays(Core& core, const View& view) {
-  for (const Place& place : distinct_places(view)) {
-    if (!core.seat(place.seat).in_service()) continue;
-    drive::Drive& drive = core.drive(place.seat);
-    const Status marked = run_on_drive(core, place.seat, [&drive](drive::Index&) {
+  for (const Assignment& assignment : distinct_assignments(view)) {
+    if (!core.instance(assignment.instance).in_service()) continue;
+    drive::Drive& drive = core.drive(assignment.instance);
+    const Status marked = run_on_drive(core, assignment.instance, [&drive](drive::Index&) {
       return drive.set_mark(drive::kStraysName, true);
     });
     // One that went out meanwhile is marked when it comes back: it does not know of this move.

@@ -6,7 +6,7 @@
 
 #include "common/base/log.h"
 #include "common/digest/checksum.h"
-#include "objstore/replica/members/milestone.h"
+#include "objstore/replica/members/barrier.h"
 #include "objstore/replica/scrub/repair.h"
 
 namespace strata::replica {
@@ -20,24 +20,24 @@ constexpr uint64_t kAlmostPercent = 99;
 constexpr Duration kAgreeWait = std::chrono::seconds(5);
 }  // namespace
 
-Join::Join(Core& core, size_t seat, bool for_next, uint64_t begun_at,
+Join::Join(Core& core, size_t instance, bool for_next, uint64_t begun_at,
            std::optional<uint64_t> agreed)
-    : core_(core), seat_(seat), for_next_(for_next), begun_at_(begun_at), agreed_(agreed) {}
+    : core_(core), instance_(instance), for_next_(for_next), begun_at_(begun_at), agreed_(agreed) {}
 
-Result<std::unique_ptr<Join>> Join::begin(Core& core, size_t seat, bool for_next,
+Result<std::unique_ptr<Join>> Join::begin(Core& core, size_t instance, bool for_next,
                                           std::optional<uint64_t> agreed) {
-  drive::Drive& drive = core.drive(seat);
-  TRY(run_on_drive(core, seat,
+  drive::Drive& drive = core.drive(instance);
+  TRY(run_on_drive(core, instance,
                    [&drive](drive::Index&) { return drive.committer().remember_gone(true); }));
   const uint64_t begun_at = core.order.last_change();
   log::info("drive.join", {{"path", drive.path()}});
-  return std::unique_ptr<Join>(new Join(core, seat, for_next, begun_at, agreed));
+  return std::unique_ptr<Join>(new Join(core, instance, for_next, begun_at, agreed));
 }
 
 bool Join::wants(uint64_t placement) const {
   const View& view = core_.view();
-  if (!for_next_) return view.current.holds(seat_, placement);
-  return view.next && view.next->holds(seat_, placement);
+  if (!for_next_) return view.current.holds(instance_, placement);
+  return view.next && view.next->holds(instance_, placement);
 }
 
 // Every other copy is damaged. Without one of these the drive would return an older version, or no
@@ -45,7 +45,7 @@ bool Join::wants(uint64_t placement) const {
 bool Join::needs_damaged_row(const Seen& seen) const {
   if (!seen.here) {
     // Its placement is not known: only a drive that holds everything is sure to be meant.
-    return core_.view().current.places.size() == core_.replicas &&
+    return core_.view().current.assignments.size() == core_.replicas &&
            seen.there.size() == core_.serving().size();
   }
   const auto here = drive::decode_row(core_.seed(), seen.key, *seen.here);
@@ -62,10 +62,10 @@ Status Join::decide_row(const Seen& seen, std::vector<Item>& items) const {
   std::optional<drive::RowRecord> truth;
   const std::string* record = nullptr;
   const std::string* damaged = nullptr;
-  for (const auto& [seat, raw] : seen.there) {
+  for (const auto& [instance, raw] : seen.there) {
     const auto row = drive::decode_row(core_.seed(), seen.key, raw);
     if (!row.ok()) damaged = &raw;  // met again, and healed, by a read
-    if (!row.ok() || !view.current.holds(seat, row->placement)) continue;
+    if (!row.ok() || !view.current.holds(instance, row->placement)) continue;
     if (truth && truth->sequence >= row->sequence) continue;
     truth = *row;
     record = &raw;
@@ -95,13 +95,13 @@ Status Join::decide_blob(const Seen& seen, std::vector<Item>& items) {
   const std::string* record = nullptr;
   std::vector<size_t> holders;
   bool damaged = false;
-  for (const auto& [seat, raw] : seen.there) {
+  for (const auto& [instance, raw] : seen.there) {
     const auto blob = drive::decode_blob(core_.seed(), *id, raw);
     if (!blob.ok()) damaged = true;
-    if (!blob.ok() || !view.current.holds(seat, blob->placement)) continue;
+    if (!blob.ok() || !view.current.holds(instance, blob->placement)) continue;
     truth = *blob;
     record = &raw;
-    holders.push_back(seat);
+    holders.push_back(instance);
   }
   Item item{.key = seen.key, .record = {}, .small = {}, .blob = {}};
   item.blob.id = *id;
@@ -110,10 +110,10 @@ Status Join::decide_blob(const Seen& seen, std::vector<Item>& items) {
     item.record = *record;
     item.blob.size_bytes = truth->size_bytes;
     item.blob.in_index = truth->in_index;
-    std::erase(holders, seat_);
+    std::erase(holders, instance_);
     if (truth->in_index) {
-      TRY_ASSIGN(io::SpaceHold room, core_.drive(seat_).space().hold(truth->size_bytes));
-      item.room = std::make_shared<io::SpaceHold>(std::move(room));
+      TRY_ASSIGN(io::SpaceHold space_hold, core_.drive(instance_).space().hold(truth->size_bytes));
+      item.space_hold = std::make_shared<io::SpaceHold>(std::move(space_hold));
       TRY(copy_small(holders, item));
       items.push_back(std::move(item));
     } else {
@@ -133,7 +133,7 @@ Status Join::decide_blob(const Seen& seen, std::vector<Item>& items) {
 // The items of one step, on the drive's writing thread.
 struct Join::Apply {
   Core& core;
-  size_t seat;
+  size_t instance;
   Table table;
   uint64_t begun_at;
   std::vector<Item> items;
@@ -157,7 +157,7 @@ struct Join::Apply {
   }
 
   Status run(drive::Index& index) {
-    drive::Drive& drive = core.drive(seat);
+    drive::Drive& drive = core.drive(instance);
     drive::Batch batch = index.batch();
     std::vector<drive::Id128> unowned;
     for (const Item& item : items) {
@@ -192,25 +192,25 @@ Status Join::apply(std::vector<Item> items) {
   if (items.empty()) return {};
   for (const Item& item : items) bytes_ += item.record.size();
   const auto work =
-      std::make_shared<Apply>(Apply{core_, seat_, table_, begun_at_, std::move(items)});
-  TRY(run_on_drive(core_, seat_, [work](drive::Index& index) { return work->run(index); }));
+      std::make_shared<Apply>(Apply{core_, instance_, table_, begun_at_, std::move(items)});
+  TRY(run_on_drive(core_, instance_, [work](drive::Index& index) { return work->run(index); }));
   changed_ += work->changed;
   return {};
 }
 
-Result<Join::Stepped> Join::step() {
+Result<Join::StepResult> Join::step() {
   bytes_ = 0;
-  TRY(core_.drive(seat_).health().check());
+  TRY(core_.drive(instance_).health().check());
   if (copying_) return step_of_copy();
   // Flushed too: what is copied here will not be looked at again, and must not outlive what it was
   // copied from.
   if (!core_.order.wait_until_durable(begun_at_, Deadline::after(kAgreeWait))) {
-    return Stepped{};  // asked again
+    return StepResult{};  // asked again
   }
   return step_of_keys();
 }
 
-Result<Join::Stepped> Join::step_of_keys() {
+Result<Join::StepResult> Join::step_of_keys() {
   TRY_ASSIGN(const std::vector<size_t> from, sources());
   // Nothing that is seen from here on is freed before it has been copied.
   const std::unique_ptr<ReadPin> pin = core_.pins.pin();
@@ -221,7 +221,7 @@ Result<Join::Stepped> Join::step_of_keys() {
   if (!gathered.ok()) {
     from_ = restart;  // the keys before the failure have not been copied
     TRY_ASSIGN(const std::vector<size_t> others, sources());
-    if (failed_.size() > failed_before && others != from) return Stepped{.bytes = bytes_};
+    if (failed_.size() > failed_before && others != from) return StepResult{.bytes = bytes_};
   }
   TRY_ASSIGN(const std::vector<Seen> found, std::move(gathered));
   std::vector<Item> items;
@@ -246,14 +246,14 @@ Result<Join::Stepped> Join::step_of_keys() {
     return applied.error();
   }
   if (!decided.ok()) return decided.error();
-  if (copying_) return Stepped{.complete = false, .bytes = bytes_};
+  if (copying_) return StepResult{.complete = false, .bytes = bytes_};
   if (table_done_ && table_ == Table::kBlobs) {
     table_ = Table::kRows;
     table_done_ = false;
     from_.clear();
   }
   note_progress(from);
-  return Stepped{.complete = table_done_, .bytes = bytes_};
+  return StepResult{.complete = table_done_, .bytes = bytes_};
 }
 
 // By the keys of all, of which each source has a share.
@@ -268,7 +268,7 @@ void Join::note_progress(const std::vector<size_t>& sources) {
     const drive::Index& index = core_.drive(source).index();
     keys += index.estimated_keys(Table::kBlobs) + index.estimated_keys(Table::kRows);
   }
-  const uint64_t members = core_.view().current.places.size();
+  const uint64_t members = core_.view().current.assignments.size();
   const uint64_t all = std::max<uint64_t>(1, keys * members / (core_.replicas * sources.size()));
   percent_ = static_cast<uint32_t>(std::min(keys_seen_ * 100 / all, kAlmostPercent));
 }

@@ -40,16 +40,16 @@ class Join {
   // The view gives it the changes already. The drive remembers what is deleted from now on. agreed:
   // up to which change the drive has a state of its own that agrees with the others'.
   [[nodiscard]] static Result<std::unique_ptr<Join>> begin(
-      Core& core, size_t seat, bool for_next, std::optional<uint64_t> agreed = std::nullopt);
+      Core& core, size_t instance, bool for_next, std::optional<uint64_t> agreed = std::nullopt);
 
-  struct Stepped {
+  struct StepResult {
     bool complete = false;
     uint64_t bytes = 0;
   };
   // kIo when the drive, or too many of the others, are out of service.
-  [[nodiscard]] Result<Stepped> step();
+  [[nodiscard]] Result<StepResult> step();
 
-  [[nodiscard]] size_t seat() const noexcept { return seat_; }
+  [[nodiscard]] size_t instance() const noexcept { return instance_; }
   // Changes up to this one may be missing in the drive's log.
   [[nodiscard]] uint64_t begun_at() const noexcept { return begun_at_; }
   [[nodiscard]] uint32_t percent() const noexcept { return percent_.load(); }
@@ -63,8 +63,8 @@ class Join {
     std::string record;  // as on the drives that serve; empty: nobody has it
     std::string small;   // the record in kData of a blob that lives in the index
     drive::BlobName blob;
-    bool has_file = false;                  // its file has been copied
-    std::shared_ptr<io::SpaceHold> room{};  // for `small`
+    bool has_file = false;                        // its file has been copied
+    std::shared_ptr<io::SpaceHold> space_hold{};  // for `small`
   };
   // One key as it is on every drive that was asked.
   struct Seen {
@@ -77,7 +77,7 @@ class Join {
   // A blob's file on its way.
   struct Copying {
     struct Source {
-      size_t seat;
+      size_t instance;
       drive::BlobFileReader reader;
     };
     Item item;
@@ -88,12 +88,13 @@ class Join {
     std::optional<drive::BlobCopy> copy;
   };
 
-  Join(Core& core, size_t seat, bool for_next, uint64_t begun_at, std::optional<uint64_t> agreed);
+  Join(Core& core, size_t instance, bool for_next, uint64_t begun_at,
+       std::optional<uint64_t> agreed);
   // The drives that serve, without those that could not be read and can be done without.
   [[nodiscard]] Result<std::vector<size_t>> sources() const;
   // Returns the outcome of a read of this drive's index, and remembers a failure.
-  [[nodiscard]] Status blame(size_t seat, Status read);
-  [[nodiscard]] Result<std::optional<std::string>> look_up(size_t seat, const std::string& key);
+  [[nodiscard]] Status blame(size_t instance, Status read);
+  [[nodiscard]] Result<std::optional<std::string>> look_up(size_t instance, const std::string& key);
   [[nodiscard]] Status look_up_there(const std::vector<size_t>& sources, Seen& seen);
   [[nodiscard]] bool wants(uint64_t placement) const;
   // The next keys that differ; leaves from_ behind the last one looked at.
@@ -109,14 +110,14 @@ class Join {
   [[nodiscard]] Status copy_small(const std::vector<size_t>& from, Item& item);
   // Copies the next piece of the current file. True when the item is ready to apply.
   [[nodiscard]] Result<bool> copy_on();
-  [[nodiscard]] Result<Stepped> step_of_copy();
-  [[nodiscard]] Result<Stepped> step_of_keys();
+  [[nodiscard]] Result<StepResult> step_of_copy();
+  [[nodiscard]] Result<StepResult> step_of_keys();
   void report_bad_source(size_t source, const drive::BlobName& blob, const Error& error) const;
   [[nodiscard]] Status apply(std::vector<Item> items);
   void note_progress(const std::vector<size_t>& sources);
 
   Core& core_;
-  const size_t seat_;
+  const size_t instance_;
   const bool for_next_;
   const uint64_t begun_at_;
   std::optional<uint64_t> agreed_;      // null when the logs have been read, or say nothing

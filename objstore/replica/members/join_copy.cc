@@ -19,7 +19,7 @@ void note_if_unread(Status& unread, const drive::BlobName& blob, const Error& er
 }  // namespace
 
 void Join::report_bad_source(size_t source, const drive::BlobName& blob, const Error& error) const {
-  log::error("corrupt", {{"drive", core_.seat(source).path},
+  log::error("corrupt", {{"drive", core_.instance(source).path},
                          {"blob", blob.id.to_hex()},
                          {"error", error.to_string()}});
 }
@@ -64,7 +64,7 @@ Status Join::begin_file(Item item, uint64_t number, const std::vector<size_t>& f
 Result<bool> Join::copy_on() {
   Copying& now = *copying_;
   const drive::BlobName& blob = now.item.blob;
-  drive::Drive& target = core_.drive(seat_);
+  drive::Drive& target = core_.drive(instance_);
   if (!now.copy && !now.sources.empty()) {
     TRY(target.space().take(blob.size_bytes));
     TRY_ASSIGN(drive::BlobCopy copy, target.blobs().begin_copy(blob));
@@ -82,7 +82,7 @@ Result<bool> Join::copy_on() {
     }
     if (copied.error().code == Code::kNoSpace || copied.error().code == Code::kBusy) return copied;
     // The next source resumes at the block that failed. This one may still supply later blocks.
-    report_bad_source(now.sources.front().seat, blob, copied.error());
+    report_bad_source(now.sources.front().instance, blob, copied.error());
     std::ranges::rotate(now.sources, now.sources.begin() + 1);
     note_if_unread(now.unread, blob, copied.error());
     ++now.failures;
@@ -91,13 +91,13 @@ Result<bool> Join::copy_on() {
   return true;
 }
 
-Result<Join::Stepped> Join::step_of_copy() {
+Result<Join::StepResult> Join::step_of_copy() {
   const Result<bool> copied = copy_on();
   Status done;
   if (!copied.ok()) {
     done = copied.error();
   } else if (!*copied) {
-    return Stepped{.complete = false, .bytes = bytes_};
+    return StepResult{.complete = false, .bytes = bytes_};
   } else {
     std::vector<Item> items;
     items.push_back(copying_->item);
@@ -110,7 +110,7 @@ Result<Join::Stepped> Join::step_of_copy() {
   copying_.reset();
   table_done_ = false;  // whether it is shows in the next step
   if (!done.ok()) return done.error();
-  return Stepped{.complete = false, .bytes = bytes_};
+  return StepResult{.complete = false, .bytes = bytes_};
 }
 
 }  // namespace strata::replica

@@ -11,30 +11,30 @@ using drive::Table;
 
 Result<std::vector<size_t>> Join::sources() const {
   const Plan& plan = core_.view().current;
-  std::vector<size_t> seats = core_.serving();
-  if (!plan.knows_all(seats.size())) {
+  std::vector<size_t> instances = core_.serving();
+  if (!plan.knows_all(instances.size())) {
     return core_.too_few_drives_for_all(
         "too few drives are in service to know everything that was stored");
   }
   // The one that failed last first: the damage of the others may lie elsewhere.
   for (const size_t failed : failed_) {
-    if (plan.knows_all(seats.size() - 1)) std::erase(seats, failed);
+    if (plan.knows_all(instances.size() - 1)) std::erase(instances, failed);
   }
-  return seats;
+  return instances;
 }
 
-Status Join::blame(size_t seat, Status read) {
+Status Join::blame(size_t instance, Status read) {
   if (read.ok() || read.error().code == Code::kBusy) return read;
-  report_bad(core_, {BadCopy{seat, read.error()}}, "table", drive::table_name(table_));
-  if (seat == seat_) return read;
-  std::erase(failed_, seat);
-  failed_.insert(failed_.begin(), seat);
-  return read.error().with_context("drive " + core_.seat(seat).path);
+  report_bad(core_, {BadCopy{instance, read.error()}}, "table", drive::table_name(table_));
+  if (instance == instance_) return read;
+  std::erase(failed_, instance);
+  failed_.insert(failed_.begin(), instance);
+  return read.error().with_context("drive " + core_.instance(instance).path);
 }
 
-Result<std::optional<std::string>> Join::look_up(size_t seat, const std::string& key) {
-  auto found = core_.drive(seat).index().get(table_, key, drive::Tier::kDisk);
-  if (!found.ok()) return blame(seat, found.error()).error();
+Result<std::optional<std::string>> Join::look_up(size_t instance, const std::string& key) {
+  auto found = core_.drive(instance).index().get(table_, key, drive::Tier::kDisk);
+  if (!found.ok()) return blame(instance, found.error()).error();
   bytes_ += found->value.size();
   if (found->state != drive::Index::Found::State::kFound) return std::optional<std::string>();
   return std::optional<std::string>(std::move(found->value));
@@ -51,19 +51,19 @@ Status Join::look_up_there(const std::vector<size_t>& sources, Seen& seen) {
 
 Result<std::vector<Join::Seen>> Join::gather(const std::vector<size_t>& sources) {
   struct Walk {
-    size_t seat;
+    size_t instance;
     drive::Cursor cursor;
   };
   std::vector<Walk> walks;
   walks.reserve(sources.size() + 1);
-  for (const size_t seat : sources) {
-    walks.push_back({seat, core_.drive(seat).index().cursor(table_)});
+  for (const size_t instance : sources) {
+    walks.push_back({instance, core_.drive(instance).index().cursor(table_)});
   }
-  const bool serves = std::ranges::find(sources, seat_) != sources.end();
-  if (!serves) walks.push_back({seat_, core_.drive(seat_).index().cursor(table_)});
+  const bool serves = std::ranges::find(sources, instance_) != sources.end();
+  if (!serves) walks.push_back({instance_, core_.drive(instance_).index().cursor(table_)});
   for (Walk& walk : walks) {
     walk.cursor.seek(from_);
-    TRY(blame(walk.seat, walk.cursor.status()));
+    TRY(blame(walk.instance, walk.cursor.status()));
   }
   const bool strays = core_.view().strays;
   table_done_ = false;
@@ -88,14 +88,15 @@ Result<std::vector<Join::Seen>> Join::gather(const std::vector<size_t>& sources)
       if (!walk.cursor.valid() || walk.cursor.key() != *first) continue;
       std::string record(walk.cursor.value());
       bytes_ += record.size();
-      same = same || (walk.seat != seat_ && seen.here == record);
-      if (walk.seat == seat_) {
+      same = same || (walk.instance != instance_ && seen.here == record);
+      if (walk.instance == instance_) {
         same = std::ranges::any_of(seen.there, [&](const auto& t) { return t.second == record; });
         seen.here = record;
       }
-      if (walk.seat != seat_ || serves) seen.there.emplace_back(walk.seat, std::move(record));
+      if (walk.instance != instance_ || serves)
+        seen.there.emplace_back(walk.instance, std::move(record));
       walk.cursor.next();
-      if (!blame(walk.seat, walk.cursor.status()).ok()) stopped = true;
+      if (!blame(walk.instance, walk.cursor.status()).ok()) stopped = true;
     }
     from_ = *first + '\0';
     ++keys_seen_;
@@ -111,10 +112,10 @@ Result<std::vector<Join::Seen>> Join::gather(const std::vector<size_t>& sources)
 
 Status Join::read_logs(const std::vector<size_t>& sources) {
   if (!agreed_) return {};
-  TRY_ASSIGN(changes_, changed_keys(core_, seat_, sources, *agreed_));
+  TRY_ASSIGN(changes_, changed_keys(core_, instance_, sources, *agreed_));
   agreed_.reset();
   if (!changes_) return {};
-  log::info("drive.join_by_log", {{"path", core_.seat(seat_).path},
+  log::info("drive.join_by_log", {{"path", core_.instance(instance_).path},
                                   {"keys", changes_->rows.size() + changes_->blobs.size()}});
   return {};
 }
@@ -126,7 +127,7 @@ Result<std::vector<Join::Seen>> Join::gather_changed(const std::vector<size_t>& 
   auto key = std::ranges::lower_bound(keys, from_);
   for (; key != keys.end() && found.size() < kJoinItemsMax && bytes < kJoinBytesMax; ++key) {
     Seen seen{.key = *key, .number = keys_seen_, .here = {}, .there = {}};
-    TRY_ASSIGN(seen.here, look_up(seat_, *key));
+    TRY_ASSIGN(seen.here, look_up(instance_, *key));
     TRY(look_up_there(sources, seen));
     for (const auto& [source, record] : seen.there) bytes += record.size();
     from_ = *key + '\0';

@@ -45,10 +45,10 @@ MoveCheck::MoveCheck(Core& core, std::map<size_t, uint64_t> gaining)
 }
 
 void MoveCheck::begin() {
-  witnesses_ = core_.serving();
-  unchecked_ = witnesses_;
+  sources_ = core_.serving();
+  unchecked_ = sources_;
   unproven_.clear();
-  for (const auto& [seat, begun_at] : gaining_) unproven_.push_back(seat);
+  for (const auto& [instance, begun_at] : gaining_) unproven_.push_back(instance);
   tables_.reset();
   table_damage_.clear();
   walked_ = Table::kBlobs;
@@ -60,8 +60,8 @@ void MoveCheck::begin() {
 }
 
 // Accepting both at once could silently give up blobs that a salvage would recover.
-bool MoveCheck::accept_loss(size_t seat) {
-  if (!blamed_.contains(seat)) return false;
+bool MoveCheck::accept_loss(size_t instance) {
+  if (!blamed_.contains(instance)) return false;
   (held_by_tables_ ? bad_tables_accepted_ : loss_accepted_) = true;
   return true;
 }
@@ -72,7 +72,7 @@ Error MoveCheck::hold_for_tables() {
                fmt::format("the move waits, because drive {0} has a damaged index ({1}). After "
                            "`strata drive accept-loss {0}` it goes on if all records and bodies "
                            "can be read; else cancel it, and salvage the drive",
-                           core_.seat(table_damage_on_).path, table_damage_));
+                           core_.instance(table_damage_on_).path, table_damage_));
 }
 
 Error MoveCheck::hold_for_unreadable() {
@@ -85,26 +85,27 @@ Error MoveCheck::hold_for_unreadable() {
           "the move waits, because drive {0} has damaged records or bodies of which there "
           "is no good copy ({1}{2}); {3}. To go on without what cannot be read, `strata "
           "drive accept-loss {0}`",
-          core_.seat(*blamed_.begin()).path, walked_ ? "at least " : "", keys_.size(),
+          core_.instance(*blamed_.begin()).path, walked_ ? "at least " : "", keys_.size(),
           bad_tables_accepted_
               ? "a salvage may get them back, but only before the move has ended"
               : "`strata verify` finds their objects, which may be deleted or overwritten"));
 }
 
-Result<MoveCheck::Verdict> MoveCheck::step(uint64_t& bytes) {
+Result<MoveCheck::Outcome> MoveCheck::step(uint64_t& bytes) {
   const std::unique_ptr<ReadPin> pin = core_.pins.pin();
   const uint64_t end = bytes + kCheckedBytesMax;
   for (size_t pieces = 0; pieces < kCheckedPiecesMax && bytes < end; ++pieces) {
-    if (verdict_ != Verdict::kNoneYet) break;
-    TRY(check_witnesses());
+    if (outcome_ != Outcome::kNoneYet) break;
+    TRY(check_sources());
     TRY(next_piece(bytes));
   }
-  return verdict_;
+  return outcome_;
 }
 
-Status MoveCheck::check_witnesses() {
-  std::erase_if(witnesses_, [this](size_t seat) { return !core_.seat(seat).in_service(); });
-  if (core_.view().current.knows_all(witnesses_.size())) return {};
+Status MoveCheck::check_sources() {
+  std::erase_if(sources_,
+                [this](size_t instance) { return !core_.instance(instance).in_service(); });
+  if (core_.view().current.knows_all(sources_.size())) return {};
   Error why = table_damage_.empty()
                   ? core_.too_few_drives_for_all("too few drives are in service to check the move")
                   : hold_for_tables();
@@ -125,36 +126,36 @@ Status MoveCheck::next_piece(uint64_t& bytes) {
   } else if (!unproven_.empty()) {
     return check_gaining_index(bytes);
   } else {
-    verdict_ = Verdict::kComplete;
+    outcome_ = Outcome::kComplete;
   }
   return {};
 }
 
-void MoveCheck::distrust(size_t seat, const Error& error) {
-  report_bad(core_, {BadCopy{seat, error}}, "table", "of a move");
-  std::erase(witnesses_, seat);
-  if (core_.view().current.knows_all(witnesses_.size())) return;
-  blamed_.insert(seat);
+void MoveCheck::distrust(size_t instance, const Error& error) {
+  report_bad(core_, {BadCopy{instance, error}}, "table", "of a move");
+  std::erase(sources_, instance);
+  if (core_.view().current.knows_all(sources_.size())) return;
+  blamed_.insert(instance);
   table_damage_ = error.message;
-  table_damage_on_ = seat;
+  table_damage_on_ = instance;
 }
 
 Status MoveCheck::check_tables(uint64_t& bytes) {
-  const size_t seat = unchecked_.back();
-  if (!tables_) tables_.emplace(core_.drive(seat));
+  const size_t instance = unchecked_.back();
+  if (!tables_) tables_.emplace(core_.drive(instance));
   const Result<bool> ended = tables_->step(bytes);
   if (ended.ok() && !*ended) return {};
   if (!ended.ok() && ended.error().code == Code::kBusy) return ended.error();
   tables_.reset();
   unchecked_.pop_back();
-  if (!ended.ok() && !bad_tables_accepted_) distrust(seat, ended.error());
+  if (!ended.ok() && !bad_tables_accepted_) distrust(instance, ended.error());
   return {};
 }
 
 // Look-ups are served from memory. A start needs the files.
 Status MoveCheck::check_gaining_index(uint64_t& bytes) {
-  const size_t seat = unproven_.back();
-  drive::Drive& drive = core_.drive(seat);
+  const size_t instance = unproven_.back();
+  drive::Drive& drive = core_.drive(instance);
   if (!tables_) tables_.emplace(drive);
   const Result<bool> ended = tables_->step(bytes);
   if (ended.ok() && !*ended) return {};
@@ -163,8 +164,8 @@ Status MoveCheck::check_gaining_index(uint64_t& bytes) {
   if (!good.ok()) {
     const Code code = good.error().code;
     if (code != Code::kCorrupt && code != Code::kIo && code != Code::kNotFound) return good;
-    drive.note_index_damage(good.error());
-    const bool known = bad_tables_accepted_ && std::ranges::count(witnesses_, seat) > 0;
+    drive.mark_index_damaged(good.error());
+    const bool known = bad_tables_accepted_ && std::ranges::count(sources_, instance) > 0;
     // With more copies the next start fills it from the others.
     if (core_.replicas == 1 && !known) {
       return Error(Code::kCorrupt,
@@ -180,12 +181,12 @@ Status MoveCheck::check_gaining_index(uint64_t& bytes) {
 // A drive whose walk stops is not trusted as a source, though the walk may go on behind the damage.
 // Once bad tables are accepted, it is enough that the others know the keys which it misses.
 void MoveCheck::walk(uint64_t& bytes) {
-  UnionWalk all(core_, witnesses_, *walked_, from_);
+  UnionWalk all(core_, sources_, *walked_, from_);
   std::optional<std::string> key = all.next_key();
   const auto misses_nothing = [&] {
     const size_t stopped = all.stopped().size();
     return stopped == 0 ||
-           (bad_tables_accepted_ && core_.view().current.knows_all(witnesses_.size() - stopped));
+           (bad_tables_accepted_ && core_.view().current.knows_all(sources_.size() - stopped));
   };
   while (key && misses_nothing() && keys_.size() < kWalkedKeysMax &&
          all.bytes() < kCheckedBytesMax) {
@@ -204,9 +205,9 @@ void MoveCheck::walk(uint64_t& bytes) {
   walked_ = walked_ == Table::kBlobs ? std::optional(Table::kRows) : std::nullopt;
 }
 
-Result<MoveCheck::Copy> MoveCheck::copy_on(size_t seat, const Key& key) const {
+Result<MoveCheck::Copy> MoveCheck::copy_on(size_t instance, const Key& key) const {
   TRY_ASSIGN(drive::Index::Found found,
-             core_.drive(seat).index().get(key.table, key.name, drive::Tier::kDisk));
+             core_.drive(instance).index().get(key.table, key.name, drive::Tier::kDisk));
   if (found.state != drive::Index::Found::State::kFound) return Copy{};
   if (key.table == Table::kRows) {
     TRY_ASSIGN(const drive::RowRecord row, drive::decode_row(core_.seed(), key.name, found.value));
@@ -224,50 +225,50 @@ Status MoveCheck::compare(const Key& key, uint64_t& bytes) {
   Copy truth;
   std::vector<size_t> bad;
   Status damage;
-  for (const size_t seat : witnesses_) {
-    Result<Copy> copy = copy_on(seat, key);
+  for (const size_t instance : sources_) {
+    Result<Copy> copy = copy_on(instance, key);
     if (!copy.ok() && copy.error().code == Code::kBusy) return copy.error();
     if (!copy.ok()) {
-      bad.push_back(seat);
+      bad.push_back(instance);
       damage = copy.error();
-    } else if (copy->sequence > truth.sequence && view.current.holds(seat, copy->placement)) {
+    } else if (copy->sequence > truth.sequence && view.current.holds(instance, copy->placement)) {
       truth = std::move(*copy);
     }
   }
   bytes += truth.record.size();
   if (truth.record.empty()) {
     // Deleted, if those that can be read know everything.
-    if (!bad.empty() && !view.current.knows_all(witnesses_.size() - bad.size())) {
+    if (!bad.empty() && !view.current.knows_all(sources_.size() - bad.size())) {
       note_unreadable(key, bad, damage.error());
     }
     return {};
   }
-  for (const auto& [seat, begun_at] : gaining_) {
+  for (const auto& [instance, begun_at] : gaining_) {
     // A later change goes to the drive itself, and the switch waits for it.
-    if (truth.sequence > begun_at || view.current.holds(seat, truth.placement)) continue;
-    if (view.next->holds(seat, truth.placement)) TRY(look_for(key, truth, seat));
+    if (truth.sequence > begun_at || view.current.holds(instance, truth.placement)) continue;
+    if (view.next->holds(instance, truth.placement)) TRY(look_for(key, truth, instance));
   }
   return {};
 }
 
-Status MoveCheck::look_for(const Key& key, const Copy& truth, size_t seat) {
-  const Result<Copy> copy = copy_on(seat, key);
+Status MoveCheck::look_for(const Key& key, const Copy& truth, size_t instance) {
+  const Result<Copy> copy = copy_on(instance, key);
   if (!copy.ok() && copy.error().code != Code::kCorrupt) return copy.error();
   if (copy.ok() && copy->sequence >= truth.sequence) {
-    if (truth.blob) bodies_.push_back({key, seat, *truth.blob, truth.placement});
+    if (truth.blob) bodies_.push_back({key, instance, *truth.blob, truth.placement});
     return {};
   }
   const std::string gone =
       truth.blob ? drive::gone_blob(truth.blob->id) : drive::gone_row(key.name);
   TRY_ASSIGN(const drive::Index::Found deleted,
-             core_.drive(seat).index().get(Table::kGone, gone, drive::Tier::kDisk));
-  if (deleted.state != drive::Index::Found::State::kFound) verdict_ = Verdict::kCopyAgain;
+             core_.drive(instance).index().get(Table::kGone, gone, drive::Tier::kDisk));
+  if (deleted.state != drive::Index::Found::State::kFound) outcome_ = Outcome::kCopyAgain;
   return {};
 }
 
 // True when all of it has been read.
 Result<bool> MoveCheck::read_body(const Body& body, uint64_t& bytes) {
-  const drive::Drive& drive = core_.drive(body.seat);
+  const drive::Drive& drive = core_.drive(body.instance);
   if (body.blob.in_index) {
     bytes += body.blob.size_bytes;
     TRY(drive.records().small_record(body.blob));
@@ -289,7 +290,7 @@ Status MoveCheck::check_body(uint64_t& bytes) {
   if (ended.ok() && !*ended) return {};
   file_.reset();
   if (!ended.ok()) {
-    drive::Drive& drive = core_.drive(body.seat);
+    drive::Drive& drive = core_.drive(body.instance);
     TRY(drive.health().check());
     if (ended.error().code == Code::kBusy) return ended.error();
     TRY_ASSIGN(const auto owned, drive.records().blob_record(body.blob.id));
@@ -298,7 +299,7 @@ Status MoveCheck::check_body(uint64_t& bytes) {
                                         " does not keep what it is given");
     }
     if (owned) {
-      Status copied = copy_data(core_, body.blob, body.placement, body.seat, 0);
+      Status copied = copy_data(core_, body.blob, body.placement, body.instance, 0);
       body.copied_again = copied.ok();
       if (copied.ok()) return {};
       TRY(drive.health().check());
@@ -313,20 +314,21 @@ Status MoveCheck::check_body(uint64_t& bytes) {
   return {};
 }
 
-void MoveCheck::note_unreadable(Key key, const std::vector<size_t>& seats, const Error& error) {
+void MoveCheck::note_unreadable(Key key, const std::vector<size_t>& instances, const Error& error) {
   const bool is_row = key.table == Table::kRows;
   const std::string_view kind = is_row ? "row" : "blob";
   const std::string shown = is_row ? key.name : codec::to_hex(key.name);
   if (loss_accepted_) {
-    log::error("drive.left_behind", {{"drive", core_.seat(seats.front()).path}, {kind, shown}});
+    log::error("drive.left_behind",
+               {{"drive", core_.instance(instances.front()).path}, {kind, shown}});
     return;
   }
   if (!std::exchange(key.reported, true)) {
-    report_bad(core_, {BadCopy{seats.front(), error}}, kind, shown);
+    report_bad(core_, {BadCopy{instances.front(), error}}, kind, shown);
   }
   // What held the move before may have been repaired.
   if (unreadable_.empty()) blamed_.clear();
-  blamed_.insert(seats.begin(), seats.end());
+  blamed_.insert(instances.begin(), instances.end());
   unreadable_.push_back(std::move(key));
 }
 

@@ -31,13 +31,13 @@ class MoveCheck {
   // gaining: Join::begun_at by instance. These drives still remember what is deleted.
   MoveCheck(Core& core, std::map<size_t, uint64_t> gaining);
 
-  enum class Verdict : uint8_t { kNoneYet, kComplete, kCopyAgain };
+  enum class Outcome : uint8_t { kNoneYet, kComplete, kCopyAgain };
   // Does a bounded amount of work, and adds the amount read to `bytes`. kCorrupt while damage
   // blocks the move; later steps check that damage again.
-  [[nodiscard]] Result<Verdict> step(uint64_t& bytes);
+  [[nodiscard]] Result<Outcome> step(uint64_t& bytes);
   // Lets the move proceed despite its current blocker: damaged tables, or else unreadable data.
   // False unless this drive has some of that damage.
-  [[nodiscard]] bool accept_loss(size_t seat);
+  [[nodiscard]] bool accept_loss(size_t instance);
 
  private:
   struct Key {
@@ -48,7 +48,7 @@ class MoveCheck {
   // A body on a drive that gains it.
   struct Body {
     Key key;
-    size_t seat;
+    size_t instance;
     drive::BlobName blob;
     uint64_t placement;
     bool copied_again = false;
@@ -56,25 +56,25 @@ class MoveCheck {
   struct Copy;
 
   void begin();
-  [[nodiscard]] Status check_witnesses();
+  [[nodiscard]] Status check_sources();
   [[nodiscard]] Status next_piece(uint64_t& bytes);
   [[nodiscard]] Status check_tables(uint64_t& bytes);
   [[nodiscard]] Status check_gaining_index(uint64_t& bytes);
-  void distrust(size_t seat, const Error& error);
+  void distrust(size_t instance, const Error& error);
   void walk(uint64_t& bytes);
-  [[nodiscard]] Result<Copy> copy_on(size_t seat, const Key& key) const;
+  [[nodiscard]] Result<Copy> copy_on(size_t instance, const Key& key) const;
   [[nodiscard]] Status compare(const Key& key, uint64_t& bytes);
-  [[nodiscard]] Status look_for(const Key& key, const Copy& truth, size_t seat);
+  [[nodiscard]] Status look_for(const Key& key, const Copy& truth, size_t instance);
   [[nodiscard]] Result<bool> read_body(const Body& body, uint64_t& bytes);
   [[nodiscard]] Status check_body(uint64_t& bytes);
-  void note_unreadable(Key key, const std::vector<size_t>& seats, const Error& error);
+  void note_unreadable(Key key, const std::vector<size_t>& instances, const Error& error);
   [[nodiscard]] Error hold_for_tables();
   [[nodiscard]] Error hold_for_unreadable();
 
   Core& core_;
   const std::map<size_t, uint64_t> gaining_;
-  Verdict verdict_ = Verdict::kNoneYet;
-  std::vector<size_t> witnesses_;  // the drives that serve, but for those with damaged tables
+  Outcome outcome_ = Outcome::kNoneYet;
+  std::vector<size_t> sources_;    // the drives that serve, but for those with damaged tables
   std::vector<size_t> unchecked_;  // of these: their tables are still to be read, the last first
   std::vector<size_t> unproven_;   // the same of the drives that gain, at the end
   std::optional<TableCheck> tables_;

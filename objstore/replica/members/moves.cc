@@ -17,20 +17,21 @@ constexpr uint64_t kSpareDivisor = 20;
 
 }  // namespace
 
-std::string Moves::called(const Place& place) const {
-  return fmt::format("drive {} ({})", core_.seat(place.seat).path, place.member.drive.to_hex());
+std::string Moves::called(const Assignment& assignment) const {
+  return fmt::format("drive {} ({})", core_.instance(assignment.instance).path,
+                     assignment.member.drive.to_hex());
 }
 
-Result<Place> Moves::find(const std::string& which) const {
+Result<Assignment> Moves::find(const std::string& which) const {
   const View& view = core_.view();
-  std::vector<Place> found;
+  std::vector<Assignment> found;
   const auto look = [&](const Plan& plan) {
-    for (const Place& place : plan.places) {
+    for (const Assignment& assignment : plan.assignments) {
       const bool by_id =
-          which.size() >= kIdPrefixMin && place.member.drive.to_hex().starts_with(which);
-      if (!by_id && core_.seat(place.seat).path != which) continue;
-      const auto same = [&](const Place& p) { return p.seat == place.seat; };
-      if (std::ranges::none_of(found, same)) found.push_back(place);
+          which.size() >= kIdPrefixMin && assignment.member.drive.to_hex().starts_with(which);
+      if (!by_id && core_.instance(assignment.instance).path != which) continue;
+      const auto same = [&](const Assignment& p) { return p.instance == assignment.instance; };
+      if (std::ranges::none_of(found, same)) found.push_back(assignment);
     }
   };
   look(view.current);
@@ -45,8 +46,8 @@ Result<Place> Moves::find(const std::string& which) const {
                fmt::format("'{}' names more than one drive; give all of its id", which));
 }
 
-Status Moves::check_known_without(const Place& leaving) const {
-  if (core_.seat(leaving.seat).in_service() || leaving.member.is_lost()) return {};
+Status Moves::check_known_without(const Assignment& leaving) const {
+  if (core_.instance(leaving.instance).in_service() || leaving.member.is_lost()) return {};
   if (core_.view().current.knows_all(core_.serving().size())) return {};
   return Error(Code::kIo,
                fmt::format("{} is not in service, and may have the only copy of what is on it: "
@@ -63,28 +64,29 @@ Status Moves::check_no_move() const {
         "another move of drives is under way; wait until `strata drive list` shows that it "
         "has ended");
   }
-  for (const Place& place : view.current.places) {
-    if (place.role == Role::kServing || !core_.seat(place.seat).in_service()) continue;
+  for (const Assignment& assignment : view.current.assignments) {
+    if (assignment.role == Role::kServing || !core_.instance(assignment.instance).in_service())
+      continue;
     return Error(Code::kConflict,
                  fmt::format("{} is still joining; wait until `strata drive list` shows it in "
                              "service",
-                             called(place)));
+                             called(assignment)));
   }
   return {};
 }
 
-Result<drive::DriveFolder> Moves::look_at_new(const DriveFolderOption& folder) {
-  if (!core_.has_free_seat()) {
+Result<drive::DriveFolder> Moves::lock_new_folder(const DriveFolderOption& folder) {
+  if (!core_.can_add_instance()) {
     return Error(Code::kBusy, "drives came and went too often; restart strata");
   }
   // The folder of one that is gone may well have been emptied, or another disk be mounted there.
-  const Result<Place> known = find(folder.path);
-  if (known.ok() && core_.seat(known->seat).in_service()) {
+  const Result<Assignment> known = find(folder.path);
+  if (known.ok() && core_.instance(known->instance).in_service()) {
     return Error(Code::kAlreadyExists,
                  fmt::format("{} is a drive of this cluster already", folder.path));
   }
-  if (known.ok()) TRY(let_go(*known));
-  TRY_ASSIGN(drive::DriveFolder found, drive::look_at_folder(*folder.files, folder.path));
+  if (known.ok()) TRY(close_drive(*known));
+  TRY_ASSIGN(drive::DriveFolder found, drive::lock_folder(*folder.files, folder.path));
   if (!found.identity) return found;
   const drive::Identity& identity = *found.identity;
   if (identity.cluster != core_.cluster) {
@@ -114,7 +116,7 @@ Result<std::unique_ptr<drive::Drive>> Moves::open_drive(const DriveFolderOption&
   return drive::Drive::open({.files = *folder.files,
                              .path = folder.path,
                              .cache = cache_,
-                             .tag = core_.next_seat(),
+                             .tag = core_.next_instance(),
                              .lock = std::move(found.lock),
                              .identity = identity,
                              .durability = core_.durability,
@@ -128,10 +130,12 @@ Status Moves::begin_move_to(const DriveFolderOption& folder, drive::DriveFolder 
   TRY(drive::write_identity(found.lock.files(), folder.path, identity));
   TRY_ASSIGN(auto opened, open_drive(folder, std::move(found), identity));
   TRY(opened->set_mark(drive::kFillingName, true));
-  const Place place{.member = record, .seat = core_.next_seat(), .role = Role::kJoining};
-  core_.add_seat({folder.path, {}, std::move(opened)});
+  const Assignment assignment{
+      .member = record, .instance = core_.next_instance(), .role = Role::kJoining};
+  core_.add_instance({folder.path, {}, std::move(opened)});
   Status begun = begin_move(std::move(move));
-  if (!begun.ok()) (void)let_go(place);  // so that its disk can be unmounted, or emptied and added
+  if (!begun.ok())
+    (void)close_drive(assignment);  // so that its disk can be unmounted, or emptied and added
   return begun;
 }
 
@@ -148,19 +152,20 @@ Status Moves::add(DriveFolderOption folder) {
   const MutexLock lock(resync_.members_mutex());
   TRY(check_no_move());
   const View& now = core_.view();
-  if (now.current.places.size() >= drive::kDrivesMax) {
+  if (now.current.assignments.size() >= drive::kDrivesMax) {
     return Error(Code::kOutOfRange,
                  fmt::format("a cluster has at most {} drives", drive::kDrivesMax));
   }
-  TRY_ASSIGN(drive::DriveFolder found, look_at_new(folder));
+  TRY_ASSIGN(drive::DriveFolder found, lock_new_folder(folder));
   TRY_ASSIGN(const uint64_t weight, weight_of_folder(folder));
   const drive::MemberRecord record{
       .slot = core_.new_id(), .drive = core_.new_id(), .weight = weight};
   auto move = std::make_unique<View>(now);
-  std::vector<Place> places = now.current.places;
-  places.push_back({.member = record, .seat = core_.next_seat(), .role = Role::kJoining});
+  std::vector<Assignment> assignments = now.current.assignments;
+  assignments.push_back(
+      {.member = record, .instance = core_.next_instance(), .role = Role::kJoining});
   ++move->layout;
-  move->next.emplace(std::move(places), core_.replicas);
+  move->next.emplace(std::move(assignments), core_.replicas);
   move->strays = true;
   TRY(begin_move_to(folder, std::move(found), std::move(move), record));
   log::info("drive.add", {{"path", folder.path}, {"id", record.drive.to_hex()}});
@@ -170,30 +175,31 @@ Status Moves::add(DriveFolderOption folder) {
 Status Moves::replace(const std::string& which, DriveFolderOption folder) {
   const MutexLock lock(resync_.members_mutex());
   TRY(check_no_move());
-  TRY_ASSIGN(const Place old, find(which));
+  TRY_ASSIGN(const Assignment old, find(which));
   const View& now = core_.view();
   TRY(check_known_without(old));
-  TRY_ASSIGN(drive::DriveFolder found, look_at_new(folder));
+  TRY_ASSIGN(drive::DriveFolder found, lock_new_folder(folder));
   const drive::MemberRecord record{
       .slot = old.member.slot, .drive = core_.new_id(), .weight = old.member.weight};
   auto move = std::make_unique<View>(now);
-  std::vector<Place> places = now.current.places;
-  for (Place& place : places) {
-    if (place.seat != old.seat) continue;
-    place = Place{.member = record, .seat = core_.next_seat(), .role = Role::kJoining};
+  std::vector<Assignment> assignments = now.current.assignments;
+  for (Assignment& assignment : assignments) {
+    if (assignment.instance != old.instance) continue;
+    assignment =
+        Assignment{.member = record, .instance = core_.next_instance(), .role = Role::kJoining};
   }
   ++move->layout;
-  move->next.emplace(std::move(places), core_.replicas);
+  move->next.emplace(std::move(assignments), core_.replicas);
   move->strays = true;
   TRY(begin_move_to(folder, std::move(found), std::move(move), record));
-  log::info("drive.replace", {{"old", core_.seat(old.seat).path}, {"path", folder.path}});
+  log::info("drive.replace", {{"old", core_.instance(old.instance).path}, {"path", folder.path}});
   return {};
 }
 
-Status Moves::check_room_without(const Place& leaving) const {
-  if (!core_.seat(leaving.seat).in_service()) return {};
+Status Moves::check_space_without(const Assignment& leaving) const {
+  if (!core_.instance(leaving.instance).in_service()) return {};
   uint64_t stored = 0;
-  drive::Cursor cursor = core_.drive(leaving.seat).index().cursor(drive::Table::kBlobs);
+  drive::Cursor cursor = core_.drive(leaving.instance).index().cursor(drive::Table::kBlobs);
   for (cursor.seek(""); cursor.valid(); cursor.next()) {
     const auto id = drive::Id128::from_key(cursor.key());
     if (!id) continue;
@@ -204,9 +210,11 @@ Status Moves::check_room_without(const Place& leaving) const {
   if (!core_.view().current.knows_all(core_.serving().size() - 1)) TRY(cursor.status());
   uint64_t free = 0;
   std::vector<drive::Drive*> counted;  // one of each filesystem
-  for (const Place& place : core_.view().current.places) {
-    if (place.seat == leaving.seat || !core_.seat(place.seat).in_service()) continue;
-    drive::Drive& drive = core_.drive(place.seat);
+  for (const Assignment& assignment : core_.view().current.assignments) {
+    if (assignment.instance == leaving.instance ||
+        !core_.instance(assignment.instance).in_service())
+      continue;
+    drive::Drive& drive = core_.drive(assignment.instance);
     const auto shares = [&](const drive::Drive* other) {
       return other->space().share().same_filesystem(drive.space().share());
     };
@@ -224,28 +232,28 @@ Status Moves::check_room_without(const Place& leaving) const {
 
 Status Moves::drain(const std::string& which) {
   const MutexLock lock(resync_.members_mutex());
-  TRY_ASSIGN(const Place leaving, find(which));
+  TRY_ASSIGN(const Assignment leaving, find(which));
   const View& now = core_.view();
-  if (now.next && now.current.place_of(leaving.seat) == nullptr) return give_up_move();
+  if (now.next && now.current.assignment_of(leaving.instance) == nullptr) return give_up_move();
   TRY(check_no_move());
-  if (now.current.places.size() <= core_.replicas) {
+  if (now.current.assignments.size() <= core_.replicas) {
     return Error(Code::kConflict,
                  fmt::format("{} copies of everything need {} drives, and there are no more; add "
                              "one first, or use `strata drive replace`",
-                             core_.replicas, now.current.places.size()));
+                             core_.replicas, now.current.assignments.size()));
   }
   TRY(check_known_without(leaving));
-  TRY(check_room_without(leaving));
+  TRY(check_space_without(leaving));
   auto move = std::make_unique<View>(now);
-  std::vector<Place> places;
-  for (const Place& place : now.current.places) {
-    if (place.seat != leaving.seat) places.push_back(place);
+  std::vector<Assignment> assignments;
+  for (const Assignment& assignment : now.current.assignments) {
+    if (assignment.instance != leaving.instance) assignments.push_back(assignment);
   }
   ++move->layout;
-  move->next.emplace(std::move(places), core_.replicas);
+  move->next.emplace(std::move(assignments), core_.replicas);
   move->strays = true;
   TRY(begin_move(std::move(move)));
-  log::info("drive.drain", {{"path", core_.seat(leaving.seat).path}});
+  log::info("drive.drain", {{"path", core_.instance(leaving.instance).path}});
   return {};
 }
 
@@ -259,8 +267,9 @@ Status Moves::give_up_move() {
   TRY(write_identities(core_, *after, before));
   core_.order.locked([&] { core_.set_view(std::move(after)); });
   resync_.forget_move();
-  for (const Place& place : before.next->places) {
-    if (before.current.place_of(place.seat) == nullptr) resync_.close_later(place.seat);
+  for (const Assignment& assignment : before.next->assignments) {
+    if (before.current.assignment_of(assignment.instance) == nullptr)
+      resync_.close_later(assignment.instance);
   }
   log::info("drive.move_given_up");
   return {};

@@ -33,14 +33,14 @@ class Moves {
 
  private:
   // "drive PATH (ID)"
-  [[nodiscard]] std::string called(const Place& place) const;
+  [[nodiscard]] std::string called(const Assignment& assignment) const;
   // Finds a member or an incoming drive by id, id prefix or path.
-  [[nodiscard]] Result<Place> find(const std::string& which) const;
+  [[nodiscard]] Result<Assignment> find(const std::string& which) const;
   [[nodiscard]] Status check_no_move() const REQUIRES(resync_.members_mutex());
   // kIo when what is only on this drive, which is not in service, could be missed without it.
-  [[nodiscard]] Status check_known_without(const Place& leaving) const;
+  [[nodiscard]] Status check_known_without(const Assignment& leaving) const;
   // An empty folder, locked.
-  [[nodiscard]] Result<drive::DriveFolder> look_at_new(const DriveFolderOption& folder)
+  [[nodiscard]] Result<drive::DriveFolder> lock_new_folder(const DriveFolderOption& folder)
       REQUIRES(resync_.members_mutex());
   [[nodiscard]] Result<std::unique_ptr<drive::Drive>> open_drive(const DriveFolderOption& folder,
                                                                  drive::DriveFolder found,
@@ -53,18 +53,19 @@ class Moves {
   // Puts the move into force: marks, identities, view.
   [[nodiscard]] Status begin_move(std::unique_ptr<View> move) REQUIRES(resync_.members_mutex());
   [[nodiscard]] Status give_up_move() REQUIRES(resync_.members_mutex());
-  [[nodiscard]] Status check_room_without(const Place& leaving) const;
+  [[nodiscard]] Status check_space_without(const Assignment& leaving) const;
   // A drive that is out of service closes its files and unlocks its folder, so that what is there
   // is read again. kBusy when something in progress does not end.
-  [[nodiscard]] Status let_go(const Place& place) REQUIRES(resync_.members_mutex());
+  [[nodiscard]] Status close_drive(const Assignment& assignment) REQUIRES(resync_.members_mutex());
   // The same for the drive that was at this path, and for the one whose identity is there now.
-  [[nodiscard]] Status let_go_of(const DriveFolderOption& folder) REQUIRES(resync_.members_mutex());
-  // Whether the folder of a drive that comes back may be used, and for whom.
-  [[nodiscard]] Result<Place> place_of_returned(const DriveFolderOption& folder,
-                                                const drive::DriveFolder& found) const;
-  // The drive that was just opened stands in for the one at the old instance.
-  [[nodiscard]] Status reseat(size_t old_seat, size_t new_seat, Role role, bool strays)
+  [[nodiscard]] Status close_drives_at(const DriveFolderOption& folder)
       REQUIRES(resync_.members_mutex());
+  // Whether the folder of a drive that comes back may be used, and for whom.
+  [[nodiscard]] Result<Assignment> assignment_of_returned(const DriveFolderOption& folder,
+                                                          const drive::DriveFolder& found) const;
+  // The drive that was just opened stands in for the one at the old instance.
+  [[nodiscard]] Status replace_instance(size_t old_instance, size_t new_instance, Role role,
+                                        bool strays) REQUIRES(resync_.members_mutex());
 
   Core& core_;
   Resync& resync_;

@@ -8,12 +8,12 @@
 
 #include "common/codec/text.h"
 #include "common/digest/checksum.h"
-#include "objstore/replica/ask_in_turn.h"
 #include "objstore/replica/blob_source.h"
 #include "objstore/replica/healer.h"
+#include "objstore/replica/hedged_read.h"
 #include "objstore/replica/members/moves.h"
 #include "objstore/replica/members/resync.h"
-#include "objstore/replica/members/return_watch.h"
+#include "objstore/replica/members/return_monitor.h"
 #include "objstore/replica/members/status.h"
 #include "objstore/replica/merged_scan.h"
 #include "objstore/replica/move_placement.h"
@@ -87,24 +87,24 @@ drive::Change to_change(Mutation& mutation) {
 using FoundRow = std::optional<drive::RowRecord>;
 
 // A row: at once if the first drive has it in memory, else from pool threads.
-Task<Asked<FoundRow>> row_anywhere(Core& core, std::vector<size_t> drives, std::string key) {
-  Asked<FoundRow> asked;
+Task<HedgedResult<FoundRow>> row_anywhere(Core& core, std::vector<size_t> drives, std::string key) {
+  HedgedResult<FoundRow> hedged;
   while (!drives.empty()) {
     auto quick = core.drive(drives.front()).records().get_row(key, drive::Tier::kMemory);
     if (quick.ok() && quick->would_block) break;
     if (quick.ok()) {
-      asked.value.emplace(std::move(quick->row));
-      co_return asked;
+      hedged.value.emplace(std::move(quick->row));
+      co_return hedged;
     }
-    asked.bad.push_back(BadCopy{drives.front(), quick.error()});
+    hedged.bad.push_back(BadCopy{drives.front(), quick.error()});
     drives.erase(drives.begin());
   }
   std::function<Result<FoundRow>(size_t)> ask = [&core, key](size_t member) -> Result<FoundRow> {
     TRY_ASSIGN(auto found, core.drive(member).records().get_row(key, drive::Tier::kDisk));
     return std::move(found.row);
   };
-  auto rest = co_await ask_in_turn<FoundRow>(core, std::move(drives), std::move(ask));
-  rest.bad.insert(rest.bad.begin(), asked.bad.begin(), asked.bad.end());
+  auto rest = co_await hedged_read<FoundRow>(core, std::move(drives), std::move(ask));
+  rest.bad.insert(rest.bad.begin(), hedged.bad.begin(), hedged.bad.end());
   co_return rest;
 }
 
@@ -112,9 +112,9 @@ Task<Asked<FoundRow>> row_anywhere(Core& core, std::vector<size_t> drives, std::
 Task<Status> submit(Core& core, Mutation& mutation, std::shared_ptr<PendingCommit> commit) {
   for (size_t attempt = 0; attempt < kViewChangesMax; ++attempt) {
     const View& view = core.view();
-    const std::vector<size_t> seats = core.writers(commit->change().placement);
+    const std::vector<size_t> instances = core.writers(commit->change().placement);
     for (const auto& writer : mutation.adopts) {
-      CO_TRY(co_await static_cast<ReplicaBlobWriter*>(writer.get())->reach(seats));
+      CO_TRY(co_await static_cast<ReplicaBlobWriter*>(writer.get())->ensure_copies(instances));
     }
     CO_TRY_ASSIGN(const bool submitted, PendingCommit::submit(commit, view));
     if (submitted) co_return Status();
@@ -131,7 +131,7 @@ ReplicaSet::ReplicaSet(std::unique_ptr<drive::IndexCache> cache, std::unique_ptr
       own_clock_(std::make_unique<io::SystemClock>()),
       resync_(std::make_unique<Resync>(*core_)),
       moves_(std::make_unique<Moves>(*core_, *resync_, *cache_)),
-      returns_(std::make_unique<ReturnWatch>(*core_, *moves_, std::move(folders))) {
+      returns_(std::make_unique<ReturnMonitor>(*core_, *moves_, std::move(folders))) {
   const io::Clock& clock = workers.clock != nullptr ? *workers.clock : *own_clock_;
   scrub_ = std::make_unique<Scrub>(*core_, clock, workers.scrub_period);
   inspector_ = std::make_unique<ReplicaInspector>(*core_);
@@ -163,19 +163,19 @@ Result<std::unique_ptr<ReplicaSet>> ReplicaSet::open(ReplicaSetOptions options,
   TRY_ASSIGN(const Recovered recovered, recover(members, placement));
   const uint64_t rebuilt = members.rebuilt + members.repaired_at_open + recovered.damaged;
   TRY_ASSIGN(auto drive_thread, async::LoopThread::start("drive-io"));
-  Core::Ground ground{.pool = pool,
-                      .random = random,
-                      .drive_thread = std::move(drive_thread),
-                      .drive_answer_max = options.drive_answer_max,
-                      .drive_left = std::move(options.drive_left),
-                      .clock = options.workers.clock,
-                      .read_wait_max = options.read_wait_max,
-                      .durability = options.durability,
-                      .ledger = options.ledger,
-                      .reserve_file_bytes_max = options.reserve_file_bytes_max,
-                      .small_blob_bytes_max = options.small_blob_bytes_max,
-                      .memory = options.memory};
-  auto core = std::make_unique<Core>(std::move(members), recovered, std::move(ground));
+  Core::Deps deps{.pool = pool,
+                  .random = random,
+                  .drive_thread = std::move(drive_thread),
+                  .drive_timeout = options.drive_timeout,
+                  .drive_left = std::move(options.drive_left),
+                  .clock = options.workers.clock,
+                  .read_wait_max = options.read_wait_max,
+                  .durability = options.durability,
+                  .ledger = options.ledger,
+                  .reserve_file_bytes_max = options.reserve_file_bytes_max,
+                  .small_blob_bytes_max = options.small_blob_bytes_max,
+                  .memory = options.memory};
+  auto core = std::make_unique<Core>(std::move(members), recovered, std::move(deps));
   core->corrupt_found = rebuilt;
   core->corrupt_healed = rebuilt;
   return std::unique_ptr<ReplicaSet>(
@@ -194,8 +194,8 @@ std::string ReplicaSet::group_of(const std::string& placement) const {
 
 void ReplicaSet::settle() {
   core_->background.drain();
-  for (size_t i = 0; i < core_->seats(); ++i) {
-    if (!core_->seat(i).drive) continue;
+  for (size_t i = 0; i < core_->instances(); ++i) {
+    if (!core_->instance(i).drive) continue;
     std::promise<void> reached;
     if (core_->drive(i).committer().run([&](drive::Index&) { reached.set_value(); })) {
       reached.get_future().wait();
@@ -204,8 +204,8 @@ void ReplicaSet::settle() {
 }
 
 void ReplicaSet::wait_for_merges() {
-  for (size_t i = 0; i < core_->seats(); ++i) {
-    if (core_->seat(i).in_service()) core_->drive(i).index().wait_for_merges();
+  for (size_t i = 0; i < core_->instances(); ++i) {
+    if (core_->instance(i).in_service()) core_->drive(i).index().wait_for_merges();
   }
 }
 
@@ -219,16 +219,16 @@ std::string ReplicaSet::id() const {
 
 uint64_t ReplicaSet::flushes() const {
   uint64_t sum = 0;
-  for (size_t i = 0; i < core_->seats(); ++i) {
-    if (core_->seat(i).drive) sum += core_->drive(i).committer().groups();
+  for (size_t i = 0; i < core_->instances(); ++i) {
+    if (core_->instance(i).drive) sum += core_->drive(i).committer().groups();
   }
   return sum;
 }
 
 uint64_t ReplicaSet::deleted_passed() const {
   uint64_t total = 0;
-  for (size_t i = 0; i < core_->seats(); ++i) {
-    if (core_->seat(i).drive) total += core_->drive(i).reclaimer().deleted_passed();
+  for (size_t i = 0; i < core_->instances(); ++i) {
+    if (core_->instance(i).drive) total += core_->drive(i).reclaimer().deleted_passed();
   }
   return total;
 }
@@ -237,7 +237,7 @@ worker::Worker& ReplicaSet::resync() {
   return *resync_;
 }
 
-worker::Worker& ReplicaSet::return_watch() {
+worker::Worker& ReplicaSet::return_monitor() {
   return *returns_;
 }
 
@@ -267,16 +267,16 @@ Task<Result<std::optional<Row>>> ReplicaSet::get(std::string placement, std::str
   const uint64_t hash = Placement::hash(placement);
   const uint64_t deleting = core.order.deleting(key);
   std::vector<size_t> drives = core.in_service(hash);
-  auto asked = co_await row_anywhere(core, std::move(drives), key);
-  if (!asked.value && asked.bad.empty() && core.view().current.is_lost(hash)) {
+  auto hedged = co_await row_anywhere(core, std::move(drives), key);
+  if (!hedged.value && hedged.bad.empty() && core.view().current.is_lost(hash)) {
     co_return std::optional<Row>();
   }
-  if (!asked.value) {
-    report_bad(core, asked.bad, "row", key);
-    co_return nobody_has_it(core, asked, hash, "no drive has a good copy of the record");
+  if (!hedged.value) {
+    report_bad(core, hedged.bad, "row", key);
+    co_return no_copy_error(core, hedged, hash, "no drive has a good copy of the record");
   }
-  if (!asked.bad.empty()) heal_row(core, asked.bad, hash, key);
-  FoundRow row = std::move(*asked.value);
+  if (!hedged.bad.empty()) heal_row(core, hedged.bad, hash, key);
+  FoundRow row = std::move(*hedged.value);
   // Do not reveal a change before it is flushed on all its drives.
   if (!row) {
     co_await core.order.until_agreed(std::max(deleting, core.order.deleting(key)));
@@ -330,8 +330,8 @@ Task<Result<std::unique_ptr<async::ByteSource>>> ReplicaSet::read_blob(std::stri
 
 Task<Result<Sequence>> ReplicaSet::commit(Mutation mutation) {
   Core& core = *core_;
-  const CommitCount::During during(commits_);
-  if (mutation.placement != kMovePlacement) CO_TRY(check_takes_changes());
+  const CommitCount::Guard during(commits_);
+  if (mutation.placement != kMovePlacement) CO_TRY(check_accepts_changes());
   CO_TRY(check_mutation(mutation));
   drive::Change change = to_change(mutation);
   // Refused before the blobs change hands, so that they are removed with their writers.

@@ -25,7 +25,7 @@ class OrphanSweep;
 class Inspector;
 class Moves;
 class Resync;
-class ReturnWatch;
+class ReturnMonitor;
 
 class ReplicaSet final : public Store {
  public:
@@ -80,8 +80,8 @@ class ReplicaSet final : public Store {
   [[nodiscard]] Status accept_drive_loss(const std::string& which);
   // Fills drives and moves data. Outlived by the store; one thread at a time calls its step().
   [[nodiscard]] worker::Worker& resync();
-  // Takes drives back whose folders were gone (return_watch.h); the same rule.
-  [[nodiscard]] worker::Worker& return_watch();
+  // Takes drives back whose folders were gone (return_monitor.h); the same rule.
+  [[nodiscard]] worker::Worker& return_monitor();
 
   // Waits until repairs and removals that were started have ended. For tests and shutdown; not on a
   // loop or the pool.
@@ -90,7 +90,7 @@ class ReplicaSet final : public Store {
   void wait_for_merges();
   // Probes the suspect drives now, as is done every few seconds anyway.
   void probe_suspects();
-  [[nodiscard]] bool commits_under_way() const noexcept { return commits_.any(); }
+  [[nodiscard]] bool commits_in_flight() const noexcept { return commits_.any(); }
   // Synced batches written by all drives: commits per flush is what group commit gains.
   [[nodiscard]] uint64_t flushes() const;
   // Deleted rows that scans had to walk over since the start.
@@ -107,7 +107,7 @@ class ReplicaSet final : public Store {
   std::unique_ptr<Inspector> inspector_;
   std::unique_ptr<Resync> resync_;
   std::unique_ptr<Moves> moves_;
-  std::unique_ptr<ReturnWatch> returns_;
+  std::unique_ptr<ReturnMonitor> returns_;
   CommitCount commits_;
 };
 

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "common/base/log.h"
+#include "objstore/replica/members/barrier.h"
 #include "objstore/replica/members/identities.h"
-#include "objstore/replica/members/milestone.h"
 
 namespace strata::replica {
 
@@ -17,11 +17,11 @@ namespace {
 constexpr Duration kIdleWait = std::chrono::milliseconds(500);
 constexpr Duration kCloseWait = std::chrono::seconds(5);
 
-std::unique_ptr<View> with_role(const View& view, size_t seat, Role role) {
+std::unique_ptr<View> with_role(const View& view, size_t instance, Role role) {
   auto next = std::make_unique<View>(view);
   const auto set = [&](Plan& plan) {
-    for (Place& place : plan.places) {
-      if (place.seat == seat) place.role = role;
+    for (Assignment& assignment : plan.assignments) {
+      if (assignment.instance == instance) assignment.role = role;
     }
   };
   set(next->current);
@@ -33,23 +33,23 @@ std::unique_ptr<View> with_role(const View& view, size_t seat, Role role) {
 
 Resync::Resync(Core& core) : core_(core) {}
 
-std::optional<uint32_t> Resync::percent(size_t seat) const {
+std::optional<uint32_t> Resync::percent(size_t instance) const {
   const MutexLock lock(mutex_);
-  const auto found = joins_.find(seat);
+  const auto found = joins_.find(instance);
   if (found == joins_.end()) return std::nullopt;
   return found->second.join->percent();
 }
 
 uint32_t Resync::move_percent() const {
-  const std::vector<size_t> seats = gaining();
+  const std::vector<size_t> instances = gaining();
   uint32_t sum = 0;
   const MutexLock lock(mutex_);
-  for (const size_t seat : seats) {
-    const auto found = joins_.find(seat);
+  for (const size_t instance : instances) {
+    const auto found = joins_.find(instance);
     if (found == joins_.end() || !found->second.for_next) continue;
     sum += found->second.complete ? 100 : found->second.join->percent();
   }
-  return seats.empty() ? 0 : sum / static_cast<uint32_t>(seats.size());
+  return instances.empty() ? 0 : sum / static_cast<uint32_t>(instances.size());
 }
 
 worker::Progress Resync::progress() const {
@@ -57,7 +57,7 @@ worker::Progress Resync::progress() const {
   worker::Progress now = progress_;
   now.unit = "percent";
   now.total = joins_.size() * 100;
-  for (const auto& [seat, joining] : joins_) {
+  for (const auto& [instance, joining] : joins_) {
     now.done += joining.complete ? 100 : joining.join->percent();
     now.findings += joining.join->changed();
   }
@@ -68,35 +68,35 @@ void Resync::forget_sweep() {
   sweep_.reset();
 }
 
-std::string Resync::hindrance() const {
+std::string Resync::blocked_reason() const {
   const MutexLock lock(mutex_);
-  return hindrance_;
+  return blocked_reason_;
 }
 
-bool Resync::accept_unreadable(size_t seat) {
-  return check_ && check_->accept_loss(seat);
+bool Resync::accept_unreadable(size_t instance) {
+  return check_ && check_->accept_loss(instance);
 }
 
 void Resync::forget_move() {
   check_.reset();
-  std::vector<size_t> seats;
+  std::vector<size_t> instances;
   {
     const MutexLock lock(mutex_);
-    for (const auto& [seat, joining] : joins_) {
-      if (joining.for_next) seats.push_back(seat);
+    for (const auto& [instance, joining] : joins_) {
+      if (joining.for_next) instances.push_back(instance);
     }
     std::erase_if(joins_, [](const auto& entry) { return entry.second.for_next; });
   }
-  for (const size_t seat : seats) {
-    drive::Drive& drive = core_.drive(seat);
+  for (const size_t instance : instances) {
+    drive::Drive& drive = core_.drive(instance);
     // A drive that cannot is out, or forgets at its next join.
-    (void)run_on_drive(core_, seat,
+    (void)run_on_drive(core_, instance,
                        [&drive](drive::Index&) { return drive.committer().remember_gone(false); });
   }
 }
 
-void Resync::close_later(size_t seat) {
-  left_.push_back({seat, core_.pins.mark()});
+void Resync::close_later(size_t instance) {
+  left_.push_back({instance, core_.pins.mark()});
 }
 
 Result<worker::Step> Resync::step() {
@@ -104,9 +104,9 @@ Result<worker::Step> Resync::step() {
   Result<worker::Step> done = next_piece();
   const MutexLock lock(mutex_);
   const bool held = !done.ok() && done.error().code == Code::kCorrupt;
-  hindrance_ = held ? done.error().message : std::string();
+  blocked_reason_ = held ? done.error().message : std::string();
   if (held && done.error().reason == drive::kReasonIndexDamaged) {
-    hindrance_ += "; cancel the move, and salvage that drive";
+    blocked_reason_ += "; cancel the move, and salvage that drive";
   }
   if (!done.ok()) {
     progress_.note = done.error().message;
@@ -123,7 +123,8 @@ Result<worker::Step> Resync::next_piece() {
   // A drive that went out of service joins again when it comes back.
   {
     const MutexLock lock(mutex_);
-    std::erase_if(joins_, [&](const auto& entry) { return !core_.seat(entry.first).in_service(); });
+    std::erase_if(joins_,
+                  [&](const auto& entry) { return !core_.instance(entry.first).in_service(); });
   }
   bool idle = false;
   TRY_ASSIGN(worker::Step step, join_members(idle));
@@ -137,63 +138,64 @@ Result<worker::Step> Resync::next_piece() {
   return step;
 }
 
-Result<bool> Resync::advance(size_t seat, bool for_next, uint64_t& bytes) {
-  const auto found = joins().find(seat);
+Result<bool> Resync::advance(size_t instance, bool for_next, uint64_t& bytes) {
+  const auto found = joins().find(instance);
   if (found == joins().end()) {
     std::optional<uint64_t> agreed;
-    if (const auto known = agreed_.find(seat); known != agreed_.end() && !for_next) {
+    if (const auto known = agreed_.find(instance); known != agreed_.end() && !for_next) {
       agreed = known->second;
     }
-    TRY_ASSIGN(std::unique_ptr<Join> join, Join::begin(core_, seat, for_next, agreed));
-    agreed_.erase(seat);
+    TRY_ASSIGN(std::unique_ptr<Join> join, Join::begin(core_, instance, for_next, agreed));
+    agreed_.erase(instance);
     const MutexLock lock(mutex_);
-    joins_[seat] = Joining{.join = std::move(join), .for_next = for_next, .complete = false};
+    joins_[instance] = Joining{.join = std::move(join), .for_next = for_next, .complete = false};
     return false;
   }
   const Joining& joining = found->second;
   if (joining.complete) return true;
-  TRY_ASSIGN(const Join::Stepped stepped, joining.join->step());
+  TRY_ASSIGN(const Join::StepResult stepped, joining.join->step());
   bytes += stepped.bytes;
   if (!stepped.complete) return false;
   const MutexLock lock(mutex_);
-  joins_.at(seat).complete = true;
+  joins_.at(instance).complete = true;
   return true;
 }
 
 // What a drive that has been filled writes down, before anybody relies on it.
-Status Resync::complete(size_t seat, bool was_filling) {
-  drive::Drive& drive = core_.drive(seat);
-  const uint64_t begun_at = joins().at(seat).join->begun_at();
+Status Resync::complete(size_t instance, bool was_filling) {
+  drive::Drive& drive = core_.drive(instance);
+  const uint64_t begun_at = joins().at(instance).join->begun_at();
   const auto work = [&drive, begun_at, was_filling](drive::Index&) -> Status {
     drive::Committer& committer = drive.committer();
     TRY(committer.remember_gone(false));
     TRY(committer.set_log_start(std::max(begun_at, committer.log_start())));
     return was_filling ? drive.set_mark(drive::kFillingName, false) : Status();
   };
-  Status written = run_on_drive(core_, seat, work);
+  Status written = run_on_drive(core_, instance, work);
   if (!written.ok() && written.error().code != Code::kTimeout) {
     return drive.health().write_failed(written.error());
   }
   return written;
 }
 
-Status Resync::promote(size_t seat) {
-  TRY(pass_milestone(core_, with_role(core_.view(), seat, Role::kCounted)));
-  TRY(complete(seat, true));
-  core_.order.locked([&] { core_.set_view(with_role(core_.view(), seat, Role::kServing)); });
-  log::info("drive.joined",
-            {{"path", core_.seat(seat).path}, {"changes", joins().at(seat).join->changed()}});
+Status Resync::promote(size_t instance) {
+  TRY(pass_barrier(core_, with_role(core_.view(), instance, Role::kCounted)));
+  TRY(complete(instance, true));
+  core_.order.locked([&] { core_.set_view(with_role(core_.view(), instance, Role::kServing)); });
+  log::info("drive.joined", {{"path", core_.instance(instance).path},
+                             {"changes", joins().at(instance).join->changed()}});
   const MutexLock lock(mutex_);
-  joins_.erase(seat);
+  joins_.erase(instance);
   return {};
 }
 
 Result<worker::Step> Resync::join_members(bool& idle) {
   worker::Step step;
-  for (const Place& place : core_.view().current.places) {
-    if (place.role == Role::kServing || !core_.seat(place.seat).in_service()) continue;
-    TRY_ASSIGN(const bool complete, advance(place.seat, false, step.bytes));
-    if (complete) TRY(promote(place.seat));
+  for (const Assignment& assignment : core_.view().current.assignments) {
+    if (assignment.role == Role::kServing || !core_.instance(assignment.instance).in_service())
+      continue;
+    TRY_ASSIGN(const bool complete, advance(assignment.instance, false, step.bytes));
+    if (complete) TRY(promote(assignment.instance));
     return step;
   }
   idle = true;
@@ -204,34 +206,36 @@ Result<worker::Step> Resync::join_members(bool& idle) {
 std::vector<size_t> Resync::gaining() const {
   const View& view = core_.view();
   if (!view.next) return {};
-  const auto stays = [&](const Place& place) {
-    return std::ranges::any_of(view.next->places,
-                               [&](const Place& p) { return p.member.slot == place.member.slot; });
+  const auto stays = [&](const Assignment& assignment) {
+    return std::ranges::any_of(view.next->assignments, [&](const Assignment& p) {
+      return p.member.slot == assignment.member.slot;
+    });
   };
-  const bool one_leaves = !std::ranges::all_of(view.current.places, stays);
-  std::vector<size_t> seats;
-  for (const Place& place : view.next->places) {
-    if (place.member.is_lost()) continue;
-    if (one_leaves || view.current.place_of(place.seat) == nullptr) seats.push_back(place.seat);
+  const bool one_leaves = !std::ranges::all_of(view.current.assignments, stays);
+  std::vector<size_t> instances;
+  for (const Assignment& assignment : view.next->assignments) {
+    if (assignment.member.is_lost()) continue;
+    if (one_leaves || view.current.assignment_of(assignment.instance) == nullptr)
+      instances.push_back(assignment.instance);
   }
-  return seats;
+  return instances;
 }
 
 Result<worker::Step> Resync::join_next(bool& idle) {
   worker::Step step;
   idle = false;
-  const std::vector<size_t> seats = gaining();
-  for (const size_t seat : seats) {
-    if (core_.seat(seat).in_service()) continue;
+  const std::vector<size_t> instances = gaining();
+  for (const size_t instance : instances) {
+    if (core_.instance(instance).in_service()) continue;
     return Error(Code::kIo,
                  fmt::format("the move waits for drive {}, which is not in service: `strata drive "
                              "return` it, or give the move up: `strata drive drain` the new drive, "
                              "or `return` the one that leaves",
-                             core_.seat(seat).path));
+                             core_.instance(instance).path));
   }
   bool all = true;
-  for (const size_t seat : seats) {
-    TRY_ASSIGN(const bool complete, advance(seat, true, step.bytes));
+  for (const size_t instance : instances) {
+    TRY_ASSIGN(const bool complete, advance(instance, true, step.bytes));
     all = all && complete;
     if (!complete) break;
   }
@@ -247,49 +251,53 @@ Result<worker::Step> Resync::join_next(bool& idle) {
 Result<bool> Resync::check_move(uint64_t& bytes) {
   if (!check_) {
     std::map<size_t, uint64_t> begun_at;
-    for (const size_t seat : gaining()) begun_at[seat] = joins().at(seat).join->begun_at();
+    for (const size_t instance : gaining())
+      begun_at[instance] = joins().at(instance).join->begun_at();
     check_ = std::make_unique<MoveCheck>(core_, std::move(begun_at));
   }
-  TRY_ASSIGN(const MoveCheck::Verdict verdict, check_->step(bytes));
-  if (verdict != MoveCheck::Verdict::kCopyAgain) return verdict == MoveCheck::Verdict::kComplete;
+  TRY_ASSIGN(const MoveCheck::Outcome outcome, check_->step(bytes));
+  if (outcome != MoveCheck::Outcome::kCopyAgain) return outcome == MoveCheck::Outcome::kComplete;
   forget_move();
   return Error(Code::kCorrupt,
                "a drive lacks something that was to be copied to it; the move compares all again");
 }
 
 Status Resync::switch_members() {
-  const std::vector<size_t> seats = gaining();
+  const std::vector<size_t> instances = gaining();
   auto counted = std::make_unique<View>(core_.view());
   counted->next_counted = true;
-  TRY(pass_milestone(core_, std::move(counted)));
+  TRY(pass_barrier(core_, std::move(counted)));
   const View& before = core_.view();
-  for (const size_t seat : seats) {
-    TRY(complete(seat, before.current.place_of(seat) == nullptr));
+  for (const size_t instance : instances) {
+    TRY(complete(instance, before.current.assignment_of(instance) == nullptr));
   }
   auto after = std::make_unique<View>(View{.layout = before.layout + 1,
                                            .current = *before.next,
                                            .next = std::nullopt,
                                            .next_counted = false,
                                            .strays = true});
-  for (Place& place : after->current.places) {
-    const Place* was = before.current.place_of(place.seat);
-    place.role = was != nullptr ? was->role : Role::kServing;
+  for (Assignment& assignment : after->current.assignments) {
+    const Assignment* was = before.current.assignment_of(assignment.instance);
+    assignment.role = was != nullptr ? was->role : Role::kServing;
   }
   // Persist first, on departing drives too: a start with any majority must find the new list.
   TRY(write_identities(core_, *after, before));
   std::vector<size_t> leaving;
-  for (const Place& place : before.current.places) {
-    if (after->current.place_of(place.seat) == nullptr) leaving.push_back(place.seat);
+  for (const Assignment& assignment : before.current.assignments) {
+    if (after->current.assignment_of(assignment.instance) == nullptr)
+      leaving.push_back(assignment.instance);
   }
   core_.order.locked([&] { core_.set_view(std::move(after)); });
   switched_at_ = core_.pins.mark();
-  for (const size_t seat : leaving) {
-    const std::string& path = core_.seat(seat).path;
+  for (const size_t instance : leaving) {
+    const std::string& path = core_.instance(instance).path;
     log::info("drive.left", {{"path", path}});
-    const auto has_path = [&](const Place& place) { return core_.seat(place.seat).path == path; };
-    const bool stays = std::ranges::any_of(core_.view().current.places, has_path);
+    const auto has_path = [&](const Assignment& assignment) {
+      return core_.instance(assignment.instance).path == path;
+    };
+    const bool stays = std::ranges::any_of(core_.view().current.assignments, has_path);
     if (core_.drive_left && !path.empty() && !stays) core_.drive_left(path);
-    close_later(seat);
+    close_later(instance);
   }
   check_.reset();
   const MutexLock lock(mutex_);
@@ -299,9 +307,9 @@ Status Resync::switch_members() {
 
 void Resync::close_left() {
   std::erase_if(left_, [&](const Left& left) {
-    const Seat& seat = core_.seat(left.seat);
-    if (!seat.drive || !core_.pins.released_since(left.mark)) return !seat.drive;
-    return seat.drive->close("it has left the cluster", Deadline::after(kCloseWait)).ok();
+    const DriveInstance& instance = core_.instance(left.instance);
+    if (!instance.drive || !core_.pins.released_since(left.mark)) return !instance.drive;
+    return instance.drive->close("it has left the cluster", Deadline::after(kCloseWait)).ok();
   });
 }
 
@@ -310,7 +318,7 @@ void Resync::close_left() {
 Status Resync::settle_members() {
   const View& view = core_.view();
   if (settled_layout_ == view.layout) return {};
-  TRY(pass_milestone(core_, std::make_unique<View>(view)));
+  TRY(pass_barrier(core_, std::make_unique<View>(view)));
   settled_layout_ = view.layout;
   return {};
 }
@@ -320,13 +328,14 @@ Result<worker::Step> Resync::sweep(bool& idle) {
   idle = true;
   if (!core_.pins.released_since(switched_at_)) return step;  // somebody may still read there
   TRY(settle_members());
-  if (sweep_ && !core_.seat(sweep_->seat()).in_service()) sweep_.reset();
+  if (sweep_ && !core_.instance(sweep_->instance()).in_service()) sweep_.reset();
   if (!sweep_) {
-    for (const Place& place : core_.view().current.places) {
-      if (!core_.seat(place.seat).in_service()) continue;
-      TRY_ASSIGN(const bool strays, core_.drive(place.seat).records().has_mark(drive::kStraysName));
+    for (const Assignment& assignment : core_.view().current.assignments) {
+      if (!core_.instance(assignment.instance).in_service()) continue;
+      TRY_ASSIGN(const bool strays,
+                 core_.drive(assignment.instance).records().has_mark(drive::kStraysName));
       if (!strays) continue;
-      sweep_ = std::make_unique<StraySweep>(core_, place.seat);
+      sweep_ = std::make_unique<StraySweep>(core_, assignment.instance);
       break;
     }
   }

@@ -37,11 +37,11 @@ class Resync final : public worker::Worker {
   [[nodiscard]] worker::Progress progress() const override;
 
   // How far the drive's joining is, in percent; nullopt: it has not begun. From any thread.
-  [[nodiscard]] std::optional<uint32_t> percent(size_t seat) const;
+  [[nodiscard]] std::optional<uint32_t> percent(size_t instance) const;
   // Of the move in progress as a whole.
   [[nodiscard]] uint32_t move_percent() const;
   // The damage that the move in progress waits for, and what to do; empty: none. From any thread.
-  [[nodiscard]] std::string hindrance() const;
+  [[nodiscard]] std::string blocked_reason() const;
 
   // Held while the members change: by a step, and by whoever changes them.
   [[nodiscard]] Mutex& members_mutex() noexcept RETURN_CAPABILITY(members_mutex_) {
@@ -52,11 +52,13 @@ class Resync final : public worker::Worker {
   // The joins of a move that has been given up.
   void forget_move() REQUIRES(members_mutex_);
   // A drive came back to this instance that agrees with the others up to a change.
-  void came_back(size_t seat, uint64_t agreed) REQUIRES(members_mutex_) { agreed_[seat] = agreed; }
+  void came_back(size_t instance, uint64_t agreed) REQUIRES(members_mutex_) {
+    agreed_[instance] = agreed;
+  }
   // MoveCheck::accept_loss.
-  [[nodiscard]] bool accept_unreadable(size_t seat) REQUIRES(members_mutex_);
+  [[nodiscard]] bool accept_unreadable(size_t instance) REQUIRES(members_mutex_);
   // The drive is closed once nobody reads from it any more.
-  void close_later(size_t seat) REQUIRES(members_mutex_);
+  void close_later(size_t instance) REQUIRES(members_mutex_);
 
  private:
   struct Joining {
@@ -78,10 +80,10 @@ class Resync final : public worker::Worker {
   [[nodiscard]] Status settle_members() REQUIRES(members_mutex_);
   // One step of the instance's join, which is begun if it is not in progress; true when it is
   // complete.
-  [[nodiscard]] Result<bool> advance(size_t seat, bool for_next, uint64_t& bytes)
+  [[nodiscard]] Result<bool> advance(size_t instance, bool for_next, uint64_t& bytes)
       REQUIRES(members_mutex_);
-  [[nodiscard]] Status promote(size_t seat) REQUIRES(members_mutex_);
-  [[nodiscard]] Status complete(size_t seat, bool was_filling) REQUIRES(members_mutex_);
+  [[nodiscard]] Status promote(size_t instance) REQUIRES(members_mutex_);
+  [[nodiscard]] Status complete(size_t instance, bool was_filling) REQUIRES(members_mutex_);
   [[nodiscard]] std::vector<size_t> gaining() const;
   // One step of the check; true when it agrees that the joins are complete.
   [[nodiscard]] Result<bool> check_move(uint64_t& bytes) REQUIRES(members_mutex_);
@@ -91,7 +93,7 @@ class Resync final : public worker::Worker {
   Core& core_;
   Mutex members_mutex_ ACQUIRED_BEFORE(mutex_);
   struct Left {
-    size_t seat;
+    size_t instance;
     uint64_t mark;  // pins that came before it may still read there
   };
   std::vector<Left> left_ GUARDED_BY(members_mutex_);
@@ -104,7 +106,7 @@ class Resync final : public worker::Worker {
   mutable Mutex mutex_;
   std::map<size_t, Joining> joins_ GUARDED_BY(mutex_);  // changed with members_mutex_ held too
   worker::Progress progress_ GUARDED_BY(mutex_);
-  std::string hindrance_ GUARDED_BY(mutex_);
+  std::string blocked_reason_ GUARDED_BY(mutex_);
 };
 
 }  // namespace strata::replica

@@ -9,22 +9,22 @@ namespace strata::replica {
 
 namespace {
 
-void describe_drive(const Seat& seat, DriveStatus& status) {
-  if (!seat.drive) {
-    status.state = seat.state;
+void describe_drive(const DriveInstance& instance, DriveStatus& status) {
+  if (!instance.drive) {
+    status.state = instance.state;
     return;
   }
-  const Status health = seat.drive->health().check();
+  const Status health = instance.drive->health().check();
   status.state = health.ok() ? "in service" : health.error().message;
   status.in_service = health.ok();
-  const io::Space space = seat.drive->space().usage();
+  const io::Space space = instance.drive->space().usage();
   status.capacity_bytes = space.capacity_bytes;
   status.available_bytes = space.available_bytes;
   status.filesystem = space.filesystem;
   if (!health.ok()) return;
-  status.full = seat.drive->space().is_full();
+  status.full = instance.drive->space().is_full();
   if (status.full) status.state += "; full: new data is refused, reads and deletes go on";
-  const auto position = seat.drive->records().position();
+  const auto position = instance.drive->records().position();
   if (position.ok()) status.position = position->sequence;
 }
 
@@ -36,16 +36,16 @@ void describe_joining(uint32_t percent, DriveStatus& status) {
   status.state = fmt::format("joining {} %", percent);
 }
 
-DriveStatus status_of_place(const Core& core, const Place& place) {
-  const Seat& seat = core.seat(place.seat);
-  DriveStatus drive{.path = seat.path,
-                    .id = place.member.drive.to_hex(),
-                    .slot = place.member.slot.to_hex(),
-                    .weight = place.member.weight,
+DriveStatus status_of_assignment(const Core& core, const Assignment& assignment) {
+  const DriveInstance& instance = core.instance(assignment.instance);
+  DriveStatus drive{.path = instance.path,
+                    .id = assignment.member.drive.to_hex(),
+                    .slot = assignment.member.slot.to_hex(),
+                    .weight = assignment.member.weight,
                     .state = {}};
-  describe_drive(seat, drive);
-  if (place.member.is_lost()) drive.state = lost_state(place.member);
-  if (drive.in_service && core.suspects.is_suspect(place.seat)) {
+  describe_drive(instance, drive);
+  if (assignment.member.is_lost()) drive.state = lost_state(assignment.member);
+  if (drive.in_service && core.suspects.is_suspect(assignment.instance)) {
     drive.suspect = true;
     drive.state += "; suspect: its reads take long";
   }
@@ -64,31 +64,34 @@ StoreStatus status_of(const Core& core, const Resync& resync) {
   status.corrupt_healed = core.corrupt_healed;
   status.hedged_reads = core.suspects.hedged_reads;
   const uint32_t moved = view.next ? resync.move_percent() : 0;
-  std::string hindrance = resync.hindrance();
-  if (!hindrance.empty()) hindrance.insert(0, "; ");
-  for (const Place& place : view.current.places) {
-    DriveStatus drive = status_of_place(core, place);
-    if (place.role != Role::kServing) {
-      describe_joining(resync.percent(place.seat).value_or(0), drive);
+  std::string blocked_reason = resync.blocked_reason();
+  if (!blocked_reason.empty()) blocked_reason.insert(0, "; ");
+  for (const Assignment& assignment : view.current.assignments) {
+    DriveStatus drive = status_of_assignment(core, assignment);
+    if (assignment.role != Role::kServing) {
+      describe_joining(resync.percent(assignment.instance).value_or(0), drive);
     }
-    if (view.next && view.next->place_of(place.seat) == nullptr) {
+    if (view.next && view.next->assignment_of(assignment.instance) == nullptr) {
       drive.leaving = true;
       drive.percent = moved;
-      const auto same_slot = [&](const Place& p) { return p.member.slot == place.member.slot; };
-      const bool replaced = std::ranges::any_of(view.next->places, same_slot);
+      const auto same_slot = [&](const Assignment& p) {
+        return p.member.slot == assignment.member.slot;
+      };
+      const bool replaced = std::ranges::any_of(view.next->assignments, same_slot);
       const std::string what =
           fmt::format("{} {} %", replaced ? "being replaced" : "draining", moved);
       drive.state = drive.in_service ? what : what + "; " + drive.state;
-      drive.state += hindrance;
+      drive.state += blocked_reason;
     }
     status.drives.push_back(std::move(drive));
   }
   if (view.next) {
-    for (const Place& place : view.next->places) {
-      if (view.current.place_of(place.seat) != nullptr) continue;
-      DriveStatus drive = status_of_place(core, place);
+    for (const Assignment& assignment : view.next->assignments) {
+      if (view.current.assignment_of(assignment.instance) != nullptr) continue;
+      DriveStatus drive = status_of_assignment(core, assignment);
       describe_joining(moved, drive);
-      if (view.next->places.size() > view.current.places.size()) drive.state += hindrance;
+      if (view.next->assignments.size() > view.current.assignments.size())
+        drive.state += blocked_reason;
       status.drives.push_back(std::move(drive));
     }
   }

@@ -2,7 +2,7 @@
 #include "objstore/replica/members/stray_sweep.h"
 
 #include "common/base/log.h"
-#include "objstore/replica/members/milestone.h"
+#include "objstore/replica/members/barrier.h"
 
 namespace strata::replica {
 
@@ -10,7 +10,7 @@ using drive::Table;
 
 Result<std::vector<StraySweep::Stray>> StraySweep::gather() {
   const Plan& plan = core_.view().current;
-  drive::Cursor cursor = core_.drive(seat_).index().cursor(table_);
+  drive::Cursor cursor = core_.drive(instance_).index().cursor(table_);
   std::vector<Stray> strays;
   size_t keys = 0;
   for (cursor.seek(from_); cursor.valid() && keys < kSweepKeysMax; cursor.next(), ++keys) {
@@ -27,7 +27,7 @@ Result<std::vector<StraySweep::Stray>> StraySweep::gather() {
       has_file = blob.ok() && !blob->in_index;
     }
     // A damaged record stays: a read or the scrub will say more of it.
-    if (!placement || plan.holds(seat_, *placement)) continue;
+    if (!placement || plan.holds(instance_, *placement)) continue;
     strays.push_back({std::move(key), std::string(cursor.value()), has_file});
   }
   TRY(cursor.status());
@@ -38,7 +38,7 @@ Result<std::vector<StraySweep::Stray>> StraySweep::gather() {
 Status StraySweep::remove(std::vector<Stray> strays) {
   if (strays.empty()) return {};
   removed_ += strays.size();
-  drive::Drive& drive = core_.drive(seat_);
+  drive::Drive& drive = core_.drive(instance_);
   const auto work = [&drive, table = table_,
                      strays = std::move(strays)](drive::Index& index) -> Status {
     drive::Batch batch = index.batch();
@@ -57,11 +57,11 @@ Status StraySweep::remove(std::vector<Stray> strays) {
     for (const drive::Id128& id : files) drive.blobs().remove(id);
     return {};
   };
-  return run_on_drive(core_, seat_, work);
+  return run_on_drive(core_, instance_, work);
 }
 
 Result<bool> StraySweep::step() {
-  TRY(core_.drive(seat_).health().check());
+  TRY(core_.drive(instance_).health().check());
   TRY_ASSIGN(std::vector<Stray> strays, gather());
   TRY(remove(std::move(strays)));
   if (!table_done_) return false;
@@ -71,8 +71,8 @@ Result<bool> StraySweep::step() {
     table_done_ = false;
     return false;
   }
-  drive::Drive& drive = core_.drive(seat_);
-  TRY(run_on_drive(core_, seat_,
+  drive::Drive& drive = core_.drive(instance_);
+  TRY(run_on_drive(core_, instance_,
                    [&drive](drive::Index&) { return drive.set_mark(drive::kStraysName, false); }));
   if (removed_ > 0) log::info("drive.swept", {{"path", drive.path()}, {"removed", removed_}});
   return true;

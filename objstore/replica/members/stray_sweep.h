@@ -15,10 +15,10 @@ inline constexpr size_t kSweepKeysMax = 1000;
 // Only while no move is in progress, and when no reader is left that may still look there.
 class StraySweep {
  public:
-  StraySweep(Core& core, size_t seat) : core_(core), seat_(seat) {}
+  StraySweep(Core& core, size_t instance) : core_(core), instance_(instance) {}
   // One step of at most kSweepKeysMax keys. True when all is done, and the drive's mark is gone.
   [[nodiscard]] Result<bool> step();
-  [[nodiscard]] size_t seat() const noexcept { return seat_; }
+  [[nodiscard]] size_t instance() const noexcept { return instance_; }
   [[nodiscard]] uint64_t removed() const noexcept { return removed_; }
 
  private:
@@ -31,7 +31,7 @@ class StraySweep {
   [[nodiscard]] Status remove(std::vector<Stray> strays);
 
   Core& core_;
-  const size_t seat_;
+  const size_t instance_;
   drive::Table table_ = drive::Table::kRows;
   std::string from_;
   bool table_done_ = false;

@@ -21,12 +21,12 @@ bool names(const drive::LogRecord& entry, Table table, std::string_view key) {
 // On the committer's thread.
 Result<Repaired> repair_now(drive::Drive& drive, drive::Index& index, const RecordRepair& repair) {
   TRY(drive.health().check());
-  if (raw_record(drive, repair.table, repair.key) != repair.judged) return Repaired::kCalledOff;
-  if (repair.judged_at != 0) {
-    if (drive.committer().log_start() > repair.judged_at) return Repaired::kCalledOff;
+  if (raw_record(drive, repair.table, repair.key) != repair.observed) return Repaired::kCancelled;
+  if (repair.observed_at != 0) {
+    if (drive.committer().log_start() > repair.observed_at) return Repaired::kCancelled;
     TRY_ASSIGN(const uint64_t mention,
-               last_mention(drive, repair.table, repair.key, repair.judged_at));
-    if (mention != 0) return Repaired::kCalledOff;
+               last_mention(drive, repair.table, repair.key, repair.observed_at));
+    if (mention != 0) return Repaired::kCancelled;
   }
   drive::Batch batch = index.batch();
   if (repair.record) {

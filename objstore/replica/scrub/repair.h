@@ -33,13 +33,13 @@ struct RecordRepair {
   size_t member = 0;
   drive::Table table = drive::Table::kRows;
   std::string key;
-  std::string judged;                 // raw_record when it was observed
+  std::string observed;               // raw_record when it was observed
   std::optional<std::string> record;  // what it shall be; absent: it is removed
   // The record was observed when every change up to this sequence had ended; a later change of it
   // in the drive's log calls the repair off. 0: what `observed` says is enough.
-  uint64_t judged_at = 0;
+  uint64_t observed_at = 0;
 };
-enum class Repaired { kDone, kCalledOff };
+enum class Repaired { kDone, kCancelled };
 // kTimeout or kIo when the drive cannot do it.
 [[nodiscard]] Result<Repaired> repair_record(Core& core, RecordRepair repair);
 

@@ -52,12 +52,12 @@ std::vector<ReplicaInspector::Target> ReplicaInspector::targets(
   std::vector<Target> found;
   const Plan& plan = core_.view().current;
   for (const size_t slot : plan.placement.targets(Placement::hash(placement))) {
-    const Place& place = plan.places[slot];
-    const Seat& one = core_.seat(place.seat);
-    const bool serves = one.in_service() && place.role == Role::kServing;
-    Target target{.member = place.seat, .in_service = serves, .report = {}};
+    const Assignment& assignment = plan.assignments[slot];
+    const DriveInstance& one = core_.instance(assignment.instance);
+    const bool serves = one.in_service() && assignment.role == Role::kServing;
+    Target target{.member = assignment.instance, .in_service = serves, .report = {}};
     target.report.drive_path = one.path;
-    target.report.drive_id = place.member.drive.to_hex();
+    target.report.drive_id = assignment.member.drive.to_hex();
     if (!serves) {
       target.report.state = CopyReport::State::kUnavailable;
       const Status health = one.drive ? one.drive->health().check() : Status();
@@ -163,17 +163,17 @@ Result<std::vector<CopyReport>> ReplicaInspector::blob(const std::string& placem
 Result<std::vector<DriveDamage>> ReplicaInspector::damaged_drives(
     const std::function<bool()>& go_on) {
   std::vector<DriveDamage> found;
-  for (const Place& place : core_.view().current.places) {
-    if (!core_.seat(place.seat).in_service()) continue;
-    drive::Drive& drive = core_.drive(place.seat);
+  for (const Assignment& assignment : core_.view().current.assignments) {
+    if (!core_.instance(assignment.instance).in_service()) continue;
+    drive::Drive& drive = core_.drive(assignment.instance);
     Status good = verify_tables(drive, go_on);
-    if (!good.ok()) drive.note_index_damage(good.error());  // for the next start
+    if (!good.ok()) drive.mark_index_damaged(good.error());  // for the next start
     const Result<uint64_t> replayed = drive.index().verify_replay();
     if (good.ok() && !replayed.ok()) good = replayed.error();
     if (!go_on()) return stopped();
     if (good.ok()) continue;
-    found.push_back(
-        {core_.seat(place.seat).path, place.member.drive.to_hex(), good.error().message});
+    found.push_back({core_.instance(assignment.instance).path, assignment.member.drive.to_hex(),
+                     good.error().message});
   }
   return found;
 }
@@ -190,8 +190,8 @@ Result<std::vector<std::string>> ReplicaInspector::keys(const std::string& from,
     (void)walk.take(*key);
     found.push_back(std::move(*key));
   }
-  const auto stayed = static_cast<size_t>(
-      std::ranges::count_if(drives, [&](size_t seat) { return core_.seat(seat).in_service(); }));
+  const auto stayed = static_cast<size_t>(std::ranges::count_if(
+      drives, [&](size_t instance) { return core_.instance(instance).in_service(); }));
   if (!core_.view().current.knows_all(stayed)) {
     return Error(
         Code::kIo,

@@ -50,7 +50,7 @@ Scrub::Scrub(Core& core, const io::Clock& clock, Duration period)
       clock_(clock),
       period_(period),
       counts_(std::make_shared<ScrubCounts>()),
-      judge_(core, counts_),
+      records_(core, counts_),
       blobs_(core, counts_),
       index_(core, counts_) {}
 
@@ -68,7 +68,7 @@ void Scrub::load() {
   // Verify the saved records before they are used and overwritten, or damage would go unreported.
   UnionWalk notes(core_, members(), Table::kMeta, "");
   while (const std::optional<std::string> name = notes.next_key()) {
-    judge_.note(*name, notes.take(*name));
+    records_.meta_record(*name, notes.take(*name));
   }
   for (const size_t member : members()) {
     const std::optional<ScrubPosition> found = read_position(core_.drive(member));
@@ -79,7 +79,7 @@ void Scrub::load() {
     };
     if (rank(*found) > rank(at_)) at_ = *found;
   }
-  if (at_.hurried) hurry_.store(true);
+  if (at_.on_demand) pass_requested_.store(true);
 }
 
 Result<worker::Step> Scrub::step() {
@@ -98,15 +98,15 @@ Result<worker::Step> Scrub::step() {
   }
   look_for_lost_values(drives);
   if (at_.part == ScrubPart::kNone) {
-    if (!hurry_ && until_next_pass() > Duration::zero()) {
+    if (!pass_requested_ && until_next_pass() > Duration::zero()) {
       publish();
       return worker::Step{
           .bytes = 0, .more = false, .wait = std::min(kBetweenRoundsMax, until_next_pass())};
     }
     begin_pass();
   }
-  at_.hurried = hurry_;
-  if (!at_.hurried && !blobs_.file_under_way() && !index_.file_under_way()) {
+  at_.on_demand = pass_requested_;
+  if (!at_.on_demand && !blobs_.file_in_progress() && !index_.file_in_progress()) {
     if (const Duration early = ahead_by(); early > Duration::zero()) {
       save(drives, false);
       publish();
@@ -134,13 +134,13 @@ Result<worker::Step> Scrub::step() {
 
 // A pass that is in progress may be past them, so a new one begins.
 void Scrub::look_for_lost_values(const std::vector<size_t>& drives) {
-  if (core_.replicas == 1 || blobs_.file_under_way() || index_.file_under_way()) return;
+  if (core_.replicas == 1 || blobs_.file_in_progress() || index_.file_in_progress()) return;
   for (const size_t member : drives) {
     if (!looked_at_.insert(member).second) continue;
     const Result<bool> lost = has_lost_values(core_.drive(member));
     if (!lost.ok() || !*lost) continue;
     at_.part = ScrubPart::kNone;
-    hurry_.store(true);
+    pass_requested_.store(true);
   }
 }
 
@@ -168,8 +168,8 @@ void Scrub::end_pass() {
   at_.finished_started_ms = at_.started_ms;
   at_.finished_bytes = at_.bytes;
   at_.part = ScrubPart::kNone;
-  at_.hurried = false;
-  hurry_.store(false);
+  at_.on_demand = false;
+  pass_requested_.store(false);
   bytes_unsaved_ = kSaveBytes;  // the end is kept at once
   log::info("scrub.end", {{"bytes", at_.bytes}, {"findings", at_.findings}});
 }
@@ -210,13 +210,13 @@ Duration Scrub::ahead_by() const {
 void Scrub::run(const std::vector<size_t>& drives) {
   switch (at_.part) {
     case ScrubPart::kMeta:
-      return run_table(drives, Table::kMeta, &RecordJudge::note);
+      return run_table(drives, Table::kMeta, &RecordVerifier::meta_record);
     case ScrubPart::kLog:
-      return run_table(drives, Table::kLog, &RecordJudge::log_entry);
+      return run_table(drives, Table::kLog, &RecordVerifier::log_entry);
     case ScrubPart::kDropped:
-      return run_table(drives, Table::kDropped, &RecordJudge::dropped);
+      return run_table(drives, Table::kDropped, &RecordVerifier::dropped);
     case ScrubPart::kRows:
-      return run_table(drives, Table::kRows, &RecordJudge::row);
+      return run_table(drives, Table::kRows, &RecordVerifier::row);
     case ScrubPart::kBlobs:
       return run_blobs(drives);
     case ScrubPart::kIndex:
@@ -227,13 +227,13 @@ void Scrub::run(const std::vector<size_t>& drives) {
 }
 
 void Scrub::run_table(const std::vector<size_t>& drives, Table table,
-                      void (RecordJudge::*judge)(const std::string&,
-                                                 const std::vector<HeldCopy>&)) {
+                      void (RecordVerifier::*verify)(const std::string&,
+                                                     const std::vector<HeldCopy>&)) {
   UnionWalk walk(core_, drives, table, at_.next);
   std::optional<std::string> key = walk.next_key();
   for (size_t keys = 0; key && keys < kStepKeys && walk.bytes() < kStepBytes; ++keys) {
     const std::vector<HeldCopy> copies = walk.take(*key);
-    (judge_.*judge)(*key, copies);
+    (records_.*verify)(*key, copies);
     at_.next = after(*key);
     key = walk.next_key();
   }
@@ -245,10 +245,10 @@ void Scrub::run_table(const std::vector<size_t>& drives, Table table,
 
 // A large blob ends a run: its files are read piece by piece in steps of their own.
 void Scrub::run_blobs(const std::vector<size_t>& drives) {
-  if (blobs_.file_under_way()) {
+  if (blobs_.file_in_progress()) {
     blobs_.step_file();
     at_.bytes += blobs_.take_bytes();
-    if (!blobs_.file_under_way()) at_.next = after(blob_key_);
+    if (!blobs_.file_in_progress()) at_.next = after(blob_key_);
     return;
   }
   blobs_.begin_run(drives, at_.next);
@@ -257,10 +257,10 @@ void Scrub::run_blobs(const std::vector<size_t>& drives) {
   uint64_t data = 0;
   for (size_t keys = 0; key && keys < kStepKeys && walk.bytes() + data < kStepBytes; ++keys) {
     const std::vector<HeldCopy> copies = walk.take(*key);
-    judge_.blob(*key, copies);
+    records_.blob(*key, copies);
     blobs_.blob(*key);
     data += blobs_.take_bytes();
-    if (blobs_.file_under_way()) {
+    if (blobs_.file_in_progress()) {
       blob_key_ = *key;
       break;
     }
@@ -361,7 +361,7 @@ void Scrub::publish() {
   if (at_.part != ScrubPart::kNone) {
     now.note = fmt::format(
         "verifying {}{}", part_name(at_.part),
-        at_.hurried || period_ == Duration::zero() ? "" : ", at the pace of its period");
+        at_.on_demand || period_ == Duration::zero() ? "" : ", at the pace of its period");
   }
   if (at_.part == ScrubPart::kNone && period_ != Duration::zero()) {
     const auto hours = std::chrono::duration_cast<std::chrono::hours>(until_next_pass()).count();

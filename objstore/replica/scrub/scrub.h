@@ -45,7 +45,7 @@ class Scrub final : public worker::Worker {
     return "verifies every copy of everything and replaces bad ones";
   }
   [[nodiscard]] Result<worker::Step> step() override;
-  void begin() override { hurry_.store(true); }
+  void begin() override { pass_requested_.store(true); }
   [[nodiscard]] worker::Progress progress() const override;
 
   [[nodiscard]] const ScrubCounts& counts() const noexcept { return *counts_; }
@@ -72,7 +72,7 @@ class Scrub final : public worker::Worker {
   [[nodiscard]] Duration ahead_by() const;
   void run(const std::vector<size_t>& members);
   void run_table(const std::vector<size_t>& members, drive::Table table,
-                 void (RecordJudge::*judge)(const std::string&, const std::vector<HeldCopy>&));
+                 void (RecordVerifier::*verify)(const std::string&, const std::vector<HeldCopy>&));
   void run_blobs(const std::vector<size_t>& members);
   void run_index(const std::vector<size_t>& members);
   void note_stops(const UnionWalk& walk);
@@ -85,11 +85,11 @@ class Scrub final : public worker::Worker {
   const io::Clock& clock_;
   const Duration period_;
   const std::shared_ptr<ScrubCounts> counts_;
-  RecordJudge judge_;
+  RecordVerifier records_;
   BlobVerifier blobs_;
   IndexVerifier index_;
 
-  std::atomic<bool> hurry_{false};
+  std::atomic<bool> pass_requested_{false};
   // The rest: by the worker's thread.
   bool loaded_ = false;
   bool part_done_ = false;

@@ -30,7 +30,7 @@ class BlobVerifier {
   // Lets go of the indexes: the next step may be an hour away, and a drive must be free to close.
   void end_run() { walks_.clear(); }
 
-  [[nodiscard]] bool file_under_way() const noexcept { return work_ != nullptr; }
+  [[nodiscard]] bool file_in_progress() const noexcept { return work_ != nullptr; }
   // Reads a piece of the file in progress.
   void step_file();
   // Read since the last call.

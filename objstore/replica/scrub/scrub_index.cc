@@ -27,8 +27,8 @@ std::optional<std::string> IndexVerifier::step(const std::vector<size_t>& drives
   }
   std::vector<std::pair<std::string, size_t>> heads;
   for (const size_t member : drives) {
-    const Place* const place = core_.view().current.place_of(member);
-    if (place != nullptr) heads.emplace_back(place->member.drive.to_hex() + "/", member);
+    const Assignment* const assignment = core_.view().current.assignment_of(member);
+    if (assignment != nullptr) heads.emplace_back(assignment->member.drive.to_hex() + "/", member);
   }
   std::ranges::sort(heads);
   for (const auto& [head, member] : heads) {
@@ -112,7 +112,7 @@ void IndexVerifier::check_replay(size_t member) {
     return;
   }
   ++counts_->failed;
-  drive.note_index_damage(read.error());
+  drive.mark_index_damaged(read.error());
 }
 
 bool IndexVerifier::is_damage(size_t member, const Error& error) const {

@@ -28,7 +28,7 @@ class IndexVerifier {
   // the name of what comes next: `from` again while a file is in progress; nullopt at the end.
   [[nodiscard]] std::optional<std::string> step(const std::vector<size_t>& drives,
                                                 const std::string& from);
-  [[nodiscard]] bool file_under_way() const noexcept { return work_.has_value(); }
+  [[nodiscard]] bool file_in_progress() const noexcept { return work_.has_value(); }
   // Read since it was last asked.
   [[nodiscard]] uint64_t take_bytes() { return std::exchange(bytes_, 0); }
 

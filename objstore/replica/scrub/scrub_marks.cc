@@ -27,7 +27,7 @@ std::string range_name(const VerifiedRange& range) {
 
 Result<VerifiedRange> decode_range(const drive::Drive& drive, ScrubPart part, std::string_view name,
                                    std::string_view record) {
-  TRY_ASSIGN(drive::Note note, drive::decode_note(drive.seed(), name, record));
+  TRY_ASSIGN(drive::MetaRecord note, drive::decode_meta_record(drive.seed(), name, record));
   if (note.numbers.size() != 3) return Error(Code::kCorrupt, "not the note of a range");
   VerifiedRange range;
   range.part = part;
@@ -63,21 +63,21 @@ std::string_view part_name(ScrubPart part) noexcept {
 }
 
 std::string encode_position(drive::RecordSeed seed, const ScrubPosition& position) {
-  drive::Note note;
+  drive::MetaRecord note;
   note.numbers = {static_cast<uint64_t>(position.started_ms),
                   static_cast<uint64_t>(position.finished_ms),
                   static_cast<uint64_t>(position.finished_started_ms),
                   position.finished_bytes,
-                  position.hurried ? uint64_t{1} : 0,
+                  position.on_demand ? uint64_t{1} : 0,
                   static_cast<uint64_t>(position.part),
                   position.bytes,
                   position.findings};
   note.text = position.next;
-  return drive::encode_note(seed, kScrubPositionName, note);
+  return drive::encode_meta_record(seed, kScrubPositionName, note);
 }
 
 Result<ScrubPosition> decode_position(drive::RecordSeed seed, std::string_view record) {
-  TRY_ASSIGN(drive::Note note, drive::decode_note(seed, kScrubPositionName, record));
+  TRY_ASSIGN(drive::MetaRecord note, drive::decode_meta_record(seed, kScrubPositionName, record));
   if (note.numbers.size() != 8 || note.numbers[5] > static_cast<uint64_t>(ScrubPart::kIndex)) {
     return Error(Code::kCorrupt, "not the note of a scrub's position");
   }
@@ -86,7 +86,7 @@ Result<ScrubPosition> decode_position(drive::RecordSeed seed, std::string_view r
   position.finished_ms = static_cast<int64_t>(note.numbers[1]);
   position.finished_started_ms = static_cast<int64_t>(note.numbers[2]);
   position.finished_bytes = note.numbers[3];
-  position.hurried = note.numbers[4] == 1;
+  position.on_demand = note.numbers[4] == 1;
   position.part = static_cast<ScrubPart>(note.numbers[5]);
   position.bytes = note.numbers[6];
   position.findings = note.numbers[7];
@@ -109,11 +109,11 @@ void put_range(drive::Batch& batch, const drive::Drive& drive, const VerifiedRan
     if (cursor.key() > name) break;
     batch.remove(Table::kMeta, cursor.key());
   }
-  drive::Note note;
+  drive::MetaRecord note;
   note.numbers = {static_cast<uint64_t>(range.started_ms), static_cast<uint64_t>(range.ended_ms),
                   range.sequence};
   note.text = range.from;
-  batch.put(Table::kMeta, name, drive::encode_note(drive.seed(), name, note));
+  batch.put(Table::kMeta, name, drive::encode_meta_record(drive.seed(), name, note));
 }
 
 std::optional<VerifiedRange> find_range(const drive::Drive& drive, ScrubPart part,

@@ -31,7 +31,7 @@ struct ScrubPosition {
   int64_t finished_ms = 0;          // of the last whole pass
   int64_t finished_started_ms = 0;  // when that one had begun
   uint64_t finished_bytes = 0;      // what it read
-  bool hurried = false;             // explicitly requested, so not spread over the period
+  bool on_demand = false;           // explicitly requested, so not spread over the period
   ScrubPart part = ScrubPart::kNone;
   std::string next;  // the first key of the part that has not been verified
   uint64_t bytes = 0;

@@ -21,13 +21,13 @@
 namespace strata::replica {
 
 // Gives the target the blob's bytes again, from whichever other drive has a good copy; may take
-// long. judged_at: as in RecordRepair.
+// long. observed_at: as in RecordRepair.
 [[nodiscard]] Status copy_data(Core& core, const drive::BlobName& name, uint64_t placement,
-                               size_t target, uint64_t judged_at);
+                               size_t target, uint64_t observed_at);
 
-class RecordJudge {
+class RecordVerifier {
  public:
-  RecordJudge(Core& core, std::shared_ptr<ScrubCounts> counts)
+  RecordVerifier(Core& core, std::shared_ptr<ScrubCounts> counts)
       : core_(core), counts_(std::move(counts)) {}
 
   // Each gets every drive's copy as a walk found it, repairs what it can and counts.
@@ -35,31 +35,33 @@ class RecordJudge {
   void blob(const std::string& key, const std::vector<HeldCopy>& copies);
   void log_entry(const std::string& key, const std::vector<HeldCopy>& copies);
   void dropped(const std::string& key, const std::vector<HeldCopy>& copies);
-  void note(const std::string& name, const std::vector<HeldCopy>& copies);
+  void meta_record(const std::string& name, const std::vector<HeldCopy>& copies);
 
  private:
   // What a row's or a blob's record says of itself.
-  struct Facts {
+  struct RecordInfo {
     uint64_t sequence = 0;
     uint64_t placement = 0;
   };
   // A copy on a drive that should have one.
-  struct Judged {
+  struct ObservedCopy {
     size_t member = 0;
-    std::string raw;             // raw_record
-    std::optional<Facts> facts;  // of a good copy
-    std::optional<Error> error;  // of a bad one; neither: there is none
+    std::string raw;                 // raw_record
+    std::optional<RecordInfo> info;  // of a good copy
+    std::optional<Error> error;      // of a bad one; neither: there is none
   };
-  [[nodiscard]] Result<Facts> facts_of(drive::Table table, std::string_view key,
-                                       std::string_view record) const;
-  [[nodiscard]] Judged read(size_t member, drive::Table table, const std::string& key) const;
+  [[nodiscard]] Result<RecordInfo> info_of(drive::Table table, std::string_view key,
+                                           std::string_view record) const;
+  [[nodiscard]] ObservedCopy read(size_t member, drive::Table table, const std::string& key) const;
   void owned(drive::Table table, const std::string& key, const std::vector<HeldCopy>& copies);
   void settle(drive::Table table, const std::string& key, uint64_t placement);
-  void settle_missing(drive::Table table, const std::string& key, const std::vector<Judged>& all,
-                      const Judged& truth, uint64_t judged_at);
-  void put(drive::Table table, const std::string& key, const Judged& target, const Judged& truth,
-           uint64_t judged_at);
-  void copy_blob(const std::string& key, size_t target, const Judged& truth, uint64_t judged_at);
+  void settle_missing(drive::Table table, const std::string& key,
+                      const std::vector<ObservedCopy>& all, const ObservedCopy& truth,
+                      uint64_t observed_at);
+  void put(drive::Table table, const std::string& key, const ObservedCopy& target,
+           const ObservedCopy& truth, uint64_t observed_at);
+  void copy_blob(const std::string& key, size_t target, const ObservedCopy& truth,
+                 uint64_t observed_at);
   // The copies that do not decode; `decode` gives a status for a record.
   template <typename Decode>
   [[nodiscard]] std::vector<BadCopy> bad_of(const std::vector<HeldCopy>& copies, Decode decode);

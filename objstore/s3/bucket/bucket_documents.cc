@@ -54,9 +54,9 @@ async::Task<Status> store_document(const Call& call, BucketSetting kind, std::st
   co_return std::move(stored);
 }
 
-AnswerTask delete_document(const Call& call, BucketSetting kind) {
+ResponseTask delete_document(const Call& call, BucketSetting kind) {
   CO_TRY(co_await call.service.store.set_bucket_setting(call.request.bucket(), kind, std::nullopt));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
 // The header with the minimum object size for lifecycle transitions.
@@ -66,38 +66,38 @@ constexpr const char* kMinimumSizeVaries = "varies_by_storage_class";
 
 }  // namespace
 
-AnswerTask get_bucket_cors(const Call& call) {
+ResponseTask get_bucket_cors(const Call& call) {
   CO_TRY_ASSIGN(std::string document,
                 co_await stored_document(call, BucketSetting::kCors,
                                          "The CORS configuration does not exist"));
-  co_return xml_answer(200, std::move(document));
+  co_return xml_response(200, std::move(document));
 }
 
-AnswerTask put_bucket_cors(const Call& call) {
+ResponseTask put_bucket_cors(const Call& call) {
   CO_TRY_ASSIGN(const std::string xml,
                 co_await read_document(call, settings::kCorsXmlBytesMax, Integrity::kRequired));
   CO_TRY_ASSIGN(const settings::CorsConfiguration cors, settings::parse_cors(xml));
   CO_TRY(co_await store_document(call, BucketSetting::kCors, settings::render_cors(cors)));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
-AnswerTask delete_bucket_cors(const Call& call) {
+ResponseTask delete_bucket_cors(const Call& call) {
   return delete_document(call, BucketSetting::kCors);
 }
 
-AnswerTask get_bucket_lifecycle(const Call& call) {
+ResponseTask get_bucket_lifecycle(const Call& call) {
   CO_TRY_ASSIGN(std::string document,
                 co_await stored_document(call, BucketSetting::kLifecycle,
                                          "The lifecycle configuration does not exist"));
   const bool varies = call.settings.lifecycle && call.settings.lifecycle->archives_small;
   if (varies) document = settings::render_lifecycle({.rules = call.settings.lifecycle->rules});
-  Answer answer = xml_answer(200, std::move(document));
-  answer.head.fields.add(kMinimumSize, varies ? kMinimumSizeVaries : kMinimumSizeDefault);
-  co_return std::move(answer);
+  Response response = xml_response(200, std::move(document));
+  response.head.headers.add(kMinimumSize, varies ? kMinimumSizeVaries : kMinimumSizeDefault);
+  co_return std::move(response);
 }
 
-AnswerTask put_bucket_lifecycle(const Call& call) {
-  const std::string* const size = call.request.fields().find(kMinimumSize);
+ResponseTask put_bucket_lifecycle(const Call& call) {
+  const std::string* const size = call.request.headers().find(kMinimumSize);
   const bool varies = size != nullptr && *size == kMinimumSizeVaries;
   if (size != nullptr && !varies && *size != kMinimumSizeDefault) {
     co_return settings::invalid_request("Invalid TransitionDefaultMinimumObjectSize found: " +
@@ -112,47 +112,47 @@ AnswerTask put_bucket_lifecycle(const Call& call) {
   lifecycle.archives_small = varies;
   CO_TRY(co_await store_document(call, BucketSetting::kLifecycle,
                                  settings::render_lifecycle(lifecycle)));
-  Answer answer = empty_answer(200);
-  answer.head.fields.add(kMinimumSize, varies ? kMinimumSizeVaries : kMinimumSizeDefault);
-  co_return std::move(answer);
+  Response response = empty_response(200);
+  response.head.headers.add(kMinimumSize, varies ? kMinimumSizeVaries : kMinimumSizeDefault);
+  co_return std::move(response);
 }
 
-AnswerTask delete_bucket_lifecycle(const Call& call) {
+ResponseTask delete_bucket_lifecycle(const Call& call) {
   return delete_document(call, BucketSetting::kLifecycle);
 }
 
-AnswerTask get_bucket_website(const Call& call) {
+ResponseTask get_bucket_website(const Call& call) {
   CO_TRY_ASSIGN(
       std::string document,
       co_await stored_document(call, BucketSetting::kWebsite,
                                "The specified bucket does not have a website configuration"));
-  co_return xml_answer(200, std::move(document));
+  co_return xml_response(200, std::move(document));
 }
 
-AnswerTask put_bucket_website(const Call& call) {
+ResponseTask put_bucket_website(const Call& call) {
   CO_TRY_ASSIGN(const std::string xml,
                 co_await read_document(call, settings::kWebsiteXmlBytesMax, Integrity::kOptional));
   CO_TRY_ASSIGN(const settings::WebsiteConfiguration website, settings::parse_website(xml));
   CO_TRY(co_await store_document(call, BucketSetting::kWebsite, settings::render_website(website)));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
-AnswerTask delete_bucket_website(const Call& call) {
+ResponseTask delete_bucket_website(const Call& call) {
   return delete_document(call, BucketSetting::kWebsite);
 }
 
-AnswerTask get_bucket_encryption(const Call& call) {
-  if (call.service.key_habits.encrypt_always &&
+ResponseTask get_bucket_encryption(const Call& call) {
+  if (call.service.key_options.encrypt_always &&
       call.bucket.settings->find(BucketSetting::kEncryption) == nullptr) {
-    co_return xml_answer(200, settings::render_default_encryption({}));
+    co_return xml_response(200, settings::render_default_encryption({}));
   }
   CO_TRY_ASSIGN(std::string document,
                 co_await stored_document(call, BucketSetting::kEncryption,
                                          "The server side encryption configuration was not found"));
-  co_return xml_answer(200, std::move(document));
+  co_return xml_response(200, std::move(document));
 }
 
-AnswerTask put_bucket_encryption(const Call& call) {
+ResponseTask put_bucket_encryption(const Call& call) {
   CO_TRY_ASSIGN(
       const std::string xml,
       co_await read_document(call, settings::kEncryptionXmlBytesMax, Integrity::kOptional));
@@ -160,10 +160,10 @@ AnswerTask put_bucket_encryption(const Call& call) {
                 settings::parse_default_encryption(xml));
   CO_TRY(co_await store_document(call, BucketSetting::kEncryption,
                                  settings::render_default_encryption(encryption)));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
-AnswerTask delete_bucket_encryption(const Call& call) {
+ResponseTask delete_bucket_encryption(const Call& call) {
   return delete_document(call, BucketSetting::kEncryption);
 }
 

@@ -62,7 +62,7 @@ std::vector<Subscription> destinations_of(const std::vector<Subscription>& rules
 async::Task<Status> validate_destinations(const Call& call,
                                           const std::vector<Subscription>& rules) {
   const bool skip =
-      ascii_iequals(call.request.fields().get("x-amz-skip-destination-validation"), "true");
+      ascii_iequals(call.request.headers().get("x-amz-skip-destination-validation"), "true");
   const std::vector<Subscription> destinations = destinations_of(rules);
   for (const Subscription& rule : destinations)
     CO_TRY(co_await check_destination(call, rule, skip));
@@ -76,13 +76,13 @@ async::Task<Status> validate_destinations(const Call& call,
 
 }  // namespace
 
-AnswerTask get_bucket_notification(const Call& call) {
+ResponseTask get_bucket_notification(const Call& call) {
   codec::XmlWriter xml = s3_document("NotificationConfiguration");
   if (call.bucket.subscriptions) hooks::write_notification_rules(xml, *call.bucket.subscriptions);
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
-AnswerTask put_bucket_notification(const Call& call) {
+ResponseTask put_bucket_notification(const Call& call) {
   CO_TRY_ASSIGN(const std::string document, co_await read_document(call, kNotificationBytesMax));
   CO_TRY_ASSIGN(const codec::XmlElement root,
                 parse_root(document, "NotificationConfiguration", kNotificationBytesMax,
@@ -94,10 +94,10 @@ AnswerTask put_bucket_notification(const Call& call) {
     return object::replace_subscriptions(all, {PayloadFormat::kAws, PayloadFormat::kMinio}, rules);
   };
   CO_TRY(co_await call.service.store.edit_bucket(call.request.bucket(), std::move(edit)));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
-AnswerTask listen_bucket_notification(const Call& call) {
+ResponseTask listen_bucket_notification(const Call& call) {
   const Service& service = call.service;
   if (service.events == nullptr) co_return not_implemented("listening for events");
   hooks::Origin origin;
@@ -105,13 +105,14 @@ AnswerTask listen_bucket_notification(const Call& call) {
   origin.canonical_id = [id = service.directory.canonical_id(call.rules.owner)](const auto&) {
     return id;
   };
-  Answer answer = empty_answer(200);
-  CO_TRY_ASSIGN(answer.stream, hooks::open_listen_stream(service.events->feed, call.bucket,
-                                                         call.request.query(), std::move(origin)));
-  answer.head.fields.add("content-type", "text/event-stream");
-  answer.head.fields.add("cache-control", "no-cache");
-  answer.head.fields.add("x-accel-buffering", "no");  // for nginx
-  co_return std::move(answer);
+  Response response = empty_response(200);
+  CO_TRY_ASSIGN(response.stream,
+                hooks::open_listen_stream(service.events->feed, call.bucket, call.request.query(),
+                                          std::move(origin)));
+  response.head.headers.add("content-type", "text/event-stream");
+  response.head.headers.add("cache-control", "no-cache");
+  response.head.headers.add("x-accel-buffering", "no");  // for nginx
+  co_return std::move(response);
 }
 
 }  // namespace strata::s3

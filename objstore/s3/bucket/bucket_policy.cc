@@ -3,7 +3,7 @@
 
 #include "common/access/bucket_policy.h"
 #include "objstore/iam/principals.h"
-#include "objstore/s3/call/acl_fields.h"
+#include "objstore/s3/call/acl_headers.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/permission.h"
 #include "objstore/s3/call/xml_access.h"
@@ -17,11 +17,11 @@ namespace {
 
 using Document = std::optional<std::string>;
 
-AnswerTask set(const Call& call, object::BucketSetting kind, Document document,
-               object::BucketCheck check, int status) {
+ResponseTask set(const Call& call, object::BucketSetting kind, Document document,
+                 object::BucketCheck check, int status) {
   CO_TRY(co_await call.service.store.set_bucket_setting(call.request.bucket(), kind,
                                                         std::move(document), std::move(check)));
-  co_return empty_answer(status);
+  co_return empty_response(status);
 }
 
 Error no_policy() {
@@ -58,17 +58,17 @@ Status check_principals(const access::Policy& policy, const iam::Directory& dire
 
 }  // namespace
 
-AnswerTask get_bucket_policy(const Call& call) {
+ResponseTask get_bucket_policy(const Call& call) {
   CO_TRY(check_own_account(call));
   const std::string* policy = call.bucket.settings->find(object::BucketSetting::kPolicy);
   if (policy == nullptr) co_return no_policy();
-  Answer answer = empty_answer(200);
-  answer.head.fields.add("content-type", "application/json");
-  answer.body = *policy;
-  co_return std::move(answer);
+  Response response = empty_response(200);
+  response.head.headers.add("content-type", "application/json");
+  response.body = *policy;
+  co_return std::move(response);
 }
 
-AnswerTask put_bucket_policy(const Call& call) {
+ResponseTask put_bucket_policy(const Call& call) {
   CO_TRY(check_own_account(call));
   CO_TRY_ASSIGN(std::string document, co_await read_document(call, kConfigurationXmlBytesMax));
   CO_TRY_ASSIGN(const access::Policy policy,
@@ -82,28 +82,28 @@ AnswerTask put_bucket_policy(const Call& call) {
     return {};
   };
   Document kept = std::move(document);
-  Result<Answer> answer =
+  Result<Response> response =
       co_await set(call, object::BucketSetting::kPolicy, std::move(kept), std::move(check), 204);
-  co_return std::move(answer);
+  co_return std::move(response);
 }
 
-AnswerTask delete_bucket_policy(const Call& call) {
+ResponseTask delete_bucket_policy(const Call& call) {
   CO_TRY(check_own_account(call));
   Document document = std::nullopt;
   object::BucketCheck none;
-  Result<Answer> answer =
+  Result<Response> response =
       co_await set(call, object::BucketSetting::kPolicy, std::move(document), std::move(none), 204);
-  co_return std::move(answer);
+  co_return std::move(response);
 }
 
-AnswerTask get_bucket_policy_status(const Call& call) {
+ResponseTask get_bucket_policy_status(const Call& call) {
   if (call.rules.access->policy.policy == nullptr) co_return no_policy();
   codec::XmlWriter xml = s3_document("PolicyStatus");
   xml.element("IsPublic", call.rules.access->policy_is_public);
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
-AnswerTask get_public_access_block(const Call& call) {
+ResponseTask get_public_access_block(const Call& call) {
   CO_TRY_ASSIGN(const std::optional<access::PublicAccessBlock> block,
                 access::decode_public_access_block(
                     call.bucket.settings->find(object::BucketSetting::kPublicAccessBlock)));
@@ -116,29 +116,29 @@ AnswerTask get_public_access_block(const Call& call) {
   xml.element("IgnorePublicAcls", block->ignore_public_acls);
   xml.element("BlockPublicPolicy", block->block_public_policy);
   xml.element("RestrictPublicBuckets", block->restrict_public_buckets);
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
-AnswerTask put_public_access_block(const Call& call) {
+ResponseTask put_public_access_block(const Call& call) {
   CO_TRY_ASSIGN(const std::string document,
                 co_await read_document(call, kConfigurationXmlBytesMax));
   CO_TRY_ASSIGN(const access::PublicAccessBlock block, parse_public_access_block(document));
   Document kept = access::encode_public_access_block(block);
   object::BucketCheck none;
-  Result<Answer> answer = co_await set(call, object::BucketSetting::kPublicAccessBlock,
-                                       std::move(kept), std::move(none), 200);
-  co_return std::move(answer);
+  Result<Response> response = co_await set(call, object::BucketSetting::kPublicAccessBlock,
+                                           std::move(kept), std::move(none), 200);
+  co_return std::move(response);
 }
 
-AnswerTask delete_public_access_block(const Call& call) {
+ResponseTask delete_public_access_block(const Call& call) {
   Document deleted = std::string(access::kDeleted);
   object::BucketCheck none;
-  Result<Answer> answer = co_await set(call, object::BucketSetting::kPublicAccessBlock,
-                                       std::move(deleted), std::move(none), 204);
-  co_return std::move(answer);
+  Result<Response> response = co_await set(call, object::BucketSetting::kPublicAccessBlock,
+                                           std::move(deleted), std::move(none), 204);
+  co_return std::move(response);
 }
 
-AnswerTask get_bucket_ownership_controls(const Call& call) {
+ResponseTask get_bucket_ownership_controls(const Call& call) {
   CO_TRY_ASSIGN(
       const std::optional<access::Ownership> ownership,
       access::decode_ownership(call.bucket.settings->find(object::BucketSetting::kOwnership)));
@@ -148,10 +148,10 @@ AnswerTask get_bucket_ownership_controls(const Call& call) {
   }
   codec::XmlWriter xml = s3_document("OwnershipControls");
   xml.open("Rule").element("ObjectOwnership", access::ownership_name(*ownership));
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
-AnswerTask put_bucket_ownership_controls(const Call& call) {
+ResponseTask put_bucket_ownership_controls(const Call& call) {
   CO_TRY_ASSIGN(const std::string document,
                 co_await read_document(call, kConfigurationXmlBytesMax));
   CO_TRY_ASSIGN(const access::Ownership ownership, parse_ownership_controls(document));
@@ -168,17 +168,17 @@ AnswerTask put_bucket_ownership_controls(const Call& call) {
                  "Bucket cannot have ACLs set with ObjectOwnership's BucketOwnerEnforced setting");
   };
   Document kept = std::string(access::ownership_name(ownership));
-  Result<Answer> answer =
+  Result<Response> response =
       co_await set(call, object::BucketSetting::kOwnership, std::move(kept), std::move(check), 200);
-  co_return std::move(answer);
+  co_return std::move(response);
 }
 
-AnswerTask delete_bucket_ownership_controls(const Call& call) {
+ResponseTask delete_bucket_ownership_controls(const Call& call) {
   Document document = std::string(access::kDeleted);
   object::BucketCheck none;
-  Result<Answer> answer = co_await set(call, object::BucketSetting::kOwnership, std::move(document),
-                                       std::move(none), 204);
-  co_return std::move(answer);
+  Result<Response> response = co_await set(call, object::BucketSetting::kOwnership,
+                                           std::move(document), std::move(none), 204);
+  co_return std::move(response);
 }
 
 }  // namespace strata::s3

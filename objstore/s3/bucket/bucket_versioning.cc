@@ -3,14 +3,14 @@
 
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/owner_ids.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/call/restore_status.h"
 #include "objstore/s3/call/xml_configurations.h"
 #include "objstore/s3/call/xml_request.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/s3/request/limits.h"
 #include "objstore/s3/request/listing_parameters.h"
-#include "objstore/wire/pages.h"
+#include "objstore/wire/listing_faults.h"
 
 namespace strata::s3 {
 
@@ -37,24 +37,24 @@ void write_version(codec::XmlWriter& xml, const object::ListedVersion& version,
 
 }  // namespace
 
-AnswerTask get_bucket_versioning(const Call& call) {
+ResponseTask get_bucket_versioning(const Call& call) {
   codec::XmlWriter xml = s3_document("VersioningConfiguration");
   const object::Versioning versioning = object::versioning_of(call.bucket);
   if (versioning != object::Versioning::kNever) {
     xml.element("Status", object::versioning_document(versioning));
   }
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
-AnswerTask put_bucket_versioning(const Call& call) {
+ResponseTask put_bucket_versioning(const Call& call) {
   CO_TRY_ASSIGN(const std::string document,
                 co_await read_document(call, kConfigurationXmlBytesMax));
   CO_TRY_ASSIGN(const object::Versioning versioning, parse_versioning(document));
   CO_TRY(co_await call.service.store.set_versioning(call.request.bucket(), versioning));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
-AnswerTask list_object_versions(const Call& call) {
+ResponseTask list_object_versions(const Call& call) {
   const Query& query = call.request.query();
   CO_TRY_ASSIGN(const NameEncoding encode, NameEncoding::parse(query));
   CO_TRY_ASSIGN(const uint64_t keys_max,
@@ -71,7 +71,7 @@ AnswerTask list_object_versions(const Call& call) {
                     "A version-id marker cannot be empty.");
   }
   CO_TRY_ASSIGN(const object::ListVersionsPage page,
-                co_await wire::list_page(call.treatment, call.service.store, std::move(list)));
+                co_await wire::list_page(call.fault_plan, call.service.store, std::move(list)));
 
   codec::XmlWriter xml = s3_document("ListVersionsResult");
   xml.element("Name", call.request.bucket()).element("Prefix", encode(query.get("prefix")));
@@ -95,7 +95,7 @@ AnswerTask list_object_versions(const Call& call) {
   for (const std::string& prefix : page.common_prefixes) {
     xml.open("CommonPrefixes").element("Prefix", encode(prefix)).close();
   }
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
 }  // namespace strata::s3

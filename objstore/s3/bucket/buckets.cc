@@ -5,7 +5,7 @@
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/owner_ids.h"
 #include "objstore/s3/call/permission.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/s3/request/limits.h"
 #include "objstore/s3/request/listing_parameters.h"
@@ -53,7 +53,7 @@ Status check_region_asked(const Service& service, const std::vector<object::Buck
 
 }  // namespace
 
-AnswerTask list_buckets(const Call& call) {
+ResponseTask list_buckets(const Call& call) {
   CO_TRY_ASSIGN(std::vector<object::BucketInfo> all, co_await buckets_to_list(call));
   const Query& query = call.request.query();
   CO_TRY_ASSIGN(const uint64_t buckets_max,
@@ -86,23 +86,23 @@ AnswerTask list_buckets(const Call& call) {
   xml.close();
   if (query.has("prefix")) xml.element("Prefix", prefix);
   if (!page.next.empty()) xml.element("ContinuationToken", encode_token(page.next));
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
-AnswerTask head_bucket(const Call& call) {
-  Answer answer = empty_answer(200);
-  answer.head.fields.add("x-amz-bucket-region", call.service.region_of(call.bucket));
-  answer.head.fields.add("x-amz-bucket-arn", bucket_arn(call.bucket.name));
-  answer.head.fields.add("x-amz-access-point-alias", "false");
-  co_return std::move(answer);
+ResponseTask head_bucket(const Call& call) {
+  Response response = empty_response(200);
+  response.head.headers.add("x-amz-bucket-region", call.service.region_of(call.bucket));
+  response.head.headers.add("x-amz-bucket-arn", bucket_arn(call.bucket.name));
+  response.head.headers.add("x-amz-access-point-alias", "false");
+  co_return std::move(response);
 }
 
-AnswerTask delete_bucket(const Call& call) {
+ResponseTask delete_bucket(const Call& call) {
   CO_TRY(co_await call.service.store.delete_bucket(call.request.bucket()));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
-AnswerTask get_bucket_location(const Call& call) {
+ResponseTask get_bucket_location(const Call& call) {
   // The root element itself holds the region, and nothing where there is no constraint.
   std::string document = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<LocationConstraint xmlns=\"";
   document += kXmlNamespace;
@@ -111,10 +111,10 @@ AnswerTask get_bucket_location(const Call& call) {
   if (region != kClassicRegion)
     document += region == "eu-west-1" && call.bucket.region == "EU" ? "EU" : region;
   document += "</LocationConstraint>";
-  co_return xml_answer(200, std::move(document));
+  co_return xml_response(200, std::move(document));
 }
 
-AnswerTask unset_configuration(const Call& call) {
+ResponseTask unset_configuration(const Call& call) {
   co_return Error(Code::kNotFound, call.operation.unset,
                   "The bucket has no such configuration; it cannot be set on this server.");
 }

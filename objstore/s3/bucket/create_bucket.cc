@@ -5,7 +5,7 @@
 #include "common/base/parse.h"
 #include "common/http/server.h"
 #include "objstore/object/records/tags.h"
-#include "objstore/s3/call/acl_fields.h"
+#include "objstore/s3/call/acl_headers.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/permission.h"
 #include "objstore/s3/call/xml_configurations.h"
@@ -71,7 +71,7 @@ Result<std::string> region_of_new(const Call& call, const std::string& location)
 
 // x-amz-bucket-object-lock-enabled: object lock comes with versioning, for good.
 Status enable_object_lock(const Call& call, object::BucketSettings& settings) {
-  const std::string* asked = call.request.fields().find("x-amz-bucket-object-lock-enabled");
+  const std::string* asked = call.request.headers().find("x-amz-bucket-object-lock-enabled");
   if (asked == nullptr || ascii_iequals(*asked, "false")) return {};
   if (!ascii_iequals(*asked, "true")) {
     return Error(Code::kInvalidArgument, code::kInvalidArgument,
@@ -87,7 +87,7 @@ Status enable_object_lock(const Call& call, object::BucketSettings& settings) {
 
 // x-amz-object-ownership.
 Status set_ownership(const Call& call, object::BucketSettings& settings) {
-  const std::string* name = call.request.fields().find("x-amz-object-ownership");
+  const std::string* name = call.request.headers().find("x-amz-object-ownership");
   if (name == nullptr) return {};
   const auto ownership = access::parse_ownership(*name);
   if (!ownership) {
@@ -105,14 +105,14 @@ Status set_ownership(const Call& call, object::BucketSettings& settings) {
 // The bucket's access control list. Where the new bucket's public access is blocked, a public list
 // contradicts it.
 Status set_acl(const Call& call, object::BucketSettings& settings) {
-  const http::Fields& fields = call.request.fields();
-  if (!speaks_of_acl(fields) || fields.get("x-amz-acl") == "private") return {};
+  const http::Headers& headers = call.request.headers();
+  if (!has_acl_headers(headers) || headers.get("x-amz-acl") == "private") return {};
   AclTarget target;
   target.of = access::AclOf::kBucket;
   target.owner_id = call.service.directory.canonical_id(call.request.caller().account);
   target.bucket_owner_id = target.owner_id;
   TRY_ASSIGN(const std::optional<access::Acl> acl,
-             acl_of_fields(fields, target, call.service.directory));
+             acl_of_headers(headers, target, call.service.directory));
   TRY(require(call, "s3:PutBucketAcl", {}));
   if (is_full_control_of(*acl, target.owner_id)) return {};
   TRY_ASSIGN(const std::optional<access::Ownership> ownership,
@@ -134,8 +134,8 @@ Status set_acl(const Call& call, object::BucketSettings& settings) {
 Status set_tags(const Call& call, const object::Tags& tags, object::BucketSettings& settings) {
   if (tags.empty()) return {};
   TRY(object::check_tags(tags, object::kBucketTagsMax));
-  const wire::Terms stated{.tags = tags};
-  TRY(wire::require_of(asker_of(call),
+  const wire::ConditionValues stated{.tags = tags};
+  TRY(wire::require_of(requester_of(call),
                        {call.rules, "s3:TagResource", {}, {}, &stated, call.request.bucket()},
                        nullptr));
   settings.set(BucketSetting::kTagging, render_tagging(tags));
@@ -146,8 +146,8 @@ Status set_tags(const Call& call, const object::Tags& tags, object::BucketSettin
 // other settings must match the existing ones.
 async::Task<Status> create_again(const Call& call, const object::BucketSettings& stated,
                                  Error exists) {
-  const http::Fields& fields = call.request.fields();
-  const bool states_ownership = fields.find("x-amz-object-ownership") != nullptr;
+  const http::Headers& headers = call.request.headers();
+  const bool states_ownership = headers.find("x-amz-object-ownership") != nullptr;
   object::BucketCheck check = [&](const object::BucketInfo& bucket) -> Status {
     const auto same = [&](BucketSetting kind) {
       const std::string* const asked = stated.find(kind);
@@ -192,15 +192,15 @@ object::BucketSettings settings_of_new(NewBuckets kind) {
   return settings;
 }
 
-AnswerTask create_bucket(const Call& call) {
+ResponseTask create_bucket(const Call& call) {
   const Result<NewBucket> document = co_await read_new_bucket(call);
   const Result<std::string> region =
       document.ok() ? region_of_new(call, document->location) : document.error();
   // Authorize only now, because policies can test the location constraint.
-  wire::Terms told;
+  wire::ConditionValues told;
   if (region.ok()) told.add("locationconstraint", &*region);
   if (document.ok()) told.tags = document->tags;
-  CO_TRY(co_await admit_action(call, &told));
+  CO_TRY(co_await authorize_action(call, &told));
   CO_TRY_ASSIGN(const NewBucket asked, document);
   object::CreateBucketRequest create;
   create.name = call.request.bucket();
@@ -222,13 +222,13 @@ AnswerTask create_bucket(const Call& call) {
     }
     CO_TRY(co_await create_again(call, stated, std::move(error)));
   }
-  Answer answer = empty_answer(200);
+  Response response = empty_response(200);
   const ParsedRequest& parsed = call.request.parsed();
   const std::string path = "/" + parsed.bucket();
-  answer.head.fields.add(
+  response.head.headers.add(
       "location", classic ? path : parsed.address() + (parsed.virtual_host() ? "" : path) + "/");
-  answer.head.fields.add("x-amz-bucket-arn", bucket_arn(parsed.bucket()));
-  co_return std::move(answer);
+  response.head.headers.add("x-amz-bucket-arn", bucket_arn(parsed.bucket()));
+  co_return std::move(response);
 }
 
 }  // namespace strata::s3

@@ -48,7 +48,7 @@ Status keep_inert(const InertSet& set, object::BucketSettings& all) {
 
 }  // namespace
 
-AnswerTask get_inert(const Call& call) {
+ResponseTask get_inert(const Call& call) {
   const InertKind& kind = settings::inert_kind(call.operation.selector);
   CO_TRY_ASSIGN(const std::string id, inert_id(call, kind));
   CO_TRY_ASSIGN(const InertSet set, inert_of(*call.bucket.settings));
@@ -56,10 +56,10 @@ AnswerTask get_inert(const Call& call) {
   if (found == nullptr && !id.empty()) co_return no_such_configuration();
   codec::XmlWriter xml = s3_document(kind.root);
   if (found != nullptr) settings::write_children(xml, *found);
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
-AnswerTask put_inert(const Call& call) {
+ResponseTask put_inert(const Call& call) {
   const InertKind& kind = settings::inert_kind(call.operation.selector);
   CO_TRY_ASSIGN(const std::string id, inert_id(call, kind));
   CO_TRY_ASSIGN(const std::string xml, co_await read_document(call, kConfigurationXmlBytesMax));
@@ -75,10 +75,10 @@ AnswerTask put_inert(const Call& call) {
     return keep_inert(set, all);
   };
   CO_TRY(co_await call.service.store.edit_bucket(call.request.bucket(), std::move(edit)));
-  co_return empty_answer(id.empty() ? 200 : 204);
+  co_return empty_response(id.empty() ? 200 : 204);
 }
 
-AnswerTask delete_inert(const Call& call) {
+ResponseTask delete_inert(const Call& call) {
   const InertKind& kind = settings::inert_kind(call.operation.selector);
   CO_TRY_ASSIGN(const std::string id, inert_id(call, kind));
   object::BucketEdit edit = [&kind, &id](const object::BucketInfo& /*bucket*/,
@@ -88,10 +88,10 @@ AnswerTask delete_inert(const Call& call) {
     return keep_inert(set, all);
   };
   CO_TRY(co_await call.service.store.edit_bucket(call.request.bucket(), std::move(edit)));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
-AnswerTask list_inert(const Call& call) {
+ResponseTask list_inert(const Call& call) {
   const InertKind& kind = settings::inert_kind(call.operation.selector);
   const std::string_view token = call.request.query().get("continuation-token");
   std::string after;
@@ -113,7 +113,7 @@ AnswerTask list_inert(const Call& call) {
   xml.element("IsTruncated", truncated);
   if (!token.empty()) xml.element("ContinuationToken", token);
   if (truncated) xml.element("NextContinuationToken", encode_token(after));
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
 }  // namespace strata::s3

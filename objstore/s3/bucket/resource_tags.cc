@@ -22,10 +22,10 @@ constexpr size_t kAbacElementsMax = 8;
 enum class Retag : bool { kAdd, kRemove };
 
 // On the tags as they are when the change is made: others may change other keys meanwhile.
-AnswerTask retag(const Call& call, Result<object::Tags> named, Retag how) {
-  wire::Terms stated;
+ResponseTask retag(const Call& call, Result<object::Tags> named, Retag how) {
+  wire::ConditionValues stated;
   if (named.ok()) stated.tags = *named;
-  CO_TRY(co_await admit_action(call, &stated));
+  CO_TRY(co_await authorize_action(call, &stated));
   if (!named.ok()) co_return std::move(named).error();
   CO_TRY(object::check_tags(*named, object::kBucketTagsMax));
   object::BucketEdit edit = [&named, how](const object::BucketInfo& /*bucket*/,
@@ -42,7 +42,7 @@ AnswerTask retag(const Call& call, Result<object::Tags> named, Retag how) {
     return {};
   };
   CO_TRY(co_await call.service.store.edit_bucket(call.request.bucket(), std::move(edit)));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
 Result<object::Tags> keys_to_remove(const Query& query) {
@@ -59,34 +59,34 @@ Result<object::Tags> keys_to_remove(const Query& query) {
 
 }  // namespace
 
-AnswerTask list_tags_for_resource(const Call& call) {
+ResponseTask list_tags_for_resource(const Call& call) {
   CO_TRY_ASSIGN(const object::Tags tags, rules::bucket_tags(*call.bucket.settings));
   codec::XmlWriter xml("ListTagsForResourceResult", kControlNamespace);
   xml.open("Tags");
   for (const auto& [key, value] : tags) {
     xml.open("Tag").element("Key", key).element("Value", value).close();
   }
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
-AnswerTask tag_resource(const Call& call) {
+ResponseTask tag_resource(const Call& call) {
   const Result<std::string> document = co_await read_document(call, kConfigurationXmlBytesMax);
   Result<object::Tags> tags = document.ok() ? parse_tag_resource(*document) : document.error();
-  Result<Answer> answer = co_await retag(call, std::move(tags), Retag::kAdd);
-  co_return std::move(answer);
+  Result<Response> response = co_await retag(call, std::move(tags), Retag::kAdd);
+  co_return std::move(response);
 }
 
-AnswerTask untag_resource(const Call& call) {
+ResponseTask untag_resource(const Call& call) {
   return retag(call, keys_to_remove(call.request.query()), Retag::kRemove);
 }
 
-AnswerTask get_bucket_abac(const Call& call) {
+ResponseTask get_bucket_abac(const Call& call) {
   codec::XmlWriter xml = s3_document("AbacStatus");
   xml.element("Status", rules::has_abac(*call.bucket.settings) ? "Enabled" : "Disabled");
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
-AnswerTask put_bucket_abac(const Call& call) {
+ResponseTask put_bucket_abac(const Call& call) {
   CO_TRY_ASSIGN(const std::string document,
                 co_await read_document(call, kConfigurationXmlBytesMax));
   CO_TRY_ASSIGN(const codec::XmlElement root,
@@ -99,7 +99,7 @@ AnswerTask put_bucket_abac(const Call& call) {
   if (status == "Enabled") kept = status;
   CO_TRY(co_await call.service.store.set_bucket_setting(
       call.request.bucket(), object::BucketSetting::kAbac, std::move(kept)));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
 }  // namespace strata::s3

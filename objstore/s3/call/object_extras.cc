@@ -7,7 +7,7 @@
 #include "common/codec/text.h"
 #include "objstore/object/object_lock.h"
 #include "objstore/object/records/tags.h"
-#include "objstore/s3/call/acl_fields.h"
+#include "objstore/s3/call/acl_headers.h"
 #include "objstore/s3/call/permission.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/s3/request/limits.h"
@@ -22,10 +22,10 @@ Error bad_tagging() {
           "parameters without tag name duplicates."};
 }
 
-Status parse_lock_fields(const Call& call, object::Extras& extras) {
-  const http::Fields& fields = call.request.fields();
-  const std::string* mode = fields.find("x-amz-object-lock-mode");
-  const std::string* until = fields.find("x-amz-object-lock-retain-until-date");
+Status parse_lock_headers(const Call& call, object::Extras& extras) {
+  const http::Headers& headers = call.request.headers();
+  const std::string* mode = headers.find("x-amz-object-lock-mode");
+  const std::string* until = headers.find("x-amz-object-lock-retain-until-date");
   if ((mode == nullptr) != (until == nullptr)) {
     return Error(
         Code::kInvalidArgument, code::kInvalidArgument,
@@ -45,7 +45,7 @@ Status parse_lock_fields(const Call& call, object::Extras& extras) {
     extras.retention = retention;
     TRY(require(call, "s3:PutObjectRetention", call.request.key()));
   }
-  const std::string* hold = fields.find("x-amz-object-lock-legal-hold");
+  const std::string* hold = headers.find("x-amz-object-lock-legal-hold");
   if (hold == nullptr) return {};
   if (*hold != "ON" && *hold != "OFF") {
     return Error(Code::kInvalidArgument, code::kInvalidArgument,
@@ -60,35 +60,35 @@ Status parse_lock_fields(const Call& call, object::Extras& extras) {
 Status require_first_acl(const Call& call) {
   object::Extras own;
   own.owner = owner_of_new(call);
-  const wire::Question question{call.rules, "s3:PutObjectAcl", call.request.key(),
-                                {},         nullptr,           call.request.bucket()};
-  TRY_ASSIGN(const access::Decision decision, wire::decide(asker_of(call), question, &own));
+  const wire::AccessQuery question{call.rules, "s3:PutObjectAcl", call.request.key(),
+                                   {},         nullptr,           call.request.bucket()};
+  TRY_ASSIGN(const access::Decision decision, wire::decide(requester_of(call), question, &own));
   if (decision.allowed) return {};
   const access::BucketAccess& rules = *call.rules.access;
   const bool open = rules.acls_count() && !rules.block.ignore_public_acls && rules.acl &&
                     access::grants_to_everyone(*rules.acl, access::Permission::kWrite, false);
   if (open && call.request.caller().is_anonymous() && decision.policy.empty()) return {};
-  return wire::require_of(asker_of(call), question, &own);
+  return wire::require_of(requester_of(call), question, &own);
 }
 
 // With ACLs disabled, only full control for the bucket owner may be requested. S3 rejects
 // `private`, but clients up to rclone 1.60 send it with every object and mean the same.
-Status parse_acl_fields(const Call& call, object::Extras& extras) {
-  const http::Fields& fields = call.request.fields();
+Status parse_acl_headers(const Call& call, object::Extras& extras) {
+  const http::Headers& headers = call.request.headers();
   const access::BucketAccess& rules = *call.rules.access;
-  const std::string_view canned = fields.get("x-amz-acl");
+  const std::string_view canned = headers.get("x-amz-acl");
   if (canned == "private" && !rules.acls_count()) return {};
   if (canned == "bucket-owner-full-control" &&
       rules.ownership != access::Ownership::kObjectWriter) {
     extras.owner.clear();
   }
-  if (!speaks_of_acl(fields)) return {};
+  if (!has_acl_headers(headers)) return {};
   const iam::Directory& directory = call.service.directory;
   AclTarget target;
   target.bucket_owner_id = directory.canonical_id(call.rules.owner);
   target.owner_id =
       extras.owner.empty() ? target.bucket_owner_id : directory.canonical_id(extras.owner);
-  TRY_ASSIGN(const std::optional<access::Acl> acl, acl_of_fields(fields, target, directory));
+  TRY_ASSIGN(const std::optional<access::Acl> acl, acl_of_headers(headers, target, directory));
   if (!acl) return {};
   TRY(require_first_acl(call));
   if (!rules.acls_count()) {
@@ -106,9 +106,9 @@ std::string owner_of_new(const Call& call) {
   return wire::owner_of_new(call.rules, call.request.caller().account);
 }
 
-Result<object::Tags> parse_tagging_field(std::string_view field) {
-  if (field.size() > kTaggingFieldBytesMax) return bad_tagging();
-  const Result<Query> parsed = Query::parse(field);
+Result<object::Tags> parse_tagging_header(std::string_view header) {
+  if (header.size() > kTaggingHeaderBytesMax) return bad_tagging();
+  const Result<Query> parsed = Query::parse(header);
   if (!parsed.ok() || parsed->has("")) return bad_tagging();
   object::Tags tags = parsed->all();
   const Status checked = object::check_tags(tags, object::kObjectTagsMax);
@@ -145,13 +145,13 @@ Status check_lock_integrity(const Call& call, const UploadBody& body,
 Result<object::Extras> parse_extras(const Call& call) {
   object::Extras extras;
   extras.owner = owner_of_new(call);
-  TRY(parse_acl_fields(call, extras));
-  const std::string* tagging = call.request.fields().find("x-amz-tagging");
+  TRY(parse_acl_headers(call, extras));
+  const std::string* tagging = call.request.headers().find("x-amz-tagging");
   if (tagging != nullptr) {
-    TRY_ASSIGN(extras.tags, parse_tagging_field(*tagging));
+    TRY_ASSIGN(extras.tags, parse_tagging_header(*tagging));
     TRY(require(call, "s3:PutObjectTagging", call.request.key()));
   }
-  TRY(parse_lock_fields(call, extras));
+  TRY(parse_lock_headers(call, extras));
   return extras;
 }
 

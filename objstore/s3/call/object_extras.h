@@ -11,7 +11,7 @@ namespace strata::s3 {
 
 // Parses percent-encoded "key=value&key=value". kInvalidArgument/InvalidArgument if malformed;
 // objstore/object's errors for invalid tags.
-[[nodiscard]] Result<object::Tags> parse_tagging_field(std::string_view field);
+[[nodiscard]] Result<object::Tags> parse_tagging_header(std::string_view header);
 
 // GOVERNANCE or COMPLIANCE; kInvalidArgument otherwise.
 [[nodiscard]] Result<object::RetentionMode> parse_retention_mode(std::string_view text);

@@ -12,15 +12,15 @@
 #include "common/async/byte_source.h"
 #include "common/async/task.h"
 #include "common/base/result.h"
-#include "common/front/rules.h"
+#include "common/front/fault_injector.h"
 #include "common/io/clock.h"
 #include "objstore/encryption/key_ring.h"
 #include "objstore/object/object_store.h"
 #include "objstore/s3/call/checks.h"
 #include "objstore/s3/call/new_bucket.h"
-#include "objstore/s3/request/answer.h"
 #include "objstore/s3/request/authenticator.h"
 #include "objstore/s3/request/operation.h"
+#include "objstore/s3/request/response.h"
 #include "objstore/settings/lifecycle_due.h"
 #include "objstore/wire/service.h"
 
@@ -39,8 +39,8 @@ struct Config {
   std::string open_key{};           // see AuthenticatorOptions
   // Origins (each with at most one *) that may access resources without CORS rules of their own.
   std::vector<std::string> cors_origins{};
-  bool todays_fields = false;  // omit DisplayName and Resource, as AWS now does
-  bool any_principal = false;  // bucket policies may name unknown principals
+  bool omit_legacy_elements = false;  // omit DisplayName and Resource, as AWS now does
+  bool any_principal = false;         // bucket policies may name unknown principals
   NewBuckets new_buckets = NewBuckets::kClosed;
   // A caller who may not list all buckets gets the accessible ones, as on MinIO.
   bool list_usable_buckets = false;
@@ -71,138 +71,138 @@ struct Call {
   const object::BucketInfo& bucket;
   const BucketRules& rules;
   const ParsedSettings& settings;
-  front::Treatment* treatment = nullptr;       // null: no fault injection
+  front::FaultPlan* fault_plan = nullptr;      // null: no fault injection
   const object::CauseSource* cause = nullptr;  // of the events that it makes
 };
 
 // buckets.cc
-[[nodiscard]] AnswerTask list_buckets(const Call& call);
-[[nodiscard]] AnswerTask head_bucket(const Call& call);
-[[nodiscard]] AnswerTask delete_bucket(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_location(const Call& call);
-[[nodiscard]] AnswerTask unset_configuration(const Call& call);
+[[nodiscard]] ResponseTask list_buckets(const Call& call);
+[[nodiscard]] ResponseTask head_bucket(const Call& call);
+[[nodiscard]] ResponseTask delete_bucket(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_location(const Call& call);
+[[nodiscard]] ResponseTask unset_configuration(const Call& call);
 
 // create_bucket.cc
-[[nodiscard]] AnswerTask create_bucket(const Call& call);
+[[nodiscard]] ResponseTask create_bucket(const Call& call);
 
 // bucket_versioning.cc
-[[nodiscard]] AnswerTask get_bucket_versioning(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_versioning(const Call& call);
-[[nodiscard]] AnswerTask list_object_versions(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_versioning(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_versioning(const Call& call);
+[[nodiscard]] ResponseTask list_object_versions(const Call& call);
 
 // acls.cc
-[[nodiscard]] AnswerTask get_bucket_acl(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_acl(const Call& call);
-[[nodiscard]] AnswerTask get_object_acl(const Call& call);
-[[nodiscard]] AnswerTask put_object_acl(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_acl(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_acl(const Call& call);
+[[nodiscard]] ResponseTask get_object_acl(const Call& call);
+[[nodiscard]] ResponseTask put_object_acl(const Call& call);
 
 // bucket_policy.cc
-[[nodiscard]] AnswerTask get_bucket_policy(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_policy(const Call& call);
-[[nodiscard]] AnswerTask delete_bucket_policy(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_policy_status(const Call& call);
-[[nodiscard]] AnswerTask get_public_access_block(const Call& call);
-[[nodiscard]] AnswerTask put_public_access_block(const Call& call);
-[[nodiscard]] AnswerTask delete_public_access_block(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_ownership_controls(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_ownership_controls(const Call& call);
-[[nodiscard]] AnswerTask delete_bucket_ownership_controls(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_policy(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_policy(const Call& call);
+[[nodiscard]] ResponseTask delete_bucket_policy(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_policy_status(const Call& call);
+[[nodiscard]] ResponseTask get_public_access_block(const Call& call);
+[[nodiscard]] ResponseTask put_public_access_block(const Call& call);
+[[nodiscard]] ResponseTask delete_public_access_block(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_ownership_controls(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_ownership_controls(const Call& call);
+[[nodiscard]] ResponseTask delete_bucket_ownership_controls(const Call& call);
 
 // tagging.cc
-[[nodiscard]] AnswerTask get_object_tagging(const Call& call);
-[[nodiscard]] AnswerTask put_object_tagging(const Call& call);
-[[nodiscard]] AnswerTask delete_object_tagging(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_tagging(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_tagging(const Call& call);
-[[nodiscard]] AnswerTask delete_bucket_tagging(const Call& call);
+[[nodiscard]] ResponseTask get_object_tagging(const Call& call);
+[[nodiscard]] ResponseTask put_object_tagging(const Call& call);
+[[nodiscard]] ResponseTask delete_object_tagging(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_tagging(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_tagging(const Call& call);
+[[nodiscard]] ResponseTask delete_bucket_tagging(const Call& call);
 
 // object_lock.cc
-[[nodiscard]] AnswerTask get_object_lock_configuration(const Call& call);
-[[nodiscard]] AnswerTask put_object_lock_configuration(const Call& call);
-[[nodiscard]] AnswerTask get_object_retention(const Call& call);
-[[nodiscard]] AnswerTask put_object_retention(const Call& call);
-[[nodiscard]] AnswerTask get_object_legal_hold(const Call& call);
-[[nodiscard]] AnswerTask put_object_legal_hold(const Call& call);
+[[nodiscard]] ResponseTask get_object_lock_configuration(const Call& call);
+[[nodiscard]] ResponseTask put_object_lock_configuration(const Call& call);
+[[nodiscard]] ResponseTask get_object_retention(const Call& call);
+[[nodiscard]] ResponseTask put_object_retention(const Call& call);
+[[nodiscard]] ResponseTask get_object_legal_hold(const Call& call);
+[[nodiscard]] ResponseTask put_object_legal_hold(const Call& call);
 
 // bucket_notification.cc
-[[nodiscard]] AnswerTask get_bucket_notification(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_notification(const Call& call);
-[[nodiscard]] AnswerTask listen_bucket_notification(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_notification(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_notification(const Call& call);
+[[nodiscard]] ResponseTask listen_bucket_notification(const Call& call);
 
 // bucket_defaults.cc
-[[nodiscard]] AnswerTask get_bucket_logging(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_logging(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_request_payment(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_request_payment(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_default_storage_class(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_default_storage_class(const Call& call);
-[[nodiscard]] AnswerTask delete_bucket_replication(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_logging(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_logging(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_request_payment(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_request_payment(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_default_storage_class(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_default_storage_class(const Call& call);
+[[nodiscard]] ResponseTask delete_bucket_replication(const Call& call);
 
 // inert_configurations.cc; the operation's selector says of which kind.
-[[nodiscard]] AnswerTask get_inert(const Call& call);
-[[nodiscard]] AnswerTask put_inert(const Call& call);
-[[nodiscard]] AnswerTask delete_inert(const Call& call);
-[[nodiscard]] AnswerTask list_inert(const Call& call);
+[[nodiscard]] ResponseTask get_inert(const Call& call);
+[[nodiscard]] ResponseTask put_inert(const Call& call);
+[[nodiscard]] ResponseTask delete_inert(const Call& call);
+[[nodiscard]] ResponseTask list_inert(const Call& call);
 
 // resource_tags.cc
-[[nodiscard]] AnswerTask list_tags_for_resource(const Call& call);
-[[nodiscard]] AnswerTask tag_resource(const Call& call);
-[[nodiscard]] AnswerTask untag_resource(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_abac(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_abac(const Call& call);
+[[nodiscard]] ResponseTask list_tags_for_resource(const Call& call);
+[[nodiscard]] ResponseTask tag_resource(const Call& call);
+[[nodiscard]] ResponseTask untag_resource(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_abac(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_abac(const Call& call);
 
 // object_attributes.cc
-[[nodiscard]] AnswerTask get_object_attributes(const Call& call);
+[[nodiscard]] ResponseTask get_object_attributes(const Call& call);
 
 // upload_part_copy.cc
-[[nodiscard]] AnswerTask upload_part_copy(const Call& call);
+[[nodiscard]] ResponseTask upload_part_copy(const Call& call);
 
 // bucket_documents.cc
-[[nodiscard]] AnswerTask get_bucket_cors(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_cors(const Call& call);
-[[nodiscard]] AnswerTask delete_bucket_cors(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_lifecycle(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_lifecycle(const Call& call);
-[[nodiscard]] AnswerTask delete_bucket_lifecycle(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_website(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_website(const Call& call);
-[[nodiscard]] AnswerTask delete_bucket_website(const Call& call);
-[[nodiscard]] AnswerTask get_bucket_encryption(const Call& call);
-[[nodiscard]] AnswerTask put_bucket_encryption(const Call& call);
-[[nodiscard]] AnswerTask delete_bucket_encryption(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_cors(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_cors(const Call& call);
+[[nodiscard]] ResponseTask delete_bucket_cors(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_lifecycle(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_lifecycle(const Call& call);
+[[nodiscard]] ResponseTask delete_bucket_lifecycle(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_website(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_website(const Call& call);
+[[nodiscard]] ResponseTask delete_bucket_website(const Call& call);
+[[nodiscard]] ResponseTask get_bucket_encryption(const Call& call);
+[[nodiscard]] ResponseTask put_bucket_encryption(const Call& call);
+[[nodiscard]] ResponseTask delete_bucket_encryption(const Call& call);
 
 // list_objects.cc
-[[nodiscard]] AnswerTask list_objects(const Call& call);
-[[nodiscard]] AnswerTask list_objects_v2(const Call& call);
+[[nodiscard]] ResponseTask list_objects(const Call& call);
+[[nodiscard]] ResponseTask list_objects_v2(const Call& call);
 
 // get_object.cc
-[[nodiscard]] AnswerTask get_object(const Call& call);
-[[nodiscard]] AnswerTask head_object(const Call& call);
+[[nodiscard]] ResponseTask get_object(const Call& call);
+[[nodiscard]] ResponseTask head_object(const Call& call);
 
 // put_object.cc
-[[nodiscard]] AnswerTask put_object(const Call& call);
+[[nodiscard]] ResponseTask put_object(const Call& call);
 
 // restore_object.cc
-[[nodiscard]] AnswerTask restore_object(const Call& call);
+[[nodiscard]] ResponseTask restore_object(const Call& call);
 
 // post_object.cc
-[[nodiscard]] AnswerTask post_object(const Call& call);
+[[nodiscard]] ResponseTask post_object(const Call& call);
 
 // copy_object.cc
-[[nodiscard]] AnswerTask copy_object(const Call& call);
+[[nodiscard]] ResponseTask copy_object(const Call& call);
 
 // delete_objects.cc
-[[nodiscard]] AnswerTask delete_object(const Call& call);
-[[nodiscard]] AnswerTask delete_objects(const Call& call);
+[[nodiscard]] ResponseTask delete_object(const Call& call);
+[[nodiscard]] ResponseTask delete_objects(const Call& call);
 
 // multipart.cc
-[[nodiscard]] AnswerTask create_multipart_upload(const Call& call);
-[[nodiscard]] AnswerTask upload_part(const Call& call);
-[[nodiscard]] AnswerTask complete_multipart_upload(const Call& call);
-[[nodiscard]] AnswerTask abort_multipart_upload(const Call& call);
+[[nodiscard]] ResponseTask create_multipart_upload(const Call& call);
+[[nodiscard]] ResponseTask upload_part(const Call& call);
+[[nodiscard]] ResponseTask complete_multipart_upload(const Call& call);
+[[nodiscard]] ResponseTask abort_multipart_upload(const Call& call);
 
 // multipart_lists.cc
-[[nodiscard]] AnswerTask list_parts(const Call& call);
-[[nodiscard]] AnswerTask list_multipart_uploads(const Call& call);
+[[nodiscard]] ResponseTask list_parts(const Call& call);
+[[nodiscard]] ResponseTask list_multipart_uploads(const Call& call);
 
 }  // namespace strata::s3

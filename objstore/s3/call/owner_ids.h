@@ -22,7 +22,7 @@ class OwnerIds {
     if (id_.empty() || owner != account_) {
       account_ = owner;
       id_ = call_.service.directory.canonical_id(account_);
-      if (!call_.service.todays_fields) name_ = call_.service.directory.name_of(account_);
+      if (!call_.service.omit_legacy_elements) name_ = call_.service.directory.name_of(account_);
     }
     xml.open(element).element("ID", id_);
     if (!name_.empty()) xml.element("DisplayName", name_);

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "common/codec/http_date.h"
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 #include "common/io/movable_clock.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/call/versions.h"
 #include "objstore/s3/request/errors.h"
 
@@ -34,7 +34,7 @@ constexpr std::string_view kHeaderKeys[] = {
     "if-none-match",
 };
 
-void add_signature_terms(const Call& call, wire::Terms& terms) {
+void add_signature_terms(const Call& call, wire::ConditionValues& terms) {
   const Mechanism mechanism = call.request.mechanism();
   if (mechanism == Mechanism::kAnonymous) return;
   const bool version2 = mechanism == Mechanism::kHeaderV2 || mechanism == Mechanism::kQueryV2;
@@ -47,22 +47,22 @@ void add_signature_terms(const Call& call, wire::Terms& terms) {
   terms.add_url_age(signed_at, io::signer_now(call.service.clock, signed_at));
 }
 
-wire::Terms terms_of(const Call& call) {
-  const http::Fields& fields = call.request.fields();
+wire::ConditionValues terms_of(const Call& call) {
+  const http::Headers& headers = call.request.headers();
   const Query& query = call.request.query();
-  wire::Terms terms;
-  for (const std::string_view key : kHeaderKeys) terms.add(key, fields.find(key));
+  wire::ConditionValues terms;
+  for (const std::string_view key : kHeaderKeys) terms.add(key, headers.find(key));
   for (const char* key : {"prefix", "delimiter", "max-keys"}) terms.add(key, query.find(key));
   terms.add("versionid", query.find("versionId"));
-  terms.add("object-lock-legal-hold", fields.find("x-amz-object-lock-legal-hold"));
-  terms.add("object-lock-mode", fields.find("x-amz-object-lock-mode"));
-  terms.add("object-lock-retain-until-date", fields.find("x-amz-object-lock-retain-until-date"));
+  terms.add("object-lock-legal-hold", headers.find("x-amz-object-lock-legal-hold"));
+  terms.add("object-lock-mode", headers.find("x-amz-object-lock-mode"));
+  terms.add("object-lock-retain-until-date", headers.find("x-amz-object-lock-retain-until-date"));
   // As "bucket/key" however the client spelt it, so that no spelling evades a policy.
-  if (const Result<CopySource> source = parse_copy_source(fields.get("x-amz-copy-source"));
+  if (const Result<CopySource> source = parse_copy_source(headers.get("x-amz-copy-source"));
       source.ok()) {
     terms.values.set("x-amz-copy-source", source->bucket + "/" + source->key);
   }
-  if (const Result<Query> tags = Query::parse(fields.get("x-amz-tagging")); tags.ok()) {
+  if (const Result<Query> tags = Query::parse(headers.get("x-amz-tagging")); tags.ok()) {
     terms.tags = tags->all();
   }
   // Whether an object comes of the request, or only a part of one or the beginning of an upload.
@@ -74,13 +74,13 @@ wire::Terms terms_of(const Call& call) {
 }
 
 bool may_list(const Call& call, const BucketRules& rules) {
-  return wire::require_of(asker_of(call), {rules, "s3:ListBucket"}, nullptr).ok();
+  return wire::require_of(requester_of(call), {rules, "s3:ListBucket"}, nullptr).ok();
 }
 
 // A missing object has no ACL to grant the read. A caller with list permission learns that it is
 // missing, unless a policy explicitly denies the read.
-Status require_of_missing(const Call& call, const wire::Question& question) {
-  TRY_ASSIGN(const access::Decision decision, wire::decide(asker_of(call), question, nullptr));
+Status require_of_missing(const Call& call, const wire::AccessQuery& question) {
+  TRY_ASSIGN(const access::Decision decision, wire::decide(requester_of(call), question, nullptr));
   if (decision.allowed) return {};
   if (!decision.policy.empty() || !may_list(call, call.rules)) return access_denied();
   if (question.version) {
@@ -96,45 +96,47 @@ Error access_denied() {
   return {Code::kPermissionDenied, code::kAccessDenied, "Access Denied"};
 }
 
-wire::Asker asker_of(const Call& call) {
-  wire::Asker asker{call.service, call.request.caller(), front::facts_of(call.request.head()),
-                    [&call] { return terms_of(call); }};
-  asker.facts.region = call.request.signed_region();
-  return asker;
+wire::Requester requester_of(const Call& call) {
+  wire::Requester requester{call.service, call.request.caller(),
+                            front::request_info_of(call.request.head()),
+                            [&call] { return terms_of(call); }};
+  requester.request_info.region = call.request.signed_region();
+  return requester;
 }
 
-async::Task<Status> admit_action(const Call& call, const wire::Terms* stated) {
+async::Task<Status> authorize_action(const Call& call, const wire::ConditionValues* stated) {
   const VerifiedRequest& request = call.request;
-  const wire::Asker asker = asker_of(call);
-  if (wire::owns(asker, call.rules)) co_return Status();
-  wire::Question question{call.rules, call.operation.action, request.key(), {},
-                          stated,     request.bucket()};
+  const wire::Requester requester = requester_of(call);
+  if (wire::owns(requester, call.rules)) co_return Status();
+  wire::AccessQuery question{call.rules, call.operation.action, request.key(), {},
+                             stated,     request.bucket()};
   const std::string* const version = request.query().find("versionId");
   if (version != nullptr && call.operation.level == Level::kObject) question.version = *version;
-  CO_TRY_ASSIGN(const std::optional<object::Extras> found, co_await wire::look_up(asker, question));
+  CO_TRY_ASSIGN(const std::optional<object::Extras> found,
+                co_await wire::look_up(requester, question));
   const object::Extras* const object = found ? &*found : nullptr;
   if (!found && !request.key().empty() &&
       access::needs_object(*call.rules.access, question.action)) {
     CO_TRY(require_of_missing(call, question));
   }
-  CO_TRY(wire::require_of(asker, question, object));
+  CO_TRY(wire::require_of(requester, question, object));
   if (!call.operation.is(Trait::kReadsToo)) co_return Status();
   // Reading an object's attributes also requires permission to read the object.
   question.action = "s3:GetObject";
-  co_return wire::require_of(asker, question, object);
+  co_return wire::require_of(requester, question, object);
 }
 
 Status require(const Call& call, std::string_view action, std::string_view key,
                const object::Extras* object) {
-  return wire::require_of(asker_of(call),
+  return wire::require_of(requester_of(call),
                           {call.rules, action, key, {}, nullptr, call.request.bucket()}, object);
 }
 
 async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call& call) {
   CO_TRY_ASSIGN(const access::Decision all,
-                wire::decide(asker_of(call), {call.rules, call.operation.action}, nullptr));
+                wire::decide(requester_of(call), {call.rules, call.operation.action}, nullptr));
   const bool asked = call.service.list_usable_buckets ||
-                     call.request.fields().find("x-strata-list-buckets") != nullptr;
+                     call.request.headers().find("x-strata-list-buckets") != nullptr;
   const bool anonymous = call.request.caller().kind == access::CallerKind::kAnonymous;
   // An explicit Deny still applies.
   if (!all.allowed && (!asked || anonymous || !all.policy.empty())) co_return access_denied();
@@ -145,7 +147,7 @@ async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call&
   for (object::BucketInfo& bucket : buckets) {
     CO_TRY_ASSIGN(const BucketRules rules, call.service.rules->rules_of(bucket));
     if (may_list(call, rules) ||
-        wire::require_of(asker_of(call), {rules, "s3:GetBucketLocation"}, nullptr).ok()) {
+        wire::require_of(requester_of(call), {rules, "s3:GetBucketLocation"}, nullptr).ok()) {
       usable.push_back(std::move(bucket));
     }
   }
@@ -155,24 +157,24 @@ async::Task<Result<std::vector<object::BucketInfo>>> buckets_to_list(const Call&
 
 async::Task<Result<wire::Bucket>> require_source(const Call& call, const CopySource& source) {
   CO_TRY_ASSIGN(wire::Bucket found, co_await call.service.find_bucket(source.bucket));
-  const std::string* expected = call.request.fields().find("x-amz-source-expected-bucket-owner");
+  const std::string* expected = call.request.headers().find("x-amz-source-expected-bucket-owner");
   if (expected != nullptr && *expected != found.rules.owner) co_return access_denied();
-  const wire::Asker asker = asker_of(call);
-  const wire::Question read{found.rules, "s3:GetObject", source.key, source.version_id};
-  CO_TRY(co_await wire::require(asker, read));
+  const wire::Requester requester = requester_of(call);
+  const wire::AccessQuery read{found.rules, "s3:GetObject", source.key, source.version_id};
+  CO_TRY(co_await wire::require(requester, read));
   CO_TRY(check_version_kept(found.info, source.version_id ? &*source.version_id : nullptr));
   co_return std::move(found);
 }
 
 async::Task<Status> require_match(const Call& call, const object::Conditions& conditions,
                                   const std::string& key) {
-  return wire::require_match(asker_of(call), call.rules, key,
+  return wire::require_match(requester_of(call), call.rules, key,
                              conditions.if_match ? &*conditions.if_match : nullptr);
 }
 
 async::Task<Status> check_conditions_now(const Call& call) {
   const VerifiedRequest& request = call.request;
-  CO_TRY_ASSIGN(const object::Conditions conditions, write_conditions(request.fields()));
+  CO_TRY_ASSIGN(const object::Conditions conditions, write_conditions(request.headers()));
   CO_TRY(co_await require_match(call, conditions, request.key()));
   Status holds = co_await call.service.check_now(request.bucket(), request.key(), conditions);
   co_return holds;
@@ -190,12 +192,12 @@ Error source_error(const Call& call, const BucketRules& source, Error error) {
   return may_list(call, source) ? error : access_denied();
 }
 
-bool says_missing(const Result<Answer>& answer) noexcept {
+bool is_missing_object(const Result<Response>& response) noexcept {
   const auto missing = [](const Error& error) {
     return error.reason == object::reason::kNoSuchKey || error.reason == object::reason::kDeleted;
   };
-  if (!answer.ok()) return missing(answer.error());
-  return answer->error && missing(*answer->error);
+  if (!response.ok()) return missing(response.error());
+  return response->error && missing(*response->error);
 }
 
 }  // namespace strata::s3

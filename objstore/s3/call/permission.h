@@ -18,14 +18,14 @@ namespace strata::s3 {
 
 // Authorizes the operation on the request's resource. Operations with Trait::kAuthorizesItself call
 // this with the values from their body. The arguments outlive the task.
-[[nodiscard]] async::Task<Status> admit_action(const Call& call,
-                                               const wire::Terms* stated = nullptr);
+[[nodiscard]] async::Task<Status> authorize_action(const Call& call,
+                                                   const wire::ConditionValues* stated = nullptr);
 
 // Authorizes a further action on a key in the request's bucket; AccessDenied otherwise. `object`:
 // the existing version, or null if there is none or it is irrelevant.
 [[nodiscard]] Status require(const Call& call, std::string_view action, std::string_view key,
                              const object::Extras* object = nullptr);
-[[nodiscard]] wire::Asker asker_of(const Call& call);
+[[nodiscard]] wire::Requester requester_of(const Call& call);
 
 // The buckets that ListBuckets returns: all with s3:ListAllMyBuckets, otherwise AccessDenied. With
 // list_usable_buckets or the header x-strata-list-buckets, falls back to the buckets that the
@@ -42,7 +42,7 @@ namespace strata::s3 {
 [[nodiscard]] Error source_error(const Call& call, const BucketRules& source, Error error);
 
 // Whether the response says that the request's own object is not there.
-[[nodiscard]] bool says_missing(const Result<Answer>& answer) noexcept;
+[[nodiscard]] bool is_missing_object(const Result<Response>& response) noexcept;
 
 // If-Match reveals whether an ETag is correct, so it requires read permission on the key. The
 // arguments outlive the task.

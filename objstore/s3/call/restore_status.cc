@@ -9,20 +9,20 @@
 
 namespace strata::s3 {
 
-void add_restore_field(const Call& call, const object::ObjectInfo& info, http::Fields& fields) {
+void add_restore_header(const Call& call, const object::ObjectInfo& info, http::Headers& headers) {
   if (!info.extras.restore) return;
   const io::WallTime now = call.service.clock.wall_now();
   const object::Restore* const copy = object::temporary_copy(info.attributes, info.extras, now);
   if (copy == nullptr) return;
-  fields.add("x-amz-restore", now < copy->ready ? R"(ongoing-request="true")"
-                                                : R"(ongoing-request="false", expiry-date=")" +
-                                                      codec::format_http_date(copy->until) + '"');
+  headers.add("x-amz-restore", now < copy->ready ? R"(ongoing-request="true")"
+                                                 : R"(ongoing-request="false", expiry-date=")" +
+                                                       codec::format_http_date(copy->until) + '"');
 }
 
 Result<RestoreStatus> RestoreStatus::asked_by(const Call& call) {
   RestoreStatus status;
   const std::string_view asked =
-      trim(call.request.fields().get("x-amz-optional-object-attributes"));
+      trim(call.request.headers().get("x-amz-optional-object-attributes"));
   if (asked.empty()) return status;
   if (asked != "RestoreStatus") {
     return Error(Code::kInvalidArgument, code::kInvalidArgument,
@@ -37,9 +37,9 @@ void RestoreStatus::write(codec::XmlWriter& xml, const object::Attributes& attri
   const object::Restore* const copy =
       now_ ? object::temporary_copy(attributes, extras, *now_) : nullptr;
   if (copy == nullptr) return;
-  const bool under_way = *now_ < copy->ready;
-  xml.open("RestoreStatus").element("IsRestoreInProgress", under_way);
-  if (!under_way) xml.element("RestoreExpiryDate", codec::format_iso8601(copy->until));
+  const bool in_progress = *now_ < copy->ready;
+  xml.open("RestoreStatus").element("IsRestoreInProgress", in_progress);
+  if (!in_progress) xml.element("RestoreExpiryDate", codec::format_iso8601(copy->until));
   xml.close();
 }
 

@@ -8,7 +8,7 @@
 namespace strata::s3 {
 
 // Adds x-amz-restore, if a temporary copy is being made or is there.
-void add_restore_field(const Call& call, const object::ObjectInfo& info, http::Fields& fields);
+void add_restore_header(const Call& call, const object::ObjectInfo& info, http::Headers& headers);
 
 // RestoreStatus in the entries of a listing, for a request that asks for it.
 class RestoreStatus {

@@ -61,16 +61,16 @@ Status check_version_kept(const object::BucketInfo& bucket, const std::string* i
                "Invalid version id specified");
 }
 
-void add_version_field(const object::BucketInfo& bucket, const std::string& version_id,
-                       const char* field, Answer& answer) {
+void add_version_header(const object::BucketInfo& bucket, const std::string& version_id,
+                        const char* header, Response& response) {
   if (version_id.empty()) return;
   if (version_id == object::kNullVersion && !keeps_versions(bucket)) return;
-  answer.head.fields.add(field, version_id);
+  response.head.headers.add(header, version_id);
 }
 
-void add_new_version_field(const std::string& version_id, Answer& answer) {
+void add_new_version_header(const std::string& version_id, Response& response) {
   if (version_id.empty() || version_id == object::kNullVersion) return;
-  answer.head.fields.add("x-amz-version-id", version_id);
+  response.head.headers.add("x-amz-version-id", version_id);
 }
 
 async::Task<Result<object::ObjectInfo>> read_version_info(const Call& call,
@@ -91,7 +91,7 @@ Error as_error_of_marker(Error error) {
 }
 
 Status check_bypass_applies(const Call& call) {
-  if (call.request.fields().find("x-amz-bypass-governance-retention") == nullptr ||
+  if (call.request.headers().find("x-amz-bypass-governance-retention") == nullptr ||
       call.service.checks == Checks::kLenient ||
       call.bucket.settings->find(object::BucketSetting::kObjectLock) != nullptr) {
     return {};
@@ -102,27 +102,27 @@ Status check_bypass_applies(const Call& call) {
 }
 
 Result<bool> bypasses_governance(const Call& call, std::string_view key) {
-  const std::string* asked = call.request.fields().find("x-amz-bypass-governance-retention");
+  const std::string* asked = call.request.headers().find("x-amz-bypass-governance-retention");
   if (asked == nullptr || !ascii_iequals(*asked, "true")) return false;
   TRY(require(call, "s3:BypassGovernanceRetention", key));
   return true;
 }
 
-AnswerTask explain_missing(const Call& call, object::VersionName name, Error error) {
+ResponseTask explain_missing(const Call& call, object::VersionName name, Error error) {
   const bool by_id = error.reason == object::reason::kIsDeleteMarker;
   if (!by_id && error.reason != object::reason::kDeleted) co_return std::move(error);
   const Result<object::ObjectInfo> marker = co_await call.service.store.describe(std::move(name));
   // It may have gone meanwhile: then there is nothing to tell of it.
   if (!marker.ok() || !marker->delete_marker) co_return std::move(error);
-  Answer answer = empty_answer(0);
-  answer.head.fields.add("x-amz-delete-marker", "true");
-  answer.head.fields.add("x-amz-version-id", marker->version_id);
+  Response response = empty_response(0);
+  response.head.headers.add("x-amz-delete-marker", "true");
+  response.head.headers.add("x-amz-version-id", marker->version_id);
   if (by_id) {
-    answer.head.fields.add("last-modified", codec::format_http_date(marker->modified));
-    answer.head.fields.add("allow", "DELETE");
+    response.head.headers.add("last-modified", codec::format_http_date(marker->modified));
+    response.head.headers.add("allow", "DELETE");
   }
-  answer.error = std::move(error);
-  co_return std::move(answer);
+  response.error = std::move(error);
+  co_return std::move(response);
 }
 
 }  // namespace strata::s3

@@ -6,8 +6,8 @@
 
 #include "common/base/result.h"
 #include "objstore/s3/call/operations.h"
-#include "objstore/s3/request/answer.h"
 #include "objstore/s3/request/parsed_request.h"
+#include "objstore/s3/request/response.h"
 
 namespace strata::s3 {
 
@@ -28,10 +28,10 @@ namespace strata::s3 {
 
 // Adds the version id header if versioning is or was enabled. Otherwise S3 omits the "null"
 // version.
-void add_version_field(const object::BucketInfo& bucket, const std::string& version_id,
-                       const char* field, Answer& answer);
+void add_version_header(const object::BucketInfo& bucket, const std::string& version_id,
+                        const char* header, Response& response);
 // The same for a version that was just written: a suspended bucket's writes tell no version.
-void add_new_version_field(const std::string& version_id, Answer& answer);
+void add_new_version_header(const std::string& version_id, Response& response);
 
 // Reads a version's metadata. A delete marker gives objstore/object's error for it. The name
 // outlives the task.
@@ -49,6 +49,6 @@ void add_new_version_field(const std::string& version_id, Answer& answer);
 [[nodiscard]] Result<bool> bypasses_governance(const Call& call, std::string_view key);
 
 // The response to a failed read, with S3's delete marker headers if a marker caused the failure.
-[[nodiscard]] AnswerTask explain_missing(const Call& call, object::VersionName name, Error error);
+[[nodiscard]] ResponseTask explain_missing(const Call& call, object::VersionName name, Error error);
 
 }  // namespace strata::s3

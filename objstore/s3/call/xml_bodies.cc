@@ -5,12 +5,12 @@
 
 #include "common/base/parse.h"
 #include "common/codec/xml.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/call/xml_request.h"
-#include "objstore/s3/request/answer.h"
 #include "objstore/s3/request/claimed_checksum.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/s3/request/limits.h"
+#include "objstore/s3/request/response.h"
 
 namespace strata::s3 {
 

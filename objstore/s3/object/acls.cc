@@ -3,7 +3,7 @@
 
 #include "common/access/bucket_access.h"
 #include "common/http/server.h"
-#include "objstore/s3/call/acl_fields.h"
+#include "objstore/s3/call/acl_headers.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/permission.h"
 #include "objstore/s3/call/versions.h"
@@ -28,14 +28,14 @@ AclTarget target_of(const Call& call, access::AclOf of, const std::string& owner
 // The list that the request states, in its headers or in its body: one of them. `target` outlives
 // the task.
 async::Task<Result<access::Acl>> stated_acl(const Call& call, const AclTarget& target) {
-  CO_TRY_ASSIGN(std::optional<access::Acl> by_field,
-                acl_of_fields(call.request.fields(), target, call.service.directory));
+  CO_TRY_ASSIGN(std::optional<access::Acl> from_headers,
+                acl_of_headers(call.request.headers(), target, call.service.directory));
   CO_TRY_ASSIGN(const std::unique_ptr<UploadBody> upload,
                 UploadBody::open(call.request, call.body, kConfigurationXmlBytesMax));
   CO_TRY_ASSIGN(const std::string document,
                 co_await http::read_all(*upload, kConfigurationXmlBytesMax));
-  if (by_field) {
-    if (document.empty()) co_return std::move(*by_field);
+  if (from_headers) {
+    if (document.empty()) co_return std::move(*from_headers);
     co_return Error(Code::kInvalidArgument, code::kUnexpectedContent,
                     "This request does not support content");
   }
@@ -59,26 +59,26 @@ Status check_allowed(const access::BucketAccess& rules, const access::Acl& acl,
 }
 
 // `private` grants nothing, but is also rejected when ACLs are disabled.
-bool states_private(const http::Fields& fields) {
-  return fields.get("x-amz-acl") == "private";
+bool states_private(const http::Headers& headers) {
+  return headers.get("x-amz-acl") == "private";
 }
 
 }  // namespace
 
-AnswerTask get_bucket_acl(const Call& call) {
+ResponseTask get_bucket_acl(const Call& call) {
   const access::BucketAccess& rules = *call.rules.access;
   if (rules.acls_count() && rules.acl)
-    co_return xml_answer(
-        200, acl_document(*rules.acl, call.service.directory, !call.service.todays_fields));
+    co_return xml_response(
+        200, acl_document(*rules.acl, call.service.directory, !call.service.omit_legacy_elements));
   const std::string owner = call.service.directory.canonical_id(call.rules.owner);
-  co_return xml_answer(200, acl_document(access::private_acl(owner), call.service.directory,
-                                         !call.service.todays_fields));
+  co_return xml_response(200, acl_document(access::private_acl(owner), call.service.directory,
+                                           !call.service.omit_legacy_elements));
 }
 
-AnswerTask put_bucket_acl(const Call& call) {
+ResponseTask put_bucket_acl(const Call& call) {
   const AclTarget target = target_of(call, access::AclOf::kBucket, {});
   CO_TRY_ASSIGN(const access::Acl acl, co_await stated_acl(call, target));
-  if (!call.rules.access->acls_count() && states_private(call.request.fields())) {
+  if (!call.rules.access->acls_count() && states_private(call.request.headers())) {
     co_return acls_not_supported();
   }
   // The settings may have changed since they were looked at; the check sees them as they are.
@@ -89,10 +89,10 @@ AnswerTask put_bucket_acl(const Call& call) {
   std::optional<std::string> document = access::encode_acl(acl);
   CO_TRY(co_await call.service.store.set_bucket_setting(
       call.request.bucket(), object::BucketSetting::kAcl, std::move(document), std::move(check)));
-  co_return empty_answer(200);
+  co_return empty_response(200);
 }
 
-AnswerTask get_object_acl(const Call& call) {
+ResponseTask get_object_acl(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   CO_TRY_ASSIGN(const object::ObjectInfo info, co_await read_version_info(call, name));
   const AclTarget target = target_of(call, access::AclOf::kObject, info.extras.owner);
@@ -102,20 +102,20 @@ AnswerTask get_object_acl(const Call& call) {
   } else if (!info.extras.acl.empty()) {
     CO_TRY_ASSIGN(acl, access::decode_acl(info.extras.acl));
   }
-  Answer answer =
-      xml_answer(200, acl_document(acl, call.service.directory, !call.service.todays_fields));
-  add_version_field(call.bucket, info.version_id, "x-amz-version-id", answer);
-  co_return std::move(answer);
+  Response response = xml_response(
+      200, acl_document(acl, call.service.directory, !call.service.omit_legacy_elements));
+  add_version_header(call.bucket, info.version_id, "x-amz-version-id", response);
+  co_return std::move(response);
 }
 
-AnswerTask put_object_acl(const Call& call) {
+ResponseTask put_object_acl(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   const Result<object::ObjectInfo> found = co_await read_version_info(call, name);
   if (!found.ok()) co_return as_error_of_marker(found.error());
   const object::ObjectInfo& info = *found;
   const AclTarget target = target_of(call, access::AclOf::kObject, info.extras.owner);
   CO_TRY_ASSIGN(const access::Acl acl, co_await stated_acl(call, target));
-  if (!call.rules.access->acls_count() && states_private(call.request.fields())) {
+  if (!call.rules.access->acls_count() && states_private(call.request.headers())) {
     co_return acls_not_supported();
   }
   CO_TRY(check_allowed(*call.rules.access, acl, target.bucket_owner_id));
@@ -124,9 +124,9 @@ AnswerTask put_object_acl(const Call& call) {
     std::string document = access::encode_acl(acl);
     CO_TRY(co_await call.service.store.set_acl(std::move(name), std::move(document), call.cause));
   }
-  Answer answer = empty_answer(200);
-  add_version_field(call.bucket, info.version_id, "x-amz-version-id", answer);
-  co_return std::move(answer);
+  Response response = empty_response(200);
+  add_version_header(call.bucket, info.version_id, "x-amz-version-id", response);
+  co_return std::move(response);
 }
 
 }  // namespace strata::s3

@@ -2,12 +2,12 @@
 #include <utility>
 
 #include "objstore/object/conditions.h"
-#include "objstore/s3/call/encryption_fields.h"
-#include "objstore/s3/call/expiration_field.h"
+#include "objstore/s3/call/encryption_headers.h"
+#include "objstore/s3/call/expiration_header.h"
 #include "objstore/s3/call/object_extras.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/permission.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/call/versions.h"
 #include "objstore/s3/request/claimed_checksum.h"
 #include "objstore/s3/request/copy_source.h"
@@ -18,24 +18,24 @@ namespace strata::s3 {
 namespace {
 
 // Whether the copy gets the request's metadata (REPLACE) or the source's (COPY).
-Result<bool> replaces_metadata(const http::Fields& fields) {
-  const std::string_view directive = fields.get("x-amz-metadata-directive");
+Result<bool> replaces_metadata(const http::Headers& headers) {
+  const std::string_view directive = headers.get("x-amz-metadata-directive");
   if (directive.empty() || directive == "COPY") return false;
   if (directive == "REPLACE") return true;
   return Error(Code::kInvalidArgument, code::kInvalidArgument, "Unknown metadata directive.");
 }
 
 // Storage class and redirect belong to the request even where the rest is the source's.
-bool states_placement(const http::Fields& fields) {
-  return fields.find("x-amz-storage-class") != nullptr ||
-         fields.find("x-amz-website-redirect-location") != nullptr;
+bool states_placement(const http::Headers& headers) {
+  return headers.find("x-amz-storage-class") != nullptr ||
+         headers.find("x-amz-website-redirect-location") != nullptr;
 }
 
 // Merges the source's metadata with the request's storage class and redirect. The source is then
 // read with If-Match, so that metadata and data come from the same version.
-async::Task<Status> merge_attributes(Service& service, const http::Fields& fields,
+async::Task<Status> merge_attributes(Service& service, const http::Headers& headers,
                                      object::CopyRequest& copy) {
-  CO_TRY_ASSIGN(object::Attributes stated, parse_attributes(fields));
+  CO_TRY_ASSIGN(object::Attributes stated, parse_attributes(headers));
   object::GetRequest get;
   get.bucket = copy.source_bucket;
   get.key = copy.source_key;
@@ -53,15 +53,15 @@ async::Task<Status> merge_attributes(Service& service, const http::Fields& field
 }
 
 // Whether the copy gets the request's tags (REPLACE) or its source's (COPY).
-Result<bool> replaces_tags(const http::Fields& fields) {
-  const std::string_view directive = fields.get("x-amz-tagging-directive");
+Result<bool> replaces_tags(const http::Headers& headers) {
+  const std::string_view directive = headers.get("x-amz-tagging-directive");
   if (directive == "REPLACE") return true;
   if (directive.empty() || directive == "COPY") return false;
   return Error(Code::kInvalidArgument, code::kInvalidArgument, "Unknown tagging directive.");
 }
 
 Result<object::CopyRequest> copy_request(const Call& call, CopySource source) {
-  const http::Fields& fields = call.request.fields();
+  const http::Headers& headers = call.request.headers();
   object::CopyRequest copy;
   copy.cause = call.cause;
   copy.source_bucket = std::move(source.bucket);
@@ -70,12 +70,12 @@ Result<object::CopyRequest> copy_request(const Call& call, CopySource source) {
   copy.bucket = call.request.bucket();
   copy.key = call.request.key();
   TRY_ASSIGN(copy.extras, parse_extras(call));
-  TRY_ASSIGN(copy.replace_tags, replaces_tags(fields));
-  TRY_ASSIGN(copy.source_conditions, copy_source_conditions(fields));
+  TRY_ASSIGN(copy.replace_tags, replaces_tags(headers));
+  TRY_ASSIGN(copy.source_conditions, copy_source_conditions(headers));
   ignore_future_date(copy.source_conditions, call.service.clock);
-  TRY_ASSIGN(copy.conditions, write_conditions(fields));
-  TRY_ASSIGN(copy.source_customer_key, customer_key(fields, KeyOf::kCopySource));
-  const std::string* algorithm = fields.find("x-amz-checksum-algorithm");
+  TRY_ASSIGN(copy.conditions, write_conditions(headers));
+  TRY_ASSIGN(copy.source_customer_key, customer_key(headers, KeyOf::kCopySource));
+  const std::string* algorithm = headers.find("x-amz-checksum-algorithm");
   if (algorithm != nullptr) {
     TRY_ASSIGN(copy.checksum_algorithm, parse_checksum_algorithm(*algorithm));
   }
@@ -87,15 +87,15 @@ Result<object::CopyRequest> copy_request(const Call& call, CopySource source) {
 async::Task<Status> check_not_only_encrypted_anew(const Call& call,
                                                   const object::CopyRequest& copy) {
   const bool unasked = copy.encryption && !copy.encryption->customer && !call.settings.encryption &&
-                       call.request.fields().find("x-amz-server-side-encryption") == nullptr;
+                       call.request.headers().find("x-amz-server-side-encryption") == nullptr;
   if (!unasked || copy.source_bucket != copy.bucket || copy.source_key != copy.key ||
       copy.source_version_id || copy.attributes || copy.replace_tags || copy.checksum_algorithm) {
     co_return Status();
   }
   object::VersionName name{copy.bucket, copy.key, {}};
   const Result<object::ObjectInfo> source = co_await call.service.store.describe(std::move(name));
-  http::Fields told;
-  if (source.ok()) add_encryption_fields(told, source->extras, false);
+  http::Headers told;
+  if (source.ok()) add_encryption_headers(told, source->extras, false);
   if (told.get("x-amz-server-side-encryption") != "AES256") co_return Status();
   co_return Error(Code::kInvalidArgument, object::reason::kCopyToItself,
                   "copying an object to itself must change something");
@@ -103,20 +103,20 @@ async::Task<Status> check_not_only_encrypted_anew(const Call& call,
 
 }  // namespace
 
-AnswerTask copy_object(const Call& call) {
-  const http::Fields& fields = call.request.fields();
-  CO_TRY_ASSIGN(CopySource source, parse_copy_source(fields.get("x-amz-copy-source")));
+ResponseTask copy_object(const Call& call) {
+  const http::Headers& headers = call.request.headers();
+  CO_TRY_ASSIGN(CopySource source, parse_copy_source(headers.get("x-amz-copy-source")));
   CO_TRY_ASSIGN(const wire::Bucket from, co_await require_source(call, source));
   CO_TRY_ASSIGN(object::CopyRequest copy, copy_request(call, std::move(source)));
   CO_TRY(co_await require_match(call, copy.conditions, copy.key));
-  const wire::Asker asker = asker_of(call);
-  copy.may_copy_tags = co_await wire::may_copy_tags(asker, call.rules, copy, from.rules);
+  const wire::Requester requester = requester_of(call);
+  copy.may_copy_tags = co_await wire::may_copy_tags(requester, call.rules, copy, from.rules);
   CO_TRY_ASSIGN(copy.encryption, write_encryption(call));
-  CO_TRY_ASSIGN(const bool replace, replaces_metadata(fields));
+  CO_TRY_ASSIGN(const bool replace, replaces_metadata(headers));
   if (replace) {
-    CO_TRY_ASSIGN(copy.attributes, parse_attributes(fields));
-  } else if (states_placement(fields)) {
-    Status merged = co_await merge_attributes(call.service, fields, copy);
+    CO_TRY_ASSIGN(copy.attributes, parse_attributes(headers));
+  } else if (states_placement(headers)) {
+    Status merged = co_await merge_attributes(call.service, headers, copy);
     if (!merged.ok()) co_return source_error(call, from.rules, std::move(merged).error());
   }
   CO_TRY(co_await check_not_only_encrypted_anew(call, copy));
@@ -127,12 +127,13 @@ AnswerTask copy_object(const Call& call) {
   xml.element("LastModified", listed_time(info.modified));
   xml.element("ETag", quoted_etag(info.etag));
   write_checksums(xml, info.checksums, true);
-  Answer answer = xml_answer(200, xml.finish());
-  add_encryption_fields(answer.head.fields, info.extras, true);
-  add_expiration_field(call, info, answer);
-  add_version_field(call.bucket, info.version_id, "x-amz-version-id", answer);
-  add_version_field(from.info, copied->source_version_id, "x-amz-copy-source-version-id", answer);
-  co_return std::move(answer);
+  Response response = xml_response(200, xml.finish());
+  add_encryption_headers(response.head.headers, info.extras, true);
+  add_expiration_header(call, info, response);
+  add_version_header(call.bucket, info.version_id, "x-amz-version-id", response);
+  add_version_header(from.info, copied->source_version_id, "x-amz-copy-source-version-id",
+                     response);
+  co_return std::move(response);
 }
 
 }  // namespace strata::s3

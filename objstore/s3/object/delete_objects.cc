@@ -9,7 +9,7 @@
 #include "objstore/s3/call/object_extras.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/permission.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/call/versions.h"
 #include "objstore/s3/call/xml_bodies.h"
 #include "objstore/s3/request/errors.h"
@@ -30,9 +30,9 @@ Error not_a_version() {
 // The call and the entry outlive the task: its caller waits for all of them.
 async::Task<Outcome> delete_one(const Call& call, const DeleteEntry& entry) {
   const std::string& bucket = call.request.bucket();
-  wire::Terms stated;
+  wire::ConditionValues stated;
   if (entry.if_match) stated.add("if-match", &*entry.if_match);
-  CO_TRY(wire::require_of(asker_of(call),
+  CO_TRY(wire::require_of(requester_of(call),
                           {call.rules, "s3:DeleteObject", entry.key, entry.version_id, &stated},
                           nullptr));
   if (entry.version_id && entry.version_id->empty()) {
@@ -60,10 +60,10 @@ async::Task<Outcome> delete_one(const Call& call, const DeleteEntry& entry) {
   co_return std::move(removed);
 }
 
-void write_refusal(codec::XmlWriter& xml, const DeleteEntry& entry, const WireError& wire) {
+void write_refusal(codec::XmlWriter& xml, const DeleteEntry& entry, const ApiError& api_error) {
   xml.open("Error").element("Key", entry.key);
   if (entry.version_id) xml.element("VersionId", *entry.version_id);
-  xml.element("Code", wire.code).element("Message", wire.message).close();
+  xml.element("Code", api_error.code).element("Message", api_error.message).close();
 }
 
 void write_outcome(codec::XmlWriter& xml, const DeleteEntry& entry, const Outcome& outcome,
@@ -78,35 +78,35 @@ void write_outcome(codec::XmlWriter& xml, const DeleteEntry& entry, const Outcom
     xml.close();
     return;
   }
-  const WireError wire = to_wire(outcome.error());
-  if (wire.status >= 500 && wire.status != 501) {
+  const ApiError api_error = to_api_error(outcome.error());
+  if (api_error.status >= 500 && api_error.status != 501) {
     log::error("s3.delete_failed", {{"error", outcome.error().to_string()}});
   }
-  write_refusal(xml, entry, wire);
+  write_refusal(xml, entry, api_error);
 }
 
 }  // namespace
 
-AnswerTask delete_object(const Call& call) {
+ResponseTask delete_object(const Call& call) {
   CO_TRY(check_bypass_applies(call));
   object::RemoveRequest remove;
   remove.cause = call.cause;
   remove.bucket = call.request.bucket();
   remove.key = call.request.key();
   CO_TRY_ASSIGN(remove.version_id, version_parameter(call.request.query()));
-  CO_TRY_ASSIGN(remove.conditions, removal_conditions(call.request.fields()));
+  CO_TRY_ASSIGN(remove.conditions, removal_conditions(call.request.headers()));
   CO_TRY(co_await require_match(call, remove.conditions, remove.key));
   CO_TRY_ASSIGN(remove.bypass_governance, bypasses_governance(call, remove.key));
   remove.owner = owner_of_new(call);
   CO_TRY_ASSIGN(const object::Removal removal,
                 co_await call.service.store.remove(std::move(remove)));
-  Answer answer = empty_answer(204);
-  add_version_field(call.bucket, removal.version_id, "x-amz-version-id", answer);
-  if (removal.delete_marker) answer.head.fields.add("x-amz-delete-marker", "true");
-  co_return std::move(answer);
+  Response response = empty_response(204);
+  add_version_header(call.bucket, removal.version_id, "x-amz-version-id", response);
+  if (removal.delete_marker) response.head.headers.add("x-amz-delete-marker", "true");
+  co_return std::move(response);
 }
 
-AnswerTask delete_objects(const Call& call) {
+ResponseTask delete_objects(const Call& call) {
   // Reveal the lack of object lock only to callers who may delete; others are denied per key.
   if (const Status applies = check_bypass_applies(call);
       !applies.ok() && require(call, "s3:DeleteObject", "*").ok()) {
@@ -128,8 +128,8 @@ AnswerTask delete_objects(const Call& call) {
     std::vector<const DeleteEntry*> tried;
     for (size_t i = begin; i < end; ++i) {
       const DeleteEntry& entry = list.entries[i];
-      const std::optional<WireError> fault =
-          call.treatment != nullptr ? call.treatment->error_of_key(entry.key) : std::nullopt;
+      const std::optional<ApiError> fault =
+          call.fault_plan != nullptr ? call.fault_plan->error_of_key(entry.key) : std::nullopt;
       if (fault) {
         write_refusal(xml, entry, *fault);
         continue;
@@ -141,7 +141,7 @@ AnswerTask delete_objects(const Call& call) {
     for (size_t i = 0; i < tried.size(); ++i)
       write_outcome(xml, *tried[i], outcomes[i], list.quiet);
   }
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
 }  // namespace strata::s3

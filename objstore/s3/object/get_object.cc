@@ -4,12 +4,12 @@
 #include "common/base/parse.h"
 #include "common/codec/encoded_word.h"
 #include "common/codec/http_date.h"
-#include "objstore/s3/call/encryption_fields.h"
-#include "objstore/s3/call/expiration_field.h"
+#include "objstore/s3/call/encryption_headers.h"
+#include "objstore/s3/call/expiration_header.h"
 #include "objstore/s3/call/object_extras.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/permission.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/call/restore_status.h"
 #include "objstore/s3/call/versions.h"
 #include "objstore/s3/request/errors.h"
@@ -21,7 +21,7 @@ namespace {
 
 struct Override {
   std::string_view parameter;
-  std::string_view field;
+  std::string_view header;
 };
 constexpr Override kOverrides[] = {
     {"response-content-type", "content-type"},
@@ -34,7 +34,7 @@ constexpr Override kOverrides[] = {
 
 // Applies the response-* overrides. They require a signature, or any link could serve misleading
 // headers under the bucket's name.
-Status apply_overrides(const Call& call, http::Fields& fields) {
+Status apply_overrides(const Call& call, http::Headers& headers) {
   const VerifiedRequest& request = call.request;
   for (const Override& entry : kOverrides) {
     const std::string* value = request.query().find(entry.parameter);
@@ -56,14 +56,14 @@ Status apply_overrides(const Call& call, http::Fields& fields) {
                          std::string(entry.parameter) + "=" + *value);
       }
     }
-    fields.set(entry.field, *value);
+    headers.set(entry.header, *value);
   }
   return {};
 }
 
-void add_validators(http::Fields& fields, const object::ObjectInfo& info) {
-  fields.add("last-modified", codec::format_http_date(info.modified));
-  fields.add("etag", quoted_etag(info.etag));
+void add_validators(http::Headers& headers, const object::ObjectInfo& info) {
+  headers.add("last-modified", codec::format_http_date(info.modified));
+  headers.add("etag", quoted_etag(info.etag));
 }
 
 Status read_get_request(const Call& call, object::GetRequest& get) {
@@ -71,12 +71,12 @@ Status read_get_request(const Call& call, object::GetRequest& get) {
   get.bucket = request.bucket();
   get.key = request.key();
   TRY_ASSIGN(get.version_id, version_parameter(request.query()));
-  TRY_ASSIGN(get.conditions, read_conditions(request.fields()));
+  TRY_ASSIGN(get.conditions, read_conditions(request.headers()));
   ignore_future_date(get.conditions, call.service.clock);
-  TRY(check_read_encryption(request.fields()));
-  TRY_ASSIGN(get.customer_key, customer_key(request.fields()));
-  const std::string* range = request.fields().find("range");
-  wire::ask_for_range(range, request.fields(), get);
+  TRY(check_read_encryption(request.headers()));
+  TRY_ASSIGN(get.customer_key, customer_key(request.headers()));
+  const std::string* range = request.headers().find("range");
+  wire::apply_range(range, request.headers(), get);
   if (request.query().has("partNumber")) {
     if (range != nullptr) {
       return Error(Code::kInvalidArgument, code::kInvalidRequest,
@@ -87,69 +87,69 @@ Status read_get_request(const Call& call, object::GetRequest& get) {
   return {};
 }
 
-void add_extras(const object::Extras& extras, http::Fields& fields) {
-  if (!extras.tags.empty()) fields.add("x-amz-tagging-count", std::to_string(extras.tags.size()));
+void add_extras(const object::Extras& extras, http::Headers& headers) {
+  if (!extras.tags.empty()) headers.add("x-amz-tagging-count", std::to_string(extras.tags.size()));
   if (extras.retention) {
-    fields.add("x-amz-object-lock-mode", std::string(retention_mode_text(extras.retention->mode)));
-    fields.add("x-amz-object-lock-retain-until-date",
-               codec::format_iso8601(extras.retention->until));
+    headers.add("x-amz-object-lock-mode", std::string(retention_mode_text(extras.retention->mode)));
+    headers.add("x-amz-object-lock-retain-until-date",
+                codec::format_iso8601(extras.retention->until));
   }
   if (extras.legal_hold) {
-    fields.add("x-amz-object-lock-legal-hold", *extras.legal_hold ? "ON" : "OFF");
+    headers.add("x-amz-object-lock-legal-hold", *extras.legal_hold ? "ON" : "OFF");
   }
 }
 
-Result<Answer> answer_for(const Call& call, object::OpenObject& open) {
+Result<Response> response_for(const Call& call, object::OpenObject& open) {
   const VerifiedRequest& request = call.request;
   object::ObjectInfo& info = open.info;
-  Answer answer = wire::ranged_answer(open);
-  http::Fields& fields = answer.head.fields;
+  Response response = wire::ranged_response(open);
+  http::Headers& headers = response.head.headers;
   // Of a current version, by all its tags: an older one has no date of its own.
-  if (!request.query().has("versionId")) add_expiration_field(call, info, answer);
-  wire::hide_from(asker_of(call), call.rules, wire::Seen::kRead, info);
-  add_validators(fields, info);
-  add_content_fields(fields, info.attributes);
+  if (!request.query().has("versionId")) add_expiration_header(call, info, response);
+  wire::redact_for(requester_of(call), call.rules, wire::Seen::kRead, info);
+  add_validators(headers, info);
+  add_content_headers(headers, info.attributes);
   if (const std::string& elsewhere = info.attributes.website_redirect_location;
       !elsewhere.empty()) {
-    fields.add("x-amz-website-redirect-location", elsewhere);
+    headers.add("x-amz-website-redirect-location", elsewhere);
   }
   if (!info.attributes.storage_class.empty()) {
-    fields.add("x-amz-storage-class", info.attributes.storage_class);
+    headers.add("x-amz-storage-class", info.attributes.storage_class);
   }
-  add_restore_field(call, info, fields);
-  add_extras(info.extras, fields);
-  add_encryption_fields(fields, info.extras, false);
+  add_restore_header(call, info, headers);
+  add_extras(info.extras, headers);
+  add_encryption_headers(headers, info.extras, false);
   if (request.query().has("partNumber") && info.parts > 0) {
-    fields.add("x-amz-mp-parts-count", std::to_string(info.parts));
+    headers.add("x-amz-mp-parts-count", std::to_string(info.parts));
   }
   // A checksum of the whole says nothing about a part of it.
-  const std::string* const mode = request.fields().find("x-amz-checksum-mode");
+  const std::string* const mode = request.headers().find("x-amz-checksum-mode");
   if (mode != nullptr && ascii_iequals(*mode, "ENABLED")) {
     if (open.part_checksum && !info.checksums.empty() && info.checksums.front().composite) {
-      add_part_checksum_fields(fields, *open.part_checksum, info.checksums);
+      add_part_checksum_headers(headers, *open.part_checksum, info.checksums);
     } else if (open.length == info.size_bytes) {
-      add_checksum_fields(fields, info.checksums);
+      add_checksum_headers(headers, info.checksums);
     }
   }
-  TRY(apply_overrides(call, fields));
-  add_version_field(call.bucket, info.version_id, "x-amz-version-id", answer);
-  return answer;
+  TRY(apply_overrides(call, headers));
+  add_version_header(call.bucket, info.version_id, "x-amz-version-id", response);
+  return response;
 }
 
 // A 304 repeats the validators (RFC 9110 section 15.4.5).
-AnswerTask not_modified(const Call& call, object::VersionName name) {
+ResponseTask not_modified(const Call& call, object::VersionName name) {
   CO_TRY_ASSIGN(const object::ObjectInfo info,
                 co_await call.service.store.describe(std::move(name)));
-  Answer answer = empty_answer(304);
-  add_validators(answer.head.fields, info);
-  add_version_field(call.bucket, info.version_id, "x-amz-version-id", answer);
-  co_return std::move(answer);
+  Response response = empty_response(304);
+  add_validators(response.head.headers, info);
+  add_version_header(call.bucket, info.version_id, "x-amz-version-id", response);
+  co_return std::move(response);
 }
 
-AnswerTask answer_error(const Call& call, Error error) {
+ResponseTask error_response(const Call& call, Error error) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   if (error.code == Code::kNotModified) {
-    Result<Answer> unchanged = co_await not_modified(call, std::move(name));
+    Result<Response> unchanged = co_await not_modified(call, std::move(name));
     co_return std::move(unchanged);
   }
   if (error.reason == object::reason::kInvalidRange) {
@@ -157,31 +157,32 @@ AnswerTask answer_error(const Call& call, Error error) {
     if (!info.ok()) co_return std::move(error);
     co_return wire::no_such_range(*info, std::move(error));
   }
-  Result<Answer> answer = co_await explain_missing(call, std::move(name), std::move(error));
-  co_return std::move(answer);
+  Result<Response> response = co_await explain_missing(call, std::move(name), std::move(error));
+  co_return std::move(response);
 }
 
 using OpenTask = async::Task<Result<object::OpenObject>>;
 
 // how: with or without its bytes.
-AnswerTask read_object(const Call& call, OpenTask (object::ObjectStore::*how)(object::GetRequest)) {
+ResponseTask read_object(const Call& call,
+                         OpenTask (object::ObjectStore::*how)(object::GetRequest)) {
   object::GetRequest get;
   CO_TRY(read_get_request(call, get));
   OpenTask opening = (call.service.store.*how)(std::move(get));
   Result<object::OpenObject> open = co_await std::move(opening);
-  if (open.ok()) co_return answer_for(call, *open);
+  if (open.ok()) co_return response_for(call, *open);
   Error error = std::move(open).error();
-  Result<Answer> answer = co_await answer_error(call, std::move(error));
-  co_return std::move(answer);
+  Result<Response> response = co_await error_response(call, std::move(error));
+  co_return std::move(response);
 }
 
 }  // namespace
 
-AnswerTask get_object(const Call& call) {
+ResponseTask get_object(const Call& call) {
   return read_object(call, &object::ObjectStore::get);
 }
 
-AnswerTask head_object(const Call& call) {
+ResponseTask head_object(const Call& call) {
   return read_object(call, &object::ObjectStore::head);
 }
 

@@ -5,12 +5,12 @@
 #include "common/codec/http_date.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/owner_ids.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/call/restore_status.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/s3/request/limits.h"
 #include "objstore/s3/request/listing_parameters.h"
-#include "objstore/wire/pages.h"
+#include "objstore/wire/listing_faults.h"
 
 namespace strata::s3 {
 
@@ -86,10 +86,10 @@ void write_request(codec::XmlWriter& xml, const VerifiedRequest& request,
   xml.element("IsTruncated", truncated);
 }
 
-Answer listing_answer(const Call& call, codec::XmlWriter& xml) {
-  Answer answer = xml_answer(200, xml.finish());
-  answer.head.fields.add("x-amz-bucket-region", call.service.region_of(call.bucket));
-  return answer;
+Response listing_response(const Call& call, codec::XmlWriter& xml) {
+  Response response = xml_response(200, xml.finish());
+  response.head.headers.add("x-amz-bucket-region", call.service.region_of(call.bucket));
+  return response;
 }
 
 object::ListRequest list_request(const VerifiedRequest& request, uint64_t keys_max) {
@@ -122,9 +122,9 @@ async::Task<Result<object::ListPage>> list_after(const Call& call, object::ListR
                                                  std::string begun) {
   const bool alone = !begun.empty() && list.keys_max == 1;
   if (!begun.empty() && !alone) --list.keys_max;
-  front::Treatment* const treatment = alone ? nullptr : call.treatment;
+  front::FaultPlan* const fault_plan = alone ? nullptr : call.fault_plan;
   CO_TRY_ASSIGN(object::ListPage page,
-                co_await wire::list_page(treatment, call.service.store, std::move(list)));
+                co_await wire::list_page(fault_plan, call.service.store, std::move(list)));
   if (begun.empty()) co_return std::move(page);
   if (alone) {
     object::ListPage first;
@@ -138,7 +138,7 @@ async::Task<Result<object::ListPage>> list_after(const Call& call, object::ListR
 
 }  // namespace
 
-AnswerTask list_objects(const Call& call) {
+ResponseTask list_objects(const Call& call) {
   const Query& query = call.request.query();
   CO_TRY_ASSIGN(const NameEncoding encode, NameEncoding::parse(query));
   CO_TRY_ASSIGN(const uint64_t keys_max,
@@ -146,7 +146,7 @@ AnswerTask list_objects(const Call& call) {
   object::ListRequest list = list_request(call.request, keys_max);
   list.after = query.get("marker");
   CO_TRY_ASSIGN(const object::ListPage page,
-                co_await wire::list_page(call.treatment, call.service.store, std::move(list)));
+                co_await wire::list_page(call.fault_plan, call.service.store, std::move(list)));
 
   codec::XmlWriter xml = s3_document("ListBucketResult");
   write_request(xml, call.request, encode, keys_max, page.truncated);
@@ -158,10 +158,10 @@ AnswerTask list_objects(const Call& call) {
   OwnerIds owners(call);
   CO_TRY_ASSIGN(const RestoreStatus restores, RestoreStatus::asked_by(call));
   EntryWriter(xml, encode, &owners, restores).write(page);
-  co_return listing_answer(call, xml);
+  co_return listing_response(call, xml);
 }
 
-AnswerTask list_objects_v2(const Call& call) {
+ResponseTask list_objects_v2(const Call& call) {
   const Query& query = call.request.query();
   CO_TRY_ASSIGN(const NameEncoding encode, NameEncoding::parse(query));
   CO_TRY_ASSIGN(const uint64_t keys_max,
@@ -189,7 +189,7 @@ AnswerTask list_objects_v2(const Call& call) {
   OwnerIds owners(call);
   CO_TRY_ASSIGN(const RestoreStatus restores, RestoreStatus::asked_by(call));
   EntryWriter(xml, encode, with_owner ? &owners : nullptr, restores).write(page);
-  co_return listing_answer(call, xml);
+  co_return listing_response(call, xml);
 }
 
 }  // namespace strata::s3

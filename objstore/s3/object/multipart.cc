@@ -5,12 +5,12 @@
 #include "common/http/server.h"
 #include "objstore/object/checksums.h"
 #include "objstore/object/upload_start.h"
-#include "objstore/s3/call/encryption_fields.h"
-#include "objstore/s3/call/expiration_field.h"
+#include "objstore/s3/call/encryption_headers.h"
+#include "objstore/s3/call/expiration_header.h"
 #include "objstore/s3/call/object_extras.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/permission.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/call/versions.h"
 #include "objstore/s3/call/xml_bodies.h"
 #include "objstore/s3/request/claimed_checksum.h"
@@ -23,8 +23,8 @@ namespace strata::s3 {
 namespace {
 
 // Whether x-amz-checksum-type says FULL_OBJECT; nullopt when it is absent.
-Result<std::optional<bool>> wants_full_object(const http::Fields& fields) {
-  const std::string* type = fields.find("x-amz-checksum-type");
+Result<std::optional<bool>> wants_full_object(const http::Headers& headers) {
+  const std::string* type = headers.find("x-amz-checksum-type");
   if (type == nullptr) return std::optional<bool>();
   if (ascii_iequals(*type, "FULL_OBJECT")) return std::optional<bool>(true);
   if (ascii_iequals(*type, "COMPOSITE")) return std::optional<bool>(false);
@@ -32,9 +32,9 @@ Result<std::optional<bool>> wants_full_object(const http::Fields& fields) {
                "Value for x-amz-checksum-type header is invalid.");
 }
 
-Status parse_upload_checksum(const http::Fields& fields, object::CreateUploadRequest& create) {
-  TRY_ASSIGN(const std::optional<bool> full_object, wants_full_object(fields));
-  const std::string* name = fields.find("x-amz-checksum-algorithm");
+Status parse_upload_checksum(const http::Headers& headers, object::CreateUploadRequest& create) {
+  TRY_ASSIGN(const std::optional<bool> full_object, wants_full_object(headers));
+  const std::string* name = headers.find("x-amz-checksum-algorithm");
   if (name == nullptr) {
     if (!full_object) return {};
     return Error(Code::kInvalidArgument, code::kInvalidRequest,
@@ -61,10 +61,10 @@ Result<object::CompleteRequest> complete_request(const VerifiedRequest& request)
   complete.bucket = request.bucket();
   complete.key = request.key();
   complete.upload_id = request.query().get("uploadId");
-  TRY_ASSIGN(complete.conditions, write_conditions(request.fields()));
-  TRY_ASSIGN(complete.checksums, parse_stated_checksums(request.fields()));
-  TRY_ASSIGN(complete.customer_key, customer_key(request.fields()));
-  const std::string* size = request.fields().find("x-amz-mp-object-size");
+  TRY_ASSIGN(complete.conditions, write_conditions(request.headers()));
+  TRY_ASSIGN(complete.checksums, parse_stated_checksums(request.headers()));
+  TRY_ASSIGN(complete.customer_key, customer_key(request.headers()));
+  const std::string* size = request.headers().find("x-amz-mp-object-size");
   if (size != nullptr) {
     complete.size_bytes = parse_u64(*size);
     if (!complete.size_bytes) {
@@ -77,7 +77,7 @@ Result<object::CompleteRequest> complete_request(const VerifiedRequest& request)
 
 // x-amz-checksum-type, where sent, must be what the upload began with.
 async::Task<Status> check_upload_type(Service& service, const VerifiedRequest& request) {
-  CO_TRY_ASSIGN(const std::optional<bool> full_object, wants_full_object(request.fields()));
+  CO_TRY_ASSIGN(const std::optional<bool> full_object, wants_full_object(request.headers()));
   if (!full_object) co_return Status();
   std::string upload_id(request.query().get("uploadId"));
   CO_TRY_ASSIGN(const object::ListPartsPage page,
@@ -131,7 +131,7 @@ async::Task<Status> check_part_integrity(const Call& call, const UploadBody& bod
 
 }  // namespace
 
-AnswerTask create_multipart_upload(const Call& call) {
+ResponseTask create_multipart_upload(const Call& call) {
   if (call.request.caller().is_anonymous()) {
     co_return Error(Code::kPermissionDenied, code::kAccessDenied,
                     "Anonymous users cannot initiate multipart uploads.  Please authenticate.");
@@ -140,28 +140,28 @@ AnswerTask create_multipart_upload(const Call& call) {
   object::CreateUploadRequest create;
   create.bucket = call.request.bucket();
   create.key = call.request.key();
-  CO_TRY_ASSIGN(create.attributes, parse_attributes(call.request.fields()));
+  CO_TRY_ASSIGN(create.attributes, parse_attributes(call.request.headers()));
   CO_TRY_ASSIGN(create.extras, parse_extras(call));
-  CO_TRY(parse_upload_checksum(call.request.fields(), create));
+  CO_TRY(parse_upload_checksum(call.request.headers(), create));
   CO_TRY_ASSIGN(create.encryption, write_encryption(call));
   CO_TRY_ASSIGN(const object::UploadInfo upload,
                 co_await call.service.store.create_upload(std::move(create)));
   codec::XmlWriter xml = s3_document("InitiateMultipartUploadResult");
   xml.element("Bucket", call.request.bucket()).element("Key", call.request.key());
   xml.element("UploadId", upload.upload_id);
-  Answer answer = xml_answer(200, xml.finish());
-  add_encryption_fields(answer.head.fields, upload.extras, true);
-  add_abort_fields(call, upload, answer);
+  Response response = xml_response(200, xml.finish());
+  add_encryption_headers(response.head.headers, upload.extras, true);
+  add_abort_headers(call, upload, response);
   if (upload.checksum_algorithm) {
-    answer.head.fields.add("x-amz-checksum-algorithm",
-                           std::string(digest::checksum_name(*upload.checksum_algorithm)));
-    answer.head.fields.add("x-amz-checksum-type",
-                           upload.checksum_full_object ? "FULL_OBJECT" : "COMPOSITE");
+    response.head.headers.add("x-amz-checksum-algorithm",
+                              std::string(digest::checksum_name(*upload.checksum_algorithm)));
+    response.head.headers.add("x-amz-checksum-type",
+                              upload.checksum_full_object ? "FULL_OBJECT" : "COMPOSITE");
   }
-  co_return std::move(answer);
+  co_return std::move(response);
 }
 
-AnswerTask upload_part(const Call& call) {
+ResponseTask upload_part(const Call& call) {
   CO_TRY(co_await check_conditions_now(call));
   CO_TRY_ASSIGN(const std::unique_ptr<UploadBody> upload,
                 UploadBody::open(call.request, call.body, object::kPartBytesMax));
@@ -170,15 +170,15 @@ AnswerTask upload_part(const Call& call) {
   part.key = call.request.key();
   part.upload_id = call.request.query().get("uploadId");
   CO_TRY_ASSIGN(part.part_number, part_number_parameter(call.request.query()));
-  CO_TRY_ASSIGN(part.customer_key, customer_key(call.request.fields()));
+  CO_TRY_ASSIGN(part.customer_key, customer_key(call.request.headers()));
   CO_TRY(co_await check_part_integrity(call, *upload));
   part.size_bytes = upload->size_bytes();
   part.checksums = upload->checksums_at_end();
   CO_TRY_ASSIGN(const object::PartInfo info,
                 co_await call.service.store.upload_part(std::move(part), *upload));
-  Answer answer = empty_answer(200);
-  answer.head.fields.add("etag", quoted_etag(info.etag));
-  add_encryption_fields(answer.head.fields, info.extras, false);
+  Response response = empty_response(200);
+  response.head.headers.add("etag", quoted_etag(info.etag));
+  add_encryption_headers(response.head.headers, info.extras, false);
   CO_TRY_ASSIGN(const std::vector<object::StoredChecksum> sent, upload->checksums_at_end()());
   for (const object::StoredChecksum& checksum : info.checksums) {
     // The default checksum is internal. If returned, clients would send it back at completion.
@@ -186,12 +186,12 @@ AnswerTask upload_part(const Call& call) {
         object::find_checksum(sent, checksum.algorithm) == nullptr) {
       continue;
     }
-    answer.head.fields.add(checksum_header(checksum.algorithm), checksum_text(checksum));
+    response.head.headers.add(checksum_header(checksum.algorithm), checksum_text(checksum));
   }
-  co_return std::move(answer);
+  co_return std::move(response);
 }
 
-AnswerTask complete_multipart_upload(const Call& call) {
+ResponseTask complete_multipart_upload(const Call& call) {
   CO_TRY_ASSIGN(
       const std::unique_ptr<UploadBody> upload,
       UploadBody::open(call.request, call.body, kCompleteXmlBytesMax, ChecksumMeaning::kOfObject));
@@ -209,18 +209,18 @@ AnswerTask complete_multipart_upload(const Call& call) {
   xml.element("Bucket", call.request.bucket()).element("Key", call.request.key());
   xml.element("ETag", quoted_etag(info.etag));
   write_checksums(xml, info.checksums, true);
-  Answer answer = xml_answer(200, xml.finish());
-  add_encryption_fields(answer.head.fields, info.extras, false);
-  add_expiration_field(call, info, answer);
-  add_new_version_field(info.version_id, answer);
-  co_return std::move(answer);
+  Response response = xml_response(200, xml.finish());
+  add_encryption_headers(response.head.headers, info.extras, false);
+  add_expiration_header(call, info, response);
+  add_new_version_header(info.version_id, response);
+  co_return std::move(response);
 }
 
-AnswerTask abort_multipart_upload(const Call& call) {
+ResponseTask abort_multipart_upload(const Call& call) {
   std::string upload_id(call.request.query().get("uploadId"));
   CO_TRY(co_await call.service.store.abort_upload(call.request.bucket(), call.request.key(),
                                                   std::move(upload_id)));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
 }  // namespace strata::s3

@@ -2,13 +2,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "objstore/s3/call/expiration_field.h"
+#include "objstore/s3/call/expiration_header.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/owner_ids.h"
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 #include "objstore/s3/request/limits.h"
 #include "objstore/s3/request/listing_parameters.h"
-#include "objstore/wire/pages.h"
+#include "objstore/wire/listing_faults.h"
 
 namespace strata::s3 {
 
@@ -27,7 +27,7 @@ std::string_view storage_class_of(const object::UploadInfo& upload) {
 
 }  // namespace
 
-AnswerTask list_parts(const Call& call) {
+ResponseTask list_parts(const Call& call) {
   const Query& query = call.request.query();
   CO_TRY_ASSIGN(const NameEncoding encode, NameEncoding::parse(query));
   CO_TRY_ASSIGN(const uint64_t parts_max,
@@ -39,7 +39,7 @@ AnswerTask list_parts(const Call& call) {
       const object::ListPartsPage page,
       co_await call.service.store.list_parts(call.request.bucket(), call.request.key(),
                                              std::move(upload_id), static_cast<uint32_t>(marker),
-                                             wire::entries_of_page(call.treatment, parts_max)));
+                                             wire::entries_of_page(call.fault_plan, parts_max)));
   codec::XmlWriter xml = s3_document("ListPartsResult");
   xml.element("Bucket", call.request.bucket()).element("Key", encode(call.request.key()));
   xml.element("UploadId", page.upload.upload_id);
@@ -58,12 +58,12 @@ AnswerTask list_parts(const Call& call) {
     if (page.upload.checksum_algorithm) write_checksums(xml, part.checksums, false);
     xml.close();
   }
-  Answer answer = xml_answer(200, xml.finish());
-  add_abort_fields(call, page.upload, answer);
-  co_return std::move(answer);
+  Response response = xml_response(200, xml.finish());
+  add_abort_headers(call, page.upload, response);
+  co_return std::move(response);
 }
 
-AnswerTask list_multipart_uploads(const Call& call) {
+ResponseTask list_multipart_uploads(const Call& call) {
   const Query& query = call.request.query();
   CO_TRY_ASSIGN(const NameEncoding encode, NameEncoding::parse(query));
   CO_TRY_ASSIGN(const uint64_t uploads_max,
@@ -74,7 +74,7 @@ AnswerTask list_multipart_uploads(const Call& call) {
   list.delimiter = query.get("delimiter");
   list.key_marker = query.get("key-marker");
   list.upload_id_marker = query.get("upload-id-marker");
-  list.uploads_max = wire::entries_of_page(call.treatment, uploads_max);
+  list.uploads_max = wire::entries_of_page(call.fault_plan, uploads_max);
   CO_TRY_ASSIGN(const object::ListUploadsPage page,
                 co_await call.service.store.list_uploads(std::move(list)));
   codec::XmlWriter xml = s3_document("ListMultipartUploadsResult");
@@ -104,7 +104,7 @@ AnswerTask list_multipart_uploads(const Call& call) {
   for (const std::string& prefix : page.common_prefixes) {
     xml.open("CommonPrefixes").element("Prefix", encode(prefix)).close();
   }
-  co_return xml_answer(200, xml.finish());
+  co_return xml_response(200, xml.finish());
 }
 
 }  // namespace strata::s3

@@ -4,7 +4,7 @@
 
 #include "common/base/parse.h"
 #include "common/codec/http_date.h"
-#include "objstore/s3/call/encryption_fields.h"
+#include "objstore/s3/call/encryption_headers.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/call/versions.h"
 #include "objstore/s3/request/errors.h"
@@ -45,11 +45,11 @@ Status want(Wanted& wanted, std::string_view name) {
   return {};
 }
 
-Result<Wanted> parse_wanted(const http::Fields& fields) {
+Result<Wanted> parse_wanted(const http::Headers& headers) {
   constexpr size_t kListBytesMax = 256;
   Wanted wanted;
   size_t names = 0;
-  for (const auto& [name, value] : fields.all()) {
+  for (const auto& [name, value] : headers.all()) {
     if (name != "x-amz-object-attributes") continue;
     if (value.size() > kListBytesMax) return bad_attributes();
     std::string_view list = value;
@@ -64,9 +64,9 @@ Result<Wanted> parse_wanted(const http::Fields& fields) {
   return wanted;
 }
 
-Result<uint64_t> number_field(const http::Fields& fields, std::string_view name, uint64_t otherwise,
-                              uint64_t highest) {
-  const std::string* text = fields.find(name);
+Result<uint64_t> number_header(const http::Headers& headers, std::string_view name,
+                               uint64_t otherwise, uint64_t highest) {
+  const std::string* text = headers.find(name);
   if (text == nullptr) return otherwise;
   const auto number = parse_u64(trim(*text));
   if (!number) {
@@ -122,30 +122,30 @@ std::string document_of(const object::ObjectPartsPage& page, const Wanted& wante
 
 }  // namespace
 
-AnswerTask get_object_attributes(const Call& call) {
-  const http::Fields& fields = call.request.fields();
-  CO_TRY_ASSIGN(const Wanted wanted, parse_wanted(fields));
+ResponseTask get_object_attributes(const Call& call) {
+  const http::Headers& headers = call.request.headers();
+  CO_TRY_ASSIGN(const Wanted wanted, parse_wanted(headers));
   object::ObjectPartsRequest parts;
   CO_TRY_ASSIGN(parts.name, named_version(call.request));
   CO_TRY_ASSIGN(parts.parts_max,
-                number_field(fields, "x-amz-max-parts", kListPageMax, kListPageMax));
+                number_header(headers, "x-amz-max-parts", kListPageMax, kListPageMax));
   CO_TRY_ASSIGN(const uint64_t after,
-                number_field(fields, "x-amz-part-number-marker", 0, object::kPartNumberMax));
+                number_header(headers, "x-amz-part-number-marker", 0, object::kPartNumberMax));
   parts.after_number = static_cast<uint32_t>(after);
-  CO_TRY_ASSIGN(parts.customer_key, customer_key(fields));
+  CO_TRY_ASSIGN(parts.customer_key, customer_key(headers));
   const object::ObjectPartsRequest asked = parts;
   const Result<object::ObjectPartsPage> page =
       co_await call.service.store.object_parts(std::move(parts));
   if (!page.ok()) {
     Error error = page.error();
     object::VersionName name = asked.name;
-    Result<Answer> missing = co_await explain_missing(call, std::move(name), std::move(error));
+    Result<Response> missing = co_await explain_missing(call, std::move(name), std::move(error));
     co_return std::move(missing);
   }
-  Answer answer = xml_answer(200, document_of(*page, wanted, asked));
-  answer.head.fields.add("last-modified", codec::format_http_date(page->info.modified));
-  add_version_field(call.bucket, page->info.version_id, "x-amz-version-id", answer);
-  co_return std::move(answer);
+  Response response = xml_response(200, document_of(*page, wanted, asked));
+  response.head.headers.add("last-modified", codec::format_http_date(page->info.modified));
+  add_version_header(call.bucket, page->info.version_id, "x-amz-version-id", response);
+  co_return std::move(response);
 }
 
 }  // namespace strata::s3

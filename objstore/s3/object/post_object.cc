@@ -6,7 +6,7 @@
 
 #include "common/base/parse.h"
 #include "common/codec/text.h"
-#include "objstore/forms/form_answer.h"
+#include "objstore/forms/form_response.h"
 #include "objstore/s3/call/operations.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/s3/request/limits.h"
@@ -75,25 +75,26 @@ std::string location_of(const VerifiedRequest& request) {
 }
 
 // What PutObject's response becomes for a form.
-Answer answer_of_post(const VerifiedRequest& request, Answer stored) {
-  const std::string etag(stored.head.fields.get("etag"));
+Response post_response(const VerifiedRequest& request, Response stored) {
+  const std::string etag(stored.head.headers.get("etag"));
   const std::string location = location_of(request);
-  forms::FormAnswer told = forms::answer_to_form(request.form()->fields(),
-                                                 {location, request.bucket(), request.key(), etag});
-  Answer answer =
-      told.xml.empty() ? empty_answer(told.status) : xml_answer(told.status, std::move(told.xml));
-  stored.head.fields.set("location", std::move(told.location));
-  for (const auto& [name, value] : stored.head.fields.all()) answer.head.fields.add(name, value);
-  return answer;
+  forms::FormResponse told = forms::form_response(
+      request.form()->form_fields(), {location, request.bucket(), request.key(), etag});
+  Response response = told.xml.empty() ? empty_response(told.status)
+                                       : xml_response(told.status, std::move(told.xml));
+  stored.head.headers.set("location", std::move(told.location));
+  for (const auto& [name, value] : stored.head.headers.all())
+    response.head.headers.add(name, value);
+  return response;
 }
 
 }  // namespace
 
-Result<std::string> boundary_of_post(const http::Fields& fields) {
+Result<std::string> boundary_of_post(const http::Headers& headers) {
   Result<std::string> boundary =
-      http::boundary_of(fields.get("content-type"), "multipart/form-data");
+      http::boundary_of(headers.get("content-type"), "multipart/form-data");
   if (boundary.ok()) return boundary;
-  const std::string type = ascii_lower(trim(fields.get("content-type")));
+  const std::string type = ascii_lower(trim(headers.get("content-type")));
   if (type.starts_with("multipart/form-data")) {
     return Error(Code::kInvalidArgument, code::kMalformedPost,
                  "The Content-Type of the form names no boundary, or one that cannot be.");
@@ -103,21 +104,21 @@ Result<std::string> boundary_of_post(const http::Fields& fields) {
 }
 
 Result<ParsedRequest> request_of_form(const ParsedRequest& post, const forms::FormUpload& form) {
-  http::Fields fields;
-  for (const auto& [name, value] : post.head().fields.all()) {
-    if (names_contain(kKeptHeaders, name)) fields.add(name, value);
+  http::Headers headers;
+  for (const auto& [name, value] : post.head().headers.all()) {
+    if (names_contain(kKeptHeaders, name)) headers.add(name, value);
   }
-  const std::string* key = form.fields().find("key");
+  const std::string* key = form.form_fields().find("key");
   if (key == nullptr || key->empty()) {
     return Error(Code::kInvalidArgument, code::kInvalidArgument,
                  "Bucket POST must contain a field named 'key'.  If it is "
                  "specified, please check "
                  "the order of the fields.");
   }
-  for (const auto& [name, value] : form.fields().all()) {
+  for (const auto& [name, value] : form.form_fields().all()) {
     if (name == "tagging") {
       TRY_ASSIGN(std::string tagging, tagging_header(value));
-      if (!tagging.empty()) fields.add("x-amz-tagging", std::move(tagging));
+      if (!tagging.empty()) headers.add("x-amz-tagging", std::move(tagging));
       continue;
     }
     std::string header = header_of_field(name);
@@ -128,15 +129,15 @@ Result<ParsedRequest> request_of_form(const ParsedRequest& post, const forms::Fo
       return Error(Code::kInvalidArgument, code::kInvalidArgument,
                    "The field '" + std::string(name) + "' holds a control character.");
     }
-    fields.add(std::move(header), value);
+    headers.add(std::move(header), value);
   }
   return ParsedRequest::of_form(post, forms::key_of_form(*key, form.file_name()),
-                                std::move(fields));
+                                std::move(headers));
 }
 
-AnswerTask post_object(const Call& call) {
-  CO_TRY_ASSIGN(Answer stored, co_await put_object(call));
-  co_return answer_of_post(call.request, std::move(stored));
+ResponseTask post_object(const Call& call) {
+  CO_TRY_ASSIGN(Response stored, co_await put_object(call));
+  co_return post_response(call.request, std::move(stored));
 }
 
 }  // namespace strata::s3

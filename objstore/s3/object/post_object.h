@@ -9,7 +9,7 @@
 namespace strata::s3 {
 
 // The boundary of the request's form. PreconditionFailed for a body of another type.
-[[nodiscard]] Result<std::string> boundary_of_post(const http::Fields& fields);
+[[nodiscard]] Result<std::string> boundary_of_post(const http::Headers& headers);
 
 // Takes the key and headers from the form. InvalidArgument without a key, or for an invalid header
 // value. The result refers only to the head of `post`, not to `post` itself.

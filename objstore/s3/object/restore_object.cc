@@ -23,7 +23,7 @@ Result<object::RestoreSpeed> speed_of_tier(std::string_view tier) {
   return malformed_xml();
 }
 
-Result<object::RestoreWish> parse_restore(std::string_view document) {
+Result<object::RestoreOptions> parse_restore(std::string_view document) {
   TRY_ASSIGN(
       const codec::XmlElement root,
       parse_root(document, "RestoreRequest", kConfigurationXmlBytesMax, kRestoreElementsMax));
@@ -45,26 +45,26 @@ Result<object::RestoreWish> parse_restore(std::string_view document) {
       return malformed_xml();
     }
   }
-  object::RestoreWish wish;
-  TRY_ASSIGN(wish.speed, speed_of_tier(trim(job_tier.value_or(tier.value_or("Standard")))));
-  if (!days) return wish;
+  object::RestoreOptions options;
+  TRY_ASSIGN(options.speed, speed_of_tier(trim(job_tier.value_or(tier.value_or("Standard")))));
+  if (!days) return options;
   const uint64_t count = parse_u64(trim(*days)).value_or(0);
   if (count == 0 || count > kRestoreDaysMax) {
     return Error(Code::kInvalidArgument, code::kInvalidArgument,
                  "Days must be a number from 1 to " + std::to_string(kRestoreDaysMax) + ".");
   }
-  wish.days = std::chrono::days(count);
-  return wish;
+  options.days = std::chrono::days(count);
+  return options;
 }
 
 }  // namespace
 
-AnswerTask restore_object(const Call& call) {
+ResponseTask restore_object(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   CO_TRY_ASSIGN(const std::string document,
                 co_await read_document(call, kConfigurationXmlBytesMax));
-  CO_TRY_ASSIGN(object::RestoreWish wish, parse_restore(document));
-  wish.takes_time = call.service.store.archive_rules().take_time_in(name.bucket);
+  CO_TRY_ASSIGN(object::RestoreOptions options, parse_restore(document));
+  options.takes_time = call.service.store.archive_rules().delays_restores_in(name.bucket);
   bool was_there = false;
   object::UpdateRequest update;
   update.cause = call.cause;
@@ -73,20 +73,20 @@ AnswerTask restore_object(const Call& call) {
   update.unseen = true;
   update.from_archive = true;
   update.edit = [&](object::Attributes& attributes, object::Extras& extras) -> Status {
-    TRY_ASSIGN(was_there,
-               object::restore_archived(wish, attributes, extras, call.service.clock.wall_now()));
-    if (!was_there && !wish.takes_time) extras.restore->ready = object::kRestoreAnnounced;
+    TRY_ASSIGN(was_there, object::restore_archived(options, attributes, extras,
+                                                   call.service.clock.wall_now()));
+    if (!was_there && !options.takes_time) extras.restore->ready = object::kRestoreAnnounced;
     return {};
   };
   const Result<object::ObjectInfo> done = co_await call.service.store.update(std::move(update));
   if (done.ok()) {
-    Answer accepted = empty_answer(was_there ? 200 : 202);
-    add_version_field(call.bucket, done->version_id, "x-amz-version-id", accepted);
+    Response accepted = empty_response(was_there ? 200 : 202);
+    add_version_header(call.bucket, done->version_id, "x-amz-version-id", accepted);
     co_return std::move(accepted);
   }
   Error error = done.error();
-  Result<Answer> answer = co_await explain_missing(call, std::move(name), std::move(error));
-  co_return std::move(answer);
+  Result<Response> response = co_await explain_missing(call, std::move(name), std::move(error));
+  co_return std::move(response);
 }
 
 }  // namespace strata::s3

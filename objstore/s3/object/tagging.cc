@@ -16,7 +16,7 @@ namespace strata::s3 {
 namespace {
 
 // The response of a change, with the version that it changed.
-AnswerTask changed(const Call& call, object::VersionName name, object::Tags tags, int status) {
+ResponseTask changed(const Call& call, object::VersionName name, object::Tags tags, int status) {
   const object::VersionName named = name;
   Result<object::ObjectInfo> done =
       co_await call.service.store.set_tags(std::move(name), std::move(tags), call.cause);
@@ -28,12 +28,12 @@ AnswerTask changed(const Call& call, object::VersionName name, object::Tags tags
       if (!current.ok()) error = as_error_of_marker(current.error());
     }
     object::VersionName copy = named;
-    Result<Answer> answer = co_await explain_missing(call, std::move(copy), std::move(error));
-    co_return std::move(answer);
+    Result<Response> response = co_await explain_missing(call, std::move(copy), std::move(error));
+    co_return std::move(response);
   }
-  Answer answer = empty_answer(status);
-  add_version_field(call.bucket, done->version_id, "x-amz-version-id", answer);
-  co_return std::move(answer);
+  Response response = empty_response(status);
+  add_version_header(call.bucket, done->version_id, "x-amz-version-id", response);
+  co_return std::move(response);
 }
 
 Status check_no_abac(const object::BucketInfo& bucket) {
@@ -46,48 +46,48 @@ Status check_no_abac(const object::BucketInfo& bucket) {
 
 }  // namespace
 
-AnswerTask get_object_tagging(const Call& call) {
+ResponseTask get_object_tagging(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   const Result<object::ObjectInfo> found = co_await read_version_info(call, name);
   if (!found.ok()) {
     Error error = as_error_of_marker(found.error());
-    Result<Answer> missing = co_await explain_missing(call, std::move(name), std::move(error));
+    Result<Response> missing = co_await explain_missing(call, std::move(name), std::move(error));
     co_return std::move(missing);
   }
   const object::ObjectInfo& info = *found;
-  Answer answer = xml_answer(200, render_tagging(info.extras.tags));
-  add_version_field(call.bucket, info.version_id, "x-amz-version-id", answer);
-  co_return std::move(answer);
+  Response response = xml_response(200, render_tagging(info.extras.tags));
+  add_version_header(call.bucket, info.version_id, "x-amz-version-id", response);
+  co_return std::move(response);
 }
 
-AnswerTask put_object_tagging(const Call& call) {
+ResponseTask put_object_tagging(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   const Result<std::string> document = co_await read_document(call, kConfigurationXmlBytesMax);
   Result<object::Tags> parsed = document.ok() ? parse_tagging(*document) : document.error();
-  wire::Terms stated;
+  wire::ConditionValues stated;
   if (parsed.ok()) stated.tags = *parsed;
-  CO_TRY(co_await admit_action(call, &stated));
+  CO_TRY(co_await authorize_action(call, &stated));
   CO_TRY_ASSIGN(object::Tags tags, std::move(parsed));
-  Result<Answer> answer = co_await changed(call, std::move(name), std::move(tags), 200);
-  co_return std::move(answer);
+  Result<Response> response = co_await changed(call, std::move(name), std::move(tags), 200);
+  co_return std::move(response);
 }
 
-AnswerTask delete_object_tagging(const Call& call) {
+ResponseTask delete_object_tagging(const Call& call) {
   CO_TRY_ASSIGN(object::VersionName name, named_version(call.request));
   object::Tags none;
-  Result<Answer> answer = co_await changed(call, std::move(name), std::move(none), 204);
-  co_return std::move(answer);
+  Result<Response> response = co_await changed(call, std::move(name), std::move(none), 204);
+  co_return std::move(response);
 }
 
-AnswerTask get_bucket_tagging(const Call& call) {
+ResponseTask get_bucket_tagging(const Call& call) {
   const std::string* document = call.bucket.settings->find(object::BucketSetting::kTagging);
   if (document == nullptr || *document == render_tagging({})) {
     co_return Error(Code::kNotFound, "NoSuchTagSet", "The TagSet does not exist");
   }
-  co_return xml_answer(200, *document);
+  co_return xml_response(200, *document);
 }
 
-AnswerTask put_bucket_tagging(const Call& call) {
+ResponseTask put_bucket_tagging(const Call& call) {
   CO_TRY_ASSIGN(const std::string document,
                 co_await read_document(call, kConfigurationXmlBytesMax));
   CO_TRY_ASSIGN(const object::Tags tags, parse_tagging(document));
@@ -95,13 +95,13 @@ AnswerTask put_bucket_tagging(const Call& call) {
   std::string kept = render_tagging(tags);
   CO_TRY(co_await call.service.store.set_bucket_setting(
       call.request.bucket(), object::BucketSetting::kTagging, std::move(kept), check_no_abac));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
-AnswerTask delete_bucket_tagging(const Call& call) {
+ResponseTask delete_bucket_tagging(const Call& call) {
   CO_TRY(co_await call.service.store.set_bucket_setting(
       call.request.bucket(), object::BucketSetting::kTagging, std::nullopt, check_no_abac));
-  co_return empty_answer(204);
+  co_return empty_response(204);
 }
 
 }  // namespace strata::s3

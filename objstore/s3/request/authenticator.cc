@@ -10,7 +10,7 @@
 #include "common/io/movable_clock.h"
 #include "common/sigv4/canonical.h"
 #include "common/sigv4/version2.h"
-#include "objstore/s3/request/amz_fields.h"
+#include "objstore/s3/request/amz_headers.h"
 #include "objstore/s3/request/authentication_errors.h"
 #include "objstore/s3/request/errors.h"
 
@@ -48,16 +48,17 @@ bool has_signed_chunks(const sigv4::Payload& payload) {
 
 Status Authenticator::header_claim(const ParsedRequest& request, Claim& claim,
                                    std::string_view payload_hash) const {
-  const http::Fields& fields = request.head().fields;
-  if (fields.count("authorization") != 1) return one_mechanism_only();
-  TRY_ASSIGN(claim.authorization, sigv4::parse_authorization(fields.get("authorization")));
-  if (const std::string* token = fields.find("x-amz-security-token")) claim.security_token = *token;
+  const http::Headers& headers = request.head().headers;
+  if (headers.count("authorization") != 1) return one_mechanism_only();
+  TRY_ASSIGN(claim.authorization, sigv4::parse_authorization(headers.get("authorization")));
+  if (const std::string* token = headers.find("x-amz-security-token"))
+    claim.security_token = *token;
 
-  const std::string* date = fields.find("x-amz-date");
+  const std::string* date = headers.find("x-amz-date");
   if (date != nullptr) {
     claim.amz_date = *date;
   } else {
-    const auto parsed = codec::parse_http_date(fields.get("date"));
+    const auto parsed = codec::parse_http_date(headers.get("date"));
     if (!parsed) return no_date();
     claim.amz_date = codec::format_iso8601_basic(*parsed);
   }
@@ -68,7 +69,7 @@ Status Authenticator::header_claim(const ParsedRequest& request, Claim& claim,
   if (!signed_at.ok()) return signed_at.error();
   if (checks_clocks()) TRY(sigv4::check_clock_skew(*signed_at, io::real_now(clock_)));
 
-  const std::string* hash = fields.find("x-amz-content-sha256");
+  const std::string* hash = headers.find("x-amz-content-sha256");
   if (hash == nullptr && payload_hash.empty()) {
     // Other services' calls may lack this header, so report a wrong service first.
     TRY(check_scope(claim.authorization.credential.scope, code::kAuthorizationHeaderMalformed,
@@ -87,7 +88,7 @@ Status Authenticator::presigned_claim(const ParsedRequest& request, Claim& claim
   TRY(sigv4::check_presigned_time(presigned,
                                   checks_clocks() ? now : std::max(now, presigned.signed_at)));
   claim.amz_date = std::move(presigned.amz_date);
-  const std::string* token = request.head().fields.find("x-amz-security-token");
+  const std::string* token = request.head().headers.find("x-amz-security-token");
   if (token != nullptr) claim.security_token = *token;
   if (!presigned.security_token.empty()) {
     if (token != nullptr && *token != presigned.security_token) return one_mechanism_only();
@@ -96,7 +97,7 @@ Status Authenticator::presigned_claim(const ParsedRequest& request, Claim& claim
   claim.authorization = std::move(presigned.authorization);
   claim.payload_hash = sigv4::kUnsignedPayload;
   // Clients may promise a payload in a header or, as with other headers, in the query.
-  const std::string* in_header = request.head().fields.find("x-amz-content-sha256");
+  const std::string* in_header = request.head().headers.find("x-amz-content-sha256");
   const std::string* in_query = request.query().find("X-Amz-Content-Sha256");
   if (in_query == nullptr) in_query = request.query().find("x-amz-content-sha256");
   if (in_header != nullptr && in_query != nullptr && *in_header != *in_query) {
@@ -109,7 +110,7 @@ Status Authenticator::presigned_claim(const ParsedRequest& request, Claim& claim
 }
 
 Result<Mechanism> Authenticator::mechanism_of(const ParsedRequest& request) const {
-  const std::string* header = request.head().fields.find("authorization");
+  const std::string* header = request.head().headers.find("authorization");
   // An empty one says nothing.
   if (header != nullptr && header->empty()) header = nullptr;
   const bool in_query = sigv4::is_presigned(request.head().query);
@@ -120,7 +121,7 @@ Result<Mechanism> Authenticator::mechanism_of(const ParsedRequest& request) cons
   if (in_query) return Mechanism::kQuery;
   const bool in_header_v2 = header != nullptr && sigv4::is_v2_authorization(*header);
   if (header != nullptr && !in_header_v2) return Mechanism::kHeader;
-  if (!believes_version2(in_header_v2)) return version2_not_supported();
+  if (!accepts_version2(in_header_v2)) return version2_not_supported();
   return in_header_v2 ? Mechanism::kHeaderV2 : Mechanism::kQueryV2;
 }
 
@@ -166,17 +167,18 @@ Result<std::shared_ptr<const access::Credential>> Authenticator::known(
   return found;
 }
 
-bool Authenticator::is_unknown_field(std::string_view name) {
-  return find_amz_field(name) == nullptr;
+bool Authenticator::is_unknown_header(std::string_view name) {
+  return find_amz_header(name) == nullptr;
 }
 
 Status Authenticator::check_signature(const ParsedRequest& request, const Claim& claim,
-                                      const sigv4::ReadyKey& key, sigv4::IsIgnored ignored) const {
+                                      const sigv4::PreparedKey& key,
+                                      sigv4::IsIgnored ignored) const {
   if (is_open(claim.authorization.credential.access_key)) return {};
   const http::RequestHead& head = request.head();
-  TRY(sigv4::check_headers_signed(head.fields.all(), claim.authorization.signed_headers, ignored));
+  TRY(sigv4::check_headers_signed(head.headers.all(), claim.authorization.signed_headers, ignored));
   // A header that was signed may be in the query instead, which is signed with it.
-  const sigv4::RequestView view{head.method, head.path, head.query, request.fields().all()};
+  const sigv4::RequestView view{head.method, head.path, head.query, request.headers().all()};
   TRY_ASSIGN(
       const std::string canonical,
       sigv4::canonical_request(view, claim.authorization.signed_headers, claim.payload_hash));
@@ -194,7 +196,7 @@ Result<Authenticator::SignedText> Authenticator::signed_text_v4(const ParsedRequ
                                       : presigned_claim(request, claim));
   const sigv4::Authorization& said = claim.authorization;
   const http::RequestHead& head = request.head();
-  const sigv4::RequestView view{head.method, head.path, head.query, request.fields().all()};
+  const sigv4::RequestView view{head.method, head.path, head.query, request.headers().all()};
   TRY_ASSIGN(const std::string canonical,
              sigv4::canonical_request(view, said.signed_headers, claim.payload_hash));
   return SignedText{said.credential.access_key, said.signature,
@@ -205,7 +207,7 @@ Result<Authenticator::SignedText> Authenticator::signed_text_v4(const ParsedRequ
 Result<VerifiedRequest> Authenticator::verify_anonymous(ParsedRequest request) const {
   VerifiedRequest verified(std::move(request));
   verified.caller_ = access::Caller::anonymous();
-  const std::string* hash = verified.head().fields.find("x-amz-content-sha256");
+  const std::string* hash = verified.head().headers.find("x-amz-content-sha256");
   if (hash != nullptr) {
     TRY_ASSIGN(verified.payload_, sigv4::parse_content_sha256(*hash));
   }
@@ -238,12 +240,12 @@ Result<VerifiedRequest> Authenticator::verify_v4(ParsedRequest&& request, Mechan
                             : "Error parsing the X-Amz-Credential parameter"));
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,
              known(credential.access_key, claim.security_token ? &*claim.security_token : nullptr));
-  const sigv4::ReadyKey key = keys_.get(credential.access_key, owner->secret, credential.scope);
+  const sigv4::PreparedKey key = keys_.get(credential.access_key, owner->secret, credential.scope);
   // The payload's hash is in the canonical request whether or not a URL names its header.
   const sigv4::IsIgnored unsigned_in_url = [](std::string_view name) {
-    return name == "x-amz-content-sha256" || is_unknown_field(name);
+    return name == "x-amz-content-sha256" || is_unknown_header(name);
   };
-  TRY(check_signature(request, claim, key, in_header ? is_unknown_field : unsigned_in_url));
+  TRY(check_signature(request, claim, key, in_header ? is_unknown_header : unsigned_in_url));
   TRY_ASSIGN(sigv4::Payload payload, sigv4::parse_content_sha256(claim.payload_hash));
 
   VerifiedRequest verified(std::move(request));
@@ -286,7 +288,7 @@ Result<access::Caller> Authenticator::verify_query_call(const ParsedRequest& req
   }
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,
              known(credential.access_key, claim.security_token ? &*claim.security_token : nullptr));
-  const sigv4::ReadyKey key = keys_.get(credential.access_key, owner->secret, scope);
+  const sigv4::PreparedKey key = keys_.get(credential.access_key, owner->secret, scope);
   TRY(check_signature(request, claim, key));
   return owner->caller;
 }
@@ -298,7 +300,7 @@ Result<front::Sender> Authenticator::verify_service_call(const http::RequestHead
   TRY_ASSIGN(const ParsedRequest request, ParsedRequest::parse(head, {}));
   TRY_ASSIGN(const Mechanism mechanism, mechanism_of(request));
   if (mechanism != Mechanism::kHeader) return one_mechanism_only();
-  const std::string* const stated = request.head().fields.find("x-amz-content-sha256");
+  const std::string* const stated = request.head().headers.find("x-amz-content-sha256");
   const bool without = stated != nullptr && *stated == sigv4::kUnsignedPayload;
   if (without && !may_be_unsigned) {
     return Error(Code::kInvalidArgument, code::kInvalidRequest,
@@ -323,7 +325,7 @@ Result<front::Sender> Authenticator::verify_service_call(const http::RequestHead
   }
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,
              known(credential.access_key, claim.security_token ? &*claim.security_token : nullptr));
-  const sigv4::ReadyKey key = keys_.get(credential.access_key, owner->secret, scope);
+  const sigv4::PreparedKey key = keys_.get(credential.access_key, owner->secret, scope);
   TRY(check_signature(request, claim, key,
                       [](std::string_view name) { return name == "x-amz-user-agent"; }));
   return front::Sender{owner->caller, scope.region};

@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "common/access/credentials.h"
-#include "common/front/dialect.h"
+#include "common/front/protocol.h"
 #include "common/io/clock.h"
 #include "common/sigv4/authorization.h"
 #include "common/sigv4/canonical.h"
@@ -43,7 +43,7 @@ class VerifiedRequest {
  public:
   [[nodiscard]] const ParsedRequest& parsed() const noexcept { return parsed_; }
   [[nodiscard]] const http::RequestHead& head() const noexcept { return parsed_.head(); }
-  [[nodiscard]] const http::Fields& fields() const noexcept { return parsed_.fields(); }
+  [[nodiscard]] const http::Headers& headers() const noexcept { return parsed_.headers(); }
   [[nodiscard]] const Query& query() const noexcept { return parsed_.query(); }
   [[nodiscard]] const std::string& bucket() const noexcept { return parsed_.bucket(); }
   [[nodiscard]] const std::string& key() const noexcept { return parsed_.key(); }
@@ -136,14 +136,14 @@ class Authenticator {
                                    std::string_view where) const;
   // ignored: x-amz-* headers that need not be signed.
   [[nodiscard]] Status check_signature(const ParsedRequest& request, const Claim& claim,
-                                       const sigv4::ReadyKey& key,
-                                       sigv4::IsIgnored ignored = is_unknown_field) const;
-  [[nodiscard]] static bool is_unknown_field(std::string_view name);
+                                       const sigv4::PreparedKey& key,
+                                       sigv4::IsIgnored ignored = is_unknown_header) const;
+  [[nodiscard]] static bool is_unknown_header(std::string_view name);
   // Whether the key stands for the owner whatever its secret is.
   [[nodiscard]] bool is_open(std::string_view access_key) const;
   // When secrets are not checked a replay gains nothing, so clock skew is ignored.
   [[nodiscard]] bool checks_clocks() const noexcept { return options_.open_key.empty(); }
-  [[nodiscard]] bool believes_version2(bool in_header) const noexcept {
+  [[nodiscard]] bool accepts_version2(bool in_header) const noexcept {
     return options_.version2 || (!in_header && options_.version2_in_urls);
   }
   // The key's owner. token: the session token of the request, null if it has none.
@@ -154,8 +154,8 @@ class Authenticator {
   // authenticator_v2.cc
   [[nodiscard]] Result<VerifiedRequest> verify_v2(ParsedRequest request, Mechanism mechanism) const;
   // authenticator_form.cc
-  [[nodiscard]] Result<access::Caller> verify_policy(const forms::FormFields& fields);
-  [[nodiscard]] Result<access::Caller> verify_policy_v2(const forms::FormFields& fields) const;
+  [[nodiscard]] Result<access::Caller> verify_policy(const forms::FormFields& form_fields);
+  [[nodiscard]] Result<access::Caller> verify_policy_v2(const forms::FormFields& form_fields) const;
 
   const access::CredentialSource& credentials_;
   const io::Clock& clock_;

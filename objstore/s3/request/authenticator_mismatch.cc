@@ -36,7 +36,7 @@ ErrorDetails Authenticator::explain(std::string_view code, const ParsedRequest& 
   const Result<Mechanism> mechanism = mechanism_of(request);
   if (!mechanism.ok()) return {};
   const bool version2 = *mechanism == Mechanism::kHeaderV2 || *mechanism == Mechanism::kQueryV2;
-  const Result<SignedText> text = form != nullptr ? signed_text_of(form->fields())
+  const Result<SignedText> text = form != nullptr ? signed_text_of(form->form_fields())
                                   : version2      ? signed_text_v2(request, *mechanism)
                                                   : signed_text_v4(request, *mechanism);
   if (!text.ok()) return {};

@@ -28,13 +28,13 @@ std::optional<sigv4::Time> any_date(std::string_view text) {
   return date ? date : codec::parse_iso8601_basic(text);
 }
 
-Result<V2Claim> v2_header_claim(const http::Fields& fields, sigv4::Time now, bool check_clock) {
-  if (fields.count("authorization") != 1) return one_mechanism_only();
+Result<V2Claim> v2_header_claim(const http::Headers& headers, sigv4::Time now, bool check_clock) {
+  if (headers.count("authorization") != 1) return one_mechanism_only();
   V2Claim claim;
-  TRY_ASSIGN(claim.authorization, sigv4::parse_v2_authorization(fields.get("authorization")));
+  TRY_ASSIGN(claim.authorization, sigv4::parse_v2_authorization(headers.get("authorization")));
   // The newer header replaces the older one, in time and in the signature.
-  const std::string* amz_date = fields.find("x-amz-date");
-  if (amz_date == nullptr) claim.date = fields.get("date");
+  const std::string* amz_date = headers.find("x-amz-date");
+  if (amz_date == nullptr) claim.date = headers.get("date");
   const auto signed_at = any_date(amz_date != nullptr ? *amz_date : claim.date);
   if (!signed_at) return no_date();
   if (check_clock) TRY(sigv4::check_clock_skew(*signed_at, now));
@@ -64,12 +64,12 @@ Result<V2Claim> v2_query_claim(const Query& query, sigv4::Time now) {
 
 // The headers, with what the query says instead of headers.
 std::vector<std::pair<std::string, std::string>> headers_of(const ParsedRequest& request) {
-  static constexpr std::string_view kAmz = "x-amz-";
-  std::vector<std::pair<std::string, std::string>> headers = request.head().fields.all();
+  static constexpr std::string_view kAmzPrefix = "x-amz-";
+  std::vector<std::pair<std::string, std::string>> headers = request.head().headers.all();
   for (const auto& [given, value] : request.query().all()) {
-    if (!ascii_iequals(std::string_view(given).substr(0, kAmz.size()), kAmz)) continue;
+    if (!ascii_iequals(std::string_view(given).substr(0, kAmzPrefix.size()), kAmzPrefix)) continue;
     std::string name = ascii_lower(given);
-    const std::string* const there = request.head().fields.find(name);
+    const std::string* const there = request.head().headers.find(name);
     if (there != nullptr && *there == value) continue;  // said twice, signed once
     headers.emplace_back(std::move(name), value);
   }
@@ -93,7 +93,7 @@ std::vector<std::string> strings_to_sign(const ParsedRequest& request, const V2C
                                          bool in_query) {
   const http::RequestHead& head = request.head();
   const auto header_or_query = [&](std::string_view name) {
-    const std::string* value = head.fields.find(name);
+    const std::string* value = head.headers.find(name);
     if (value != nullptr) return std::string_view(*value);
     return in_query ? request.query().get(name) : std::string_view();
   };
@@ -146,7 +146,7 @@ Result<Authenticator::SignedText> Authenticator::signed_text_v2(const ParsedRequ
   const bool in_query = mechanism == Mechanism::kQueryV2;
   const sigv4::Time now = v2_now(clock_, request, in_query);
   TRY_ASSIGN(const V2Claim claim, in_query ? v2_query_claim(request.query(), now)
-                                           : v2_header_claim(request.head().fields, now, false));
+                                           : v2_header_claim(request.head().headers, now, false));
   return SignedText{claim.authorization.access_key,
                     claim.authorization.signature,
                     strings_to_sign(request, claim, in_query).front(),
@@ -158,9 +158,9 @@ Result<VerifiedRequest> Authenticator::verify_v2(ParsedRequest request, Mechanis
   const sigv4::Time now = v2_now(clock_, request, in_query);
   TRY_ASSIGN(const V2Claim claim,
              in_query ? v2_query_claim(request.query(), now)
-                      : v2_header_claim(request.head().fields, now, checks_clocks()));
+                      : v2_header_claim(request.head().headers, now, checks_clocks()));
   TRY(check_subresources(request.query()));
-  const std::string* token = request.head().fields.find("x-amz-security-token");
+  const std::string* token = request.head().headers.find("x-amz-security-token");
   if (token == nullptr) token = request.query().find("x-amz-security-token");
   TRY_ASSIGN(const std::shared_ptr<const access::Credential> owner,
              known(claim.authorization.access_key, token));
@@ -171,7 +171,7 @@ Result<VerifiedRequest> Authenticator::verify_v2(ParsedRequest request, Mechanis
   VerifiedRequest verified(std::move(request));
   verified.mechanism_ = mechanism;
   verified.caller_ = owner->caller;
-  const std::string* hash = verified.head().fields.find("x-amz-content-sha256");
+  const std::string* hash = verified.head().headers.find("x-amz-content-sha256");
   if (hash != nullptr) {
     TRY_ASSIGN(verified.payload_, sigv4::parse_content_sha256(*hash));
   }

@@ -26,8 +26,8 @@ bool is_about_checksums(std::string_view suffix) {
 
 // Calls visit(algorithm, value, name) for each checksum header.
 template <typename Visit>
-Status for_each_checksum(const http::Fields& fields, Visit visit) {
-  for (const auto& [name, value] : fields.all()) {
+Status for_each_checksum(const http::Headers& headers, Visit visit) {
+  for (const auto& [name, value] : headers.all()) {
     if (!name.starts_with(kPrefix)) continue;
     const std::string_view suffix = std::string_view(name).substr(kPrefix.size());
     if (is_about_checksums(suffix)) continue;
@@ -38,8 +38,8 @@ Status for_each_checksum(const http::Fields& fields, Visit visit) {
   return {};
 }
 
-Result<std::optional<ClaimedChecksum>> announced_trailer(const http::Fields& fields) {
-  const std::string* trailer = fields.find("x-amz-trailer");
+Result<std::optional<ClaimedChecksum>> announced_trailer(const http::Headers& headers) {
+  const std::string* trailer = headers.find("x-amz-trailer");
   if (trailer == nullptr) return std::optional<ClaimedChecksum>();
   const std::string name = ascii_lower(trim(*trailer));
   if (!name.starts_with(kPrefix)) return not_implemented("the trailer " + name);
@@ -87,9 +87,9 @@ std::string checksum_text(const object::StoredChecksum& checksum) {
   return text;
 }
 
-Result<std::optional<ClaimedChecksum>> parse_claimed_checksum(const http::Fields& fields) {
+Result<std::optional<ClaimedChecksum>> parse_claimed_checksum(const http::Headers& headers) {
   std::optional<ClaimedChecksum> claimed;
-  TRY_ASSIGN(claimed, announced_trailer(fields));
+  TRY_ASSIGN(claimed, announced_trailer(headers));
   const auto visit = [&claimed](digest::ChecksumAlgorithm algorithm, const std::string& value,
                                 const std::string& name) -> Status {
     if (claimed) {
@@ -102,9 +102,9 @@ Result<std::optional<ClaimedChecksum>> parse_claimed_checksum(const http::Fields
     claimed = ClaimedChecksum{algorithm, std::move(parsed.value)};
     return {};
   };
-  TRY(for_each_checksum(fields, visit));
+  TRY(for_each_checksum(headers, visit));
 
-  const std::string* sdk = fields.find("x-amz-sdk-checksum-algorithm");
+  const std::string* sdk = headers.find("x-amz-sdk-checksum-algorithm");
   if (sdk != nullptr) {
     TRY_ASSIGN(const digest::ChecksumAlgorithm algorithm, parse_checksum_algorithm(*sdk));
     if (!claimed) {
@@ -117,7 +117,7 @@ Result<std::optional<ClaimedChecksum>> parse_claimed_checksum(const http::Fields
   return claimed;
 }
 
-Result<std::vector<object::StoredChecksum>> parse_stated_checksums(const http::Fields& fields) {
+Result<std::vector<object::StoredChecksum>> parse_stated_checksums(const http::Headers& headers) {
   std::vector<object::StoredChecksum> stated;
   const auto visit = [&stated](digest::ChecksumAlgorithm algorithm, const std::string& value,
                                const std::string& name) -> Status {
@@ -125,7 +125,7 @@ Result<std::vector<object::StoredChecksum>> parse_stated_checksums(const http::F
     stated.push_back(std::move(parsed));
     return {};
   };
-  TRY(for_each_checksum(fields, visit));
+  TRY(for_each_checksum(headers, visit));
   if (stated.size() > 1) {
     return Error(Code::kInvalidArgument, code::kInvalidRequest,
                  "Expecting a single x-amz-checksum- header.");
@@ -133,8 +133,8 @@ Result<std::vector<object::StoredChecksum>> parse_stated_checksums(const http::F
   return stated;
 }
 
-Result<std::optional<std::string>> parse_content_md5(const http::Fields& fields) {
-  const std::string* header = fields.find("content-md5");
+Result<std::optional<std::string>> parse_content_md5(const http::Headers& headers) {
+  const std::string* header = headers.find("content-md5");
   if (header == nullptr) return std::optional<std::string>();
   auto raw = codec::from_base64(*header);
   if (!raw || raw->size() != kMd5Bytes) {

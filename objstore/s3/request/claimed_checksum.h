@@ -26,12 +26,12 @@ struct ClaimedChecksum {
 // The one checksum that the headers claim of the body, if any. kInvalidArgument for a bad value or
 // more than one; kUnsupported for an algorithm that S3 does not have.
 [[nodiscard]] Result<std::optional<ClaimedChecksum>> parse_claimed_checksum(
-    const http::Fields& fields);
+    const http::Headers& headers);
 
 // Parses all x-amz-checksum-ALGORITHM headers. In CompleteMultipartUpload they describe the whole
 // object.
 [[nodiscard]] Result<std::vector<object::StoredChecksum>> parse_stated_checksums(
-    const http::Fields& fields);
+    const http::Headers& headers);
 
 // One value as text: base64, for a composite one followed by "-" and the number of parts. `what`
 // names the header or element in the error. kInvalidArgument/InvalidRequest for anything else.
@@ -44,6 +44,6 @@ struct ClaimedChecksum {
 [[nodiscard]] Result<digest::ChecksumAlgorithm> parse_checksum_algorithm(std::string_view text);
 
 // The raw value of Content-MD5, if sent. kInvalidArgument/InvalidDigest.
-[[nodiscard]] Result<std::optional<std::string>> parse_content_md5(const http::Fields& fields);
+[[nodiscard]] Result<std::optional<std::string>> parse_content_md5(const http::Headers& headers);
 
 }  // namespace strata::s3

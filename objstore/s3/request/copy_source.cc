@@ -16,23 +16,23 @@ Error bad_source() {
 
 }  // namespace
 
-Result<CopySource> parse_copy_source(std::string_view field) {
-  if (field.size() > kCopySourceBytesMax) return bad_source();
+Result<CopySource> parse_copy_source(std::string_view header) {
+  if (header.size() > kCopySourceBytesMax) return bad_source();
   // The version is set off by a '?' that is not encoded; one in the key is.
   constexpr std::string_view kVersion = "?versionId=";
   std::optional<std::string> version_id;
-  const size_t version = field.find(kVersion);
+  const size_t version = header.find(kVersion);
   if (version != std::string_view::npos) {
-    version_id = codec::uri_decode(field.substr(version + kVersion.size()));
+    version_id = codec::uri_decode(header.substr(version + kVersion.size()));
     if (!version_id) return bad_source();
     if (version_id->empty()) {
       return Error(Code::kInvalidArgument, code::kInvalidArgument,
                    "Version id cannot be the empty string");
     }
-    field = field.substr(0, version);
+    header = header.substr(0, version);
   }
   // As on S3 a plus is a space here: clients encode the header as they would a form.
-  const auto decoded = codec::uri_decode(field, true);
+  const auto decoded = codec::uri_decode(header, true);
   if (!decoded) return bad_source();
   std::string_view name = *decoded;
   if (name.starts_with("arn:")) return not_implemented("an access point as copy source");

@@ -17,6 +17,6 @@ struct CopySource {
 
 // "bucket/key" or "/bucket/key", percent-encoded, with "?versionId=ID" allowed behind it. Decoded
 // once. kInvalidArgument otherwise; kUnsupported for access points.
-[[nodiscard]] Result<CopySource> parse_copy_source(std::string_view field);
+[[nodiscard]] Result<CopySource> parse_copy_source(std::string_view header);
 
 }  // namespace strata::s3

@@ -16,9 +16,9 @@ namespace {
 
 // `elements` is a list of Element=VALUE. VALUE is a literal, $1 for the text matched by the first
 // {}, @name for a request header, or ?name for a query parameter.
-struct Wording {
+struct MessageRule {
   std::string_view ours;  // how the message begins; {} stands for any text
-  std::string_view fields;
+  std::string_view elements;
   std::string_view sentence{};  // AWS's, where it is another
 };
 
@@ -31,7 +31,7 @@ constexpr std::string_view kOfVersion = "ArgumentName=versionId ArgumentValue=?v
 constexpr std::string_view kNotImplementedHeader =
     "A header you provided implies functionality that is not implemented";
 
-constexpr Wording kWordings[] = {
+constexpr MessageRule kWordings[] = {
     // Buckets, keys and versions.
     {"not a valid bucket name", "", "The specified bucket is not valid."},
     {"the key has {} bytes; at most {} are", "Size=$1 MaxSizeAllowed=$2", "Your key is too long"},
@@ -195,8 +195,8 @@ std::optional<Gaps> gaps_of(std::string_view message, std::string_view pattern) 
   }
 }
 
-const Wording* wording_of(const Error& error, Gaps& gaps) {
-  for (const Wording& row : kWordings) {
+const MessageRule* wording_of(const Error& error, Gaps& gaps) {
+  for (const MessageRule& row : kWordings) {
     std::optional<Gaps> found = gaps_of(error.message, row.ours);
     if (!found) continue;
     gaps = std::move(*found);
@@ -208,7 +208,7 @@ const Wording* wording_of(const Error& error, Gaps& gaps) {
 std::string_view detail_value(std::string_view word, const Gaps& gaps,
                               const ParsedRequest& request) {
   if (word.starts_with('$')) return gaps.at(static_cast<size_t>(word[1] - '1'));
-  if (word.starts_with('@')) return request.fields().get(word.substr(1));
+  if (word.starts_with('@')) return request.headers().get(word.substr(1));
   if (word.starts_with('?'))
     return request.query().get(detail_value(word.substr(1), gaps, request));
   return word;
@@ -257,7 +257,7 @@ void add_details_of_code(const Error& error, std::string_view code, const Parsed
     std::string condition = failed_condition(error, request);
     if (!condition.empty()) details.emplace_back("Condition", std::move(condition));
   } else if (code == "ConditionalRequestConflict") {
-    const bool match = request.fields().find("if-match") != nullptr;
+    const bool match = request.headers().find("if-match") != nullptr;
     details.emplace_back("Condition", match ? "If-Match" : "If-None-Match");
     details.emplace_back("Key", request.key());
   } else if (code == code::kMethodNotAllowed) {
@@ -272,7 +272,7 @@ void add_details_of_code(const Error& error, std::string_view code, const Parsed
 
 }  // namespace
 
-std::string_view aws_sentence(const Error& error) {
+std::string_view aws_message(const Error& error) {
   if (error.reason == object::reason::kBucketExists) {
     return "Your previous request to create the named bucket succeeded and you already own it.";
   }
@@ -284,7 +284,7 @@ std::string_view aws_sentence(const Error& error) {
            "resource.";
   }
   Gaps gaps;
-  const Wording* const row = wording_of(error, gaps);
+  const MessageRule* const row = wording_of(error, gaps);
   return row == nullptr ? std::string_view() : row->sentence;
 }
 
@@ -292,8 +292,8 @@ ErrorDetails details_of(const Error& error, std::string_view code, const ParsedR
                         io::WallTime now) {
   ErrorDetails details;
   Gaps gaps;
-  const Wording* const row = wording_of(error, gaps);
-  for (std::string_view rest = row == nullptr ? "" : row->fields; !rest.empty();) {
+  const MessageRule* const row = wording_of(error, gaps);
+  for (std::string_view rest = row == nullptr ? "" : row->elements; !rest.empty();) {
     const std::string_view word = rest.substr(0, rest.find(' '));
     rest.remove_prefix(std::min(word.size() + 1, rest.size()));
     const size_t equals = word.find('=');

@@ -15,7 +15,7 @@
 namespace strata::s3 {
 
 // AWS's message for the error if it differs from ours; otherwise empty.
-[[nodiscard]] std::string_view aws_sentence(const Error& error);
+[[nodiscard]] std::string_view aws_message(const Error& error);
 
 // code: the result of to_api_error().
 [[nodiscard]] ErrorDetails details_of(const Error& error, std::string_view code,

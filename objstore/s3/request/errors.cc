@@ -11,7 +11,7 @@
 #include "objstore/object/checksums.h"
 #include "objstore/object/records/types.h"
 #include "objstore/s3/request/error_details.h"
-#include "objstore/settings/document.h"
+#include "objstore/settings/xml_reading.h"
 
 namespace strata::s3 {
 
@@ -60,7 +60,7 @@ constexpr Mapping kByReason[] = {
     {object::reason::kInGlacier, "InvalidObjectState", 403},
     {object::reason::kInDeepArchive, "InvalidObjectState", 403},
     {object::reason::kNotArchived, "InvalidObjectState", 403},
-    {object::reason::kRestoreUnderWay, "RestoreAlreadyInProgress", 409},
+    {object::reason::kRestoreInProgress, "RestoreAlreadyInProgress", 409},
     {object::reason::kNoSuchSpeed, "InvalidTier", 400},
     {object::reason::kTooFewDrives, "ServiceUnavailable", 503},
     {front::kBadQueryReason, "InvalidURI", 400},
@@ -197,31 +197,33 @@ Mapping by_code(Code error_code) {
 }
 
 // S3's own message, where ours would expose internals or be less helpful.
-std::string_view fixed_message(std::string_view wire_code) {
-  if (wire_code == "InternalError") return "We encountered an internal error. Please try again.";
-  if (wire_code == "SlowDown") return "Please reduce your request rate.";
-  if (wire_code == "ServiceUnavailable") return "Please reduce your request rate or try later.";
-  if (wire_code == "InsufficientStorage") {
+std::string_view fixed_message(std::string_view error_code_name) {
+  if (error_code_name == "InternalError")
+    return "We encountered an internal error. Please try again.";
+  if (error_code_name == "SlowDown") return "Please reduce your request rate.";
+  if (error_code_name == "ServiceUnavailable")
+    return "Please reduce your request rate or try later.";
+  if (error_code_name == "InsufficientStorage") {
     return "The storage has no room for this. Delete something or add a drive.";
   }
-  if (wire_code == "NoSuchBucket") return "The specified bucket does not exist";
-  if (wire_code == "NoSuchKey") return "The specified key does not exist.";
-  if (wire_code == "NoSuchVersion") return "The specified version does not exist.";
-  if (wire_code == "NoSuchUpload") {
+  if (error_code_name == "NoSuchBucket") return "The specified bucket does not exist";
+  if (error_code_name == "NoSuchKey") return "The specified key does not exist.";
+  if (error_code_name == "NoSuchVersion") return "The specified version does not exist.";
+  if (error_code_name == "NoSuchUpload") {
     return "The specified upload does not exist. The upload ID may be invalid, or the upload may "
            "have been aborted or completed.";
   }
-  if (wire_code == "PreconditionFailed") {
+  if (error_code_name == "PreconditionFailed") {
     return "At least one of the pre-conditions you specified did not hold";
   }
-  if (wire_code == "BucketNotEmpty") return "The bucket you tried to delete is not empty";
-  if (wire_code == "InvalidRange") return "The requested range is not satisfiable";
+  if (error_code_name == "BucketNotEmpty") return "The bucket you tried to delete is not empty";
+  if (error_code_name == "InvalidRange") return "The requested range is not satisfiable";
   return {};
 }
 
 }  // namespace
 
-WireError to_wire(const Error& error) {
+ApiError to_api_error(const Error& error) {
   Mapping mapping = by_code(error.code);
   if (!error.reason.empty()) {
     for (const Mapping& row : kByReason) {
@@ -231,18 +233,18 @@ WireError to_wire(const Error& error) {
       }
     }
   }
-  WireError wire{mapping.status, mapping.code, std::string(fixed_message(mapping.code))};
+  ApiError api_error{mapping.status, mapping.code, std::string(fixed_message(mapping.code))};
   if (error.reason == object::reason::kTooFewDrives) {
-    wire.message = "Too few of the drives that hold this are in service. Try again later.";
+    api_error.message = "Too few of the drives that hold this are in service. Try again later.";
   }
-  if (wire.message.empty()) wire.message = aws_sentence(error);
-  if (error.reason == object::reason::kInGlacier) wire.detail = "GLACIER";
-  if (error.reason == object::reason::kInDeepArchive) wire.detail = "DEEP_ARCHIVE";
-  if (wire.message.empty()) wire.message = error.message;
-  return wire;
+  if (api_error.message.empty()) api_error.message = aws_message(error);
+  if (error.reason == object::reason::kInGlacier) api_error.detail = "GLACIER";
+  if (error.reason == object::reason::kInDeepArchive) api_error.detail = "DEEP_ARCHIVE";
+  if (api_error.message.empty()) api_error.message = error.message;
+  return api_error;
 }
 
-std::string render_error(const WireError& error, const ErrorContext& context) {
+std::string render_error(const ApiError& error, const ErrorContext& context) {
   codec::XmlWriter xml("Error", "");
   xml.element("Code", error.code).element("Message", error.message);
   const auto optional = [&xml](std::string_view name, std::string_view value) {

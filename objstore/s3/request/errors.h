@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/base/result.h"
-#include "common/front/answer.h"
+#include "common/front/response.h"
 
 namespace strata::s3 {
 
@@ -61,10 +61,10 @@ inline constexpr std::string_view kUnexpectedContent = "UnexpectedContent";
 inline constexpr std::string_view kUnresolvableGrant = "UnresolvableGrantByEmailAddress";
 }  // namespace code
 
-using front::WireError;
+using front::ApiError;
 
 // Never exposes internal details, which belong in the log.
-[[nodiscard]] WireError to_wire(const Error& error);
+[[nodiscard]] ApiError to_api_error(const Error& error);
 
 // Elements of an error document with their texts. The names have static storage.
 using ErrorDetails = std::vector<std::pair<std::string_view, std::string>>;
@@ -83,7 +83,7 @@ struct ErrorContext {
   std::string_view host_id;
   ErrorDetails details{};  // written even if empty
 };
-[[nodiscard]] std::string render_error(const WireError& error, const ErrorContext& context);
+[[nodiscard]] std::string render_error(const ApiError& error, const ErrorContext& context);
 
 // The S3 code for a refusal by status alone (a request that did not parse, overload).
 [[nodiscard]] std::string_view code_of_status(int status) noexcept;

@@ -22,17 +22,17 @@ std::string plain(std::string_view text) {
 
 bool is_json_call(const ParsedRequest& request) {
   return request.level() == Level::kService && request.head().method == "POST" &&
-         request.head().fields.find(kTarget) != nullptr;
+         request.head().headers.find(kTarget) != nullptr;
 }
 
-Answer answer_json_call(const ParsedRequest& request) {
-  Answer answer = empty_answer(400);
-  answer.head.fields.add("content-type", "application/x-amz-json-1.0");
-  answer.head.fields.add("x-amzn-errortype", "UnknownOperationException");
-  answer.body = R"({"__type":"UnknownOperationException","message":")" +
-                plain(request.head().fields.get(kTarget)) +
-                R"(: this server has no such service."})";
-  return answer;
+Response reject_json_call(const ParsedRequest& request) {
+  Response response = empty_response(400);
+  response.head.headers.add("content-type", "application/x-amz-json-1.0");
+  response.head.headers.add("x-amzn-errortype", "UnknownOperationException");
+  response.body = R"({"__type":"UnknownOperationException","message":")" +
+                  plain(request.head().headers.get(kTarget)) +
+                  R"(: this server has no such service."})";
+  return response;
 }
 
 }  // namespace strata::s3

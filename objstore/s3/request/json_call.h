@@ -2,13 +2,13 @@
 // uses one endpoint for all services gets an error that it can parse and that names the call.
 #pragma once
 
-#include "objstore/s3/request/answer.h"
 #include "objstore/s3/request/parsed_request.h"
+#include "objstore/s3/request/response.h"
 
 namespace strata::s3 {
 
 [[nodiscard]] bool is_json_call(const ParsedRequest& request);
 // UnknownOperationException.
-[[nodiscard]] Answer answer_json_call(const ParsedRequest& request);
+[[nodiscard]] Response reject_json_call(const ParsedRequest& request);
 
 }  // namespace strata::s3

@@ -26,7 +26,7 @@ constexpr OtherService kOtherServices[] = {
 }  // namespace
 
 std::string_view other_service_of(const http::RequestHead& head) {
-  std::string credential(head.fields.get("authorization"));
+  std::string credential(head.headers.get("authorization"));
   if (credential.empty()) {
     const Result<front::Parameters> query = front::Parameters::parse(head.query);
     if (query.ok()) credential = query->get("X-Amz-Credential");
@@ -44,11 +44,11 @@ bool reads_json_errors(std::string_view service) noexcept {
   return false;
 }
 
-front::Answer json_error(const front::WireError& error) {
-  front::Answer answer = front::text_answer(error.status, "application/json",
-                                            fmt::format(R"({{"message":"{}"}})", error.message));
-  answer.head.fields.add("x-amzn-errortype", std::string(error.code));
-  return answer;
+front::Response json_error(const front::ApiError& error) {
+  front::Response response = front::text_response(
+      error.status, "application/json", fmt::format(R"({{"message":"{}"}})", error.message));
+  response.head.headers.add("x-amzn-errortype", std::string(error.code));
+  return response;
 }
 
 }  // namespace strata::s3

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "common/front/answer.h"
+#include "common/front/response.h"
 #include "common/http/message.h"
 
 namespace strata::s3 {
@@ -15,6 +15,6 @@ namespace strata::s3 {
 [[nodiscard]] bool reads_json_errors(std::string_view service) noexcept;
 
 // error: with a message of ours, which needs no escapes.
-[[nodiscard]] front::Answer json_error(const front::WireError& error);
+[[nodiscard]] front::Response json_error(const front::ApiError& error);
 
 }  // namespace strata::s3

@@ -100,7 +100,7 @@ Result<ParsedRequest> ParsedRequest::parse(const http::RequestHead& head,
                                            std::span<const std::string> domains) {
   ParsedRequest request;
   request.head_ = &head;
-  const std::string host_bucket = bucket_of_host(head.fields.get("host"), domains);
+  const std::string host_bucket = bucket_of_host(head.headers.get("host"), domains);
   request.virtual_host_ = !host_bucket.empty();
   TRY(request.parse_path(host_bucket));
   TRY_ASSIGN(request.query_, front::parse_url_query(head.query, has_meaning, "events"));
@@ -109,10 +109,10 @@ Result<ParsedRequest> ParsedRequest::parse(const http::RequestHead& head,
 }
 
 ParsedRequest ParsedRequest::of_form(const ParsedRequest& post, std::string key,
-                                     http::Fields fields) {
+                                     http::Headers headers) {
   ParsedRequest request = post;
   request.key_ = std::move(key);
-  request.merged_ = std::move(fields);
+  request.merged_ = std::move(headers);
   return request;
 }
 
@@ -162,14 +162,14 @@ Status ParsedRequest::hoist_query() {
       return Error(Code::kInvalidArgument, code::kInvalidArgument,
                    "The query parameter of a header holds a control character.");
     }
-    const std::string* const there = fields().find(name);
+    const std::string* const there = headers().find(name);
     // The JavaScript SDK's URLs repeat what the request has to say as a header, too.
     if (there != nullptr && *there == value) continue;
     if (there != nullptr) {
       return Error(Code::kInvalidArgument, code::kInvalidArgument,
                    name + " is given in the headers and in the query.");
     }
-    if (!merged_) merged_ = head_->fields;
+    if (!merged_) merged_ = head_->headers;
     merged_->add(std::move(name), value);
   }
   return {};

@@ -41,7 +41,7 @@ class ParsedRequest {
 
   // Converts a form POST to a bucket into the equivalent object request.
   [[nodiscard]] static ParsedRequest of_form(const ParsedRequest& post, std::string key,
-                                             http::Fields fields);
+                                             http::Headers headers);
 
   // A call of S3 Control about the bucket. The parameter `list` may come several times.
   [[nodiscard]] static Result<ParsedRequest> of_control(const http::RequestHead& head,
@@ -49,8 +49,8 @@ class ParsedRequest {
 
   // The headers, merged with the query parameters that presigned URLs use instead of headers:
   // x-amz-*, conditions and Content-MD5.
-  [[nodiscard]] const http::Fields& fields() const noexcept {
-    return merged_ ? *merged_ : head_->fields;
+  [[nodiscard]] const http::Headers& headers() const noexcept {
+    return merged_ ? *merged_ : head_->headers;
   }
 
  private:
@@ -61,7 +61,7 @@ class ParsedRequest {
   std::string bucket_;
   std::string key_;
   Query query_;
-  std::optional<http::Fields> merged_;
+  std::optional<http::Headers> merged_;
   bool virtual_host_ = false;
 };
 

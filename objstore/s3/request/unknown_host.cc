@@ -26,9 +26,9 @@ std::string unknown_host_hint(std::string_view host, std::span<const std::string
          name.substr(dot + 1) + ".";
 }
 
-bool may_mean_host(std::string_view wire_code) noexcept {
-  return wire_code == "NoSuchBucket" || wire_code == "InvalidBucketName" ||
-         wire_code == code::kMethodNotAllowed || wire_code == code::kMalformedXml;
+bool may_mean_host(std::string_view error_code_name) noexcept {
+  return error_code_name == "NoSuchBucket" || error_code_name == "InvalidBucketName" ||
+         error_code_name == code::kMethodNotAllowed || error_code_name == code::kMalformedXml;
 }
 
 }  // namespace strata::s3

@@ -14,6 +14,6 @@ namespace strata::s3 {
                                             std::span<const std::string> domains);
 
 // Whether an error of this code may come from such a mistake.
-[[nodiscard]] bool may_mean_host(std::string_view wire_code) noexcept;
+[[nodiscard]] bool may_mean_host(std::string_view error_code_name) noexcept;
 
 }  // namespace strata::s3

@@ -19,7 +19,7 @@ Result<uint64_t> body_length(const VerifiedRequest& request) {
     return Error(Code::kInvalidArgument, code::kMissingContentLength,
                  "You must provide the Content-Length HTTP header.");
   }
-  const std::string* decoded = request.fields().find("x-amz-decoded-content-length");
+  const std::string* decoded = request.headers().find("x-amz-decoded-content-length");
   if (decoded == nullptr) {
     return Error(Code::kInvalidArgument, code::kMissingContentLength,
                  "You must provide the x-amz-decoded-content-length HTTP header.");
@@ -52,9 +52,9 @@ Result<std::unique_ptr<UploadBody>> UploadBody::open(const VerifiedRequest& requ
         fmt::format("Your proposed upload exceeds the maximum allowed size: {} bytes, {} at most",
                     *body->size_bytes_, bytes_max));
   }
-  TRY_ASSIGN(body->expected_md5_, parse_content_md5(request.fields()));
+  TRY_ASSIGN(body->expected_md5_, parse_content_md5(request.headers()));
   if (meaning == ChecksumMeaning::kOfBody) {
-    TRY_ASSIGN(body->claimed_, parse_claimed_checksum(request.fields()));
+    TRY_ASSIGN(body->claimed_, parse_claimed_checksum(request.headers()));
   }
   const sigv4::Payload& payload = request.payload();
   const bool in_trailer = body->claimed_ && !body->claimed_->value;

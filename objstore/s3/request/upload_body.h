@@ -29,8 +29,8 @@ class UploadBody final : public async::ByteSource {
 
   // The stream ends successfully only if every check passed.
   [[nodiscard]] async::Task<Result<Bytes>> next() override { return pass_on(upstream_->next()); }
-  [[nodiscard]] async::Task<Result<Bytes>> next_into(async::PieceRoom& room) override {
-    return pass_on(upstream_->next_into(room));
+  [[nodiscard]] async::Task<Result<Bytes>> next_into(async::BufferProvider& provider) override {
+    return pass_on(upstream_->next_into(provider));
   }
 
   // Absent for the file of a form.

@@ -15,10 +15,10 @@
 #include <vector>
 
 #include "common/async/blocking_pool.h"
-#include "common/async/gate.h"
 #include "common/async/key_mutex.h"
 #include "common/async/loop_thread.h"
 #include "common/async/socket.h"
+#include "common/async/task_group.h"
 #include "common/async/when_all.h"
 #include "common/base/result.h"
 #include "tests/support/no_threads.h"
@@ -112,7 +112,7 @@ Task<void> sleep_and_note(std::string& order, char name, SteadyTime when) {
 
 Task<void> three_sleepers(std::string& order) {
   const SteadyTime now = std::chrono::steady_clock::now();
-  Gate gate;
+  TaskGroup gate;
   spawn(gate, sleep_and_note(order, 'c', now + std::chrono::milliseconds(6)));
   spawn(gate, sleep_and_note(order, 'a', now - std::chrono::hours(1)));
   spawn(gate, sleep_and_note(order, 'b', now + std::chrono::milliseconds(3)));
@@ -164,7 +164,7 @@ Task<void> carry(Farewell farewell, BlockingPool& pool) {
 }
 
 Task<void> spawn_and_wait(std::string& order, BlockingPool& pool) {
-  Gate gate;
+  TaskGroup gate;
   Farewell farewell(order, 'p');
   spawn(gate, carry(std::move(farewell), pool));
   gate.close();
@@ -253,7 +253,7 @@ Task<void> add_under_lock(KeyMutex& mutex, BlockingPool& pool, uint64_t& shared)
 }
 
 Task<void> five_adders(KeyMutex& mutex, BlockingPool& pool, uint64_t& shared) {
-  Gate gate;
+  TaskGroup gate;
   for (int i = 0; i < 5; ++i) spawn(gate, add_under_lock(mutex, pool, shared));
   gate.close();
   co_await gate.empty();

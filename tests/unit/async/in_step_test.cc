@@ -1,4 +1,4 @@
-#include "common/async/in_step.h"
+#include "common/async/lockstep.h"
 
 #include <gtest/gtest.h>
 
@@ -12,7 +12,7 @@ namespace {
 detail::Detached take_three_steps(char name, std::string& trail) {
   for (int step = 0; step < 3; ++step) {
     trail += name;
-    co_await in_step();
+    co_await lockstep();
   }
   trail += '.';
 }

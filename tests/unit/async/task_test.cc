@@ -11,9 +11,9 @@
 #include "common/async/byte_source.h"
 #include "common/async/completion.h"
 #include "common/async/event_loop.h"
-#include "common/async/gate.h"
 #include "common/async/key_mutex.h"
 #include "common/async/socket.h"
+#include "common/async/task_group.h"
 #include "common/async/when_all.h"
 
 namespace strata::async {
@@ -72,7 +72,8 @@ TEST(Completion, hands_a_value_from_another_thread) {
   }
 }
 
-Task<void> hold_and_count(KeyMutex& mutex, BlockingPool& pool, int& inside, int& most, Gate& gate) {
+Task<void> hold_and_count(KeyMutex& mutex, BlockingPool& pool, int& inside, int& most,
+                          TaskGroup& gate) {
   for (int i = 0; i < 20; ++i) {
     KeyMutex::Guard guard = co_await mutex.lock("name");
     most = std::max(most, ++inside);
@@ -84,7 +85,7 @@ Task<void> hold_and_count(KeyMutex& mutex, BlockingPool& pool, int& inside, int&
 }
 
 Task<void> contend(KeyMutex& mutex, BlockingPool& pool, int& most) {
-  Gate gate;
+  TaskGroup gate;
   int inside = 0;
   for (int i = 0; i < 5; ++i) spawn(gate, hold_and_count(mutex, pool, inside, most, gate));
   gate.close();

@@ -40,7 +40,7 @@ TEST_F(AzureAccess, headers_of_a_write_need_their_own_actions) {
         {block, {"x-ms-immutability-policy-until-date", kFuture}});
   needs("GetObject", {"PutObjectRetention", "BypassGovernanceRetention"},
         "DELETE /locked/k?comp=immutabilityPolicies");
-  const std::string etag(write(owner, "/bucket/k").fields.get("etag"));
+  const std::string etag(write(owner, "/bucket/k").headers.get("etag"));
   needs("PutObject", {"GetObject"}, "PUT /bucket/k", {block, {"if-match", etag}});
 }
 
@@ -70,7 +70,7 @@ TEST_F(AzureAccess, reads_and_lists_hide_what_has_its_own_action) {
          {"GET /locked/k", "HEAD /locked/k", "HEAD /locked/k?action=getStatus"}) {
       const Reply reply = as(user, line);
       EXPECT_EQ(reply.status, 200);
-      EXPECT_EQ(reply.fields.count("x-ms-tag-count") + reply.fields.count("x-ms-legal-hold"),
+      EXPECT_EQ(reply.headers.count("x-ms-tag-count") + reply.headers.count("x-ms-legal-hold"),
                 may ? 2u : 0u);
     }
     EXPECT_EQ(as(user, "GET /locked/missing").status, may ? 404 : 403);
@@ -87,8 +87,8 @@ TEST_F(AzureAccess, reads_and_lists_hide_what_has_its_own_action) {
 
 TEST_F(AzureAccess, versions_and_uploads_have_their_own_actions) {
   make_locked();
-  const std::string old =
-      "/locked/k?versionid=" + std::string(write(owner, "/locked/k").fields.get("x-ms-version-id"));
+  const std::string old = "/locked/k?versionid=" +
+                          std::string(write(owner, "/locked/k").headers.get("x-ms-version-id"));
   write(owner, "/locked/k");
   needs("GetObject", {"GetObjectVersion"}, "GET " + old);
   needs("GetObject PutObject", {"GetObjectVersion"}, "PUT /bucket/c",

@@ -10,7 +10,7 @@
 #include "common/codec/xml.h"
 #include "common/digest/checksum.h"
 #include "common/front/pipeline.h"
-#include "objstore/azure/azure_dialect.h"
+#include "objstore/azure/azure_protocol.h"
 #include "objstore/azure/request/shared_key.h"
 #include "objstore/iam/query_api.h"
 #include "objstore/object/records/lock_configuration.h"
@@ -27,10 +27,10 @@ class AzureFixture : public strata::testing::ObjectFixture {
   };
   struct Reply {
     int status = 0;
-    http::Fields fields;
+    http::Headers headers;
     std::string body;
 
-    [[nodiscard]] std::string_view code() const { return fields.get("x-ms-error-code"); }
+    [[nodiscard]] std::string_view code() const { return headers.get("x-ms-error-code"); }
     [[nodiscard]] bool has(std::string_view text) const { return body.find(text) != body.npos; }
   };
 
@@ -45,7 +45,7 @@ class AzureFixture : public strata::testing::ObjectFixture {
 
   std::string ask_iam(iam::Parameters form) {
     form.insert({{"Version", "2010-05-08"}, {"UserName", "user"}});
-    return run(iam_api.answer(form, directory.find(owner.account)->caller, id, {})).value();
+    return run(iam_api.handle(form, directory.find(owner.account)->caller, id, {})).value();
   }
 
   // From now on the user may do these actions, parted by spaces, and nothing else.
@@ -72,34 +72,35 @@ class AzureFixture : public strata::testing::ObjectFixture {
     head.client = client;
     head.public_url = public_url;
     head.content_length = body.size();
-    head.fields.add("host", "localhost:10000");
-    head.fields.add("x-ms-date", codec::format_http_date(clock.now));
-    for (const auto& [name, value] : headers) head.fields.add(name, value);
+    head.headers.add("host", "localhost:10000");
+    head.headers.add("x-ms-date", codec::format_http_date(clock.now));
+    for (const auto& [name, value] : headers) head.headers.add(name, value);
     if (!key.secret.empty()) {
-      const std::string text = shared_key_text(head, parse_target("", head.path).value(),
-                                               front::Parameters::parse(head.query).value(), false);
-      head.fields.add("authorization",
-                      "SharedKey " + key.account + ":" + signature(key.secret, text));
+      const std::string text =
+          shared_key_string_to_sign(head, parse_target("", head.path).value(),
+                                    front::Parameters::parse(head.query).value(), false);
+      head.headers.add("authorization",
+                       "SharedKey " + key.account + ":" + signature(key.secret, text));
     }
     async::MemorySource source(as_bytes(body));
     summary = {};
     const front::Request outer{pipeline, head, source, id, summary};
-    Answer answer = run(pipeline.answer_within(outer, head, source, summary));
+    Response answer = run(pipeline.handle_nested(outer, head, source, summary));
     if (answer.stream) answer.body = run(strata::testing::read_all(*answer.stream)).value();
-    return {answer.head.status, std::move(answer.head.fields), std::move(answer.body)};
+    return {answer.head.status, std::move(answer.head.headers), std::move(answer.body)};
   }
 
   // The query with the owner's signature for a blob of "bucket", or for all of them.
   std::string signed_query(const std::string& blob, const std::string& query) const {
     const front::Parameters fields = front::Parameters::parse("sv=2022-11-02&" + query).value();
-    Grant grant;
+    SasToken grant;
     grant.resource = fields.get("sr");
-    if (!grant.resource.empty()) grant.kind = Grant::Kind::kService;
-    if (fields.has("skoid")) grant.kind = Grant::Kind::kDelegation;
+    if (!grant.resource.empty()) grant.kind = SasToken::Kind::kService;
+    if (fields.has("skoid")) grant.kind = SasToken::Kind::kDelegation;
     const Target target = parse_target("", "/owner/bucket/" + blob).value();
     const std::string secret =
         fields.has("skoid") ? delegation_key(owner.secret, fields) : owner.secret;
-    const std::string made = signature(secret, grant_text(grant, target, fields));
+    const std::string made = signature(secret, sas_string_to_sign(grant, target, fields));
     return "sv=2022-11-02&" + query + "&sig=" + codec::uri_encode(made, true);
   }
 
@@ -127,7 +128,7 @@ class AzureFixture : public strata::testing::ObjectFixture {
   http::Summary summary;  // of the last request
   iam::Directory directory{store, {access::kRootAccount, owner.account, owner.secret}};
   iam::QueryApi iam_api{directory, clock, random};
-  AzureDialect dialect{
+  AzureProtocol dialect{
       {objects, directory, clock}, {.clients = {.local = {.key = "owner"}}}, random};
   front::Pipeline pipeline{dialect};
 };

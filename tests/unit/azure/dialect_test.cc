@@ -39,8 +39,8 @@ TEST_F(AzureApi, an_append_keeps_the_time_of_creation) {
   clock.now += std::chrono::seconds(5);
   EXPECT_EQ(as(owner, "PUT /bucket/log?comp=appendblock", {}, "more").status, 201);
   const Reply after = as(owner, "HEAD /bucket/log");
-  EXPECT_EQ(after.fields.get("x-ms-creation-time"), before.fields.get("x-ms-creation-time"));
-  EXPECT_NE(after.fields.get("last-modified"), before.fields.get("last-modified"));
+  EXPECT_EQ(after.headers.get("x-ms-creation-time"), before.headers.get("x-ms-creation-time"));
+  EXPECT_NE(after.headers.get("last-modified"), before.headers.get("last-modified"));
 }
 
 TEST_F(AzureApi, applies_the_conditions_of_every_change) {
@@ -68,11 +68,11 @@ TEST_F(AzureApi, applies_the_conditions_of_every_change) {
     headers.back().second = kFuture;
     EXPECT_LT(as(owner, line, headers).status, 300) << line;
   }
-  EXPECT_EQ(as(owner, "HEAD /locked/k").fields.get("x-ms-legal-hold"), "true");
+  EXPECT_EQ(as(owner, "HEAD /locked/k").headers.get("x-ms-legal-hold"), "true");
 }
 
 TEST_F(AzureApi, a_rename_minds_the_conditions_and_lease_of_its_source) {
-  const std::string etag(write(owner, "/bucket/old").fields.get("etag"));
+  const std::string etag(write(owner, "/bucket/old").headers.get("etag"));
   const auto rename = [this](std::string name, std::string value) {
     return as(owner, "PUT /bucket/new", {{"x-ms-rename-source", "/bucket/old"}, {name, value}});
   };
@@ -80,22 +80,22 @@ TEST_F(AzureApi, a_rename_minds_the_conditions_and_lease_of_its_source) {
   const Reply lease = as(owner, "PUT /bucket/old?comp=lease",
                          {{"x-ms-lease-action", "acquire"}, {"x-ms-lease-duration", "-1"}});
   EXPECT_EQ(rename("x-ms-source-if-match", etag).code(), "LeaseIdMissing");
-  EXPECT_EQ(rename("x-ms-source-lease-id", std::string(lease.fields.get("x-ms-lease-id"))).status,
+  EXPECT_EQ(rename("x-ms-source-lease-id", std::string(lease.headers.get("x-ms-lease-id"))).status,
             201);
 }
 
 TEST_F(AzureApi, ranges) {
-  const std::string etag(write(owner, "/bucket/k").fields.get("etag"));
+  const std::string etag(write(owner, "/bucket/k").headers.get("etag"));
   EXPECT_EQ(as(owner, "GET /bucket/k", {{"range", "bytes=1-2"}, {"if-range", etag}}).body, "yt");
   EXPECT_EQ(as(owner, "GET /bucket/k", {{"range", "bytes=1-2"}, {"if-range", "\"0x1\""}}).body,
             "bytes");
   const Reply checked = as(owner, "GET /bucket/k",
                            {{"x-ms-range", "bytes=1-2"}, {"x-ms-range-get-content-md5", "true"}});
   EXPECT_EQ(checked.body, "yt");
-  EXPECT_EQ(checked.fields.get("content-range"), "bytes 1-2/5");
+  EXPECT_EQ(checked.headers.get("content-range"), "bytes 1-2/5");
   const Reply beyond = as(owner, "GET /bucket/k", {{"x-ms-range", "bytes=9-"}});
   EXPECT_EQ(beyond.code(), "InvalidRange");
-  EXPECT_EQ(beyond.fields.get("content-range"), "bytes */5");
+  EXPECT_EQ(beyond.headers.get("content-range"), "bytes */5");
 }
 
 TEST_F(AzureApi, cross_origin_requests) {
@@ -107,10 +107,10 @@ TEST_F(AzureApi, cross_origin_requests) {
      "<StorageServiceProperties><Cors><CorsRule><AllowedOrigins>http://page.test</AllowedOrigins>"
      "<AllowedMethods>GET</AllowedMethods><ExposedHeaders>a,b</ExposedHeaders>"
      "<MaxAgeInSeconds>7</MaxAgeInSeconds></CorsRule></Cors></StorageServiceProperties>");
-  EXPECT_EQ(as(nobody, "OPTIONS /bucket/k", preflight).fields.get("access-control-max-age"), "7");
+  EXPECT_EQ(as(nobody, "OPTIONS /bucket/k", preflight).headers.get("access-control-max-age"), "7");
   const Reply missing = as(owner, "GET /bucket/k", {preflight.front()});
-  EXPECT_EQ(missing.fields.get("access-control-allow-origin"), "http://page.test");
-  EXPECT_EQ(missing.fields.get("access-control-expose-headers"), "a,b");
+  EXPECT_EQ(missing.headers.get("access-control-allow-origin"), "http://page.test");
+  EXPECT_EQ(missing.headers.get("access-control-expose-headers"), "a,b");
 }
 
 TEST_F(AzureApi, each_call_of_a_batch_is_judged_by_itself) {

@@ -88,7 +88,7 @@ TEST(AzureBlobState, comes_back_as_it_was) {
   state.md5 = std::string(16, 'x');
   state.tier = "P10";
   state.lease = {.id = kOne, .duration_seconds = 15, .expires = io::WallTime(seconds(9))};
-  state.copy = CopyNote{"id", "http://localhost/a b", io::WallTime(seconds(1))};
+  state.copy = CopyInfo{"id", "http://localhost/a b", io::WallTime(seconds(1))};
   const std::string text = encode(state);
   const BlobState back = decode_state(text).value();
   EXPECT_EQ(encode(back), text);

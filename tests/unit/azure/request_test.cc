@@ -16,11 +16,11 @@ TEST(SharedKey, signs_what_the_documentation_shows) {
   head.method = "GET";
   head.path = "/mycontainer";
   head.query = "restype=container&comp=metadata&timeout=20";
-  head.fields.add("x-ms-date", "Fri, 26 Jun 2015 23:39:12 GMT");
-  head.fields.add("x-ms-version", "2015-02-21");
+  head.headers.add("x-ms-date", "Fri, 26 Jun 2015 23:39:12 GMT");
+  head.headers.add("x-ms-version", "2015-02-21");
   const Target target = parse_target("myaccount.blob.core.windows.net", head.path).value();
   const auto query = front::Parameters::parse(head.query).value();
-  EXPECT_EQ(shared_key_text(head, target, query, false),
+  EXPECT_EQ(shared_key_string_to_sign(head, target, query, false),
             "GET\n\n\n\n\n\n\n\n\n\n\n\nx-ms-date:Fri, 26 Jun 2015 23:39:12 GMT\n"
             "x-ms-version:2015-02-21\n/myaccount/mycontainer\ncomp:metadata\nrestype:container\n"
             "timeout:20");
@@ -63,7 +63,7 @@ std::string crc(std::string_view text) {
 std::string unpacked(const std::string& message, size_t piece) {
   const std::unique_ptr<async::EventLoop> loop = async::EventLoop::create().value();
   async::MemorySource raw(as_bytes(message), piece);
-  StatedBody stated;
+  ExpectedBody stated;
   stated.structured = true;
   TransferBody body(raw, std::move(stated));
   std::string content;

@@ -1,4 +1,4 @@
-#include "common/base/byte_runs.h"
+#include "common/base/byte_scan.h"
 
 #include <gtest/gtest.h>
 

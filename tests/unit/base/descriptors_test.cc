@@ -24,10 +24,10 @@ TEST(Descriptors, one_moves_down_to_what_has_become_free) {
   const int lowest = taken.front().get();
   UniqueFd last = std::move(taken.back());
   const int before = last.get();
-  last = moved_down(std::move(last));
+  last = dup_to_lowest(std::move(last));
   EXPECT_EQ(last.get(), before);
   taken.front().reset();
-  last = moved_down(std::move(last));
+  last = dup_to_lowest(std::move(last));
   EXPECT_EQ(last.get(), lowest);
 }
 

@@ -18,7 +18,7 @@ std::string logged_by(Action action) {
 }
 
 void note(int number) {
-  write_soon(Level::kWarning, "note", {{"n", number}});
+  write_batched(Level::kWarning, "note", {{"n", number}});
 }
 
 TEST(LogBatch, keeps_lines_until_it_is_flushed_or_ends) {
@@ -48,7 +48,7 @@ TEST(LogBatch, has_the_level_and_format_of_the_log) {
   Batch batch;
   start(Level::kWarning, Format::kJson);
   const std::string text = logged_by([&] {
-    write_soon(Level::kInfo, "unwanted", {});
+    write_batched(Level::kInfo, "unwanted", {});
     note(1);
     batch.flush();
   });

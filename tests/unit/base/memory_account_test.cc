@@ -34,10 +34,10 @@ TEST(MemoryAccount, who_can_do_without_leaves_a_quarter_to_the_others) {
 TEST(MemoryAccount, the_limit_is_passed_once_by_who_must_go_on) {
   MemoryAccount account(8 * kMiB);
   ASSERT_TRUE(account.take(8 * kMiB));
-  EXPECT_TRUE(account.take_beyond(4 * kMiB));
-  EXPECT_FALSE(account.take_beyond(1));
+  EXPECT_TRUE(account.take_over_limit(4 * kMiB));
+  EXPECT_FALSE(account.take_over_limit(1));
   account.give_back(4 * kMiB);
-  EXPECT_TRUE(account.take_beyond(1));
+  EXPECT_TRUE(account.take_over_limit(1));
 }
 
 TEST(MemoryAccount, those_who_wait_are_served_in_turn_and_nobody_passes_them) {
@@ -78,15 +78,15 @@ TEST(MemoryAccount, who_gives_up_makes_room_for_the_next) {
 
 TEST(MemoryAccount, what_others_hold_leaves_less_but_never_nothing) {
   MemoryAccount account(100 * kMiB);
-  account.set_other(60 * kMiB);
-  EXPECT_EQ(account.room(), 40 * kMiB);
-  account.set_other(500 * kMiB);
-  EXPECT_EQ(account.room(), 25 * kMiB);
+  account.set_untracked(60 * kMiB);
+  EXPECT_EQ(account.capacity(), 40 * kMiB);
+  account.set_untracked(500 * kMiB);
+  EXPECT_EQ(account.capacity(), 25 * kMiB);
   ASSERT_TRUE(account.take(25 * kMiB));
   Waiter waiter;
   account.wait(waiter, kMiB);
   EXPECT_EQ(waiter.grants, 0);
-  account.set_other(0);
+  account.set_untracked(0);
   EXPECT_EQ(waiter.grants, 1);
 }
 

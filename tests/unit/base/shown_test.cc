@@ -1,5 +1,5 @@
 // Users' text in terminals and logs.
-#include "common/base/shown.h"
+#include "common/base/escape.h"
 
 #include <gtest/gtest.h>
 
@@ -13,22 +13,23 @@ TEST(Shown, text_stays_as_it_is) {
   for (const char* text :
        {"", "photos/2024/cat.jpg", "a b=\"c\"", "\xc3\xa4\xe4\xb8\xad\xf0\x9f\x98\x80", "a\\x0ab",
         "\xf0\x9f\x91\xa9\xe2\x80\x8d\xf0\x9f\x9a\x80"}) {
-    EXPECT_EQ(shown(text), text);
+    EXPECT_EQ(escape_text(text), text);
   }
 }
 
 TEST(Shown, what_a_terminal_would_obey_or_hide_becomes_visible) {
-  EXPECT_EQ(shown("a\nb\r\t"), "a\\x0ab\\x0d\\x09");
-  EXPECT_EQ(shown(std::string_view("\0\x1b[2K\x7f", 6)), "\\x00\\x1b[2K\\x7f");
-  EXPECT_EQ(shown("\xc2\x9b"
-                  "2K"),
+  EXPECT_EQ(escape_text("a\nb\r\t"), "a\\x0ab\\x0d\\x09");
+  EXPECT_EQ(escape_text(std::string_view("\0\x1b[2K\x7f", 6)), "\\x00\\x1b[2K\\x7f");
+  EXPECT_EQ(escape_text("\xc2\x9b"
+                        "2K"),
             "\\xc2\\x9b2K");  // CSI in one character
-  EXPECT_EQ(shown("\xe2\x80\xae"
-                  "gpj"),
+  EXPECT_EQ(escape_text("\xe2\x80\xae"
+                        "gpj"),
             "\\xe2\\x80\\xaegpj");  // from right to left
-  EXPECT_EQ(shown("a\xe2\x80\x8b\xef\xbb\xbf"), "a\\xe2\\x80\\x8b\\xef\\xbb\\xbf");
-  EXPECT_EQ(shown("\xc0\x80\xed\xa0\x80\xff\xe4\xb8"), "\\xc0\\x80\\xed\\xa0\\x80\\xff\\xe4\\xb8");
-  EXPECT_EQ(shown(shown("\x1b\n")), shown("\x1b\n"));
+  EXPECT_EQ(escape_text("a\xe2\x80\x8b\xef\xbb\xbf"), "a\\xe2\\x80\\x8b\\xef\\xbb\\xbf");
+  EXPECT_EQ(escape_text("\xc0\x80\xed\xa0\x80\xff\xe4\xb8"),
+            "\\xc0\\x80\\xed\\xa0\\x80\\xff\\xe4\\xb8");
+  EXPECT_EQ(escape_text(escape_text("\x1b\n")), escape_text("\x1b\n"));
   EXPECT_EQ(printable("\\\n\\"), "\\x5c\\x0a\\x5c");
 }
 
@@ -38,8 +39,8 @@ TEST(Shown, columns_are_those_of_a_terminal) {
                     "a\xcc\x88"),
             2U);  // the second one is made of two characters
   EXPECT_EQ(columns("\xe4\xb8\xad"), 2U);
-  EXPECT_EQ(in_columns("\xe4\xb8\xad", 4), "\xe4\xb8\xad  ");
-  EXPECT_EQ(in_columns("too long", 4), "too long");
+  EXPECT_EQ(pad_to_columns("\xe4\xb8\xad", 4), "\xe4\xb8\xad  ");
+  EXPECT_EQ(pad_to_columns("too long", 4), "too long");
 }
 
 TEST(Log, values_are_text_in_both_formats) {

@@ -1,5 +1,5 @@
 // Text as people type and save it.
-#include "common/base/typed.h"
+#include "common/base/user_input.h"
 
 #include <gtest/gtest.h>
 

@@ -37,10 +37,10 @@ TEST(Space, is_that_of_the_named_pool) {
 
 TEST(Space, is_no_more_than_the_quota_leaves) {
   const Space space{.stored_bytes = 30, .available_bytes = 1000};
-  EXPECT_EQ(room_left({}, space), 1000U);
-  EXPECT_EQ(room_left({.quota_bytes = 100}, space), 70U);
-  EXPECT_EQ(room_left({.quota_bytes = 10}, space), 0U);
-  EXPECT_EQ(room_left({.full = true}, space), 0U);
+  EXPECT_EQ(space_left({}, space), 1000U);
+  EXPECT_EQ(space_left({.quota_bytes = 100}, space), 70U);
+  EXPECT_EQ(space_left({.quota_bytes = 10}, space), 0U);
+  EXPECT_EQ(space_left({.full = true}, space), 0U);
 }
 
 TEST(Pools, say_why_they_are_full_and_what_they_can_hold) {

@@ -18,7 +18,7 @@ class CollectorTest : public ::testing::Test {
     auto place = std::make_unique<MemoryPlace>(clock_);
     place_ = place.get();
     store_ = std::make_unique<ChunkStore>(std::move(place));
-    claims_ = std::make_unique<Claims>(store_->place(), "aa", clock_);
+    claims_ = std::make_unique<Claims>(store_->backend(), "aa", clock_);
   }
   ChunkId put(uint8_t fill) {
     const ByteVector bytes = some_bytes(fill);
@@ -78,7 +78,7 @@ TEST_F(CollectorTest, keeps_what_a_restored_volume_claims) {
 
 TEST_F(CollectorTest, does_nothing_while_a_snapshot_is_being_made_by_any_server) {
   (void)put(1);
-  Claims other(store_->place(), "bb", clock_);
+  Claims other(store_->backend(), "bb", clock_);
   const std::string key = other.create_key("1");
   ASSERT_TRUE(other.enter(key, {}, Deadline::never()).ok());
   EXPECT_EQ(collect().error().code, Code::kBusy);
@@ -107,7 +107,7 @@ TEST_F(CollectorTest, a_pass_that_was_held_up_removes_nothing_by_what_it_marked_
   ASSERT_TRUE(collector.step().ok());
   clock_.advance(kCollectStale + std::chrono::seconds(1));
   // Another server passes over the claim, and its snapshot is made meanwhile.
-  Claims other(store_->place(), "bb", clock_);
+  Claims other(store_->backend(), "bb", clock_);
   const std::string key = other.create_key("1");
   ASSERT_TRUE(other.enter(key, {}, Deadline::after(Duration(0))).ok());
   ASSERT_TRUE(store_->put_manifest(manifest("new", {a})).ok());
@@ -191,9 +191,9 @@ TEST_F(CollectorTest, keeps_the_chunks_of_a_manifest_that_is_listed_and_not_foun
 }
 
 // A place whose listings never show a manifest.
-class PlaceThatListsNoManifest final : public ObjectPlace {
+class PlaceThatListsNoManifest final : public RepositoryBackend {
  public:
-  explicit PlaceThatListsNoManifest(ObjectPlace& real) : real_(real) {}
+  explicit PlaceThatListsNoManifest(RepositoryBackend& real) : real_(real) {}
   Status put(const std::string& key, Bytes bytes, bool if_absent) override {
     return real_.put(key, bytes, if_absent);
   }
@@ -201,16 +201,16 @@ class PlaceThatListsNoManifest final : public ObjectPlace {
     return real_.get(key, bytes_max);
   }
   Result<bool> exists(const std::string& key) override { return real_.exists(key); }
-  Result<std::vector<PlacedObject>> list(const std::string& prefix,
-                                         const std::string& after) override {
-    if (prefix == kManifestsPrefix) return std::vector<PlacedObject>();
+  Result<std::vector<BackendObject>> list(const std::string& prefix,
+                                          const std::string& after) override {
+    if (prefix == kManifestsPrefix) return std::vector<BackendObject>();
     return real_.list(prefix, after);
   }
   Status remove(const std::string& key) override { return real_.remove(key); }
   [[nodiscard]] std::string name() const override { return "short"; }
 
  private:
-  ObjectPlace& real_;
+  RepositoryBackend& real_;
 };
 
 TEST_F(CollectorTest, keeps_the_chunks_of_a_manifest_that_every_listing_leaves_out) {

@@ -77,14 +77,14 @@ TEST(Recode, brings_bytes_from_any_key_to_any_other_and_leaves_holes) {
   const auto is_hole = [&] {
     return std::ranges::all_of(hole(), [](std::byte one) { return one == std::byte{0}; });
   };
-  recode(kUnitBytes, bytes, nullptr, &first);
+  reencrypt(kUnitBytes, bytes, nullptr, &first);
   EXPECT_TRUE(is_hole());
-  recode(kUnitBytes, bytes, &first, &second);
+  reencrypt(kUnitBytes, bytes, &first, &second);
   EXPECT_TRUE(is_hole());
   ByteVector read = bytes;
   second.decrypt(kUnitBytes, read);
   EXPECT_EQ(read, plain);
-  recode(kUnitBytes, bytes, &second, nullptr);
+  reencrypt(kUnitBytes, bytes, &second, nullptr);
   EXPECT_EQ(bytes, plain);
 }
 

@@ -1,10 +1,10 @@
 // Which dropped bodies a gateway says that it needs, to reclaimers of this version and of older
 // ones.
-#include "objstore/cluster/readers.h"
+#include "objstore/cluster/read_tracker.h"
 
 #include <gtest/gtest.h>
 
-#include "objstore/cluster/blob_names.h"
+#include "objstore/cluster/blob_id_allocator.h"
 
 namespace strata::cluster {
 namespace {
@@ -15,14 +15,15 @@ replica::BlobId body(uint64_t count) {
   return make_blob_id(kAsked, count);
 }
 
-std::optional<BlobSet> needed_of(const Readers& readers, uint64_t moment, const BlobSet& dropped) {
+std::optional<BlobSet> needed_of(const ReadTracker& readers, uint64_t moment,
+                                 const BlobSet& dropped) {
   const std::string question =
-      Readers::question({{7, "0"}, {kAsked, std::to_string(moment)}}, dropped);
-  return Readers::needed(readers.answer(question, kAsked));
+      ReadTracker::question({{7, "0"}, {kAsked, std::to_string(moment)}}, dropped);
+  return ReadTracker::needed(readers.respond(question, kAsked));
 }
 
 TEST(Readers, a_read_holds_everything_until_it_knows_its_bodies) {
-  Readers readers;
+  ReadTracker readers;
   auto pin = readers.pin();
   const uint64_t moment = readers.mark();
   const BlobSet dropped = {body(1), body(2), body(3)};
@@ -35,26 +36,26 @@ TEST(Readers, a_read_holds_everything_until_it_knows_its_bodies) {
 }
 
 TEST(Readers, a_read_from_after_the_moment_holds_nothing) {
-  Readers readers;
+  ReadTracker readers;
   const uint64_t moment = readers.mark();
   const auto pin = readers.pin();
   EXPECT_EQ(needed_of(readers, moment, {body(1)}), BlobSet());
 }
 
 TEST(Readers, an_older_reclaimer_waits_for_every_read) {
-  Readers readers;
+  ReadTracker readers;
   auto pin = readers.pin();
   pin->hold_only({body(1)});
   const std::string question = "17:" + std::to_string(readers.mark()) + " 20:5";
-  EXPECT_EQ(readers.answer(question, kAsked), "no");
-  EXPECT_EQ(readers.answer(question, 7), "yes");
+  EXPECT_EQ(readers.respond(question, kAsked), "no");
+  EXPECT_EQ(readers.respond(question, 7), "yes");
   pin.reset();
-  EXPECT_EQ(readers.answer(question, kAsked), "yes");
+  EXPECT_EQ(readers.respond(question, kAsked), "yes");
 }
 
 TEST(Readers, an_answer_that_is_not_understood_frees_nothing) {
   for (const char* const answer : {"no", "", "not yet", "but 12", "but xx"}) {
-    EXPECT_EQ(Readers::needed(answer), std::nullopt) << answer;
+    EXPECT_EQ(ReadTracker::needed(answer), std::nullopt) << answer;
   }
 }
 

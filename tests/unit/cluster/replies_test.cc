@@ -1,5 +1,5 @@
 // What the cluster and the other gateways say, as bytes that may be damaged.
-#include "objstore/cluster/replies.h"
+#include "objstore/cluster/notify_replies.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
@@ -7,8 +7,8 @@
 #include <string>
 
 #include "common/base/bytes.h"
-#include "objstore/cluster/blob_names.h"
-#include "objstore/cluster/gateways.h"
+#include "objstore/cluster/blob_id_allocator.h"
+#include "objstore/cluster/ceph_coordinator.h"
 
 namespace strata::cluster {
 namespace {
@@ -36,7 +36,7 @@ std::string some_replies() {
 
 TEST(Replies, who_answered_and_who_was_silent_is_told_apart) {
   const Replies replies = parse_replies(some_replies()).value();
-  EXPECT_EQ(replies.answers, (std::map<uint64_t, std::string>{{5, "yes"}}));
+  EXPECT_EQ(replies.responses, (std::map<uint64_t, std::string>{{5, "yes"}}));
   EXPECT_EQ(replies.silent, std::vector<uint64_t>{9});
 }
 
@@ -65,19 +65,19 @@ TEST(Registrations, come_back_as_they_were) {
   EXPECT_EQ(read.address, registration.address);
   EXPECT_EQ(read.first_blob, 17U);
   EXPECT_EQ(read.last_blob, 2000U);
-  EXPECT_EQ(read.life_sign, "");
+  EXPECT_EQ(read.liveness_token, "");
   const Registration ended = parse_registration("17 2000 127.0.0.1:0/1234 ended").value();
   EXPECT_EQ(ended.address, registration.address);
-  EXPECT_EQ(ended.life_sign, "ended");
+  EXPECT_EQ(ended.liveness_token, "ended");
   for (const char* const bad : {"", "17", "17 2000"}) {
     EXPECT_FALSE(parse_registration(bad).ok()) << bad;
   }
 }
 
 TEST(Registrations, only_a_number_in_hex_names_a_gateway) {
-  EXPECT_EQ(gateway_of(registration_name(0x5c1f)), 0x5c1fU);
+  EXPECT_EQ(peer_of(registration_name(0x5c1f)), 0x5c1fU);
   for (const char* const bad : {"", "xyz", "12 ", "-1", "10000000000000000f"}) {
-    EXPECT_EQ(gateway_of(bad), 0U) << bad;
+    EXPECT_EQ(peer_of(bad), 0U) << bad;
   }
 }
 

@@ -19,7 +19,7 @@ std::string times(std::string_view piece, size_t count) {
 // "line: why", or nothing for a text that is accepted.
 std::string toml_refusal(const std::string& text) {
   const auto parsed = parse_toml(text);
-  const auto* const fault = std::get_if<TomlFault>(&parsed);
+  const auto* const fault = std::get_if<TomlError>(&parsed);
   return fault == nullptr ? "" : std::to_string(fault->line) + ": " + fault->why;
 }
 
@@ -41,9 +41,9 @@ TEST(JsonReader, a_name_counts_as_twice_however_it_is_spelled) {
 }
 
 TEST(JsonReader, a_fault_is_not_looked_for_past_the_limits) {
-  EXPECT_EQ(find_json_fault("[1,]", kOwnJson), 3U);
-  EXPECT_EQ(find_json_fault("[1]", kOwnJson), std::nullopt);
-  EXPECT_EQ(find_json_fault(times("[", 100), kOwnJson), std::nullopt);
+  EXPECT_EQ(find_json_error("[1,]", kOwnJson), 3U);
+  EXPECT_EQ(find_json_error("[1]", kOwnJson), std::nullopt);
+  EXPECT_EQ(find_json_error(times("[", 100), kOwnJson), std::nullopt);
 }
 
 TEST(TomlReader, every_way_of_nesting_counts_towards_one_depth) {

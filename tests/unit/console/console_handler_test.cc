@@ -1,12 +1,12 @@
 // The console in front of a real S3 handler over memory: what a browser can do with it.
-#include "strata/console/console_handler.h"
+#include "strata/console/console_api.h"
 
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 
 #include "common/io/posix_file_system.h"
-#include "strata/control/admin_handler.h"
+#include "strata/control/admin_api.h"
 #include "tests/support/temp_folder.h"
 #include "tests/unit/s3/s3_fixture.h"
 
@@ -23,21 +23,21 @@ class Console : public s3::S3Fixture {
     facts_.region = "us-east-1";
     facts_.s3 = HostPort{"0.0.0.0", 9000};
     control_.mount("/v1", [](const std::string&, const std::string& path, const std::string&) {
-      return ControlAnswer{200, "control " + path};
+      return ControlResponse{200, "control " + path};
     });
     begin();
   }
   void begin() {
-    console_ = std::make_unique<ConsoleHandler>(
-        ConsoleGround{others_, *dialect_, control_, requests_, clock_, random_, pool_, comparison_,
-                      images_, files_, folder_.path(),
-                      [this](const std::string& key, const http::RequestHead& /*head*/) {
-                        return administers_ && key == s3::kKey;
-                      },
-                      [](const std::string& volume) -> Result<std::unique_ptr<io::File>> {
-                        return Error(Code::kNotFound, volume);
-                      },
-                      *loops_, sessions::board_in_memory(clock_), "owner"},
+    console_ = std::make_unique<ConsoleApi>(
+        ConsoleDeps{others_, *dialect_, control_, requests_, clock_, random_, pool_, comparison_,
+                    images_, files_, folder_.path(),
+                    [this](const std::string& key, const http::RequestHead& /*head*/) {
+                      return administers_ && key == s3::kKey;
+                    },
+                    [](const std::string& volume) -> Result<std::unique_ptr<io::File>> {
+                      return Error(Code::kNotFound, volume);
+                    },
+                    *loops_, sessions::make_memory_key_value_store(clock_), "owner"},
         facts_);
   }
   // As the page asks.
@@ -49,20 +49,20 @@ class Console : public s3::S3Fixture {
     head.path = target.substr(0, target.find('?'));
     head.query = target.size() > head.path.size() ? target.substr(head.path.size() + 1) : "";
     head.content_length = body.size();
-    head.fields.add("host", host_);
-    if (marked_) head.fields.add("x-strata-console", "1");
-    if (!cookie_.empty()) head.fields.add("cookie", cookie_);
-    for (const auto& [name, value] : headers) head.fields.set(name, value);
+    head.headers.add("host", host_);
+    if (marked_) head.headers.add("x-strata-console", "1");
+    if (!cookie_.empty()) head.headers.add("cookie", cookie_);
+    for (const auto& [name, value] : headers) head.headers.set(name, value);
     s3::FakeExchange exchange(std::move(head), std::move(body), 777);
     front::Pipeline pipeline(*console_);
     const Result<void> done = async::run_until_complete(*loop_, pipeline.handle(exchange));
     CHECK(done.ok() && exchange.responded());
-    return {exchange.answer->status, exchange.answer->fields, std::move(exchange.sent)};
+    return {exchange.answer->status, exchange.answer->headers, std::move(exchange.sent)};
   }
   Reply sign_in(const std::string& secret = s3::kSecret) {
     const nlohmann::json keys = {{"access_key", s3::kKey}, {"secret", secret}};
     Reply reply = ask("POST", "/console/session", keys.dump());
-    const std::string_view field = reply.fields.get("set-cookie");
+    const std::string_view field = reply.headers.get("set-cookie");
     if (!field.empty()) cookie_ = field.substr(0, field.find(';'));
     return reply;
   }
@@ -73,15 +73,15 @@ class Console : public s3::S3Fixture {
   strata::testing::TempFolder folder_;
   io::PosixFileSystem files_;
   metrics::Registry registry_;
-  AdminHandler others_{registry_, [] { return Readiness(); }};
+  AdminApi others_{registry_, [] { return Readiness(); }};
   front::Journal requests_;
   async::BlockingPool pool_{"test", 1};
-  ControlHandler control_{pool_, [] { return nlohmann::json(); }};
+  ControlApi control_{pool_, [] { return nlohmann::json(); }};
   Comparison comparison_{files_, clock_, folder_.path() + "/compare"};
   ImageJobs images_{files_, folder_.path()};
   const std::unique_ptr<async::LoopThreads> loops_ = async::LoopThreads::start(1).value();
-  ConsoleFacts facts_;
-  std::unique_ptr<ConsoleHandler> console_;
+  ConsoleInfo facts_;
+  std::unique_ptr<ConsoleApi> console_;
   std::string host_ = "localhost:9001";
   std::string cookie_;
   bool marked_ = true;
@@ -98,7 +98,7 @@ TEST_F(Console, signing_in_gives_a_cookie_that_scripts_and_other_sites_do_not_ge
   const Reply reply = sign_in();
   ASSERT_EQ(reply.status, 200) << reply.body;
   EXPECT_EQ(reply.body.find(s3::kSecret), std::string::npos);
-  const std::string_view field = reply.fields.get("set-cookie");
+  const std::string_view field = reply.headers.get("set-cookie");
   EXPECT_NE(field.find("; HttpOnly"), std::string_view::npos) << field;
   EXPECT_NE(field.find("; SameSite=Strict"), std::string_view::npos) << field;
   const nlohmann::json who = nlohmann::json::parse(ask("GET", "/console/session").body);
@@ -109,11 +109,11 @@ TEST_F(Console, signing_in_gives_a_cookie_that_scripts_and_other_sites_do_not_ge
 }
 
 TEST_F(Console, wrong_secrets_are_refused_and_soon_have_to_wait) {
-  for (int i = 0; i < sessions::SignInTries::kFree; ++i)
+  for (int i = 0; i < sessions::SignInThrottle::kFree; ++i)
     EXPECT_EQ(sign_in("wrong-secret").status, 403);
   const Reply reply = sign_in();
   EXPECT_EQ(reply.status, 429) << "the right one too";
-  EXPECT_FALSE(reply.fields.get("retry-after").empty());
+  EXPECT_FALSE(reply.headers.get("retry-after").empty());
 }
 
 TEST_F(Console, sign_in_takes_json_with_both_keys_only) {
@@ -141,15 +141,15 @@ TEST_F(Console, an_object_never_runs_as_the_page) {
   const std::string page = "/console/s3?strata-path=%2Fbucket%2Fpage.html";
   ask("PUT", page, "<script>alert(1)</script>", {{"content-type", "text/html"}});
   const Reply shown = ask("GET", page + "&response-content-disposition=inline");
-  EXPECT_TRUE(shown.fields.get("content-security-policy").starts_with("sandbox;"));
-  EXPECT_EQ(shown.fields.get("x-content-type-options"), "nosniff");
-  EXPECT_EQ(shown.fields.get("content-disposition"), "attachment; filename*=UTF-8''page.html");
+  EXPECT_TRUE(shown.headers.get("content-security-policy").starts_with("sandbox;"));
+  EXPECT_EQ(shown.headers.get("x-content-type-options"), "nosniff");
+  EXPECT_EQ(shown.headers.get("content-disposition"), "attachment; filename*=UTF-8''page.html");
   const std::string text = "/console/s3?strata-path=%2Fbucket%2Fa.txt";
   ask("PUT", text, "text", {{"content-type", "text/plain"}});
   EXPECT_EQ(
-      ask("GET", text + "&response-content-disposition=inline").fields.get("content-disposition"),
+      ask("GET", text + "&response-content-disposition=inline").headers.get("content-disposition"),
       "inline");
-  EXPECT_TRUE(ask("GET", text).fields.get("content-disposition").starts_with("attachment"));
+  EXPECT_TRUE(ask("GET", text).headers.get("content-disposition").starts_with("attachment"));
 }
 
 TEST_F(Console, iam_answers_as_for_the_key) {
@@ -172,7 +172,7 @@ TEST_F(Console, a_link_works_for_whoever_has_it) {
   head.target = url.substr(base.size());
   head.path = "/bucket/a%20b";
   head.query = head.target.substr(head.path.size() + 1);
-  head.fields.add("host", "localhost:9000");
+  head.headers.add("host", "localhost:9000");
   EXPECT_EQ(send_raw(head, "").body, "shared");
   for (const char* wish :
        {R"({"bucket": "b", "key": ""})", R"({"bucket": "b", "key": "k", "seconds": 0})",
@@ -190,7 +190,7 @@ TEST_F(Console, a_zip_holds_folders_and_files_and_names_what_is_missing) {
   const Reply zip = ask("POST", "/console/zip",
                         "bucket=bucket&folder=docs%252F&prefix=docs%252F&key=gone&key=other", form);
   ASSERT_EQ(zip.status, 200);
-  EXPECT_EQ(zip.fields.get("content-disposition"), "attachment; filename*=UTF-8''docs.zip");
+  EXPECT_EQ(zip.headers.get("content-disposition"), "attachment; filename*=UTF-8''docs.zip");
   for (const char* part : {"a.txt", "more/b.txt", "other", "first", "second", "third",
                            "NOT IN THIS ARCHIVE.txt", "gone: was not there any more"}) {
     EXPECT_NE(zip.body.find(part), std::string::npos) << part;
@@ -220,7 +220,7 @@ TEST_F(Console, browsers_that_come_in_the_clear_are_sent_to_tls_where_it_is) {
   begin();
   const Reply reply = ask("GET", "/");
   EXPECT_EQ(reply.status, 307);
-  EXPECT_EQ(reply.fields.get("location"), "https://server.example:9001/");
+  EXPECT_EQ(reply.headers.get("location"), "https://server.example:9001/");
 }
 
 TEST_F(Console, only_administrators_reach_the_control_api) {
@@ -236,7 +236,8 @@ TEST_F(Console, only_administrators_reach_the_control_api) {
 
 TEST_F(Console, requests_are_told_once_and_without_secrets) {
   http::RequestHead head;
-  head.fields.add("authorization", "AWS4-HMAC-SHA256 Credential=AK/20261223/r/s3/x, Signature=top");
+  head.headers.add("authorization",
+                   "AWS4-HMAC-SHA256 Credential=AK/20261223/r/s3/x, Signature=top");
   const http::Summary summary{
       .api = "s3", .operation = "GetObject", .caller = "somebody", .parts = {}};
   http::ExchangeRecord record{summary};
@@ -267,7 +268,7 @@ TEST_F(Console, reports_are_files_of_their_own_folder_and_run_nothing) {
   const std::string id = state["reports"][0]["id"];
   const Reply report = ask("GET", "/console/compare/reports/" + id + "/");
   EXPECT_EQ(report.body, "<h1>");
-  EXPECT_TRUE(report.fields.get("content-security-policy").starts_with("sandbox"));
+  EXPECT_TRUE(report.headers.get("content-security-policy").starts_with("sandbox"));
   for (const char* path : {"../secret", "../../secret", "%2e%2e/secret", "", "./", ".."}) {
     EXPECT_EQ(ask("GET", std::string("/console/compare/reports/") + path).status, 404) << path;
   }

@@ -12,7 +12,7 @@ http::RequestHead request(const std::string& method, const Headers& headers, boo
   http::RequestHead head;
   head.method = method;
   head.secure = secure;
-  for (const auto& [name, value] : headers) head.fields.add(name, value);
+  for (const auto& [name, value] : headers) head.headers.add(name, value);
   return head;
 }
 
@@ -69,7 +69,7 @@ TEST(WebOrigin, a_form_needs_the_browsers_word) {
 }
 
 TEST(WebOrigin, cookies_are_found_by_their_whole_name) {
-  http::Fields fields;
+  http::Headers fields;
   fields.add("cookie", "a=1; session=two;session_9=three; empty=");
   fields.add("cookie", "later=4");
   EXPECT_EQ(cookie_value(fields, "session"), "two");

@@ -20,7 +20,7 @@ TEST_F(CloudDisks, the_same_token_gives_the_same_volume) {
   const auto first = create("t");
   ASSERT_TRUE(first.ok()) << first.error().message;
   EXPECT_EQ(create("t")->id, first->id);
-  EXPECT_EQ(reason(create("t", 2)), cloud::kOtherParameters);
+  EXPECT_EQ(reason(create("t", 2)), cloud::kIdempotencyMismatch);
   EXPECT_NE(create("")->id, create("")->id);
   ASSERT_TRUE(volumes_.remove(kOwner, first->id).ok());
   EXPECT_EQ(reason(volumes_.find(kOwner, first->id)), cloud::kNoVolume);
@@ -32,15 +32,15 @@ TEST_F(CloudDisks, volumes_of_the_command_line_have_ids_that_stay) {
   const std::string id = volumes_.list(kOwner)->front().id;
   EXPECT_TRUE(is_cloud_id(kVolumePrefix, id));
   ASSERT_TRUE(catalog().rename("db", "other").ok());
-  const auto tag = [](CloudNote& note) {
-    note.tags["a"] = "b";
+  const auto tag = [](CloudMetadata& metadata) {
+    metadata.tags["a"] = "b";
     return Status();
   };
   ASSERT_TRUE(volumes_.edit(kOwner, id, tag).ok());
   const auto found = volumes_.find(kOwner, id);
   ASSERT_TRUE(found.ok());
   EXPECT_EQ(found->info.name, "other");
-  EXPECT_EQ(found->note.tags.at("a"), "b");
+  EXPECT_EQ(found->metadata.tags.at("a"), "b");
 }
 
 TEST_F(CloudDisks, accounts_see_their_own) {
@@ -51,8 +51,8 @@ TEST_F(CloudDisks, accounts_see_their_own) {
   const auto made = snapshots_.create(kTeam, volume->info, {.description = "d", .tags = {}});
   ASSERT_TRUE(made.ok()) << made.error().message;
   EXPECT_EQ(reason(snapshots_.find(kOwner, made->id)), cloud::kNoSnapshot);
-  const auto share = [](CloudNote& note) {
-    note.shared_with = {kOwner};
+  const auto share = [](CloudMetadata& metadata) {
+    metadata.shared_with = {kOwner};
     return Status();
   };
   ASSERT_TRUE(snapshots_.edit(kTeam, made->id, share).ok());
@@ -80,48 +80,48 @@ TEST_F(CloudDisks, a_snapshot_is_pending_until_it_is_complete) {
 // The clock of the place stands still, and both notes are equally long.
 TEST_F(CloudDisks, a_note_that_another_server_changed_in_the_same_millisecond_is_read_again) {
   snapshot::Repository shared("own", std::make_unique<chunks::MemoryPlace>(clock_), "aa", clock_);
-  CloudNotes here([&] { return &shared; }, "notes/");
-  CloudNotes there([&] { return &shared; }, "notes/");
-  CloudNote note;
+  CloudMetadataStore here([&] { return &shared; }, "notes/");
+  CloudMetadataStore there([&] { return &shared; }, "notes/");
+  CloudMetadata metadata;
   for (const char* const value : {"a", "b"}) {
-    note.tags["key"] = value;
-    ASSERT_TRUE(there.put("one", note).ok());
+    metadata.tags["key"] = value;
+    ASSERT_TRUE(there.put("one", metadata).ok());
     EXPECT_EQ(here.all()->at("one")->tags.at("key"), value);
   }
 }
 
 TEST_F(CloudDisks, a_snapshot_of_another_server_is_pending_only_while_that_lives) {
-  CloudNote note;
-  note.whole_id = std::string(32, 'a');
-  note.id = cloud_id(kSnapshotPrefix, note.whole_id);
-  note.host = "bb";
-  note.made_ms = 1;
-  note.source = "vol-1";
-  note.percent = 30;
-  const std::string claim = chunks::Claims::create_key(note.host, note.whole_id);
+  CloudMetadata metadata;
+  metadata.whole_id = std::string(32, 'a');
+  metadata.id = cloud_id(kSnapshotPrefix, metadata.whole_id);
+  metadata.host = "bb";
+  metadata.made_ms = 1;
+  metadata.source = "vol-1";
+  metadata.percent = 30;
+  const std::string claim = chunks::Claims::create_key(metadata.host, metadata.whole_id);
   ASSERT_TRUE(place().put(claim, {}, false).ok());
-  ASSERT_TRUE(place().put("notes/" + note.id, as_bytes(encode_note(note)), false).ok());
-  auto its_job = service().peers().lock("snapshot/" + note.id).value();
-  EXPECT_EQ(snapshots_.find(kOwner, note.id)->state, SnapshotState::kPending);
+  ASSERT_TRUE(place().put("notes/" + metadata.id, as_bytes(encode_metadata(metadata)), false).ok());
+  auto its_job = service().peers().lock("snapshot/" + metadata.id).value();
+  EXPECT_EQ(snapshots_.find(kOwner, metadata.id)->state, SnapshotState::kPending);
   EXPECT_EQ(snapshots_.list(kOwner)->at(0).percent, 30U);
   its_job.reset();
   EXPECT_EQ(snapshots_.list(kOwner)->at(0).state, SnapshotState::kFailed);
   EXPECT_FALSE(place().exists(claim).value()) << "it would keep the collector away";
-  ASSERT_TRUE(snapshots_.remove(kOwner, note.id).ok());
+  ASSERT_TRUE(snapshots_.remove(kOwner, metadata.id).ok());
   EXPECT_TRUE(snapshots_.list(kOwner)->empty());
 }
 
 TEST_F(CloudDisks, a_volume_is_kept_for_one_machine) {
-  const std::string node = register_instance(snapshots_.ground(), kOwner, "node", {})->id;
-  const std::string theirs = register_instance(snapshots_.ground(), kTeam, "node", {})->id;
+  const std::string node = register_instance(snapshots_.deps(), kOwner, "node", {})->id;
+  const std::string theirs = register_instance(snapshots_.deps(), kTeam, "node", {})->id;
   EXPECT_NE(node, theirs);
-  EXPECT_EQ(reason(find_instance(snapshots_.ground(), kOwner, theirs)), cloud::kNoInstance);
+  EXPECT_EQ(reason(find_instance(snapshots_.deps(), kOwner, theirs)), cloud::kNoInstance);
   const std::string id = create("")->id;
   ASSERT_TRUE(volumes_.attach(kOwner, id, "/dev/sdf", node).ok());
   EXPECT_EQ(reason(volumes_.attach(kOwner, id, "/dev/sdg", node)), cloud::kVolumeInUse);
   EXPECT_EQ(reason(volumes_.attach(kOwner, id, "/dev/sdg")), cloud::kVolumeInUse);
   EXPECT_EQ(reason(volumes_.attach(kOwner, create("")->id, "/dev/sdf", node)), cloud::kDeviceInUse);
-  EXPECT_EQ(deregister_instance(snapshots_.ground(), kOwner, node).error().reason,
+  EXPECT_EQ(deregister_instance(snapshots_.deps(), kOwner, node).error().reason,
             cloud::kIncorrectState);
   {
     const auto client = catalog().lease(id);
@@ -129,11 +129,11 @@ TEST_F(CloudDisks, a_volume_is_kept_for_one_machine) {
   }
   EXPECT_TRUE(volumes_.detach(kOwner, id).ok());
   EXPECT_FALSE(volumes_.find(kOwner, id)->in_use());
-  EXPECT_TRUE(deregister_instance(snapshots_.ground(), kOwner, node).ok());
+  EXPECT_TRUE(deregister_instance(snapshots_.deps(), kOwner, node).ok());
 }
 
 TEST_F(CloudDisks, a_volume_that_somebody_uses_is_not_given_to_a_machine) {
-  const std::string node = register_instance(snapshots_.ground(), kOwner, "node", {})->id;
+  const std::string node = register_instance(snapshots_.deps(), kOwner, "node", {})->id;
   const std::string id = create("")->id;
   const auto client = catalog().lease(id);
   EXPECT_EQ(reason(volumes_.attach(kOwner, id, "/dev/sdf", node)), cloud::kVolumeInUse);
@@ -151,9 +151,9 @@ TEST_F(CloudDisks, what_was_answered_of_instances_survives_a_power_cut) {
   EXPECT_EQ((*again)->add(kOwner, "node", {})->id, node);
   EXPECT_FALSE((*again)->reservation("v1"));
   EXPECT_EQ((*again)->reservation("v2")->instance, node);
-  EXPECT_TRUE((*again)->lets_in("v2", "192.0.2.7"));
-  EXPECT_FALSE((*again)->lets_in("v2", device::kThisMachine));
-  EXPECT_TRUE((*again)->lets_in("v1", device::kThisMachine));
+  EXPECT_TRUE((*again)->admits("v2", "192.0.2.7"));
+  EXPECT_FALSE((*again)->admits("v2", device::kThisMachine));
+  EXPECT_TRUE((*again)->admits("v1", device::kThisMachine));
 }
 
 TEST_F(CloudDisks, a_list_of_instances_is_shared_once_and_can_be_taken_back) {
@@ -188,7 +188,7 @@ TEST(Instances, addresses_are_those_of_nbd_clients) {
 }
 
 TEST(VolumeTypes, have_the_rules_of_ebs) {
-  const auto refused = [](const VolumeTypeWish& wish) {
+  const auto refused = [](const VolumeTypeSpec& wish) {
     const auto made = provision_of(wish);
     return made.ok() ? std::string() : std::string(made.error().reason);
   };

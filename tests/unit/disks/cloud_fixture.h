@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "blockdev/cloud/disks/cloud_volumes.h"
-#include "common/worker/crew.h"
+#include "common/worker/scheduler.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/snapshot_fixture.h"
@@ -22,13 +22,13 @@ class CloudDisks : public ::testing::Test, protected testing::SnapshotFixture {
         uploads_({files_, clock_, folder_ / "uploads", service()}),
         snapshots_({catalog(), service(), uploads_, crew_, files_, clock_, random_,
                     folder_ / "data", "0123456789abcdef", kOwner, exports::VolumeService(catalog()),
-                    CloudHelp(), *instances_, [](const std::string&) {}, state_delay}),
-        volumes_(snapshots_.ground(), snapshots_) {
+                    ServerCallbacks(), *instances_, [](const std::string&) {}, state_delay}),
+        volumes_(snapshots_.deps(), snapshots_) {
     EXPECT_TRUE(uploads_.start().ok());
   }
   Result<CloudVolume> create(const std::string& token, uint64_t gib = 1,
                              const std::string& account = kOwner) {
-    CloudVolumeWish wish;
+    CloudVolumeSpec wish;
     wish.type.gib = gib;
     wish.token = token;
     wish.request = std::to_string(gib);
@@ -46,7 +46,7 @@ class CloudDisks : public ::testing::Test, protected testing::SnapshotFixture {
   io::MemoryFileSystem disk_;  // of the list of instances
   std::unique_ptr<exports::Instances> instances_ =
       exports::Instances::open(disk_, "/", clock_, random_).value();
-  worker::Crew crew_;
+  worker::Scheduler crew_;
   snapshot::SnapshotUploads uploads_;
   CloudSnapshots snapshots_;
   CloudVolumes volumes_;

@@ -15,7 +15,7 @@ class CloudStates : public CloudDisks {
 };
 
 TEST_F(CloudStates, a_volume_is_created_attached_and_detached_in_time) {
-  const std::string node = register_instance(snapshots_.ground(), kOwner, "node", {})->id;
+  const std::string node = register_instance(snapshots_.deps(), kOwner, "node", {})->id;
   const std::string id = create("")->id;
   EXPECT_TRUE(now(id).creating);
   EXPECT_EQ(reason(volumes_.attach(kOwner, id, "/dev/sdf", node)), cloud::kIncorrectState);

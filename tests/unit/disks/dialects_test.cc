@@ -1,9 +1,9 @@
 // EC2, EBS and Compute Engine in the pipeline, with a signature that the test decides on.
 #include <nlohmann/json.hpp>
 
-#include "blockdev/cloud/ebs/ebs_dialect.h"
-#include "blockdev/cloud/ec2/ec2_dialect.h"
-#include "blockdev/cloud/gce/gce_dialect.h"
+#include "blockdev/cloud/ebs/ebs_protocol.h"
+#include "blockdev/cloud/ec2/ec2_protocol.h"
+#include "blockdev/cloud/gce/gce_protocol.h"
 #include "common/async/loop_threads.h"
 #include "common/codec/text.h"
 #include "common/front/pipeline.h"
@@ -14,7 +14,7 @@ namespace {
 
 class NoBuckets final : public BucketFiles {
  public:
-  [[nodiscard]] Status check(const access::Caller&, const access::RequestFacts&, std::string_view,
+  [[nodiscard]] Status check(const access::Caller&, const access::RequestInfo&, std::string_view,
                              const BucketFile&) const override {
     return none_;
   }
@@ -32,17 +32,17 @@ class CloudDialects : public CloudDisks {
  protected:
   using Headers = std::vector<std::pair<std::string, std::string>>;
 
-  front::Answer ask(front::Dialect& dialect, const char* method, const std::string& target,
-                    const std::string& body = "", const Headers& headers = {}) {
+  front::Response ask(front::Protocol& dialect, const char* method, const std::string& target,
+                      const std::string& body = "", const Headers& headers = {}) {
     http::RequestHead head;
     head.method = method;
     head.set_target(target);
-    for (const auto& [name, value] : headers) head.fields.add(name, value);
+    for (const auto& [name, value] : headers) head.headers.add(name, value);
     async::MemorySource source(as_bytes(body));
     const front::Pipeline pipeline(dialect);
     summary_ = {};
     const front::Request outer{pipeline, head, source, id_, summary_};
-    return loops_->run(pipeline.answer_within(outer, head, source, summary_));
+    return loops_->run(pipeline.handle_nested(outer, head, source, summary_));
   }
 
   const std::string id_ = "0123456789ABCDEF";
@@ -50,28 +50,28 @@ class CloudDialects : public CloudDisks {
   Result<front::Sender> sender_ = front::Sender{access::Caller::root(kOwner), "us-east-1"};
   std::unique_ptr<async::LoopThreads> loops_ = async::LoopThreads::start(1).value();
   async::BlockingPool pool_{"test", 1};
-  const Wiring wiring_{[this](const http::RequestHead&, std::string_view) { return sender_; },
-                       pool_, clock_};
-  CloudImages images_{snapshots_.ground(), snapshots_};
+  const ApiDeps wiring_{[this](const http::RequestHead&, std::string_view) { return sender_; },
+                        pool_, clock_};
+  CloudImages images_{snapshots_.deps(), snapshots_};
   NoBuckets buckets_;
   std::unique_ptr<ImageTasks> tasks_ = ImageTasks::open(snapshots_, buckets_).value();
-  Ec2Dialect ec2_{volumes_, snapshots_, images_, *tasks_, wiring_};
-  EbsDialect ebs_{snapshots_, wiring_};
-  GceDialect gce_{volumes_, snapshots_, images_, "us-east-1", wiring_};
+  Ec2Protocol ec2_{volumes_, snapshots_, images_, *tasks_, wiring_};
+  EbsProtocol ebs_{snapshots_, wiring_};
+  GceProtocol gce_{volumes_, snapshots_, images_, "us-east-1", wiring_};
 };
 
 TEST_F(CloudDialects, nothing_is_said_of_a_call_before_its_signature_holds) {
-  const front::Answer unknown = ask(ec2_, "POST", "/", "Action=Nothing");
+  const front::Response unknown = ask(ec2_, "POST", "/", "Action=Nothing");
   EXPECT_EQ(summary_.error, "InvalidAction");
   EXPECT_EQ(summary_.operation, "EC2");
-  EXPECT_EQ(unknown.head.fields.get("x-amzn-requestid"), id_);
-  EXPECT_EQ(unknown.head.fields.get("x-amz-request-id"), id_);
+  EXPECT_EQ(unknown.head.headers.get("x-amzn-requestid"), id_);
+  EXPECT_EQ(unknown.head.headers.get("x-amz-request-id"), id_);
   EXPECT_EQ(ask(ebs_, "GET", "/nothing").head.status, 404);
   EXPECT_EQ(summary_.operation, "EBS");
   sender_ = Error(Code::kUnauthenticated, "InvalidAccessKeyId", "");
   EXPECT_EQ(ask(ec2_, "POST", "/", "Action=Nothing").head.status, 401);
   EXPECT_EQ(summary_.operation, "ServiceCall");
-  EXPECT_EQ(ask(ebs_, "GET", "/nothing").head.fields.get("x-amzn-errortype"),
+  EXPECT_EQ(ask(ebs_, "GET", "/nothing").head.headers.get("x-amzn-errortype"),
             "UnrecognizedClientException");
 }
 
@@ -103,7 +103,7 @@ TEST_F(CloudDialects, a_block_comes_back_in_one_piece) {
       202);
   const std::string token =
       json::parse(ask(ebs_, "GET", blocks).body).at("Blocks").at(0).at("BlockToken");
-  const front::Answer got =
+  const front::Response got =
       ask(ebs_, "GET", blocks + "/3?blockToken=" + codec::uri_encode(token, true));
   ASSERT_TRUE(got.stream) << got.body;
   EXPECT_EQ(got.length, block.size());

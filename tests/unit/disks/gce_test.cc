@@ -51,11 +51,11 @@ class GoogleDisks : public CloudDisks {
     return out;
   }
 
-  CloudImages images_{snapshots_.ground(), snapshots_};
-  GceOperations operations_{snapshots_.ground()};
-  const GceGround ground_{volumes_, snapshots_, images_, operations_, "us-east-1", "us-east1-b"};
+  CloudImages images_{snapshots_.deps(), snapshots_};
+  GceOperations operations_{snapshots_.deps()};
+  const GceDeps ground_{volumes_, snapshots_, images_, operations_, "us-east-1", "us-east1-b"};
   access::Caller caller_ = access::Caller::root(kOwner);
-  access::RequestFacts facts_;
+  access::RequestInfo facts_;
 };
 
 TEST_F(GoogleDisks, names_count_in_their_project_and_zone) {
@@ -71,7 +71,7 @@ TEST_F(GoogleDisks, names_count_in_their_project_and_zone) {
 
 TEST_F(GoogleDisks, volumes_of_others_are_in_the_servers_zone) {
   ASSERT_TRUE(catalog().create("db", kMiB).ok());
-  CloudVolumeWish wish;
+  CloudVolumeSpec wish;
   wish.type.gib = 1;
   const std::string id = volumes_.create(kOwner, wish)->id;
   const std::string home = "/compute/v1/projects/any/zones/us-east1-b/disks";
@@ -92,7 +92,8 @@ TEST_F(GoogleDisks, the_same_request_gives_the_same_disk_after_a_restart) {
   // Nothing is remembered of the operation.
   ASSERT_TRUE(operations_.remove(first["name"]).ok());
   EXPECT_EQ(insert("data", {}, kZonePath, once)["targetId"], first["targetId"]);
-  EXPECT_EQ(insert("data", {{"sizeGb", "20"}}, kZonePath, once)["reason"], cloud::kOtherParameters);
+  EXPECT_EQ(insert("data", {{"sizeGb", "20"}}, kZonePath, once)["reason"],
+            cloud::kIdempotencyMismatch);
 }
 
 TEST_F(GoogleDisks, labels_change_only_for_those_who_know_them) {
@@ -242,7 +243,7 @@ TEST(FilterPatterns, match_whole_texts_in_bounded_time_and_memory) {
 }
 
 TEST(GoogleDiskTypes, have_the_rules_of_google) {
-  const auto refused = [](const VolumeTypeWish& wish) {
+  const auto refused = [](const VolumeTypeSpec& wish) {
     const auto made = google_provision(wish);
     return made.ok() ? std::string() : std::string(made.error().reason);
   };

@@ -53,7 +53,7 @@ class Garbage : public ::testing::Test {
   Result<int> collect(Urgency urgency, uint64_t room = kDiskBytes) {
     GarbageCollector collector({.index = *index_,
                                 .capacity_bytes = kDiskBytes,
-                                .room = [room] { return room; },
+                                .usable_bytes = [room] { return room; },
                                 .usable = [] { return Status(); },
                                 .as_writer = [](const auto& work) { return work(); },
                                 .check_value = check});

@@ -22,7 +22,7 @@ class ReserveFileTest : public ::testing::Test {
     others_ = disk_.open("/others", {.write = true, .create = true}).value();
     written_ = disk_.open("/index", {.write = true, .create = true}).value();
   }
-  ReserveFile::Wiring wiring() {
+  ReserveFile::Deps wiring() {
     return {
         .files = disk_, .path = "/reserve", .bytes = kHeld, .share = *share_, .lacking = [this] {
           ++asked_;
@@ -44,7 +44,7 @@ class ReserveFileTest : public ::testing::Test {
   Status write(ReserveFile::Use use, uint64_t bytes) {
     const ByteVector data(bytes, std::byte{7});
     const uint64_t at = written_->size().value();
-    return reserve_->with_room(use, bytes, [&] { return written_->write_at(at, data); });
+    return reserve_->with_space(use, bytes, [&] { return written_->write_at(at, data); });
   }
 
   std::atomic<int> asked_{0};

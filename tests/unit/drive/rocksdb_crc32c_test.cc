@@ -17,7 +17,7 @@ namespace strata::drive {
 namespace {
 
 TEST(RocksdbCrc32c, is_taken_by_the_dynamic_linker_before_the_librarys_own) {
-  bring_fast_crc32c();
+  link_fast_crc32c();
   void* const chosen = dlsym(RTLD_DEFAULT, "_ZN7rocksdb6crc32c6ExtendEjPKcm");
   ASSERT_NE(chosen, nullptr);
   Dl_info where{};

@@ -188,7 +188,7 @@ TEST_F(RocksdbFaults, a_write_survives_a_flush_that_leaves_its_table_out) {
     put(Table::kData, "last", "value");
     written = true;
   };
-  ASSERT_TRUE(index_->merge(Table::kPlaces, {}, {}).ok());
+  ASSERT_TRUE(index_->merge(Table::kLocations, {}, {}).ok());
   // Only 7.8 has both the fault and the function that is replaced below.
   EXPECT_EQ(written, ROCKSDB_MAJOR == 7);
   if (const auto late = std::exchange(before_flush_of_merge, nullptr)) late();

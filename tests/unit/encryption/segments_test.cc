@@ -138,7 +138,7 @@ TEST_F(SegmentsTest, swapped_repeated_and_missing_segments_are_found) {
 TEST_F(SegmentsTest, another_key_opens_nothing) {
   const std::string plain = text_of(100);
   Secret other = kKey;
-  other.room()[0] ^= std::byte{1};
+  other.mutable_bytes()[0] ^= std::byte{1};
   Sealer sealer(other);
   (void)sealer.update(as_bytes(plain));
   const std::string sealed(as_text(sealer.finish()));

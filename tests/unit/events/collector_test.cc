@@ -20,10 +20,12 @@ class Collecting : public ::testing::Test, public io::Clock {
   }
   // The keys in the next parcel. arrives: else the gatherer never gets it.
   std::vector<std::string> fetch(bool arrives = true) {
-    parcel = unpack_parcel(collector.hand_over(unpack_wish(pack_wish(wish)).value())).value();
-    if (arrives) wish.receipts[parcel.collector] = parcel.number;
+    batch = unpack_batch(
+                collector.serve_fetch(unpack_fetch_request(pack_fetch_request(request)).value()))
+                .value();
+    if (arrives) request.acks[batch.collector] = batch.number;
     std::vector<object::Event> events;
-    EXPECT_TRUE(unpack_events(parcel.events, events).ok());
+    EXPECT_TRUE(unpack_events(batch.events, events).ok());
     std::vector<std::string> keys;
     keys.reserve(events.size());
     for (const object::Event& event : events) keys.push_back(event.object.key);
@@ -33,8 +35,8 @@ class Collecting : public ::testing::Test, public io::Clock {
   SteadyTime now{std::chrono::hours(1)};
   bool wanted = false;
   Collector collector{7, *this, [this](bool is_wanted) { wanted = is_wanted; }};
-  Wish wish{.gatherer = 1, .buckets = {"box"}};
-  Parcel parcel;
+  FetchRequest request{.subscriber = 1, .buckets = {"box"}};
+  EventBatch batch;
 };
 
 TEST_F(Collecting, a_parcel_comes_again_until_it_has_arrived) {
@@ -46,8 +48,8 @@ TEST_F(Collecting, a_parcel_comes_again_until_it_has_arrived) {
   change("box", "b");
   EXPECT_EQ(fetch(), std::vector<std::string>{"a"});
   EXPECT_EQ(fetch(), std::vector<std::string>{"b"});
-  wish.buckets.clear();
-  EXPECT_EQ(collector.hand_over(wish), "");
+  request.buckets.clear();
+  EXPECT_EQ(collector.serve_fetch(request), "");
   EXPECT_FALSE(wanted);
 }
 
@@ -56,8 +58,8 @@ TEST_F(Collecting, what_finds_no_room_is_counted) {
   constexpr size_t kChanges = 1500;
   for (size_t i = 0; i < kChanges; ++i) change("box", std::string(1000, 'k'));
   const size_t kept = fetch().size();
-  EXPECT_LE(kept, Collector::kParcelBytesMax / 1000);
-  EXPECT_EQ(kept + parcel.missed["box"], kChanges);
+  EXPECT_LE(kept, Collector::kBatchBytesMax / 1000);
+  EXPECT_EQ(kept + batch.missed["box"], kChanges);
 }
 
 TEST_F(Collecting, a_silent_gatherer_costs_nothing_and_learns_that_it_was_forgotten) {
@@ -66,7 +68,7 @@ TEST_F(Collecting, a_silent_gatherer_costs_nothing_and_learns_that_it_was_forgot
   change("box", "a");
   EXPECT_FALSE(wanted);
   EXPECT_TRUE(fetch().empty());
-  EXPECT_EQ(parcel.missed[""], 1U);
+  EXPECT_EQ(batch.missed[""], 1U);
 }
 
 }  // namespace

@@ -126,7 +126,7 @@ TEST_F(Delivery, a_dead_target_holds_up_no_other_and_loses_nothing) {
   ASSERT_TRUE(finish(server.remove("k", "unheard")).ok());
   ASSERT_TRUE(finish(server.objects.delete_bucket("box")).ok());
   one->dead = false;
-  server.courier->retry();
+  server.dispatcher->retry();
   EXPECT_EQ(requests_of(one->events(100)), all);
 }
 
@@ -143,8 +143,8 @@ TEST_F(Delivery, at_the_bound_only_deletes_pass_until_the_backlog_is_dropped) {
   EXPECT_FALSE(finish(next.objects.describe({"box", "k4", {}})).ok());
   EXPECT_TRUE(finish(next.put("other", "x")).ok());
   EXPECT_TRUE(finish(next.remove("k1", "x")).ok());
-  EXPECT_EQ(next.courier->state().refused, 1U);
-  EXPECT_EQ(next.courier->drop("test:one").value(), 4U);
+  EXPECT_EQ(next.dispatcher->state().refused, 1U);
+  EXPECT_EQ(next.dispatcher->drop("test:one").value(), 4U);
   one->dead = false;
   EXPECT_TRUE(finish(next.put("k4", "after")).ok());
   EXPECT_EQ(requests_of(one->events(1)), Texts{"after"});
@@ -167,7 +167,7 @@ TEST_F(Delivery, a_commit_that_ends_after_later_ones_is_not_passed_over) {
   });
   reached.get_future().wait();
   put("quick", "late");
-  server.courier->retry();  // the lane has had its turn when this returns
+  server.dispatcher->retry();  // the lane has had its turn when this returns
   may_end.set_value();
   slow.join();
   EXPECT_EQ(requests_of(one->events(2)), (Texts{"early", "late"}));
@@ -202,7 +202,7 @@ TEST_F(Delivery, a_slow_listener_learns_how_many_it_missed) {
   constexpr size_t kChanges = 1500;
   put("other", "x");
   for (size_t i = 0; i < kChanges; ++i) put("k", std::to_string(i));
-  const Heard heard = finish(listener->next(Deadline::never())).value();
+  const FeedBatch heard = finish(listener->next(Deadline::never())).value();
   EXPECT_EQ(heard.events.front().cause.request_id, "0");
   EXPECT_GT(heard.missed, 0U);
   EXPECT_EQ(heard.events.size() + heard.missed, kChanges);

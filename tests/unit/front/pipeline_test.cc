@@ -14,11 +14,11 @@ class BrokenStream final : public async::ByteSource {
   async::Task<Result<Bytes>> next() override { co_return Error(Code::kBusy, "stream"); }
 };
 
-class PipelineTest : public ::testing::Test, public Dialect, public Rules {
+class PipelineTest : public ::testing::Test, public Protocol, public FaultInjector {
  protected:
-  class Told final : public Steps {
+  class Told final : public Handler {
    public:
-    Told(Request& request, PipelineTest& test) : Steps(request, "test"), test_(test) {}
+    Told(Request& request, PipelineTest& test) : Handler(request, "test"), test_(test) {}
     async::Task<Status> identify() override {
       request_.summary.operation = "Try";
       request_.is_public = test_.is_public_;
@@ -31,38 +31,40 @@ class PipelineTest : public ::testing::Test, public Dialect, public Rules {
       return test_.take("authenticate");
     }
     async::Task<Status> authorize() override { co_return test_.take("authorize"); }
-    AnswerTask run() override {
+    ResponseTask run() override {
       CO_TRY(test_.take("run"));
-      Answer answer = text_answer(200, "text/plain", "done");
+      Response answer = text_response(200, "text/plain", "done");
       if (test_.refusing_ == "stream") answer.stream = std::make_unique<BrokenStream>();
       co_return std::move(answer);
     }
-    [[nodiscard]] WireError word(const Error& error) const override {
+    [[nodiscard]] ApiError map_error(const Error& error) const override {
       return {503, "Refused", error.message};
     }
-    [[nodiscard]] Answer render(const WireError& error,
-                                const http::Fields& /*told*/) const override {
-      return text_answer(error.status, "text/plain", "refused by " + error.message);
+    [[nodiscard]] Response render(const ApiError& error,
+                                  const http::Headers& /*told*/) const override {
+      return text_response(error.status, "text/plain", "refused by " + error.message);
     }
-    void stamp(http::Fields& fields) const override { fields.add("x-id", request_.id); }
+    void add_common_headers(http::Headers& fields) const override {
+      fields.add("x-id", request_.id);
+    }
 
    private:
     PipelineTest& test_;
   };
 
-  class Ruled final : public Treatment {
+  class Ruled final : public FaultPlan {
    public:
     Ruled(async::ByteSource& body, PipelineTest& test) : body_(body), test_(test) {}
     [[nodiscard]] async::ByteSource& body() noexcept override { return body_; }
-    async::Task<std::optional<Answer>> before(Request& request, const Steps& steps) override {
+    async::Task<std::optional<Response>> before(Request& request, const Handler& steps) override {
       const Status taken = test_.take("rules");
       if (taken.ok()) co_return std::nullopt;
-      const WireError error = steps.word(taken.error());
+      const ApiError error = steps.map_error(taken.error());
       request.summary.error = error.code;
       co_return steps.render(error, {});
     }
-    async::Task<void> after(Answer& /*answer*/) override { co_return; }
-    std::optional<WireError> error_of_key(std::string_view /*key*/) override { return {}; }
+    async::Task<void> after(Response& /*answer*/) override { co_return; }
+    std::optional<ApiError> error_of_key(std::string_view /*key*/) override { return {}; }
     std::optional<size_t> entries_of_page(bool /*may_be_empty*/) override { return {}; }
 
    private:
@@ -70,15 +72,15 @@ class PipelineTest : public ::testing::Test, public Dialect, public Rules {
     PipelineTest& test_;
   };
 
-  std::unique_ptr<Steps> begin(Request& request) override {
+  std::unique_ptr<Handler> begin(Request& request) override {
     return std::make_unique<Told>(request, *this);
   }
   Status take(const std::string& step) {
     taken_ += step + " ";
     return step == refusing_ ? Status(Error(Code::kBusy, step)) : Status();
   }
-  std::unique_ptr<Treatment> treat(http::Exchange& /*exchange*/, async::ByteSource& body,
-                                   bool /*within*/) override {
+  std::unique_ptr<FaultPlan> plan_for(http::Exchange& /*exchange*/, async::ByteSource& body,
+                                      bool /*within*/) override {
     return std::make_unique<Ruled>(body, *this);
   }
   // The answer's body.
@@ -88,7 +90,7 @@ class PipelineTest : public ::testing::Test, public Dialect, public Rules {
     Pipeline pipeline(*this, this);
     testing::FakeExchange exchange({}, "", 1);
     EXPECT_TRUE(async::run_until_complete(*loop_, pipeline.handle(exchange)).ok());
-    EXPECT_EQ(exchange.answer.value_or(http::ResponseHead()).fields.count("x-id"), 1U);
+    EXPECT_EQ(exchange.answer.value_or(http::ResponseHead()).headers.count("x-id"), 1U);
     summary_ = exchange.summary();
     return exchange.sent;
   }

@@ -199,16 +199,16 @@ TEST_F(GcsAccess, lists_open_single_objects_where_access_is_not_uniform) {
 TEST_F(GcsAccess, pages_of_other_origins_are_told_what_the_rules_allow) {
   const Headers page = {{"origin", "https://page.example"},
                         {"access-control-request-method", "GET"}};
-  EXPECT_EQ(ask({"OPTIONS", path_of("k"), page}).fields.get("access-control-allow-origin"), "*");
-  EXPECT_EQ(ask({"OPTIONS", "/bucket/k", page}).fields.find("access-control-allow-origin"),
+  EXPECT_EQ(ask({"OPTIONS", path_of("k"), page}).headers.get("access-control-allow-origin"), "*");
+  EXPECT_EQ(ask({"OPTIONS", "/bucket/k", page}).headers.find("access-control-allow-origin"),
             nullptr);
   ASSERT_EQ(ask("PATCH", "/storage/v1/b/bucket",
                 R"({"cors": [{"origin": ["https://page.example"], "method": ["GET"]}]})")
                 .status,
             200);
-  EXPECT_EQ(ask({"OPTIONS", "/bucket/k", page}).fields.get("access-control-allow-origin"),
+  EXPECT_EQ(ask({"OPTIONS", "/bucket/k", page}).headers.get("access-control-allow-origin"),
             "https://page.example");
-  EXPECT_EQ(ask({"GET", "/bucket/k", page}).fields.get("access-control-allow-origin"),
+  EXPECT_EQ(ask({"GET", "/bucket/k", page}).headers.get("access-control-allow-origin"),
             "https://page.example");
 }
 

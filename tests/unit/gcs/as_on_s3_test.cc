@@ -55,7 +55,7 @@ class GcsAsOnS3 : public GcsFixture {
     head.method = "POST";
     head.set_target("/");
     head.content_length = form.size();
-    for (const auto& [name, value] : request.headers) head.fields.add(name, value);
+    for (const auto& [name, value] : request.headers) head.headers.add(name, value);
     EXPECT_EQ(send_raw(head, form).status, 200);
   }
 
@@ -129,7 +129,7 @@ TEST_F(GcsAsOnS3, if_match_on_a_write_is_for_who_may_read) {
 }
 
 TEST_F(GcsAsOnS3, a_generation_is_judged_as_its_version) {
-  const std::string version(get("/bucket/k").fields.get("x-amz-version-id"));
+  const std::string version(get("/bucket/k").headers.get("x-amz-version-id"));
   const std::string first = json(ask("GET", path_of("k")))["generation"];
   const std::string second = json(upload("k", "second"))["generation"];
   ASSERT_EQ(upload("k", "third").status, 200);

@@ -75,11 +75,11 @@ TEST_F(GcsForms, a_signed_policy_uploads_what_it_allows) {
                                                            {"Content-Type", "image/jpeg"}}));
   ASSERT_EQ(sent.status, 201) << sent.body;
   EXPECT_NE(sent.body.find("<Key>photos/photo.jpg</Key>"), std::string::npos) << sent.body;
-  EXPECT_EQ(sent.fields.get("location"), "http://localhost:4443/bucket/photos/photo.jpg");
+  EXPECT_EQ(sent.headers.get("location"), "http://localhost:4443/bucket/photos/photo.jpg");
   const Reply read = get("/bucket/photos/photo.jpg");  // by S3
   EXPECT_EQ(read.body, "bytes");
-  EXPECT_EQ(read.fields.get("content-type"), "image/jpeg");
-  EXPECT_EQ(read.fields.get("x-amz-meta-by"), "me");
+  EXPECT_EQ(read.headers.get("content-type"), "image/jpeg");
+  EXPECT_EQ(read.headers.get("x-amz-meta-by"), "me");
 }
 
 TEST_F(GcsForms, nothing_else_is_uploaded) {

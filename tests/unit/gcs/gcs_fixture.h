@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "common/codec/text.h"
-#include "objstore/gcs/gcs_dialect.h"
+#include "objstore/gcs/gcs_protocol.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/unit/s3/s3_fixture.h"
 
@@ -38,7 +38,7 @@ class GcsFixture : public s3::S3Fixture {
     if (open && config.clients.local.key.empty()) config.clients.local.key = kKey;
     const wire::Service service{sealed_ ? *sealed_ : objects_, directory_, clock_, region_,
                                 ring_.get()};
-    google_ = std::make_unique<GcsDialect>(service, std::move(config));
+    google_ = std::make_unique<GcsProtocol>(service, std::move(config));
     gcs_ = std::make_unique<front::Pipeline>(*google_);
   }
 
@@ -75,10 +75,10 @@ class GcsFixture : public s3::S3Fixture {
     head.set_target(call.target);
     bool has_host = false;
     for (const auto& [name, value] : call.headers) {
-      head.fields.add(name, value);
+      head.headers.add(name, value);
       has_host = has_host || name == "host";
     }
-    if (!has_host) head.fields.add("host", "localhost:4443");
+    if (!has_host) head.headers.add("host", "localhost:4443");
     head.chunked = call.chunked;
     if (!call.chunked && !call.body.empty()) head.content_length = call.body.size();
     FakeExchange exchange(std::move(head), call.body, piece_bytes_, peer_address_);
@@ -86,7 +86,7 @@ class GcsFixture : public s3::S3Fixture {
     CHECK(done.ok() && exchange.responded());
     Reply reply;
     reply.status = exchange.answer->status;
-    reply.fields = exchange.answer->fields;
+    reply.headers = exchange.answer->headers;
     reply.body = std::move(exchange.sent);
     reply.announced = exchange.announced;
     return reply;
@@ -125,7 +125,7 @@ class GcsFixture : public s3::S3Fixture {
   io::MemoryFileSystem files_;
   std::unique_ptr<encryption::KeyRing> ring_;  // null: the server has no keys
   std::unique_ptr<object::ObjectStore> sealed_;
-  std::unique_ptr<GcsDialect> google_;
+  std::unique_ptr<GcsProtocol> google_;
   std::unique_ptr<front::Pipeline> gcs_;
 };
 

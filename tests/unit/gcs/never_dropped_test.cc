@@ -13,7 +13,7 @@ class GcsNeverDropped : public GcsFixture {
   }
   // The path and query to go on with.
   static std::string session_of(const Reply& begun) {
-    const std::string_view location = begun.fields.get("location");
+    const std::string_view location = begun.headers.get("location");
     return std::string(location.substr(std::min(location.find('/', 8), location.size())));
   }
   std::string begin(const std::string& name, Headers headers) {
@@ -99,7 +99,7 @@ TEST_F(GcsNeverDropped, headers_in_a_signed_query) {
       ask({"PUT", url("&x-goog-if-generation-match=0"), {{"x-goog-if-generation-match", "1"}}})
           .status,
       400);
-  EXPECT_EQ(ask("PUT", url("&x-goog-meta-a=b"), "second").fields.get("x-goog-meta-a"), "b");
+  EXPECT_EQ(ask("PUT", url("&x-goog-meta-a=b"), "second").headers.get("x-goog-meta-a"), "b");
 }
 
 TEST_F(GcsNeverDropped, what_an_operation_would_not_apply) {
@@ -135,7 +135,7 @@ TEST_F(GcsNeverDropped, conditions_on_the_source_of_a_copy) {
                  "")
         .status;
   };
-  const std::string etag(ask("GET", "/bucket/k").fields.get("etag"));
+  const std::string etag(ask("GET", "/bucket/k").headers.get("etag"));
   EXPECT_EQ(copy("match", "\"other\""), 412);
   EXPECT_EQ(copy("none-match", etag), 412);
   EXPECT_EQ(copy("generation-match", "1"), 412);
@@ -145,11 +145,11 @@ TEST_F(GcsNeverDropped, conditions_on_the_source_of_a_copy) {
 
 TEST_F(GcsNeverDropped, if_range_in_both_apis) {
   for (const std::string& target : {std::string("/bucket/k"), path_of("k") + "?alt=media"}) {
-    const std::string etag(ask("GET", target).fields.get("etag"));
+    const std::string etag(ask("GET", target).headers.get("etag"));
     EXPECT_EQ(ask({"GET", target, {{"range", "bytes=1-2"}, {"if-range", etag}}}).body, "ir");
     EXPECT_EQ(ask({"GET", target, {{"range", "bytes=1-2"}, {"if-range", "\"old\""}}}).body,
               "first");
-    EXPECT_EQ(ask({"GET", target, {{"range", "bytes=9-"}}}).fields.get("content-range"),
+    EXPECT_EQ(ask({"GET", target, {{"range", "bytes=9-"}}}).headers.get("content-range"),
               "bytes */5");
   }
 }

@@ -24,9 +24,9 @@ TEST_F(GcsObjects, an_upload_comes_back_by_both_wires) {
   const Reply got = media("dir/a b");
   EXPECT_EQ(got.status, 200);
   EXPECT_EQ(got.body, "hello");
-  EXPECT_EQ(got.fields.get("x-goog-hash"),
+  EXPECT_EQ(got.headers.get("x-goog-hash"),
             "crc32c=" + crc32c_text("hello") + ",md5=XUFAKrxLKna5cZ2REBfFkg==");
-  EXPECT_EQ(got.fields.get("x-goog-generation"), told["generation"].get<std::string>());
+  EXPECT_EQ(got.headers.get("x-goog-generation"), told["generation"].get<std::string>());
   EXPECT_EQ(get("/bucket/dir/a%20b").body, "hello");
 }
 
@@ -49,10 +49,10 @@ TEST_F(GcsObjects, ranges_of_a_download) {
   const Reply part = media("k", {{"range", "bytes=2-4"}});
   EXPECT_EQ(part.status, 206);
   EXPECT_EQ(part.body, "234");
-  EXPECT_EQ(part.fields.get("content-range"), "bytes 2-4/10");
+  EXPECT_EQ(part.headers.get("content-range"), "bytes 2-4/10");
   const Reply beyond = media("k", {{"range", "bytes=10-"}});
   EXPECT_EQ(beyond.status, 416);
-  EXPECT_EQ(beyond.fields.get("content-range"), "bytes */10");
+  EXPECT_EQ(beyond.headers.get("content-range"), "bytes */10");
 }
 
 TEST_F(GcsObjects, a_body_of_document_and_data) {
@@ -128,7 +128,7 @@ TEST_F(GcsObjects, a_change_of_metadata_counts_the_metageneration) {
   const auto again = json(ask("PATCH", path_of("k"), R"({"metadata": {"a": null}})"));
   EXPECT_EQ(again["metadata"], nlohmann::json({{"b", "2"}}));
   EXPECT_EQ(again["cacheControl"], "no-store");
-  EXPECT_EQ(get("/bucket/k").fields.get("x-amz-meta-b"), "2");
+  EXPECT_EQ(get("/bucket/k").headers.get("x-amz-meta-b"), "2");
   const auto whole = json(ask("PUT", path_of("k"), R"({"contentType": "a/b"})"));
   EXPECT_FALSE(whole.contains("metadata"));
   EXPECT_FALSE(whole.contains("cacheControl"));
@@ -198,10 +198,10 @@ TEST_F(GcsObjects, gzip_is_unpacked_for_those_who_cannot_read_it) {
   const Reply plain = media("z", {{"range", "bytes=0-1"}});
   EXPECT_EQ(plain.status, 200);
   EXPECT_EQ(plain.body, "hello");
-  EXPECT_EQ(plain.fields.find("content-encoding"), nullptr);
+  EXPECT_EQ(plain.headers.find("content-encoding"), nullptr);
   const Reply kept = media("z", {{"accept-encoding", "gzip, deflate"}});
   EXPECT_EQ(kept.body, good);
-  EXPECT_EQ(kept.fields.get("content-encoding"), "gzip");
+  EXPECT_EQ(kept.headers.get("content-encoding"), "gzip");
   ASSERT_EQ(ask("PATCH", path_of("z"), R"({"cacheControl": "no-transform"})").status, 200);
   EXPECT_EQ(media("z").body, good);
   ASSERT_EQ(upload("bad", packed, "&contentEncoding=gzip").status, 200);
@@ -313,7 +313,7 @@ TEST_F(GcsObjects, a_key_of_the_customer_reads_what_it_wrote_and_no_other_does) 
   // The URL of a resumable upload remembers the key.
   const Reply begun = ask(
       {"POST", "/upload/storage/v1/b/bucket/o?uploadType=resumable&name=long", headers('c'), "{}"});
-  const std::string session = std::string(begun.fields.get("location"));
+  const std::string session = std::string(begun.headers.get("location"));
   EXPECT_EQ(session.find(codec::to_hex(std::string(32, 'c'))), std::string::npos);
   ASSERT_EQ(ask("PUT", session.substr(session.find("/upload")), "resumed").status, 200);
   EXPECT_EQ(media("long", headers('c')).body, "resumed");

@@ -15,7 +15,7 @@ class Resumable : public GcsFixture {
         ask({"POST", "/upload/storage/v1/b/bucket/o?uploadType=resumable&name=" + name + more,
              std::move(headers), std::move(document)});
     EXPECT_EQ(begun.status, 200) << begun.body;
-    const std::string location(begun.fields.get("location"));
+    const std::string location(begun.headers.get("location"));
     const std::string address = "http://localhost:4443";
     EXPECT_TRUE(location.starts_with(address)) << location;
     return location.substr(std::min(address.size(), location.size()));
@@ -29,7 +29,7 @@ TEST_F(Resumable, pieces_of_an_unknown_whole) {
   const std::string session = begin("k", {}, R"({"contentType": "a/b"})");
   const Reply first = piece(session, "bytes 0-4/*", "01234");
   EXPECT_EQ(first.status, 308);
-  EXPECT_EQ(first.fields.get("range"), "bytes=0-4");
+  EXPECT_EQ(first.headers.get("range"), "bytes=0-4");
   EXPECT_EQ(ask("GET", path_of("k")).status, 404);
   const Reply last = piece(session, "bytes 5-9/10", "56789");
   ASSERT_EQ(last.status, 200) << last.body;
@@ -43,12 +43,12 @@ TEST_F(Resumable, a_question_never_ends_an_upload_that_lacks_bytes) {
   const std::string session = begin("k");
   const Reply nothing = piece(session, "bytes */*", "");
   EXPECT_EQ(nothing.status, 308);
-  EXPECT_EQ(nothing.fields.find("range"), nullptr);
+  EXPECT_EQ(nothing.headers.find("range"), nullptr);
   ASSERT_EQ(piece(session, "bytes 0-4/*", "01234").status, 308);
   for (const char* question : {"bytes */*", "bytes */10"}) {
     const Reply told = piece(session, question, "");
     EXPECT_EQ(told.status, 308);
-    EXPECT_EQ(told.fields.get("range"), "bytes=0-4");
+    EXPECT_EQ(told.headers.get("range"), "bytes=0-4");
   }
   // Go's library ends an upload so whose length is a multiple of its pieces'.
   EXPECT_EQ(piece(session, "bytes */5", "").status, 200);
@@ -60,7 +60,7 @@ TEST_F(Resumable, bytes_sent_twice_count_once_and_none_may_be_missing) {
   const std::string session = begin("k");
   ASSERT_EQ(piece(session, "bytes 0-4/*", "01234").status, 308);
   EXPECT_EQ(piece(session, "bytes 7-9/10", "789").status, 400);
-  EXPECT_EQ(piece(session, "bytes 0-4/*", "01234").fields.get("range"), "bytes=0-4");
+  EXPECT_EQ(piece(session, "bytes 0-4/*", "01234").headers.get("range"), "bytes=0-4");
   EXPECT_EQ(piece(session, "bytes 3-9/10", "3456789").status, 200);
   EXPECT_EQ(media("k").body, "0123456789");
 }
@@ -87,7 +87,7 @@ TEST_F(Resumable, a_restart_in_between_loses_nothing) {
   const std::string session = begin("k");
   ASSERT_EQ(piece(session, "bytes 0-4/*", "01234").status, 308);
   serve({});
-  EXPECT_EQ(piece(session, "bytes */*", "").fields.get("range"), "bytes=0-4");
+  EXPECT_EQ(piece(session, "bytes */*", "").headers.get("range"), "bytes=0-4");
   const Reply last = piece(session, "bytes 5-9/10", "56789");
   ASSERT_EQ(last.status, 200);
   EXPECT_EQ(json(last)["md5Hash"], "eB5eJF1ptWaXm4bijSPyxw==");
@@ -117,7 +117,7 @@ TEST_F(Resumable, parts_that_left_no_progress_are_counted_and_read) {
   const std::string uploads = get("/bucket", "uploads").body;
   const std::string id = uploads.substr(uploads.find("<UploadId>") + 10, 32);
   ASSERT_EQ(ask("PUT", "/bucket/k?partNumber=1&uploadId=" + id, "01234").status, 200);
-  EXPECT_EQ(piece(session, "bytes */*", "").fields.get("range"), "bytes=0-4");
+  EXPECT_EQ(piece(session, "bytes */*", "").headers.get("range"), "bytes=0-4");
   EXPECT_EQ(json(piece(session, "bytes 5-9/10", "56789"))["md5Hash"], "eB5eJF1ptWaXm4bijSPyxw==");
 }
 
@@ -158,7 +158,7 @@ TEST_F(Resumable, libraries_that_cannot_see_a_308) {
   const Reply told = ask(
       {"PUT", session, {{"content-range", "bytes 0-1/*"}, {"x-guploader-no-308", "yes"}}, "01"});
   EXPECT_EQ(told.status, 200);
-  EXPECT_EQ(told.fields.get("x-http-status-code-override"), "308");
+  EXPECT_EQ(told.headers.get("x-http-status-code-override"), "308");
 }
 
 }  // namespace

@@ -5,8 +5,8 @@
 #include <fstream>
 #include <map>
 
+#include "common/front/field_mask.h"
 #include "common/front/parameters.h"
-#include "common/front/selection.h"
 #include "objstore/gcs/object/glob.h"
 #include "objstore/gcs/operation_table.h"
 #include "objstore/gcs/request/errors.h"
@@ -73,7 +73,7 @@ TEST(GcsSelection, keeps_what_is_named) {
   const std::string document = R"({"a":{"b":1,"c":2},"items":[{"n":1,"m":2}],"z":3})";
   const auto selected = [&](std::string_view fields) {
     const auto out = front::select_fields(document, fields);
-    return out.ok() ? *out : std::string(to_wire(out.error()).code);
+    return out.ok() ? *out : std::string(to_api_error(out.error()).code);
   };
   EXPECT_EQ(selected("a/b,items(n)"), R"({"a":{"b":1},"items":[{"n":1}]})");
   EXPECT_EQ(selected("*"), R"({"a":{"b":1,"c":2},"items":[{"m":2,"n":1}],"z":3})");

@@ -187,9 +187,9 @@ TEST(HeadParser, a_usual_request_is_taken_apart) {
   EXPECT_EQ(head.target, "/bucket/a%20b?uploads&x=1?2");
   EXPECT_EQ(head.path, "/bucket/a%20b");
   EXPECT_EQ(head.query, "uploads&x=1?2");
-  EXPECT_EQ(head.fields.get("x-amz-meta-a"), "v w");
-  EXPECT_EQ(head.fields.get("empty"), "");
-  EXPECT_EQ(head.fields.count("empty"), 1U);
+  EXPECT_EQ(head.headers.get("x-amz-meta-a"), "v w");
+  EXPECT_EQ(head.headers.get("empty"), "");
+  EXPECT_EQ(head.headers.count("empty"), 1U);
   EXPECT_EQ(head.content_length, 12U);
   EXPECT_TRUE(head.expect_continue);
   EXPECT_TRUE(head.keep_alive);
@@ -209,7 +209,7 @@ TEST(HeadParser, an_absolute_target_is_its_path) {
 TEST(HeadParser, bytes_of_other_alphabets_may_stand_in_values) {
   const Verdict verdict = judge(with_fields("x-amz-meta-a: \xc3\xa4\r\n"));
   ASSERT_EQ(verdict.status, 0) << verdict.why;
-  EXPECT_EQ(verdict.head.fields.get("x-amz-meta-a"), "\xc3\xa4");
+  EXPECT_EQ(verdict.head.headers.get("x-amz-meta-a"), "\xc3\xa4");
 }
 
 TEST(HeadParser, one_empty_line_before_a_request_is_passed_over) {
@@ -287,7 +287,7 @@ TEST(HeadParser, a_reused_head_keeps_nothing_of_the_request_before) {
   EXPECT_FALSE(head.content_length.has_value());
   EXPECT_FALSE(head.expect_continue);
   EXPECT_FALSE(head.keep_alive);
-  EXPECT_EQ(head.fields.all().size(), 2U);
+  EXPECT_EQ(head.headers.all().size(), 2U);
 }
 
 }  // namespace

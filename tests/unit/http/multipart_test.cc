@@ -30,7 +30,7 @@ std::optional<std::vector<Field>> decode_form(
       if (event->type == EventType::kNeedMore) break;
       if (event->type == EventType::kEnd) return fields;
       if (event->type == EventType::kPart) {
-        const auto said = parse_typed_field(decoder.fields().get("content-disposition"));
+        const auto said = parse_header_parameters(decoder.headers().get("content-disposition"));
         if (!said) return std::nullopt;
         fields.push_back({std::string(said->get("name")), "", std::string(said->get("filename"))});
       }

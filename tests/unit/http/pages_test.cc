@@ -56,7 +56,7 @@ class PagesHandler final : public Handler {
     static_cast<void>(sent);
   }
   [[nodiscard]] std::string refusal(int /*status*/, std::string_view why, std::string_view /*id*/,
-                                    Fields& /*fields*/) override {
+                                    Headers& /*fields*/) override {
     return std::string(why);
   }
 
@@ -84,7 +84,7 @@ TEST(Pages, arrive_whole_and_leave_the_connection_usable) {
     RawClient client(server.port());
     for (int i = 0; i < 3; ++i) {
       client.send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
-      const Answer answer = client.read_answer();
+      const Response answer = client.read_answer();
       ASSERT_EQ(answer.status, 200);
       ASSERT_TRUE(answer.body == content);  // not EXPECT_EQ, which would print both
     }

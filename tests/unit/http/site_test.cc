@@ -9,9 +9,9 @@ using Told = std::vector<std::pair<std::string, std::string>>;
 
 RequestHead sent(const Site& site, std::string_view peer, const Told& told) {
   RequestHead head;
-  head.fields.add("host", "bucket.inner:9000");
-  for (const auto& [name, value] : told) head.fields.add(name, value);
-  note_sender(site, peer, false, head);
+  head.headers.add("host", "bucket.inner:9000");
+  for (const auto& [name, value] : told) head.headers.add(name, value);
+  resolve_client(site, peer, false, head);
   return head;
 }
 

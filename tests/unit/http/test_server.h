@@ -79,9 +79,9 @@ class PatternSource final : public async::ByteSource {
 };
 
 // Room for pieces, of an odd size.
-class SmallRoom final : public async::PieceRoom {
+class SmallRoom final : public async::BufferProvider {
  public:
-  [[nodiscard]] MutableBytes room() noexcept override { return memory_; }
+  [[nodiscard]] MutableBytes next_buffer() noexcept override { return memory_; }
   [[nodiscard]] bool holds(Bytes piece) const noexcept { return piece.data() == memory_.data(); }
 
  private:
@@ -124,7 +124,7 @@ class TestHandler final : public Handler {
     const std::string& path = exchange.request().path;
     exchange.summary().operation = "Test";
     ResponseHead head;
-    head.fields.add("x-id", exchange.request_id());
+    head.headers.add("x-id", exchange.request_id());
     if (path == "/echo") {
       co_await echo(exchange, std::move(head));
     } else if (path == "/count") {
@@ -138,9 +138,9 @@ class TestHandler final : public Handler {
       Status sent = co_await exchange.respond(std::move(head), "held");
       static_cast<void>(sent);
     } else if (path == "/inject") {
-      head.fields.add("x-value", "one\r\nSet-Cookie: two");
-      head.fields.add("x-bad\r\nname", "value");
-      head.fields.add("content-length", "9999");
+      head.headers.add("x-value", "one\r\nSet-Cookie: two");
+      head.headers.add("x-bad\r\nname", "value");
+      head.headers.add("content-length", "9999");
       Status sent = co_await exchange.respond(std::move(head), "safe");
       static_cast<void>(sent);
     } else if (path == "/empty") {
@@ -157,7 +157,7 @@ class TestHandler final : public Handler {
   }
 
   [[nodiscard]] std::string refusal(int status, std::string_view why, std::string_view request_id,
-                                    Fields& fields) override {
+                                    Headers& fields) override {
     fields.add("x-id", std::string(request_id));
     return std::to_string(status) + " " + std::string(why);
   }
@@ -285,11 +285,11 @@ class CountingObserver final : public Observer {
 class TestServer {
  public:
   explicit TestServer(ServerLimits limits = {}, std::string unix_path = {},
-                      const tls::CurrentContext* tls = nullptr, bool clear_too = false)
+                      const tls::CurrentContext* tls = nullptr, bool allow_plaintext = false)
       : server_({&loops_[0].loop(), &loops_[1].loop()},
                 unix_path.empty() ? async::Listener::tcp({"127.0.0.1", 0}).value()
                                   : async::Listener::unix_socket(unix_path).value(),
-                handler, &observer, limits, tls, clear_too) {
+                handler, &observer, limits, tls, allow_plaintext) {
     server_.start();
   }
   ~TestServer() { stop(); }

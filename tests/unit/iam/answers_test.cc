@@ -35,7 +35,7 @@ TEST_F(Answers, white_space_counts_in_no_policys_size) {
       ask({{"Action", "GetUserPolicy"}, {"UserName", "alice"}, {"PolicyName", "one"}});
   EXPECT_LT(kept.text({"PolicyDocument"}).size(), 1000U);
   ASSERT_TRUE(run(directory_.load()).ok());
-  EXPECT_EQ(access::kept_text("{\"a b\" : \"\\\" c\" }" + std::string(20'480, ' ')),
+  EXPECT_EQ(access::stored_policy_text("{\"a b\" : \"\\\" c\" }" + std::string(20'480, ' ')),
             "{\"a b\":\"\\\" c\"}");
 }
 

@@ -47,7 +47,7 @@ TEST_F(DirectoryTest, a_repeated_change_counts_everywhere_though_the_first_told_
   Directory third(third_store, {kOwner, "ROOTKEY", "rootsecret"});
   ASSERT_TRUE(run(second.load()).ok());
   ASSERT_TRUE(run(third.load()).ok());
-  static_cast<testing::MemoryGateways*>(store_.gateways())->mute = true;
+  static_cast<testing::MemoryGateways*>(store_.coordinator())->mute = true;
   ASSERT_TRUE(run(remove_key(directory_, kOwner, "alice", key)).ok());
   ASSERT_NE(third.find(key), nullptr);
 

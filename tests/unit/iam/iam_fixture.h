@@ -62,11 +62,12 @@ class IamFixture : public ::testing::Test {
   Told ask(const access::Caller& caller, Parameters parameters) {
     if (!parameters.contains("Version")) parameters["Version"] = "2010-05-08";
     const std::string id = "request-1";
-    const Result<std::string> answer = run(api_.answer(parameters, caller, id, {}));
+    const Result<std::string> answer = run(api_.handle(parameters, caller, id, {}));
     Told told;
-    told.status = answer.ok() ? 200 : to_wire(answer.error()).status;
+    told.status = answer.ok() ? 200 : to_api_error(answer.error()).status;
     const std::string body =
-        answer.ok() ? *answer : render_error(service_of(parameters), to_wire(answer.error()), id);
+        answer.ok() ? *answer
+                    : render_error(service_of(parameters), to_api_error(answer.error()), id);
     auto xml = codec::parse_xml(body);
     EXPECT_TRUE(xml.ok()) << body;
     if (xml.ok()) told.root = std::move(*xml);

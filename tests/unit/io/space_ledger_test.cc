@@ -67,11 +67,11 @@ TEST_F(SpaceLedgerTest, what_waits_to_be_written_keeps_its_room_however_long) {
 TEST_F(SpaceLedgerTest, drives_divide_what_is_too_little_for_all_that_they_lack) {
   const auto first = join();
   const auto second = join();
-  first->set_lacking(4 * kMiB);
-  second->set_lacking(4 * kMiB);
+  first->set_shortfall(4 * kMiB);
+  second->set_shortfall(4 * kMiB);
   EXPECT_EQ(first->refill_bytes_max(8 * kMiB), 4 * kMiB);
   EXPECT_EQ(first->refill_bytes_max(2 * kMiB), kMiB);
-  first->set_lacking(3 * kMiB);
+  first->set_shortfall(3 * kMiB);
   EXPECT_EQ(first->refill_bytes_max(kMiB), 0U);
   EXPECT_EQ(second->refill_bytes_max(kMiB), kMiB);
 }
@@ -79,10 +79,10 @@ TEST_F(SpaceLedgerTest, drives_divide_what_is_too_little_for_all_that_they_lack)
 TEST_F(SpaceLedgerTest, what_a_drive_lacks_goes_before_new_data) {
   const auto first = join();
   auto second = join();
-  second->set_lacking(100 * kMiB);
+  second->set_shortfall(100 * kMiB);
   EXPECT_FALSE(first->fits(60 * kMiB).ok());
   EXPECT_FALSE(first->is_full());
-  second->set_lacking(kCapacity);
+  second->set_shortfall(kCapacity);
   EXPECT_TRUE(first->is_full());
   second.reset();
   EXPECT_TRUE(first->fits(60 * kMiB).ok());

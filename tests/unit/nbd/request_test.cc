@@ -15,7 +15,7 @@ uint32_t error_of(Command command, uint64_t offset, uint64_t length, uint16_t fl
                              .command = static_cast<uint16_t>(command),
                              .offset = offset,
                              .length = length};
-  return judge(header, kSize, capabilities, session).error;
+  return validate(header, kSize, capabilities, session).error;
 }
 
 TEST(NbdRequest, ranges_inside_the_export_are_served) {
@@ -76,7 +76,7 @@ TEST(NbdRequest, commands_that_do_not_exist_or_were_not_advertised_are_invalid) 
 
 TEST(NbdRequest, a_refused_write_still_has_its_payload_to_drain) {
   const RequestHeader header{.command = 1, .offset = kSize, .length = 4096};
-  const Verdict verdict = judge(header, kSize, {}, {});
+  const Validation verdict = validate(header, kSize, {}, {});
   EXPECT_EQ(verdict.error, kErrorNoSpace);
   EXPECT_EQ(verdict.payload_bytes, 4096U);
 }
@@ -105,40 +105,40 @@ TEST(NbdRequest, lengths_of_64_bits_are_compared_whole) {
 
 TEST(NbdRequest, a_payload_where_none_belongs_is_taken_off_the_stream_and_refused) {
   const RequestHeader header{.flags = kFlagPayload, .command = 0, .offset = 0, .length = 512};
-  const Verdict verdict = judge(header, kSize, {}, kExtended);
+  const Validation verdict = validate(header, kSize, {}, kExtended);
   EXPECT_EQ(verdict.error, kErrorInvalid);
   EXPECT_EQ(verdict.payload_bytes, 512U);
 }
 
 TEST(NbdRequest, the_payload_of_a_block_status_names_its_length_and_the_agreed_context) {
   RequestHeader header{.flags = kFlagPayload, .command = 7, .offset = 4096, .length = 12};
-  Verdict verdict = judge(header, kSize, {}, kExtended);
+  Validation verdict = validate(header, kSize, {}, kExtended);
   EXPECT_EQ(verdict.error, 0U);
   EXPECT_TRUE(verdict.status_payload);
   ByteVector payload(12);
   store_big(payload.data(), kSize - 4096);
   store_big(payload.data() + 8, kAllocationContextId);
   RequestHeader effect = header;
-  EXPECT_EQ(judge_status_payload(effect, payload, kSize).error, 0U);
+  EXPECT_EQ(validate_status_payload(effect, payload, kSize).error, 0U);
   EXPECT_EQ(effect.length, kSize - 4096);
   store_big(payload.data(), kSize);
   effect = header;
-  EXPECT_TRUE(judge_status_payload(effect, payload, kSize).past_end);
+  EXPECT_TRUE(validate_status_payload(effect, payload, kSize).past_end);
   store_big(payload.data(), uint64_t{512});
   store_big(payload.data() + 8, kAllocationContextId + 1);
-  EXPECT_EQ(judge_status_payload(effect, payload, kSize).error, kErrorInvalid);
-  EXPECT_EQ(judge_status_payload(effect, Bytes(payload).first(8), kSize).error, kErrorInvalid);
-  EXPECT_EQ(judge_status_payload(effect, {}, kSize).error, kErrorInvalid);
+  EXPECT_EQ(validate_status_payload(effect, payload, kSize).error, kErrorInvalid);
+  EXPECT_EQ(validate_status_payload(effect, Bytes(payload).first(8), kSize).error, kErrorInvalid);
+  EXPECT_EQ(validate_status_payload(effect, {}, kSize).error, kErrorInvalid);
   header.length = 16;
-  EXPECT_EQ(judge(header, kSize, {}, kExtended).error, kErrorInvalid);
+  EXPECT_EQ(validate(header, kSize, {}, kExtended).error, kErrorInvalid);
 }
 
 TEST(NbdRequest, device_errors_become_the_protocols_numbers) {
-  EXPECT_EQ(wire_error(0), 0U);
-  EXPECT_EQ(wire_error(-ENOSPC), kErrorNoSpace);
-  EXPECT_EQ(wire_error(-EROFS), kErrorPermission);
-  EXPECT_EQ(wire_error(-EOPNOTSUPP), kErrorNotSupported);
-  EXPECT_EQ(wire_error(-EREMOTEIO), kErrorIo);
+  EXPECT_EQ(to_nbd_error(0), 0U);
+  EXPECT_EQ(to_nbd_error(-ENOSPC), kErrorNoSpace);
+  EXPECT_EQ(to_nbd_error(-EROFS), kErrorPermission);
+  EXPECT_EQ(to_nbd_error(-EOPNOTSUPP), kErrorNotSupported);
+  EXPECT_EQ(to_nbd_error(-EREMOTEIO), kErrorIo);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "objstore/object/bucket_gate.h"
+#include "objstore/object/bucket_locks.h"
 
 #include <gtest/gtest.h>
 
@@ -6,26 +6,26 @@
 #include <thread>
 #include <vector>
 
-#include "common/async/gate.h"
 #include "common/async/task.h"
+#include "common/async/task_group.h"
 
 namespace strata::object {
 namespace {
 
-async::Task<void> share_into(SharedGate& gate, std::vector<int>& order, int name) {
-  const SharedGate::Pass pass = co_await gate.share();
+async::Task<void> share_into(AsyncSharedMutex& gate, std::vector<int>& order, int name) {
+  const AsyncSharedMutex::Guard pass = co_await gate.lock_shared();
   order.push_back(name);
 }
-async::Task<void> alone_into(SharedGate& gate, std::vector<int>& order, int name) {
-  const SharedGate::Pass pass = co_await gate.alone();
+async::Task<void> alone_into(AsyncSharedMutex& gate, std::vector<int>& order, int name) {
+  const AsyncSharedMutex::Guard pass = co_await gate.lock_exclusive();
   order.push_back(name);
 }
 
 async::Task<void> order_of_arrival(std::vector<int>& order) {
-  SharedGate gate;
-  async::Gate tasks;
-  SharedGate::Pass first = co_await gate.share();
-  SharedGate::Pass second = co_await gate.share();
+  AsyncSharedMutex gate;
+  async::TaskGroup tasks;
+  AsyncSharedMutex::Guard first = co_await gate.lock_shared();
+  AsyncSharedMutex::Guard second = co_await gate.lock_shared();
   spawn(tasks, alone_into(gate, order, 1));
   spawn(tasks, share_into(gate, order, 2));  // after the one that waits to be alone
   spawn(tasks, share_into(gate, order, 3));
@@ -60,15 +60,15 @@ struct Counts {
   std::atomic<int> passes{0};
 };
 
-async::Task<void> pass_often(SharedGate& gate, Counts& counts, int seed) {
+async::Task<void> pass_often(AsyncSharedMutex& gate, Counts& counts, int seed) {
   for (int i = 0; i < 300; ++i) {
     if ((i + seed) % 7 == 0) {
-      const SharedGate::Pass pass = co_await gate.alone();
+      const AsyncSharedMutex::Guard pass = co_await gate.lock_exclusive();
       if (++counts.alone != 1 || counts.sharing != 0) ++counts.wrong;
       co_await GiveWay{};
       --counts.alone;
     } else {
-      const SharedGate::Pass pass = co_await gate.share();
+      const AsyncSharedMutex::Guard pass = co_await gate.lock_shared();
       ++counts.sharing;
       if (counts.alone != 0) ++counts.wrong;
       co_await GiveWay{};
@@ -78,15 +78,15 @@ async::Task<void> pass_often(SharedGate& gate, Counts& counts, int seed) {
   }
 }
 
-async::Task<void> pass_from_one_loop(SharedGate& gate, Counts& counts, int seed) {
-  async::Gate tasks;
+async::Task<void> pass_from_one_loop(AsyncSharedMutex& gate, Counts& counts, int seed) {
+  async::TaskGroup tasks;
   for (int i = 0; i < 8; ++i) spawn(tasks, pass_often(gate, counts, seed + i));
   tasks.close();
   co_await tasks.empty();
 }
 
 TEST(SharedGate, one_that_is_alone_meets_nobody_from_any_loop) {
-  SharedGate gate;
+  AsyncSharedMutex gate;
   Counts counts;
   // The loops outlive all threads: a task may still be posting to another's loop.
   std::vector<std::unique_ptr<async::EventLoop>> loops;

@@ -85,7 +85,7 @@ TEST_F(Composed, blocks_become_an_object_in_the_order_of_the_list) {
   EXPECT_EQ(read("k").value(), "hello worldworld");
   EXPECT_EQ(store.owned_blobs(), 2u);
   ASSERT_TRUE(put_block("k", "b", "new").ok());
-  ASSERT_TRUE(commit("k", {{"b"}, {"b", BlockPlace::kCommitted}, {"a"}}).ok());
+  ASSERT_TRUE(commit("k", {{"b"}, {"b", BlockSource::kCommitted}, {"a"}}).ok());
   EXPECT_EQ(read("k").value(), "newworldhello ");
   EXPECT_EQ(store.owned_blobs(), 3u);
   EXPECT_FAILS(commit("k", {{"x"}}), Code::kInvalidArgument, reason::kInvalidPart);
@@ -111,7 +111,7 @@ TEST_F(Composed, blocks_stay_as_long_as_a_soft_deleted_version_or_the_current_on
     EXPECT_TRUE(commit(key, {{"a"}, {"c"}}).ok());
     return SoftDeletedName{"bucket", key, generation};
   };
-  ASSERT_TRUE(run(objects.end_soft_deleted(replace_a_part("k"))).ok());
+  ASSERT_TRUE(run(objects.purge_soft_deleted(replace_a_part("k"))).ok());
   EXPECT_EQ(read("k").value(), "shared new");
   EXPECT_EQ(store.owned_blobs(), 2u);
 

@@ -7,7 +7,7 @@
 #include <thread>
 #include <utility>
 
-#include "common/async/gate.h"
+#include "common/async/task_group.h"
 #include "tests/support/object_fixture.h"
 
 namespace strata::object {
@@ -37,7 +37,7 @@ class Concurrency : public testing::ObjectFixture {
 
  private:
   static async::Task<void> run_some(const std::function<async::Task<void>(int)>& task, int loop) {
-    async::Gate tasks;
+    async::TaskGroup tasks;
     for (int i = 0; i < kTasksPerLoop; ++i) spawn(tasks, task(loop * kTasksPerLoop + i));
     tasks.close();
     co_await tasks.empty();
@@ -242,7 +242,7 @@ async::Task<void> put_into(ObjectStore& objects, Both& both) {
 }
 
 async::Task<void> do_both(ObjectStore& objects, Both& both, int turns) {
-  async::Gate tasks;
+  async::TaskGroup tasks;
   spawn(tasks, put_into(objects, both));
   spawn(tasks, delete_into(objects, both, turns));
   tasks.close();

@@ -155,7 +155,7 @@ TEST_F(Listing, is_unmoved_by_strange_prefixes_and_markers) {
 }
 
 async::Task<std::vector<std::string>> walk_names(replica::Store& store, std::string delimiter) {
-  ListingWalk walk(store, rows::objects_head("bucket"), "", std::move(delimiter), "", 1);
+  ListingWalk walk(store, rows::objects_prefix("bucket"), "", std::move(delimiter), "", 1);
   std::vector<std::string> names;
   while (true) {
     Result<std::optional<ListingWalk::Entry>> entry = co_await walk.next();

@@ -88,7 +88,7 @@ TEST_F(RetentionPolicies, delete_markers_alone_keep_a_bucket_only_from_those_who
   ASSERT_TRUE(remove("a").ok());
   ASSERT_TRUE(remove("a").ok());
   using Markers = ObjectStore::Markers;
-  EXPECT_FAILS(run(objects.delete_bucket("bucket", Markers::kGoToo)), Code::kConflict,
+  EXPECT_FAILS(run(objects.delete_bucket("bucket", Markers::kRemove)), Code::kConflict,
                reason::kBucketNotEmpty);
   RemoveRequest request;
   request.bucket = "bucket";
@@ -96,7 +96,7 @@ TEST_F(RetentionPolicies, delete_markers_alone_keep_a_bucket_only_from_those_who
   request.version_id = version;
   ASSERT_TRUE(run(objects.remove(std::move(request))).ok());
   EXPECT_FAILS(run(objects.delete_bucket("bucket")), Code::kConflict, reason::kBucketNotEmpty);
-  EXPECT_TRUE(run(objects.delete_bucket("bucket", Markers::kGoToo)).ok());
+  EXPECT_TRUE(run(objects.delete_bucket("bucket", Markers::kRemove)).ok());
   EXPECT_EQ(store.rows(), 0u);
 }
 

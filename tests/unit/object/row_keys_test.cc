@@ -29,7 +29,7 @@ TEST(RowKeys, uploads_of_a_key_sort_by_start_and_parts_by_number) {
 }
 
 TEST(RowKeys, of_one_bucket_do_not_lie_among_those_of_another) {
-  const std::string end = rows::prefix_end(rows::objects_head("abc"));
+  const std::string end = rows::prefix_end(rows::objects_prefix("abc"));
   EXPECT_GT(rows::object("abc-d", "k"), end);
   EXPECT_LT(rows::object("abc", "\xf4\x8f\xbf\xbf"), end);
 }
@@ -38,7 +38,7 @@ TEST(RowKeys, give_back_what_they_were_made_of) {
   const UploadId id = UploadId::make(replica::Sequence(7), 9);
   const std::string upload = rows::upload("bucket", "a/key", id);
   const std::string_view tail =
-      std::string_view(upload).substr(rows::uploads_head("bucket").size());
+      std::string_view(upload).substr(rows::uploads_prefix("bucket").size());
   EXPECT_EQ(rows::key_of_tail(tail), "a/key");
   EXPECT_EQ(rows::upload_id_of_tail(tail)->raw, id.raw);
   EXPECT_EQ(rows::part_number_of_tail(std::string_view("\0\0\x01\x02", 4)), 258u);

@@ -4,7 +4,7 @@
 #include <functional>
 #include <set>
 
-#include "common/async/gate.h"
+#include "common/async/task_group.h"
 #include "tests/support/object_fixture.h"
 
 namespace strata::object {
@@ -36,7 +36,7 @@ class SeveralServers : public ::testing::Test {
 
  private:
   static async::Task<bool> together(std::vector<std::function<async::Task<void>()>> tasks) {
-    async::Gate gate;
+    async::TaskGroup gate;
     for (const auto& task : tasks) spawn(gate, task());
     gate.close();
     co_await gate.empty();

@@ -120,9 +120,9 @@ TEST_F(SoftDelete, ending_one_frees_its_bytes) {
   EXPECT_EQ(store.all_blobs(), 1u);
   SoftDeletedName name{"bucket", "a", generation};
   EXPECT_EQ(run(objects.find_soft_deleted(name)).value().size_bytes, 5u);
-  EXPECT_TRUE(run(objects.end_soft_deleted(name)).ok());
+  EXPECT_TRUE(run(objects.purge_soft_deleted(name)).ok());
   EXPECT_EQ(store.all_blobs(), 0u);
-  EXPECT_FAILS(run(objects.end_soft_deleted(name)), Code::kNotFound, reason::kNoSuchKey);
+  EXPECT_FAILS(run(objects.purge_soft_deleted(name)), Code::kNotFound, reason::kNoSuchKey);
   EXPECT_FAILS(run(objects.find_soft_deleted(name)), Code::kNotFound, reason::kNoSuchKey);
 }
 

@@ -5,7 +5,7 @@
 
 #include "common/async/when_all.h"
 #include "common/base/log.h"
-#include "objstore/queues/mailboxes.h"
+#include "objstore/queues/message_store.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/memory_store.h"
 
@@ -16,18 +16,18 @@ using queues::RowKind;
 using Texts = std::multiset<std::string>;
 constexpr const char* kDamaged = "arn:aws:sqs:us-east-1:000000000001:damaged/1";
 
-async::Task<Result<Texts>> take_all(queues::Mailboxes& boxes) {
+async::Task<Result<Texts>> take_all(queues::MessageStore& message_store) {
   Texts bodies;
-  const queues::Receiving how{10, 30'000};
+  const queues::ReceiveOptions how{10, 30'000};
   while (true) {
-    CO_TRY_ASSIGN(const auto taken, co_await boxes.receive(kDamaged, how));
+    CO_TRY_ASSIGN(const auto taken, co_await message_store.receive(kDamaged, how));
     if (taken.empty()) co_return std::move(bodies);
-    std::vector<std::string> places;
+    std::vector<std::string> message_keys;
     for (const queues::Received& one : taken) {
       bodies.insert(one.message.body);
-      places.push_back(one.place);
+      message_keys.push_back(one.message_key);
     }
-    CO_TRY(co_await boxes.remove(kDamaged, std::move(places)));
+    CO_TRY(co_await message_store.remove(kDamaged, std::move(message_keys)));
   }
 }
 
@@ -44,8 +44,8 @@ class LostQueueRows : public ::testing::Test {
     std::vector<queues::Message> messages(count);
     Texts sent;
     for (queues::Message& one : messages) one.body = *sent.insert(std::to_string(first++));
-    queues::Mailboxes boxes(store, clock_);
-    run(boxes.send(kDamaged, messages)).value();
+    queues::MessageStore message_store(store, clock_);
+    run(message_store.send(kDamaged, messages)).value();
     return sent;
   }
   std::vector<replica::Row> rows(replica::Store& store, RowKind kind) {
@@ -89,11 +89,11 @@ TEST_F(LostQueueRows, every_message_whose_body_is_left_is_delivered_once) {
     }
     if ((lost & 1U) != 0) take_out_lost(sent);
     sent.merge(send(store, 50, 1));
-    queues::Mailboxes boxes(store, clock_);
-    const Result<Texts> taken = run(take_all(boxes));
+    queues::MessageStore message_store(store, clock_);
+    const Result<Texts> taken = run(take_all(message_store));
     ASSERT_TRUE(taken.ok()) << taken.error().to_string();
     EXPECT_EQ(*taken, sent);
-    EXPECT_EQ(run(boxes.count(kDamaged)).value().visible, 0U);
+    EXPECT_EQ(run(message_store.count(kDamaged)).value().visible, 0U);
     EXPECT_EQ(store.rows(), 1U);
   }
 }
@@ -104,15 +104,15 @@ TEST_F(LostQueueRows, outdated_totals_and_due_rows_hide_and_repeat_nothing) {
   const replica::Row totals = rows(store, RowKind::kTotals).at(0);
   const replica::Row due = rows(store, RowKind::kDue).at(0);
   sent.merge(send(store, 2, 30));
-  queues::Mailboxes before(store, clock_);
+  queues::MessageStore before(store, clock_);
   ASSERT_EQ(run(before.receive(kDamaged, {1, 30'000})).value().size(), 1U);
   put_back(store, totals);
   put_back(store, due);
-  queues::Mailboxes boxes(store, clock_);
+  queues::MessageStore message_store(store, clock_);
   sent.erase("0");
-  EXPECT_EQ(run(take_all(boxes)).value(), sent);
+  EXPECT_EQ(run(take_all(message_store)).value(), sent);
   clock_.advance(std::chrono::minutes(1));
-  EXPECT_EQ(run(take_all(boxes)).value(), Texts{"0"});
+  EXPECT_EQ(run(take_all(message_store)).value(), Texts{"0"});
   EXPECT_EQ(store.rows(), 1U);
 }
 
@@ -124,8 +124,8 @@ TEST_F(LostQueueRows, two_servers_that_meet_the_gap_deliver_each_message_once) {
     Texts sent = send(first, 0, 50);
     lose(first, kind);
     if (kind == RowKind::kBody) take_out_lost(sent);
-    queues::Mailboxes one(first, clock_);
-    queues::Mailboxes other(second, clock_);
+    queues::MessageStore one(first, clock_);
+    queues::MessageStore other(second, clock_);
     std::vector<async::Task<Result<Texts>>> drains;
     drains.push_back(take_all(one));
     drains.push_back(take_all(other));
@@ -150,11 +150,11 @@ TEST_F(LostQueueRows, a_repair_that_is_cut_short_anywhere_is_finished_by_the_nex
       if (call != testing::StoreCall::kCommit || left-- > 0) return std::nullopt;
       return Error(Code::kIo, "cut");
     };
-    queues::Mailboxes cut(store, clock_);
+    queues::MessageStore cut(store, clock_);
     lasted = run(cut.remove(kDamaged, {})).ok();
     store.fail = nullptr;
-    queues::Mailboxes boxes(store, clock_);
-    EXPECT_EQ(run(take_all(boxes)).value(), sent) << commits;
+    queues::MessageStore message_store(store, clock_);
+    EXPECT_EQ(run(take_all(message_store)).value(), sent) << commits;
   }
 }
 

@@ -6,7 +6,7 @@
 
 #include "common/async/when_all.h"
 #include "common/base/log.h"
-#include "objstore/queues/mailboxes.h"
+#include "objstore/queues/message_store.h"
 #include "objstore/transfer/row_copy.h"
 #include "tests/disk/memory_file_system.h"
 #include "tests/support/manual_clock.h"
@@ -17,28 +17,28 @@ namespace strata::tests {
 namespace {
 
 using Bodies = std::multiset<std::string>;
-constexpr const char* kMailbox = "arn:aws:sqs:us-east-1:000000000001:q/1";
+constexpr const char* kQueueId = "arn:aws:sqs:us-east-1:000000000001:q/1";
 
-async::Task<Status> send_numbers(queues::Mailboxes& boxes, size_t first, size_t count) {
+async::Task<Status> send_numbers(queues::MessageStore& message_store, size_t first, size_t count) {
   std::vector<queues::Message> messages(count);
   for (queues::Message& one : messages) one.body = std::to_string(first++);
-  CO_TRY(co_await boxes.send(kMailbox, messages));
+  CO_TRY(co_await message_store.send(kQueueId, messages));
   co_return Status();
 }
 
 // Receives and removes all that is due.
-async::Task<Result<Bodies>> drain_mailbox(queues::Mailboxes& boxes) {
+async::Task<Result<Bodies>> drain_queue(queues::MessageStore& message_store) {
   Bodies bodies;
-  const queues::Receiving how{10, 30'000};
+  const queues::ReceiveOptions how{10, 30'000};
   while (true) {
-    CO_TRY_ASSIGN(const auto taken, co_await boxes.receive(kMailbox, how));
+    CO_TRY_ASSIGN(const auto taken, co_await message_store.receive(kQueueId, how));
     if (taken.empty()) co_return std::move(bodies);
-    std::vector<std::string> places;
+    std::vector<std::string> message_keys;
     for (const queues::Received& one : taken) {
       bodies.insert(one.message.body);
-      places.push_back(one.place);
+      message_keys.push_back(one.message_key);
     }
-    CO_TRY(co_await boxes.remove(kMailbox, std::move(places)));
+    CO_TRY(co_await message_store.remove(kQueueId, std::move(message_keys)));
   }
 }
 
@@ -62,15 +62,16 @@ class Queues : public ::testing::Test {
   bool live(io::MemoryFileSystem& disk, uint64_t cut_after, Book& book) {
     ReplicaFixture drives({&disk}, 1);
     CHECK(drives.start().ok());
-    queues::Mailboxes boxes(drives.store(), clock_);
+    queues::MessageStore message_store(drives.store(), clock_);
     disk.cut_after(cut_after);
     for (size_t round = 0; round < 3; ++round) {
-      if (!drives.run(send_numbers(boxes, 2 * round, 2)).ok()) return false;
+      if (!drives.run(send_numbers(message_store, 2 * round, 2)).ok()) return false;
       book.kept.insert({std::to_string(2 * round), std::to_string(2 * round + 1)});
-      const auto taken = drives.run(boxes.receive(kMailbox, {2, 30'000}));
+      const auto taken = drives.run(message_store.receive(kQueueId, {2, 30'000}));
       if (!taken.ok()) return false;
       book.kept.erase(taken->at(0).message.body);
-      if (!drives.run(boxes.remove(kMailbox, {taken->at(0).place})).ok()) return false;
+      if (!drives.run(message_store.remove(kQueueId, {taken->at(0).message_key})).ok())
+        return false;
       book.removed.insert(taken->at(0).message.body);
     }
     return true;
@@ -79,10 +80,10 @@ class Queues : public ::testing::Test {
   void check(io::MemoryFileSystem& disk, const Book& book) {
     ReplicaFixture drives({&disk}, 1);
     ASSERT_TRUE(drives.start().ok());
-    queues::Mailboxes boxes(drives.store(), clock_);
+    queues::MessageStore message_store(drives.store(), clock_);
     clock_.advance(std::chrono::minutes(1));
-    const uint64_t counted = drives.run(boxes.count(kMailbox)).value().visible;
-    const Bodies found = drives.run(drain_mailbox(boxes)).value();
+    const uint64_t counted = drives.run(message_store.count(kQueueId)).value().visible;
+    const Bodies found = drives.run(drain_queue(message_store)).value();
     EXPECT_EQ(found.size(), counted);
     for (const std::string& body : book.kept) EXPECT_EQ(found.count(body), 1U) << body;
     for (const std::string& body : book.removed) EXPECT_EQ(found.count(body), 0U) << body;
@@ -114,17 +115,17 @@ TEST_F(Queues, a_full_disk_refuses_messages_and_lets_the_others_be_drained) {
   disk.set_capacity(64 * kMiB);
   ReplicaFixture drives({&disk}, 1);
   ASSERT_TRUE(drives.start().ok());
-  queues::Mailboxes boxes(drives.store(), clock_);
+  queues::MessageStore message_store(drives.store(), clock_);
   size_t sent = 0;
   Status last;
   for (; last.ok() && sent < 1000; sent += last.ok() ? 1 : 0) {
     const queues::Message message{"id", random_text(sent, 256 * kKiB)};
-    last = drives.run(boxes.send(kMailbox, std::span(&message, 1)));
+    last = drives.run(message_store.send(kQueueId, std::span(&message, 1)));
   }
   ASSERT_FALSE(last.ok());
   EXPECT_EQ(last.error().code, Code::kNoSpace);
   EXPECT_GT(sent, 0U);
-  EXPECT_EQ(drives.run(drain_mailbox(boxes)).value().size(), sent);
+  EXPECT_EQ(drives.run(drain_queue(message_store)).value().size(), sent);
 }
 
 TEST_F(Queues, senders_that_wait_for_their_turn_leave_room_for_deletes) {
@@ -132,33 +133,34 @@ TEST_F(Queues, senders_that_wait_for_their_turn_leave_room_for_deletes) {
   io::MemoryFileSystem disk({.capacity_bytes = kDiskBytes});
   ReplicaFixture drives({&disk}, 1);
   ASSERT_TRUE(drives.start().ok());
-  queues::Mailboxes boxes(drives.store(), clock_);
+  queues::MessageStore message_store(drives.store(), clock_);
   const queues::Message message{"id", random_text(1, 256 * kKiB)};
   const auto others = disk.open("/others", {.write = true, .create = true}).value();
   ASSERT_TRUE(others->allocate(0, kDiskBytes - 5 * kMiB).ok());
   std::vector<async::Task<Status>> sends;
   sends.reserve(40);
-  for (int i = 0; i < 40; ++i) sends.push_back(boxes.send(kMailbox, std::span(&message, 1)));
+  for (int i = 0; i < 40; ++i)
+    sends.push_back(message_store.send(kQueueId, std::span(&message, 1)));
   size_t sent = 0;
   for (const Status& one : drives.run(async::when_all(std::move(sends)))) sent += one.ok() ? 1 : 0;
   EXPECT_GT(sent, 0U);
   EXPECT_LE(sent, 12U);
-  EXPECT_EQ(drives.run(drain_mailbox(boxes)).value().size(), sent);
+  EXPECT_EQ(drives.run(drain_queue(message_store)).value().size(), sent);
 }
 
 TEST_F(Queues, of_two_servers_only_one_gets_each_message) {
   testing::MemoryStore first;
   testing::MemoryStore second(&first);
   first.give_way = second.give_way = true;
-  queues::Mailboxes one(first, clock_);
-  queues::Mailboxes other(second, clock_);
+  queues::MessageStore one(first, clock_);
+  queues::MessageStore other(second, clock_);
   std::vector<async::Task<Status>> sends;
   sends.reserve(20);
   for (size_t i = 0; i < 20; ++i) sends.push_back(send_numbers(i % 2 == 0 ? one : other, 5 * i, 5));
   for (const Status& sent : run(async::when_all(std::move(sends)))) ASSERT_TRUE(sent.ok());
   std::vector<async::Task<Result<Bodies>>> drains;
-  drains.push_back(drain_mailbox(one));
-  drains.push_back(drain_mailbox(other));
+  drains.push_back(drain_queue(one));
+  drains.push_back(drain_queue(other));
   Bodies all;
   for (auto& some : run(async::when_all(std::move(drains)))) all.merge(some.value());
   EXPECT_EQ(all.size(), 100U);
@@ -168,38 +170,38 @@ TEST_F(Queues, of_two_servers_only_one_gets_each_message) {
 
 TEST_F(Queues, draining_and_polling_pass_each_deleted_row_once) {
   testing::MemoryStore store;
-  queues::Mailboxes boxes(store, clock_);
+  queues::MessageStore message_store(store, clock_);
   const queues::Message late{.body = "late", .delay_ms = 900'000};
-  ASSERT_TRUE(run(boxes.send(kMailbox, std::span(&late, 1))).ok());
+  ASSERT_TRUE(run(message_store.send(kQueueId, std::span(&late, 1))).ok());
   constexpr size_t kMessages = 2000;
-  ASSERT_TRUE(run(send_numbers(boxes, 0, kMessages)).ok());
-  EXPECT_EQ(run(drain_mailbox(boxes)).value().size(), kMessages);
+  ASSERT_TRUE(run(send_numbers(message_store, 0, kMessages)).ok());
+  EXPECT_EQ(run(drain_queue(message_store)).value().size(), kMessages);
   for (int poll = 0; poll < 100; ++poll) {
     clock_.advance(std::chrono::seconds(1));
-    EXPECT_TRUE(run(drain_mailbox(boxes)).value().empty());
+    EXPECT_TRUE(run(drain_queue(message_store)).value().empty());
   }
   EXPECT_LE(store.deleted_passed(), 3 * kMessages);
-  ASSERT_TRUE(run(boxes.wipe()).ok());
+  ASSERT_TRUE(run(message_store.wipe()).ok());
   EXPECT_EQ(store.rows(), 0U);
 }
 
 TEST_F(Queues, a_mailbox_at_its_bound_takes_none_of_a_batch) {
   testing::MemoryStore store;
-  queues::Mailboxes boxes(store, clock_, {.messages = 3});
-  ASSERT_TRUE(run(send_numbers(boxes, 0, 2)).ok());
-  EXPECT_EQ(run(send_numbers(boxes, 2, 2)).error().reason, queues::kMailboxFull);
-  EXPECT_EQ(run(drain_mailbox(boxes)).value(), (Bodies{"0", "1"}));
-  EXPECT_TRUE(run(send_numbers(boxes, 2, 3)).ok());
+  queues::MessageStore message_store(store, clock_, {.messages = 3});
+  ASSERT_TRUE(run(send_numbers(message_store, 0, 2)).ok());
+  EXPECT_EQ(run(send_numbers(message_store, 2, 2)).error().reason, queues::kQueueFull);
+  EXPECT_EQ(run(drain_queue(message_store)).value(), (Bodies{"0", "1"}));
+  EXPECT_TRUE(run(send_numbers(message_store, 2, 3)).ok());
 }
 
 TEST_F(Queues, a_move_puts_each_row_where_its_mailbox_looks_for_it) {
   testing::MemoryStore store;
-  queues::Mailboxes boxes(store, clock_);
-  ASSERT_TRUE(run(send_numbers(boxes, 0, 1)).ok());
+  queues::MessageStore message_store(store, clock_);
+  ASSERT_TRUE(run(send_numbers(message_store, 0, 1)).ok());
   const std::vector<replica::Row> rows = run(store.scan({})).value();
   EXPECT_EQ(rows.size(), 4U);
   for (const replica::Row& row : rows) {
-    EXPECT_EQ(transfer::placement_of_row(row.key), queues::placement_of(kMailbox));
+    EXPECT_EQ(transfer::placement_of_row(row.key), queues::placement_of(kQueueId));
   }
 }
 

@@ -2,8 +2,8 @@
 
 #include <array>
 
-#include "blockdev/rbd/bulletin.h"
-#include "blockdev/rbd/extent_teller.h"
+#include "blockdev/rbd/extent_scanner.h"
+#include "blockdev/rbd/peer_notifier.h"
 
 namespace strata::rbd {
 namespace {
@@ -52,13 +52,13 @@ constexpr std::string_view kAnswer(
     67);
 
 TEST(BulletinTest, those_who_answered_are_found) {
-  EXPECT_EQ(answering_clients(as_bytes(kAnswer)), (std::set<uint64_t>{7, 0x109}));
+  EXPECT_EQ(responding_clients(as_bytes(kAnswer)), (std::set<uint64_t>{7, 0x109}));
 }
 
 TEST(BulletinTest, an_answer_that_is_cut_off_names_nobody) {
   // Up to the end of the second answer.
   for (size_t bytes = 0; bytes < 47; ++bytes) {
-    EXPECT_TRUE(answering_clients(as_bytes(kAnswer.substr(0, bytes))).empty()) << bytes;
+    EXPECT_TRUE(responding_clients(as_bytes(kAnswer.substr(0, bytes))).empty()) << bytes;
   }
 }
 

@@ -128,7 +128,7 @@ class HangingCall : public ::testing::TestWithParam<const char*> {};
 TEST_P(HangingCall, a_drive_that_does_not_answer_goes_out_and_the_others_go_on) {
   FaultyDisks disks(3);
   ReplicaFixture fixture(disks.pointers(), 3);
-  fixture.drive_answer_max = tests::kShortAnswerMax;
+  fixture.drive_timeout = tests::kShortAnswerMax;
   ASSERT_TRUE(fixture.start().ok());
   ASSERT_TRUE(fixture.put("a", "1").ok());
   disks.fail(1, {.operation = Operation::kSync,

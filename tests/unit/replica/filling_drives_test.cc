@@ -27,7 +27,7 @@ class FillingDrives : public ::testing::Test {
   }
   void TearDown() override { log::start(log::Level::kWarning, log::Format::kHuman); }
 
-  void look() { (void)fixture_->store().return_watch().step(); }
+  void look() { (void)fixture_->store().return_monitor().step(); }
   [[nodiscard]] DriveStatus status(size_t drive) {
     return fixture_->store().status().drives[drive];
   }

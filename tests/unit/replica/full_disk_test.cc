@@ -220,7 +220,7 @@ TEST_F(FullDisk, opens_a_drive_with_a_spare_log_that_cannot_be_removed) {
 TEST_F(FullDisk, a_change_that_waits_for_room_keeps_nobody_waiting_and_is_made) {
   fixture_.stop();
   fixture_.reserve_file_bytes = 0;
-  fixture_.drive_answer_max = tests::kShortAnswerMax;
+  fixture_.drive_timeout = tests::kShortAnswerMax;
   ASSERT_TRUE(fixture_.start().ok());
   ASSERT_TRUE(fixture_.put("a", "before").ok());
   fill();

@@ -55,7 +55,7 @@ class MissingDrive : public ::testing::Test {
     ASSERT_TRUE(memory_[drive].rename("/away", folder).ok());
   }
   Status look() {
-    TRY_ASSIGN(const worker::Step step, fixture_->store().return_watch().step());
+    TRY_ASSIGN(const worker::Step step, fixture_->store().return_monitor().step());
     EXPECT_FALSE(step.more);
     return {};
   }
@@ -124,7 +124,7 @@ TEST_F(MissingDrive, gets_no_identity_and_no_mark_in_its_empty_mount_point) {
       [](drive::Drive& gone, const drive::Identity&) {
         log::start(log::Level::kError, log::Format::kHuman);
         ::testing::internal::CaptureStderr();
-        gone.note_index_damage(Error(Code::kCorrupt, drive::kReasonIndexDamaged, "no such table"));
+        gone.mark_index_damaged(Error(Code::kCorrupt, drive::kReasonIndexDamaged, "no such table"));
         const std::string logged = ::testing::internal::GetCapturedStderr();
         EXPECT_NE(logged.find("its folder is gone"), std::string::npos) << logged;
         EXPECT_EQ(logged.find("drive.index_damaged"), std::string::npos) << logged;
@@ -134,7 +134,7 @@ TEST_F(MissingDrive, gets_no_identity_and_no_mark_in_its_empty_mount_point) {
   for (size_t i = 0; i < writes.size(); ++i) {
     const std::string folder = "/d" + std::to_string(i);
     SCOPED_TRACE(folder);
-    drive::DriveFolder found = drive::look_at_folder(memory_[i], folder).value();
+    drive::DriveFolder found = drive::lock_folder(memory_[i], folder).value();
     const drive::Identity identity = found.identity.value_or(drive::Identity());
     const auto gone = drive::Drive::open({.files = memory_[i],
                                           .path = folder,
@@ -162,7 +162,7 @@ TEST_F(MissingDrive, that_was_away_at_the_start_is_taken_when_its_folder_turns_u
   ASSERT_TRUE(look().ok());
   ASSERT_TRUE(fixture_->resync().ok());
   EXPECT_EQ(fixture_->store().status().drives_in_service(), 3u);
-  EXPECT_EQ(fixture_->store().return_watch().progress().findings, 1u);
+  EXPECT_EQ(fixture_->store().return_monitor().progress().findings, 1u);
 }
 
 TEST_F(MissingDrive, that_failed_stays_out_until_somebody_says_otherwise) {

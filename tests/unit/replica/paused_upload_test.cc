@@ -48,7 +48,7 @@ class PausedUploadTest : public ::testing::Test {
     uint64_t in_room = 0;
     for (Bytes left = as_bytes(content); !left.empty();) {
       Bytes piece = left.first(std::min<size_t>(left.size(), 1 + random.next_u64() % 150'000));
-      const MutableBytes room = writer->room();
+      const MutableBytes room = writer->next_buffer();
       if (!room.empty()) {
         piece = piece.first(std::min(piece.size(), room.size()));
         std::ranges::copy(piece, room.begin());

@@ -1,5 +1,5 @@
 // When the scrub runs, how fast, and where it goes on after a restart.
-#include "common/worker/shift.h"
+#include "common/worker/schedule.h"
 #include "tests/unit/replica/scrub_fixture.h"
 
 namespace strata::replica {
@@ -19,7 +19,7 @@ class ScrubPace : public ScrubTest {
   }
   // Runs the scrub for so long, as a crew would with that rate, and gives the bytes read.
   uint64_t run_for(Duration time, uint64_t rate) {
-    worker::Shift shift(rate, false);
+    worker::Schedule shift(rate, false);
     const SteadyTime end = clock_.steady_now() + time;
     while (*shift.due() < end) {
       const Duration wait = *shift.due() - clock_.steady_now();
@@ -110,7 +110,7 @@ TEST_F(ScrubPace, when_a_key_was_verified_is_known_for_each_range) {
   fixture_.stop();
   drive::IndexCache cache(kMiB);
   for (size_t drive = 0; drive < kDrives; ++drive) {
-    auto looked = drive::look_at_folder(disks_[drive], folder(drive)).value();
+    auto looked = drive::lock_folder(disks_[drive], folder(drive)).value();
     const auto open = drive::Drive::open({.files = disks_[drive],
                                           .path = folder(drive),
                                           .cache = cache,

@@ -105,7 +105,7 @@ TEST_F(SlowDrive, a_suspect_is_trusted_again_after_a_while_of_answers_in_time) {
   fixture_->store().settle();
   probe(kProbesInTime + 1);
   EXPECT_TRUE(drive(1).suspect) << "too early";
-  clock_.advance(kSuspectWhile);
+  clock_.advance(kSuspectPeriod);
   probe(1);
   EXPECT_FALSE(drive(1).suspect);
   EXPECT_EQ(drive(1).state, "in service");
@@ -115,17 +115,17 @@ TEST_F(SlowDrive, a_suspect_is_trusted_again_after_a_while_of_answers_in_time) {
 TEST_F(SlowDrive, a_suspect_that_answers_late_again_stays_suspect) {
   hang(1);
   check_all();
-  clock_.advance(kSuspectWhile);
+  clock_.advance(kSuspectPeriod);
   const uint64_t hung = faulty_[1].injected();
   fixture_->store().probe_suspects();                               // hangs as well
   fixture_->store().probe_suspects();                               // one at a time
   while (faulty_[1].injected() == hung) std::this_thread::yield();  // it has begun
-  clock_.advance(kSuspectWhile);
+  clock_.advance(kSuspectPeriod);
   faulty_[1].clear_plan();
   fixture_->store().settle();  // it took until now
   probe(kProbesInTime);
   EXPECT_TRUE(drive(1).suspect);
-  clock_.advance(kSuspectWhile);
+  clock_.advance(kSuspectPeriod);
   probe(1);
   EXPECT_FALSE(drive(1).suspect);
 }
@@ -140,7 +140,7 @@ TEST_F(SlowDrive, one_drive_of_three_that_answers_is_enough) {
 
 TEST_F(SlowDrive, a_read_that_no_drive_answers_ends_with_an_error) {
   fixture_->stop();
-  fixture_->drive_answer_max = tests::kShortAnswerMax;
+  fixture_->drive_timeout = tests::kShortAnswerMax;
   ASSERT_TRUE(fixture_->start().ok());
   for (size_t disk = 0; disk < kDrives; ++disk) hang(disk);
   const auto row = fixture_->get(key(0));

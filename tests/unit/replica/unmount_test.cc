@@ -61,7 +61,7 @@ class Unmount : public ::testing::Test {
       EXPECT_TRUE(read.ok() && *read == content(i)) << i;
     }
   }
-  void look_for_drives() { ASSERT_TRUE(fixture_.store().return_watch().step().ok()); }
+  void look_for_drives() { ASSERT_TRUE(fixture_.store().return_monitor().step().ok()); }
   Status return_drive() { return fixture_.store().return_drive({&faulty_, "/d1"}); }
   DriveStatus status() { return fixture_.store().status().drives.back(); }
 
@@ -146,7 +146,7 @@ TEST_F(Unmount, and_a_return_that_comes_too_early_create_nothing) {
 TEST_F(Unmount, of_a_disk_that_no_longer_answers_is_noticed) {
   const drive::Identity identity = drive::read_identity(disk_, "/d1").value();
   fixture_.stop();
-  drive::DriveFolder found = drive::look_at_folder(faulty_, "/new").value();
+  drive::DriveFolder found = drive::lock_folder(faulty_, "/new").value();
   ASSERT_TRUE(drive::write_identity(disk_, "/new", identity).ok());
   drive::IndexCache cache(kMiB);
   const auto dead = drive::Drive::open({.files = disk_,
@@ -274,7 +274,7 @@ TEST_P(OlderCopy, of_the_only_drive_of_some_rows_rejoins_only_on_command) {
   look_for_drives();
   for (int look = 0; look < 3; ++look) {
     look_for_drives();
-    const std::string note = fixture_.store().return_watch().progress().note;
+    const std::string note = fixture_.store().return_monitor().progress().note;
     EXPECT_NE(note.find("older copy"), std::string::npos) << note;
     EXPECT_FALSE(status().in_service);
   }

@@ -71,7 +71,7 @@ class WaitingDrive : public ::testing::Test {
     ASSERT_TRUE(faulty_[drive]->set_plan({.seed = 0, .rules = rules}).ok());
   }
   void look(int times) {
-    for (int i = 0; i < times; ++i) (void)fixture_->store().return_watch().step();
+    for (int i = 0; i < times; ++i) (void)fixture_->store().return_monitor().step();
   }
   DriveStatus status(size_t drive) { return fixture_->store().status().drives[drive]; }
   uint32_t in_service() { return fixture_->store().status().drives_in_service(); }

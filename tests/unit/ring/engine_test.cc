@@ -23,7 +23,7 @@ TEST(EngineTest, the_choice_holds_and_has_a_reason) {
   EXPECT_FALSE(engine_in_use().reason.empty());
   const std::unique_ptr<Ring> ring = Ring::create({}).value();
   // Only an io_uring has room for drivers.
-  EXPECT_EQ(ring->make_room_for_drivers(1).error().code, Code::kUnsupported);
+  EXPECT_EQ(ring->reserve_driver_buffers(1).error().code, Code::kUnsupported);
   ASSERT_TRUE(
       choose_engine(before.engine == Engine::kUring ? EngineChoice::kAuto : EngineChoice::kThreads)
           .ok());

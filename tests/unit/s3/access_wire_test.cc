@@ -254,7 +254,7 @@ TEST_F(AccessWire, a_copy_takes_tags_along_only_for_whoever_may_read_and_give_th
 
 TEST_F(AccessWire, whoever_states_an_etag_has_to_be_allowed_to_read) {
   const Reply made = root("PUT", "/bucket/key", "x");
-  const std::string etag(made.fields.get("etag"));
+  const std::string etag(made.headers.get("etag"));
   const sigv4::Keys writer = user("writer", R"(["s3:PutObject","s3:DeleteObject"])");
   EXPECT_EQ(as(writer, "PUT", "/bucket/key", "x", {{"if-match", etag}}).code(), "AccessDenied");
   EXPECT_EQ(as(writer, "DELETE", "/bucket/key", "", {{"if-match", etag}}).code(), "AccessDenied");

@@ -101,7 +101,7 @@ TEST_F(Attacks, nothing_that_is_echoed_ends_a_header_line) {
     const Reply reply =
         root("GET", "/bucket/k?" + std::string(parameter) + "=a%0D%0Aset-cookie%3Ax");
     EXPECT_EQ(reply.code(), "InvalidArgument") << parameter;
-    EXPECT_EQ(reply.fields.find("set-cookie"), nullptr);
+    EXPECT_EQ(reply.headers.find("set-cookie"), nullptr);
   }
 }
 

@@ -21,7 +21,7 @@ TEST_F(AttributesWire, are_told_as_they_are_asked_for) {
   };
   const Reply reply = ask("ETag,Checksum, ObjectParts,StorageClass,ObjectSize");
   EXPECT_EQ(reply.status, 200) << reply.body;
-  EXPECT_FALSE(reply.fields.get("last-modified").empty());
+  EXPECT_FALSE(reply.headers.get("last-modified").empty());
   const auto all = attributes_xml(reply);
   EXPECT_EQ(all.name, "GetObjectAttributesResponse");
   EXPECT_EQ(all.child_text("ETag"), "900150983cd24fb0d6963f7d28e17f72");

@@ -53,12 +53,12 @@ TEST_F(Authentication, every_mode_and_verb_is_served_when_all_is_right) {
     for (const Call& call : writes(mode)) {
       const Reply reply = send(call);
       EXPECT_EQ(reply.status, 200) << "mode " << int(mode) << ": " << reply.body;
-      EXPECT_EQ(reply.fields.get("etag"),
+      EXPECT_EQ(reply.headers.get("etag"),
                 "\"" + codec::to_hex(digest::md5(as_bytes(body_))) + "\"");
     }
     const Reply read = get("/bucket/key");
     EXPECT_EQ(read.body, body_);
-    EXPECT_EQ(read.fields.find("content-encoding"), nullptr) << "aws-chunked is not kept";
+    EXPECT_EQ(read.headers.find("content-encoding"), nullptr) << "aws-chunked is not kept";
   }
 }
 
@@ -241,11 +241,11 @@ TEST_F(Authentication, host_must_be_signed) {
   Call call{.path = "/bucket"};
   std::string wire;
   http::RequestHead head = build(call, wire);
-  std::string value = head.fields.find("authorization")->c_str();
+  std::string value = head.headers.find("authorization")->c_str();
   const size_t at = value.find("host;");
   ASSERT_NE(at, std::string::npos);
   value.erase(at, 5);
-  head.fields.set("authorization", value);
+  head.headers.set("authorization", value);
   EXPECT_EQ(send_raw(head, "").code(), "AccessDenied");
 }
 
@@ -261,7 +261,7 @@ TEST_F(Authentication, an_anonymous_request_is_denied) {
   http::RequestHead head;
   head.method = "GET";
   head.target = head.path = "/bucket/key";
-  head.fields.add("host", "localhost");
+  head.headers.add("host", "localhost");
   EXPECT_EQ(send_raw(head, "").code(), "AccessDenied");
 }
 
@@ -269,13 +269,13 @@ TEST_F(Authentication, another_authorization_type_is_refused) {
   http::RequestHead head;
   head.method = "GET";
   head.target = head.path = "/bucket/key";
-  head.fields.add("host", "localhost");
-  head.fields.add("authorization", "Basic YTpi");
+  head.headers.add("host", "localhost");
+  head.headers.add("authorization", "Basic YTpi");
   EXPECT_EQ(send_raw(head, "").code(), "InvalidArgument");
-  head.fields.set("authorization", "AWS4-ECDSA-P256-SHA256 Credential=x");
+  head.headers.set("authorization", "AWS4-ECDSA-P256-SHA256 Credential=x");
   EXPECT_EQ(send_raw(head, "").code(), "NotImplemented");
   // An empty one says nothing: the request is anonymous.
-  head.fields.set("authorization", "");
+  head.headers.set("authorization", "");
   EXPECT_EQ(send_raw(head, "").code(), "AccessDenied");
 }
 
@@ -283,14 +283,14 @@ TEST_F(Authentication, a_date_that_is_none_is_refused_as_aws_does) {
   http::RequestHead head;
   head.method = "GET";
   head.target = head.path = "/bucket/key";
-  head.fields.add("host", "localhost");
-  head.fields.add("authorization",
-                  "AWS4-HMAC-SHA256 Credential=key/20261223/us-east-1/s3/aws4_request, "
-                  "SignedHeaders=host;x-amz-date, Signature=" +
-                      std::string(64, 'a'));
+  head.headers.add("host", "localhost");
+  head.headers.add("authorization",
+                   "AWS4-HMAC-SHA256 Credential=key/20261223/us-east-1/s3/aws4_request, "
+                   "SignedHeaders=host;x-amz-date, Signature=" +
+                       std::string(64, 'a'));
   EXPECT_EQ(send_raw(head, "").code(), "AccessDenied");
   for (const char* date : {"", "hello", "20261223"}) {
-    head.fields.set("x-amz-date", date);
+    head.headers.set("x-amz-date", date);
     const Reply reply = send_raw(head, "");
     EXPECT_EQ(reply.status, 403) << date;
     EXPECT_EQ(reply.code(), "AccessDenied") << date;
@@ -302,9 +302,9 @@ TEST_F(Authentication, signed_chunks_without_a_signature_to_continue_are_refused
     http::RequestHead head;
     head.method = "PUT";
     head.target = head.path = "/bucket/key";
-    head.fields.add("host", "localhost");
-    head.fields.add("x-amz-content-sha256", std::string(kind));
-    head.fields.add("x-amz-decoded-content-length", "1");
+    head.headers.add("host", "localhost");
+    head.headers.add("x-amz-content-sha256", std::string(kind));
+    head.headers.add("x-amz-decoded-content-length", "1");
     const std::string wire = "1;chunk-signature=" + std::string(64, '0') +
                              "\r\nx\r\n0;chunk-signature=" + std::string(64, '0') + "\r\n\r\n";
     head.content_length = wire.size();

@@ -18,8 +18,8 @@ class Cors : public S3Fixture {
     http::RequestHead head;
     head.method = "OPTIONS";
     head.path = head.target = std::move(path);
-    head.fields.add("host", "localhost:9000");
-    for (auto& [name, value] : headers) head.fields.add(name, value);
+    head.headers.add("host", "localhost:9000");
+    for (auto& [name, value] : headers) head.headers.add(name, value);
     return send_raw(std::move(head), "");
   }
   static constexpr std::string_view kRule =
@@ -57,13 +57,13 @@ TEST_F(Cors, a_preflight_that_a_rule_allows_is_told_so_without_a_signature) {
                                 {"access-control-request-method", "PUT"},
                                 {"access-control-request-headers", "X-One, x-two"}});
   EXPECT_EQ(reply.status, 200);
-  EXPECT_EQ(reply.fields.get("access-control-allow-origin"), "http://www.example.com");
-  EXPECT_EQ(reply.fields.get("access-control-allow-methods"), "GET, PUT");
-  EXPECT_EQ(reply.fields.get("access-control-allow-headers"), "x-one, x-two");
-  EXPECT_EQ(reply.fields.get("access-control-expose-headers"), "ETag");
-  EXPECT_EQ(reply.fields.get("access-control-max-age"), "60");
-  EXPECT_EQ(reply.fields.get("access-control-allow-credentials"), "true");
-  EXPECT_EQ(reply.fields.get("vary"),
+  EXPECT_EQ(reply.headers.get("access-control-allow-origin"), "http://www.example.com");
+  EXPECT_EQ(reply.headers.get("access-control-allow-methods"), "GET, PUT");
+  EXPECT_EQ(reply.headers.get("access-control-allow-headers"), "x-one, x-two");
+  EXPECT_EQ(reply.headers.get("access-control-expose-headers"), "ETag");
+  EXPECT_EQ(reply.headers.get("access-control-max-age"), "60");
+  EXPECT_EQ(reply.headers.get("access-control-allow-credentials"), "true");
+  EXPECT_EQ(reply.headers.get("vary"),
             "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
 }
 
@@ -97,17 +97,17 @@ TEST_F(Cors, answers_and_errors_carry_the_fields_for_an_allowed_origin_only) {
   ASSERT_EQ(configure(kRule).status, 200);
   ASSERT_EQ(put("/bucket/key", "x").status, 200);
   const Headers allowed = {{"origin", "http://a.example.com"}};
-  EXPECT_EQ(get("/bucket/key", "", allowed).fields.get("access-control-allow-origin"),
+  EXPECT_EQ(get("/bucket/key", "", allowed).headers.get("access-control-allow-origin"),
             "http://a.example.com");
-  EXPECT_EQ(get("/bucket/none", "", allowed).fields.get("access-control-allow-origin"),
+  EXPECT_EQ(get("/bucket/none", "", allowed).headers.get("access-control-allow-origin"),
             "http://a.example.com");
   EXPECT_EQ(get("/bucket/key", "", {{"origin", "http://a.example.org"}})
-                .fields.count("access-control-allow-origin"),
+                .headers.count("access-control-allow-origin"),
             0U);
-  EXPECT_EQ(get("/bucket/key").fields.count("access-control-allow-origin"), 0U);
+  EXPECT_EQ(get("/bucket/key").headers.count("access-control-allow-origin"), 0U);
   Headers deletes = allowed;
   deletes.emplace_back("access-control-request-method", "DELETE");
-  EXPECT_EQ(get("/bucket/key", "", deletes).fields.count("access-control-allow-origin"), 0U);
+  EXPECT_EQ(get("/bucket/key", "", deletes).headers.count("access-control-allow-origin"), 0U);
 }
 
 }  // namespace

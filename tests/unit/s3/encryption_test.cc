@@ -39,15 +39,15 @@ class Encryption : public S3Fixture {
 };
 
 TEST_F(Encryption, says_how_an_object_is_encrypted_wherever_it_answers_about_it) {
-  EXPECT_EQ(put("/bucket/a", "x", {{kSse, "AES256"}}).fields.get(kSse), "AES256");
-  EXPECT_EQ(get("/bucket/a").fields.get(kSse), "AES256");
+  EXPECT_EQ(put("/bucket/a", "x", {{kSse, "AES256"}}).headers.get(kSse), "AES256");
+  EXPECT_EQ(get("/bucket/a").headers.get(kSse), "AES256");
   EXPECT_EQ(get("/bucket/a").body, "x");
   const Reply kms = put("/bucket/b", "y", {{kSse, "aws:kms"}});
-  EXPECT_EQ(kms.fields.get(kSse), "aws:kms");
-  EXPECT_EQ(kms.fields.get(kSseKey), "arn:aws:kms:us-east-1:000000000001:key/aws/s3");
-  EXPECT_EQ(put("/bucket/c", "z", {{kSse, "aws:kms"}, {kSseKey, "mine"}}).fields.get(kSseKey),
+  EXPECT_EQ(kms.headers.get(kSse), "aws:kms");
+  EXPECT_EQ(kms.headers.get(kSseKey), "arn:aws:kms:us-east-1:000000000001:key/aws/s3");
+  EXPECT_EQ(put("/bucket/c", "z", {{kSse, "aws:kms"}, {kSseKey, "mine"}}).headers.get(kSseKey),
             "mine");
-  EXPECT_EQ(put("/bucket/d", "w").fields.count(kSse), 0U);
+  EXPECT_EQ(put("/bucket/d", "w").headers.count(kSse), 0U);
 }
 
 TEST_F(Encryption, refuses_what_does_not_go_together_as_s3_does) {
@@ -69,7 +69,7 @@ TEST_F(Encryption, refuses_what_does_not_go_together_as_s3_does) {
 TEST_F(Encryption, a_customers_key_is_asked_for_and_never_told) {
   const Reply stored = put("/bucket/a", "secret", customer('a'));
   ASSERT_EQ(stored.status, 200);
-  EXPECT_EQ(stored.fields.get(kCustomerMd5), customer('a')[2].second);
+  EXPECT_EQ(stored.headers.get(kCustomerMd5), customer('a')[2].second);
   EXPECT_EQ(get("/bucket/a").code(), "InvalidRequest");
   EXPECT_EQ(get("/bucket/a", "", customer('b')).code(), "AccessDenied");
   EXPECT_EQ(get("/bucket/a", "", customer('a')).body, "secret");
@@ -115,10 +115,10 @@ TEST_F(Encryption, the_buckets_default_counts_where_the_request_says_nothing) {
                         "<KMSMasterKeyID>team</KMSMasterKeyID>")
                 .status,
             200);
-  EXPECT_EQ(put("/bucket/a", "x").fields.get(kSseKey), "team");
-  EXPECT_EQ(put("/bucket/a", "x", {{kSse, "AES256"}}).fields.get(kSse), "AES256");
+  EXPECT_EQ(put("/bucket/a", "x").headers.get(kSseKey), "team");
+  EXPECT_EQ(put("/bucket/a", "x", {{kSse, "AES256"}}).headers.get(kSse), "AES256");
   EXPECT_EQ(send({.method = "DELETE", .path = "/bucket", .query = "encryption"}).status, 204);
-  EXPECT_EQ(put("/bucket/a", "x").fields.count(kSse), 0U);
+  EXPECT_EQ(put("/bucket/a", "x").headers.count(kSse), 0U);
 }
 
 TEST_F(Encryption, an_upload_with_a_checksum_is_completed_by_its_keys_holder_only) {
@@ -139,7 +139,7 @@ TEST_F(Encryption, an_upload_with_a_checksum_is_completed_by_its_keys_holder_onl
   const Reply part = call("PUT", "partNumber=1&" + id, customer('a'), "secret");
   ASSERT_EQ(part.status, 200) << part.body;
   const std::string list = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>" +
-                           std::string(part.fields.get("etag")) +
+                           std::string(part.headers.get("etag")) +
                            "</ETag></Part></CompleteMultipartUpload>";
   EXPECT_EQ(call("POST", id, {}, list).code(), "InvalidRequest");
   EXPECT_EQ(call("POST", id, customer('b'), list).code(), "AccessDenied");
@@ -170,12 +170,12 @@ TEST_F(Encryption, lifecycle_rules_are_kept_and_say_when_an_object_expires) {
             200);
   EXPECT_NE(get("/bucket", "lifecycle").body.find("<ID>old</ID>"), std::string::npos);
   const Reply stored = put("/bucket/logs/1", "x");
-  EXPECT_TRUE(stored.fields.get("x-amz-expiration").starts_with("expiry-date=\""));
-  EXPECT_EQ(get("/bucket/logs/1").fields.get("x-amz-expiration"),
-            stored.fields.get("x-amz-expiration"));
-  EXPECT_EQ(put("/bucket/other", "x").fields.count("x-amz-expiration"), 0U);
+  EXPECT_TRUE(stored.headers.get("x-amz-expiration").starts_with("expiry-date=\""));
+  EXPECT_EQ(get("/bucket/logs/1").headers.get("x-amz-expiration"),
+            stored.headers.get("x-amz-expiration"));
+  EXPECT_EQ(put("/bucket/other", "x").headers.count("x-amz-expiration"), 0U);
   EXPECT_EQ(send({.method = "DELETE", .path = "/bucket", .query = "lifecycle"}).status, 204);
-  EXPECT_EQ(get("/bucket/logs/1").fields.count("x-amz-expiration"), 0U);
+  EXPECT_EQ(get("/bucket/logs/1").headers.count("x-amz-expiration"), 0U);
 }
 
 }  // namespace

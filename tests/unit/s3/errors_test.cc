@@ -11,7 +11,7 @@ namespace {
 
 TEST(Errors, reasons_of_other_rooms_become_s3_codes) {
   const auto check = [](Code code, std::string_view reason, std::string_view wire, int status) {
-    const WireError error = to_wire(Error(code, reason, "why"));
+    const ApiError error = to_api_error(Error(code, reason, "why"));
     EXPECT_EQ(error.code, wire);
     EXPECT_EQ(error.status, status);
   };
@@ -25,17 +25,18 @@ TEST(Errors, reasons_of_other_rooms_become_s3_codes) {
 }
 
 TEST(Errors, every_code_has_a_status_without_a_reason) {
-  EXPECT_EQ(to_wire(Error(Code::kBusy, "queue full")).code, "SlowDown");
-  EXPECT_EQ(to_wire(Error(Code::kBusy, "queue full")).status, 503);
-  EXPECT_EQ(to_wire(Error(Code::kNoSpace, "full")).status, 507);
-  EXPECT_EQ(to_wire(Error(Code::kPreconditionFailed, "x")).status, 412);
-  EXPECT_EQ(to_wire(Error(Code::kUnsupported, "x")).status, 501);
-  EXPECT_EQ(to_wire(Error(Code::kInvalidArgument, "unknown reason", "x")).code, "InvalidArgument");
+  EXPECT_EQ(to_api_error(Error(Code::kBusy, "queue full")).code, "SlowDown");
+  EXPECT_EQ(to_api_error(Error(Code::kBusy, "queue full")).status, 503);
+  EXPECT_EQ(to_api_error(Error(Code::kNoSpace, "full")).status, 507);
+  EXPECT_EQ(to_api_error(Error(Code::kPreconditionFailed, "x")).status, 412);
+  EXPECT_EQ(to_api_error(Error(Code::kUnsupported, "x")).status, 501);
+  EXPECT_EQ(to_api_error(Error(Code::kInvalidArgument, "unknown reason", "x")).code,
+            "InvalidArgument");
 }
 
 TEST(Errors, internals_are_not_told) {
   for (const Code code : {Code::kIo, Code::kCorrupt, Code::kInternal}) {
-    const WireError error = to_wire(Error(code, "/data/drive1/blob: checksum 12 is 13"));
+    const ApiError error = to_api_error(Error(code, "/data/drive1/blob: checksum 12 is 13"));
     EXPECT_EQ(error.status, 500);
     EXPECT_EQ(error.code, "InternalError");
     EXPECT_EQ(error.message.find("drive1"), std::string::npos);

@@ -24,7 +24,7 @@ class IamWire : public S3Fixture {
                                     codec::to_hex(digest::sha256(as_bytes(form))), service)
                     .ok());
     http::RequestHead head = head_of(request, form.size());
-    if (!user_agent_.empty()) head.fields.add("user-agent", user_agent_);
+    if (!user_agent_.empty()) head.headers.add("user-agent", user_agent_);
     return send_raw(std::move(head), form);
   }
   Reply query(const std::string& form) { return query(form, kRootKeys); }
@@ -49,7 +49,7 @@ class IamWire : public S3Fixture {
     head.path = request.path;
     head.query = request.query;
     head.target = request.path + (request.query.empty() ? "" : "?" + request.query);
-    for (const auto& [name, value] : request.headers) head.fields.add(name, value);
+    for (const auto& [name, value] : request.headers) head.headers.add(name, value);
     if (request.method == "POST" || request.method == "PUT") head.content_length = length;
     return head;
   }

@@ -76,7 +76,7 @@ TEST_F(IamWire, calls_are_authenticated_over_their_whole_form) {
   head.method = "POST";
   head.path = "/";
   head.target = "/";
-  head.fields.add("content-type", "application/x-www-form-urlencoded");
+  head.headers.add("content-type", "application/x-www-form-urlencoded");
   head.content_length = 35;
   EXPECT_EQ(iam_code(send_raw(head, "Action=ListUsers&Version=2010-05-08")),
             "MissingAuthenticationToken");

@@ -30,7 +30,7 @@ class LocalClients : public S3Fixture {
     head.path = head.target = path;
     head.query = "AWSAccessKeyId=" + std::string(kKey) +
                  "&Signature=" + codec::uri_encode(sum, true) + "&Expires=" + expires;
-    head.fields.add("host", "localhost:9000");
+    head.headers.add("host", "localhost:9000");
     return head;
   }
 };
@@ -44,7 +44,7 @@ TEST_F(LocalClients, a_server_that_was_told_no_region_takes_a_client_of_any) {
         send({.method = "PUT", .path = path, .body = location(region), .region = region}).status,
         200)
         << region;
-    EXPECT_EQ(send({.method = "HEAD", .path = path}).fields.get("x-amz-bucket-region"), region);
+    EXPECT_EQ(send({.method = "HEAD", .path = path}).headers.get("x-amz-bucket-region"), region);
     EXPECT_EQ(send({.path = path, .query = "", .mode = Mode::kPresigned, .region = region}).status,
               200);
   }
@@ -59,14 +59,14 @@ TEST_F(LocalClients, a_client_that_signed_for_another_region_is_told_the_right_o
   make_handler({});
   const Reply wrong = send({.method = "HEAD", .path = "/bucket", .region = "us-west-2"});
   EXPECT_EQ(wrong.status, 400);
-  EXPECT_EQ(wrong.fields.get("x-amz-bucket-region"), "eu-west-1");
+  EXPECT_EQ(wrong.headers.get("x-amz-bucket-region"), "eu-west-1");
   const Reply denied = send(
       {.method = "HEAD", .path = "/bucket", .secret = "another secret", .region = "eu-west-1"});
   EXPECT_EQ(denied.status, 403);
-  EXPECT_EQ(denied.fields.get("x-amz-bucket-region"), "eu-west-1");
+  EXPECT_EQ(denied.headers.get("x-amz-bucket-region"), "eu-west-1");
   const Reply none = send({.method = "HEAD", .path = "/no-such-bucket", .region = "eu-west-1"});
   EXPECT_EQ(none.status, 404);
-  EXPECT_EQ(none.fields.find("x-amz-bucket-region"), nullptr);
+  EXPECT_EQ(none.headers.find("x-amz-bucket-region"), nullptr);
 }
 
 TEST_F(LocalClients, version_2_is_believed_in_urls_where_headers_need_version_4) {
@@ -79,8 +79,8 @@ TEST_F(LocalClients, version_2_is_believed_in_urls_where_headers_need_version_4)
   http::RequestHead head;
   head.method = "GET";
   head.path = head.target = "/bucket/key";
-  head.fields.add("date", codec::format_http_date(clock_.now));
-  head.fields.add("authorization", "AWS " + std::string(kKey) + ":c2lnbmF0dXJl");
+  head.headers.add("date", codec::format_http_date(clock_.now));
+  head.headers.add("authorization", "AWS " + std::string(kKey) + ":c2lnbmF0dXJl");
   EXPECT_EQ(send_raw(std::move(head), "").code(), "InvalidRequest");
 }
 
@@ -105,11 +105,11 @@ TEST_F(LocalClients, a_presigned_url_may_hold_a_signed_header_that_is_not_sent) 
   std::string wire;
   const http::RequestHead with = build(call, wire);
   http::RequestHead without = with;
-  without.fields.clear();
-  without.fields.add("host", "localhost:9000");
+  without.headers.clear();
+  without.headers.add("host", "localhost:9000");
   for (const http::RequestHead& head : {with, without}) {
     EXPECT_EQ(send_raw(head, "").status, 200);
-    EXPECT_EQ(get("/bucket/key").fields.get("x-amz-meta-color"), "blue");
+    EXPECT_EQ(get("/bucket/key").headers.get("x-amz-meta-color"), "blue");
   }
   without.query.replace(without.query.find("blue"), 4, "grey");
   EXPECT_EQ(send_raw(without, "").code(), "SignatureDoesNotMatch");
@@ -119,8 +119,8 @@ TEST_F(LocalClients, a_presigned_url_may_hold_a_signed_header_that_is_not_sent) 
   old.content_length = 0;
   for (int said = 1; said <= 2; ++said) {
     EXPECT_EQ(send_raw(old, "").status, 200) << said;
-    EXPECT_EQ(get("/bucket/key").fields.get("x-amz-meta-color"), "red");
-    old.fields.add("x-amz-meta-color", "red");
+    EXPECT_EQ(get("/bucket/key").headers.get("x-amz-meta-color"), "red");
+    old.headers.add("x-amz-meta-color", "red");
   }
 }
 
@@ -130,22 +130,22 @@ TEST_F(LocalClients, a_web_page_may_use_buckets_without_rules_if_the_server_says
     http::RequestHead head;
     head.method = "OPTIONS";
     head.path = head.target = std::move(path);
-    head.fields.add("host", "localhost:9000");
-    head.fields.add("origin", origin);
-    head.fields.add("access-control-request-method", "PUT");
-    head.fields.add("access-control-request-headers", "authorization,x-amz-date");
+    head.headers.add("host", "localhost:9000");
+    head.headers.add("origin", origin);
+    head.headers.add("access-control-request-method", "PUT");
+    head.headers.add("access-control-request-headers", "authorization,x-amz-date");
     return send_raw(std::move(head), "");
   };
   for (const char* path : {"/", "/bucket/key", "/not-made-yet"}) {
     const Reply allowed = preflight(path, "http://localhost:3000");
     EXPECT_EQ(allowed.status, 200) << path;
-    EXPECT_EQ(allowed.fields.get("access-control-allow-origin"), "http://localhost:3000");
-    EXPECT_EQ(allowed.fields.get("access-control-allow-headers"), "authorization, x-amz-date");
+    EXPECT_EQ(allowed.headers.get("access-control-allow-origin"), "http://localhost:3000");
+    EXPECT_EQ(allowed.headers.get("access-control-allow-headers"), "authorization, x-amz-date");
     EXPECT_EQ(preflight(path, "http://example.com").status, 403) << path;
   }
   const Reply missing = get("/bucket/none", "", {{"origin", "http://localhost:3000"}});
   EXPECT_EQ(missing.status, 404);
-  EXPECT_NE(missing.fields.get("access-control-expose-headers").find("ETag"), std::string::npos);
+  EXPECT_NE(missing.headers.get("access-control-expose-headers").find("ETag"), std::string::npos);
   // Rules of the bucket's own replace the server's.
   const std::string xml =
       "<CORSConfiguration><CORSRule><AllowedOrigin>http://other</AllowedOrigin>"
@@ -166,7 +166,7 @@ TEST_F(LocalClients, a_request_to_an_unknown_virtual_host_is_told_so) {
   EXPECT_NE(lost.body.find("--domain s3.local"), std::string::npos) << lost.body;
   serve([](Config& config) { config.version2_in_urls = true; });
   http::RequestHead signed_v2 = presigned_v2("/cat.jpg", "/photos/cat.jpg");
-  signed_v2.fields.set("host", "photos.s3.local:9000");
+  signed_v2.headers.set("host", "photos.s3.local:9000");
   EXPECT_NE(send_raw(signed_v2, "").body.find("--domain s3.local"), std::string::npos);
   for (const char* host : {"localhost:9000", "127.0.0.1:9000", "minio:9000", "s3.example.com"}) {
     EXPECT_EQ(get("/cat.jpg", "", {{"host", host}}).body.find("--domain"), std::string::npos);

@@ -30,7 +30,7 @@ class MultipartWire : public S3Fixture {
     const Reply stored = call("PUT", query, bytes, {{"x-amz-checksum-crc32", crc}});
     ASSERT_EQ(stored.status, 200) << stored.body;
     list_ += "<Part><PartNumber>" + std::to_string(number) + "</PartNumber><ETag>" +
-             std::string(stored.fields.get("etag")) + "</ETag><ChecksumCRC32>" + crc +
+             std::string(stored.headers.get("etag")) + "</ETag><ChecksumCRC32>" + crc +
              "</ChecksumCRC32></Part>";
   }
   Reply complete(Headers headers = {}) {
@@ -67,12 +67,12 @@ TEST_F(MultipartWire, a_part_tells_the_checksum_type_of_its_upload) {
   ASSERT_EQ(complete().status, 200);
   const Headers mode = {{"x-amz-checksum-mode", "ENABLED"}};
   const Reply got = get("/bucket/mp", "partNumber=1", mode);
-  EXPECT_EQ(got.fields.get("x-amz-checksum-type"), "COMPOSITE");
-  EXPECT_EQ(got.fields.get("x-amz-checksum-crc32").find('-'), std::string::npos);
+  EXPECT_EQ(got.headers.get("x-amz-checksum-type"), "COMPOSITE");
+  EXPECT_EQ(got.headers.get("x-amz-checksum-crc32").find('-'), std::string::npos);
 }
 
 TEST_F(MultipartWire, an_upload_tells_when_a_rule_will_abort_it) {
-  EXPECT_EQ(begin().fields.find("x-amz-abort-date"), nullptr);
+  EXPECT_EQ(begin().headers.find("x-amz-abort-date"), nullptr);
   const std::string rules =
       "<LifecycleConfiguration><Rule><ID>tidy</ID><Status>Enabled</Status><Filter><Prefix>m"
       "</Prefix></Filter><AbortIncompleteMultipartUpload><DaysAfterInitiation>2"
@@ -86,8 +86,8 @@ TEST_F(MultipartWire, an_upload_tells_when_a_rule_will_abort_it) {
                 .status,
             200);
   for (const Reply& reply : {begin(), call("GET", id_)}) {
-    EXPECT_EQ(reply.fields.get("x-amz-abort-date"), "Fri, 17 Nov 2023 00:00:00 GMT");
-    EXPECT_EQ(reply.fields.get("x-amz-abort-rule-id"), "tidy");
+    EXPECT_EQ(reply.headers.get("x-amz-abort-date"), "Fri, 17 Nov 2023 00:00:00 GMT");
+    EXPECT_EQ(reply.headers.get("x-amz-abort-rule-id"), "tidy");
   }
 }
 

@@ -36,12 +36,12 @@ TEST_F(Operations, an_object_comes_back_with_everything_that_was_said_of_it) {
   const Reply reply = get("/bucket/dir/a%20b");
   EXPECT_EQ(reply.status, 200);
   EXPECT_EQ(reply.body, "hello");
-  for (const auto& [name, value] : said) EXPECT_EQ(reply.fields.get(name), value) << name;
-  EXPECT_EQ(reply.fields.get("accept-ranges"), "bytes");
-  EXPECT_EQ(reply.fields.get("etag"), "\"5d41402abc4b2a76b9719d911017c592\"");
+  for (const auto& [name, value] : said) EXPECT_EQ(reply.headers.get(name), value) << name;
+  EXPECT_EQ(reply.headers.get("accept-ranges"), "bytes");
+  EXPECT_EQ(reply.headers.get("etag"), "\"5d41402abc4b2a76b9719d911017c592\"");
   const Reply head = send({.method = "HEAD", .path = "/bucket/dir/a%20b"});
   EXPECT_EQ(head.announced, 5U);
-  EXPECT_EQ(head.fields.get("x-amz-meta-color"), "blue");
+  EXPECT_EQ(head.headers.get("x-amz-meta-color"), "blue");
 }
 
 TEST_F(Operations, ranges_conditions_and_overrides) {
@@ -49,26 +49,26 @@ TEST_F(Operations, ranges_conditions_and_overrides) {
   const Reply part = get("/bucket/k", "", {{"range", "bytes=2-4"}});
   EXPECT_EQ(part.status, 206);
   EXPECT_EQ(part.body, "234");
-  EXPECT_EQ(part.fields.get("content-range"), "bytes 2-4/10");
+  EXPECT_EQ(part.headers.get("content-range"), "bytes 2-4/10");
   EXPECT_EQ(get("/bucket/k", "", {{"range", "bytes=10-"}}).code(), "InvalidRange");
   EXPECT_EQ(get("/bucket/k", "", {{"range", "bytes=0-1,3-4"}}).status, 200);
   EXPECT_EQ(get("/bucket/k", "", {{"range", "bytes=0-1"}, {"if-range", "\"x\""}}).body.size(), 10U);
   const auto if_range = [this](std::string_view value) {
     return get("/bucket/k", "", {{"range", "bytes=0-1"}, {"if-range", std::string(value)}});
   };
-  EXPECT_EQ(if_range(part.fields.get("etag")).body, "01");
-  EXPECT_EQ(if_range(part.fields.get("last-modified")).body, "01");
-  EXPECT_EQ(if_range("W/" + std::string(part.fields.get("etag"))).status, 200);
+  EXPECT_EQ(if_range(part.headers.get("etag")).body, "01");
+  EXPECT_EQ(if_range(part.headers.get("last-modified")).body, "01");
+  EXPECT_EQ(if_range("W/" + std::string(part.headers.get("etag"))).status, 200);
   EXPECT_EQ(if_range("Tue, 14 Nov 2023 22:13:21 GMT").status, 200);
   EXPECT_EQ(get("/bucket/k", "partNumber=1", {{"range", "bytes=0-1"}}).code(), "InvalidRequest");
   const Reply same =
-      get("/bucket/k", "", {{"if-none-match", std::string(part.fields.get("etag"))}});
+      get("/bucket/k", "", {{"if-none-match", std::string(part.headers.get("etag"))}});
   EXPECT_EQ(same.status, 304);
-  EXPECT_EQ(same.fields.get("etag"), part.fields.get("etag"));
+  EXPECT_EQ(same.headers.get("etag"), part.headers.get("etag"));
   EXPECT_EQ(get("/bucket/k", "", {{"if-match", "\"x\""}}).code(), "PreconditionFailed");
-  EXPECT_EQ(get("/bucket/k", "response-content-type=a%2Fb").fields.get("content-type"), "a/b");
+  EXPECT_EQ(get("/bucket/k", "response-content-type=a%2Fb").headers.get("content-type"), "a/b");
   EXPECT_EQ(get("/bucket/k", "response-content-type=a%0D%0Ab").code(), "InvalidArgument");
-  EXPECT_EQ(get("/bucket/k").fields.get("content-type"), "binary/octet-stream");
+  EXPECT_EQ(get("/bucket/k").headers.get("content-type"), "binary/octet-stream");
 }
 
 TEST_F(Operations, the_last_byte_of_an_empty_object_is_asked_for_with_success) {
@@ -81,8 +81,8 @@ TEST_F(Operations, metadata_is_bounded_as_a_whole_and_told_in_ascii) {
   const std::string name = "x-amz-meta-" + std::string(1500, 'n');
   ASSERT_EQ(put("/bucket/k", "x", {{name, "v"}, {"x-amz-meta-city", "K\xc3\xb6ln"}}).status, 200);
   const Reply got = get("/bucket/k");
-  EXPECT_EQ(got.fields.get(name), "v");
-  EXPECT_EQ(got.fields.get("x-amz-meta-city"), "=?UTF-8?Q?K=C3=B6ln?=");
+  EXPECT_EQ(got.headers.get(name), "v");
+  EXPECT_EQ(got.headers.get("x-amz-meta-city"), "=?UTF-8?Q?K=C3=B6ln?=");
   EXPECT_EQ(put("/bucket/k", "x", {{name, std::string(600, 'v')}}).code(), "MetadataTooLarge");
 }
 
@@ -99,13 +99,13 @@ TEST_F(Operations, checksums_are_verified_kept_and_told_when_asked) {
       codec::to_base64(digest::checksum(digest::ChecksumAlgorithm::kCrc32c, as_bytes("abc")));
   const Reply stored = put("/bucket/k", "abc", {{"x-amz-checksum-crc32c", crc}});
   ASSERT_EQ(stored.status, 200);
-  EXPECT_EQ(stored.fields.get("x-amz-checksum-crc32c"), crc);
-  EXPECT_EQ(get("/bucket/k").fields.find("x-amz-checksum-crc32c"), nullptr);
+  EXPECT_EQ(stored.headers.get("x-amz-checksum-crc32c"), crc);
+  EXPECT_EQ(get("/bucket/k").headers.find("x-amz-checksum-crc32c"), nullptr);
   const Headers mode = {{"x-amz-checksum-mode", "ENABLED"}};
-  EXPECT_EQ(get("/bucket/k", "", mode).fields.get("x-amz-checksum-crc32c"), crc);
+  EXPECT_EQ(get("/bucket/k", "", mode).headers.get("x-amz-checksum-crc32c"), crc);
   Headers ranged = mode;
   ranged.emplace_back("range", "bytes=0-1");
-  EXPECT_EQ(get("/bucket/k", "", ranged).fields.find("x-amz-checksum-crc32c"), nullptr);
+  EXPECT_EQ(get("/bucket/k", "", ranged).headers.find("x-amz-checksum-crc32c"), nullptr);
   EXPECT_EQ(put("/bucket/k", "abd", {{"x-amz-checksum-crc32c", crc}}).code(), "BadDigest");
   EXPECT_EQ(put("/bucket/k", "abd", {{"content-md5", "1B2M2Y8AsgTpgAmY7PhCfg=="}}).code(),
             "BadDigest");
@@ -118,21 +118,21 @@ TEST_F(Operations, every_checksum_algorithm_is_verified_kept_and_told) {
     const std::string header = checksum_header(algorithm);
     SCOPED_TRACE(header);
     const std::string sum = codec::to_base64(digest::checksum(algorithm, as_bytes("abc")));
-    EXPECT_EQ(put("/bucket/sum", "abc", {{header, sum}}).fields.get(header), sum);
+    EXPECT_EQ(put("/bucket/sum", "abc", {{header, sum}}).headers.get(header), sum);
     EXPECT_EQ(put("/bucket/sum", "abd", {{header, sum}}).code(), "BadDigest");
     const Reply got = get("/bucket/sum", "", {{"x-amz-checksum-mode", "ENABLED"}});
-    EXPECT_EQ(got.fields.get(header), sum);
-    EXPECT_EQ(got.fields.get("x-amz-checksum-type"), "FULL_OBJECT");
+    EXPECT_EQ(got.headers.get(header), sum);
+    EXPECT_EQ(got.headers.get("x-amz-checksum-type"), "FULL_OBJECT");
   }
 }
 
 TEST_F(Operations, an_upload_without_a_checksum_gets_a_crc64nvme) {
   const std::string crc =
       codec::to_base64(digest::checksum(digest::ChecksumAlgorithm::kCrc64Nvme, as_bytes("abc")));
-  EXPECT_EQ(put("/bucket/k", "abc").fields.get("x-amz-checksum-crc64nvme"), crc);
+  EXPECT_EQ(put("/bucket/k", "abc").headers.get("x-amz-checksum-crc64nvme"), crc);
   const Reply got = get("/bucket/k", "", {{"x-amz-checksum-mode", "ENABLED"}});
-  EXPECT_EQ(got.fields.get("x-amz-checksum-crc64nvme"), crc);
-  EXPECT_EQ(get("/bucket/k").fields.find("x-amz-checksum-crc64nvme"), nullptr);
+  EXPECT_EQ(got.headers.get("x-amz-checksum-crc64nvme"), crc);
+  EXPECT_EQ(get("/bucket/k").headers.find("x-amz-checksum-crc64nvme"), nullptr);
 }
 
 TEST_F(Operations, an_upload_takes_the_checksum_types_that_its_algorithm_has) {
@@ -149,7 +149,7 @@ TEST_F(Operations, an_upload_takes_the_checksum_types_that_its_algorithm_has) {
     const bool always_full = algorithm == digest::ChecksumAlgorithm::kCrc64Nvme;
     EXPECT_EQ(begin("FULL_OBJECT").code(), crc ? "" : "InvalidRequest");
     EXPECT_EQ(begin("COMPOSITE").code(), always_full ? "InvalidRequest" : "");
-    EXPECT_EQ(begin("").fields.get("x-amz-checksum-type"),
+    EXPECT_EQ(begin("").headers.get("x-amz-checksum-type"),
               always_full ? "FULL_OBJECT" : "COMPOSITE");
   }
 }
@@ -199,7 +199,7 @@ TEST_F(Operations, a_range_beyond_the_end_is_told_how_long_the_object_is) {
   const Reply reply = get("/bucket/k", "", {{"range", "bytes=10-20"}});
   EXPECT_EQ(reply.status, 416);
   EXPECT_EQ(reply.code(), "InvalidRange");
-  EXPECT_EQ(reply.fields.get("content-range"), "bytes */10");
+  EXPECT_EQ(reply.headers.get("content-range"), "bytes */10");
   EXPECT_EQ(reply_xml(reply).child_text("RangeRequested"), "bytes=10-20");
   EXPECT_EQ(reply_xml(reply).child_text("ActualObjectSize"), "10");
 }
@@ -241,13 +241,13 @@ TEST_F(Operations, a_copy_takes_the_bytes_and_the_description_asked_for) {
     return put("/bucket/copy", "", std::move(headers));
   };
   EXPECT_EQ(reply_xml(copy({})).name, "CopyObjectResult");
-  EXPECT_EQ(get("/bucket/copy").fields.get("x-amz-meta-a"), "1");
+  EXPECT_EQ(get("/bucket/copy").headers.get("x-amz-meta-a"), "1");
   EXPECT_EQ(copy({{"x-amz-metadata-directive", "REPLACE"}, {"x-amz-meta-b", "2"}}).status, 200);
-  EXPECT_EQ(get("/bucket/copy").fields.find("x-amz-meta-a"), nullptr);
-  EXPECT_EQ(get("/bucket/copy").fields.get("x-amz-meta-b"), "2");
+  EXPECT_EQ(get("/bucket/copy").headers.find("x-amz-meta-a"), nullptr);
+  EXPECT_EQ(get("/bucket/copy").headers.get("x-amz-meta-b"), "2");
   EXPECT_EQ(copy({{"x-amz-storage-class", "GLACIER"}}).status, 200);
-  EXPECT_EQ(get("/bucket/copy").fields.get("x-amz-storage-class"), "GLACIER");
-  EXPECT_EQ(get("/bucket/copy").fields.get("x-amz-meta-a"), "1");
+  EXPECT_EQ(get("/bucket/copy").headers.get("x-amz-storage-class"), "GLACIER");
+  EXPECT_EQ(get("/bucket/copy").headers.get("x-amz-meta-a"), "1");
   EXPECT_EQ(copy({{"x-amz-copy-source-if-match", "\"no\""}}).code(), "PreconditionFailed");
   EXPECT_EQ(copy({{"x-amz-metadata-directive", "MERGE"}}).code(), "InvalidArgument");
 }
@@ -263,8 +263,8 @@ TEST_F(Operations, parts_become_an_object) {
                  .query = "partNumber=" + std::to_string(number) + "&" + id,
                  .body = body});
   };
-  const std::string etag1(part(1, first).fields.get("etag"));
-  const std::string etag2(part(2, "end").fields.get("etag"));
+  const std::string etag1(part(1, first).headers.get("etag"));
+  const std::string etag2(part(2, "end").headers.get("etag"));
   EXPECT_EQ(part(0, "x").code(), "InvalidArgument");
   EXPECT_EQ(part(10'001, "x").code(), "InvalidArgument");
   EXPECT_EQ(texts(reply_xml(get("/bucket/big", id)), "Part", "Size"),
@@ -286,7 +286,7 @@ TEST_F(Operations, parts_become_an_object) {
   EXPECT_EQ(get("/bucket/big").body, first + "end");
   const Reply second = get("/bucket/big", "partNumber=2");
   EXPECT_EQ(second.body, "end");
-  EXPECT_EQ(second.fields.get("x-amz-mp-parts-count"), "2");
+  EXPECT_EQ(second.headers.get("x-amz-mp-parts-count"), "2");
   EXPECT_EQ(send({.method = "DELETE", .path = "/bucket/big", .query = id}).code(), "NoSuchUpload");
 }
 
@@ -297,7 +297,7 @@ TEST_F(Operations, buckets_are_made_told_of_and_removed) {
                 "</CreateBucketConfiguration>")
                 .code(),
             "IllegalLocationConstraintException");
-  EXPECT_EQ(send({.method = "HEAD", .path = "/bucket"}).fields.get("x-amz-bucket-region"),
+  EXPECT_EQ(send({.method = "HEAD", .path = "/bucket"}).headers.get("x-amz-bucket-region"),
             "us-east-1");
   EXPECT_EQ(reply_xml(get("/bucket", "location=")).text, "");
   EXPECT_EQ(get("/bucket", "policy=").code(), "NoSuchBucketPolicy");
@@ -335,7 +335,7 @@ TEST_F(Operations, a_failing_store_answers_without_its_internals) {
 }
 
 TEST_F(Operations, a_refusal_before_the_handler_is_xml_with_ids) {
-  http::Fields fields;
+  http::Headers fields;
   const std::string body = handler_->refusal(431, "too many fields", "ABC", fields);
   EXPECT_EQ(fields.get("x-amz-request-id"), "ABC");
   EXPECT_EQ(codec::parse_xml(body)->child_text("Code"), "RequestHeaderSectionTooLarge");

@@ -20,7 +20,7 @@ class OtherServiceTest : public IamWire {
   std::string ask(const std::string& hash, bool unsigned_bodies = false, const Headers& added = {},
                   std::string_view service = "ebs") {
     http::RequestHead head = signed_for(service, hash);
-    for (const auto& [name, value] : added) head.fields.add(name, value);
+    for (const auto& [name, value] : added) head.headers.add(name, value);
     const auto sender = dialect_->authenticate_for("ebs", unsigned_bodies)(head, "body");
     return sender.ok() ? sender->caller.account + " " + sender->region
                        : std::string(sender.error().reason);

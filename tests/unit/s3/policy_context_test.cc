@@ -94,7 +94,7 @@ TEST_F(PolicyContext, where_a_bucket_is_to_be_is_asked_of_its_document) {
 
 TEST_F(PolicyContext, an_etag_is_not_guessed_of_an_object_whose_tag_denies_reading) {
   const std::string etag(
-      root("PUT", "/bucket/k", "x", {{"x-amz-tagging", "secret=yes"}}).fields.get("etag"));
+      root("PUT", "/bucket/k", "x", {{"x-amz-tagging", "secret=yes"}}).headers.get("etag"));
   const sigv4::Keys keys = all_but("guesser", R"("s3:GetObject")",
                                    R"({"StringEquals":{"s3:ExistingObjectTag/secret":"yes"}})");
   EXPECT_EQ(as(keys, "PUT", "/bucket/k", "y", {{"if-match", etag}}).code(), "AccessDenied");
@@ -102,7 +102,7 @@ TEST_F(PolicyContext, an_etag_is_not_guessed_of_an_object_whose_tag_denies_readi
 }
 
 TEST_F(PolicyContext, a_condition_on_if_match_holds_for_each_entry_of_delete_objects) {
-  const std::string etag(root("PUT", "/bucket/a", "x").fields.get("etag"));
+  const std::string etag(root("PUT", "/bucket/a", "x").headers.get("etag"));
   ASSERT_EQ(root("PUT", "/bucket/b", "x").status, 200);
   const sigv4::Keys keys =
       all_but("exact", R"("s3:DeleteObject")", R"({"Null":{"s3:if-match":"true"}})");

@@ -41,9 +41,9 @@ class PostObject : public S3Fixture {
     http::RequestHead head;
     head.method = "POST";
     head.target = head.path = "/bucket";
-    head.fields.add("host", "localhost:9000");
-    head.fields.add("content-type", form.content_type);
-    for (const auto& [name, value] : form.headers) head.fields.add(name, value);
+    head.headers.add("host", "localhost:9000");
+    head.headers.add("content-type", form.content_type);
+    for (const auto& [name, value] : form.headers) head.headers.add(name, value);
     head.content_length = wire.size();
     return send_raw(std::move(head), std::move(wire), form.piece_bytes);
   }
@@ -91,12 +91,12 @@ TEST_F(PostObject, stores_what_the_policy_allows) {
                                 {{"Content-Type", "image/jpeg"}, {"x-amz-meta-from", "form"}}));
   EXPECT_EQ(reply.status, 204) << reply.body;
   EXPECT_EQ(reply.body, "");
-  EXPECT_EQ(reply.fields.get("location"), "http://localhost:9000/bucket/up/photo.jpg");
+  EXPECT_EQ(reply.headers.get("location"), "http://localhost:9000/bucket/up/photo.jpg");
   const Reply got = get("/bucket/up/photo.jpg");
   EXPECT_EQ(got.body, "bytes");
-  EXPECT_EQ(got.fields.get("etag"), reply.fields.get("etag"));
-  EXPECT_EQ(got.fields.get("content-type"), "image/jpeg");
-  EXPECT_EQ(got.fields.get("x-amz-meta-from"), "form");
+  EXPECT_EQ(got.headers.get("etag"), reply.headers.get("etag"));
+  EXPECT_EQ(got.headers.get("content-type"), "image/jpeg");
+  EXPECT_EQ(got.headers.get("x-amz-meta-from"), "form");
 }
 
 TEST_F(PostObject, is_the_same_however_the_body_is_cut) {
@@ -134,13 +134,13 @@ TEST_F(PostObject, answers_as_the_form_wants) {
   EXPECT_EQ(xml->name, "PostResponse");
   EXPECT_EQ(xml->child_text("Key"), "up/photo.jpg");
   EXPECT_EQ(xml->child_text("Bucket"), "bucket");
-  EXPECT_EQ(xml->child_text("ETag"), created.fields.get("etag"));
+  EXPECT_EQ(xml->child_text("ETag"), created.headers.get("etag"));
   const Reply redirected =
       post(form(any, {{"success_action_redirect", "https://example.com/done?a=b"}}));
   EXPECT_EQ(redirected.status, 303);
-  EXPECT_EQ(redirected.fields.get("location"),
+  EXPECT_EQ(redirected.headers.get("location"),
             "https://example.com/done?a=b&bucket=bucket&key=up%2Fphoto.jpg&etag=%22" +
-                std::string(redirected.fields.get("etag").substr(1, 32)) + "%22");
+                std::string(redirected.headers.get("etag").substr(1, 32)) + "%22");
   // A target that would break out of its header is none.
   EXPECT_EQ(
       post(form(any, {{"success_action_redirect", "https://e.com/\r\nSet-Cookie: x"}})).status,
@@ -305,7 +305,7 @@ TEST_F(PostObject, checksums_in_the_form_are_verified) {
   const std::string conditions =
       std::string(kAnyKey) + R"(, ["starts-with", "$x-amz-checksum-sha256", ""])";
   EXPECT_EQ(
-      post(form(conditions, {{"x-amz-checksum-sha256", sum}})).fields.get("x-amz-checksum-sha256"),
+      post(form(conditions, {{"x-amz-checksum-sha256", sum}})).headers.get("x-amz-checksum-sha256"),
       sum);
   Form wrong = form(conditions, {{"x-amz-checksum-sha256", sum}});
   wrong.file = "bytez";

@@ -1,4 +1,4 @@
-#include "objstore/s3/call/request_fields.h"
+#include "objstore/s3/call/request_headers.h"
 
 #include <gtest/gtest.h>
 
@@ -13,14 +13,14 @@ namespace {
 
 using Pairs = std::vector<std::pair<std::string, std::string>>;
 
-http::Fields fields_of(const Pairs& pairs) {
-  http::Fields fields;
+http::Headers fields_of(const Pairs& pairs) {
+  http::Headers fields;
   for (const auto& [name, value] : pairs) fields.add(name, value);
   return fields;
 }
 
 std::string_view error_code_of(const Error& error) {
-  return to_wire(error).code;
+  return to_api_error(error).code;
 }
 
 const OperationInfo& row_of(std::string_view name) {
@@ -52,26 +52,26 @@ TEST(Supported, what_asks_for_something_unserved_is_refused) {
 // CloudFront and the AWS SDK for C++ send the first two with every request.
 TEST(Supported, a_field_that_s3_never_defined_does_not_stop_a_request) {
   for (const char* name : {"x-amz-cf-id", "x-amz-api-version", "x-amz-of-next-year"}) {
-    const http::Fields fields = fields_of({{name, "1"}, {name, "2"}});
+    const http::Headers fields = fields_of({{name, "1"}, {name, "2"}});
     EXPECT_TRUE(check_supported(fields, row_of("PutObject"), "1").ok()) << name;
   }
 }
 
 TEST(Supported, a_list_of_attributes_may_come_in_several_lines) {
-  const http::Fields fields =
+  const http::Headers fields =
       fields_of({{"x-amz-object-attributes", "ETag"}, {"x-amz-object-attributes", "ObjectSize"}});
   EXPECT_TRUE(check_supported(fields, row_of("GetObjectAttributes"), "1").ok());
 }
 
 TEST(Supported, what_is_honoured_or_the_case_anyway_passes) {
-  const http::Fields fields = fields_of({{"x-amz-date", "x"},
-                                         {"x-amz-acl", "private"},
-                                         {"x-amz-meta-a", "b"},
-                                         {"x-amz-meta-a", "c"},
-                                         {"x-amz-storage-class", "GLACIER"},
-                                         {"x-amz-request-payer", "requester"},
-                                         {"x-amz-expected-bucket-owner", "000000000001"},
-                                         {"x-amz-checksum-crc32", "AAAAAA=="}});
+  const http::Headers fields = fields_of({{"x-amz-date", "x"},
+                                          {"x-amz-acl", "private"},
+                                          {"x-amz-meta-a", "b"},
+                                          {"x-amz-meta-a", "c"},
+                                          {"x-amz-storage-class", "GLACIER"},
+                                          {"x-amz-request-payer", "requester"},
+                                          {"x-amz-expected-bucket-owner", "000000000001"},
+                                          {"x-amz-checksum-crc32", "AAAAAA=="}});
   EXPECT_TRUE(check_supported(fields, row_of("PutObject"), "000000000001").ok());
   const Status other = check_supported(fields, row_of("PutObject"), "000000000002");
   ASSERT_FALSE(other.ok());
@@ -81,7 +81,7 @@ TEST(Supported, what_is_honoured_or_the_case_anyway_passes) {
 TEST(Supported, what_is_asked_twice_is_refused_and_not_answered_by_half) {
   for (const char* name : {"x-amz-acl", "x-amz-tagging", "x-amz-storage-class",
                            "x-amz-expected-bucket-owner", "x-amz-grant-read"}) {
-    const http::Fields fields = fields_of({{name, "000000000001"}, {name, "000000000001"}});
+    const http::Headers fields = fields_of({{name, "000000000001"}, {name, "000000000001"}});
     const Status status = check_supported(fields, row_of("PutObject"), "000000000001");
     ASSERT_FALSE(status.ok()) << name;
     EXPECT_EQ(error_code_of(status.error()), "InvalidArgument") << name;
@@ -89,16 +89,16 @@ TEST(Supported, what_is_asked_twice_is_refused_and_not_answered_by_half) {
 }
 
 TEST(Supported, some_fields_are_for_some_operations_only) {
-  const http::Fields tagging = fields_of({{"x-amz-tagging", "a=b"}});
+  const http::Headers tagging = fields_of({{"x-amz-tagging", "a=b"}});
   EXPECT_TRUE(check_supported(tagging, row_of("PutObject"), "1").ok());
   EXPECT_FALSE(check_supported(tagging, row_of("GetObject"), "1").ok());
   for (const char* name :
        {"x-amz-server-side-encryption", "x-amz-server-side-encryption-customer-algorithm"}) {
-    const http::Fields sealed = fields_of({{name, "AES256"}});
+    const http::Headers sealed = fields_of({{name, "AES256"}});
     EXPECT_TRUE(check_supported(sealed, row_of("PutObject"), "1").ok()) << name;
     EXPECT_FALSE(check_supported(sealed, row_of("DeleteObject"), "1").ok()) << name;
   }
-  const http::Fields bypass = fields_of({{"x-amz-bypass-governance-retention", "true"}});
+  const http::Headers bypass = fields_of({{"x-amz-bypass-governance-retention", "true"}});
   EXPECT_TRUE(check_supported(bypass, row_of("DeleteObjects"), "1").ok());
   EXPECT_FALSE(check_supported(bypass, row_of("DeleteBucket"), "1").ok());
 }

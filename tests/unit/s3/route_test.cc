@@ -7,7 +7,7 @@
 #include <set>
 
 #include "objstore/s3/call/operations.h"
-#include "objstore/s3/request/amz_fields.h"
+#include "objstore/s3/request/amz_headers.h"
 #include "objstore/s3/request/copy_source.h"
 #include "objstore/s3/request/errors.h"
 #include "objstore/s3/request/limits.h"
@@ -25,16 +25,16 @@ http::RequestHead head_of(std::string method, std::string target, std::string ho
   const size_t question = head.target.find('?');
   head.path = head.target.substr(0, question);
   if (question != std::string::npos) head.query = head.target.substr(question + 1);
-  head.fields.add("host", std::move(host));
+  head.headers.add("host", std::move(host));
   return head;
 }
 
 // The operation's name, or the S3 code of the refusal.
 std::string routed(const http::RequestHead& head) {
   const auto parsed = ParsedRequest::parse(head, kDomains);
-  if (!parsed.ok()) return std::string(to_wire(parsed.error()).code);
+  if (!parsed.ok()) return std::string(to_api_error(parsed.error()).code);
   const auto row = route(*parsed);
-  if (!row.ok()) return std::string(to_wire(row.error()).code);
+  if (!row.ok()) return std::string(to_api_error(row.error()).code);
   return std::string((*row)->name);
 }
 std::string routed(std::string method, std::string target) {
@@ -51,7 +51,7 @@ TEST(Route, every_row_of_the_table_is_reached_by_the_request_it_describes) {
     if (!row.selector_value.empty()) target += "=" + std::string(row.selector_value);
     if (!row.also.empty()) target += "&" + std::string(row.also) + "=1";
     http::RequestHead head = head_of(std::string(row.method), target);
-    if (!row.header.empty()) head.fields.add(std::string(row.header), "x");
+    if (!row.header.empty()) head.headers.add(std::string(row.header), "x");
     EXPECT_EQ(routed(head), row.name) << row.method << " " << target;
   }
 }
@@ -63,8 +63,8 @@ TEST(Route, every_row_names_an_action_and_every_unset_row_an_error) {
     EXPECT_FALSE(row.action.empty()) << row.name;
     EXPECT_TRUE(row.handler != &unset_configuration || !row.unset.empty()) << row.name;
     if (row.unset.empty()) continue;
-    EXPECT_EQ(to_wire(Error(Code::kNotFound, row.unset, "")).status, 404) << row.name;
-    EXPECT_EQ(to_wire(Error(Code::kNotFound, row.unset, "")).code, row.unset);
+    EXPECT_EQ(to_api_error(Error(Code::kNotFound, row.unset, "")).status, 404) << row.name;
+    EXPECT_EQ(to_api_error(Error(Code::kNotFound, row.unset, "")).code, row.unset);
   }
 }
 
@@ -92,10 +92,10 @@ TEST(Route, the_compatibility_page_says_what_the_table_says) {
 
 TEST(AmzFields, the_compatibility_page_says_what_the_table_says) {
   std::ifstream page(tests::source_path("docs/reference/s3-compatibility.md"));
-  const std::map<std::string, FieldUse> uses = {{"| done | ", FieldUse::kServed},
-                                                {"| no effect | ", FieldUse::kWithoutEffect},
-                                                {"| not done | ", FieldUse::kRefused}};
-  std::map<std::string, FieldUse> told;
+  const std::map<std::string, HeaderUse> uses = {{"| done | ", HeaderUse::kServed},
+                                                 {"| no effect | ", HeaderUse::kWithoutEffect},
+                                                 {"| not done | ", HeaderUse::kRefused}};
+  std::map<std::string, HeaderUse> told;
   for (std::string line; std::getline(page, line);) {
     for (const auto& [start, use] : uses) {
       if (!line.starts_with(start)) continue;
@@ -106,7 +106,7 @@ TEST(AmzFields, the_compatibility_page_says_what_the_table_says) {
       }
     }
   }
-  for (const AmzField& field : amz_fields()) {
+  for (const AmzHeader& field : amz_headers()) {
     const auto found = told.find(std::string(field.name));
     ASSERT_NE(found, told.end()) << field.name;
     EXPECT_EQ(found->second, field.use) << field.name;
@@ -234,11 +234,11 @@ TEST(Route, headers_in_the_query_of_a_presigned_url_count_as_headers) {
       head_of("PUT", "/bucket/key?X-Amz-Meta-Color=blue&X-Amz-Date=20260101T000000Z");
   auto parsed = ParsedRequest::parse(head, kDomains);
   ASSERT_TRUE(parsed.ok());
-  EXPECT_EQ(parsed->fields().get("x-amz-meta-color"), "blue");
-  EXPECT_EQ(parsed->fields().find("x-amz-date"), nullptr);
-  head.fields.add("x-amz-meta-color", "blue");
+  EXPECT_EQ(parsed->headers().get("x-amz-meta-color"), "blue");
+  EXPECT_EQ(parsed->headers().find("x-amz-date"), nullptr);
+  head.headers.add("x-amz-meta-color", "blue");
   EXPECT_TRUE(ParsedRequest::parse(head, kDomains).ok()) << "said twice, as JavaScript's SDK does";
-  head.fields.set("x-amz-meta-color", "red");
+  head.headers.set("x-amz-meta-color", "red");
   EXPECT_FALSE(ParsedRequest::parse(head, kDomains).ok());
   EXPECT_EQ(routed("PUT", "/bucket/key?x-amz-meta-a=b%0D%0Ac"), "InvalidArgument");
   EXPECT_EQ(routed("PUT", "/bucket/key?x-amz-copy-source=a%2Fb"), "CopyObject");

@@ -18,7 +18,7 @@
 #include "common/sigv4/chunk_signer.h"
 #include "common/sigv4/client.h"
 #include "objstore/iam/query_api.h"
-#include "objstore/s3/s3_dialect.h"
+#include "objstore/s3/s3_protocol.h"
 #include "tests/support/fake_exchange.h"
 #include "tests/support/memory_store.h"
 #include "tests/support/object_fixture.h"
@@ -32,7 +32,7 @@ using strata::testing::FakeExchange;
 
 struct Reply {
   int status = 0;
-  http::Fields fields;
+  http::Headers headers;
   std::string body{};
   uint64_t announced = 0;
   // S3's error code, or "" when the answer is not an error.
@@ -90,7 +90,7 @@ class S3Fixture : public ::testing::Test {
     serve_from({objects_, directory_, clock_, region_}, config);
   }
   void serve_from(const wire::Service& service, const Config& config) {
-    dialect_ = std::make_unique<S3Dialect>(service, api_, config, random_);
+    dialect_ = std::make_unique<S3Protocol>(service, api_, config, random_);
     handler_ = std::make_unique<front::Pipeline>(*dialect_);
   }
 
@@ -107,11 +107,11 @@ class S3Fixture : public ::testing::Test {
     CHECK(done.ok() && exchange.responded());
     Reply reply;
     reply.status = exchange.answer->status;
-    reply.fields = exchange.answer->fields;
+    reply.headers = exchange.answer->headers;
     reply.body = std::move(exchange.sent);
     reply.announced = exchange.announced;
-    EXPECT_FALSE(reply.fields.get("x-amz-request-id").empty());
-    EXPECT_FALSE(reply.fields.get("x-amz-id-2").empty());
+    EXPECT_FALSE(reply.headers.get("x-amz-request-id").empty());
+    EXPECT_FALSE(reply.headers.get("x-amz-id-2").empty());
     return reply;
   }
 
@@ -151,8 +151,8 @@ class S3Fixture : public ::testing::Test {
     head.path = request.path;
     head.query = request.query;
     head.target = request.path + (request.query.empty() ? "" : "?" + request.query);
-    for (auto& [name, value] : request.headers) head.fields.add(name, value);
-    for (auto& [name, value] : call.added) head.fields.add(name, value);
+    for (auto& [name, value] : request.headers) head.headers.add(name, value);
+    for (auto& [name, value] : call.added) head.headers.add(name, value);
     if (call.method == "PUT" || call.method == "POST") head.content_length = wire.size();
     return head;
   }
@@ -209,7 +209,7 @@ class S3Fixture : public ::testing::Test {
   iam::Directory directory_{store_, {access::kRootAccount, kKey, kSecret}};
   iam::QueryApi api_{directory_, clock_, random_};
   std::string region_ = "us-east-1";  // of the next make_handler
-  std::unique_ptr<S3Dialect> dialect_;
+  std::unique_ptr<S3Protocol> dialect_;
   std::unique_ptr<front::Pipeline> handler_;
 };
 

@@ -29,8 +29,8 @@ class Version2 : public S3Fixture {
     head.method = request.method;
     head.path = request.path;
     head.query = request.query;
-    head.fields.add("host", request.host_style ? "bucket.s3.example.com" : "localhost");
-    for (const auto& [name, value] : request.headers) head.fields.add(name, value);
+    head.headers.add("host", request.host_style ? "bucket.s3.example.com" : "localhost");
+    for (const auto& [name, value] : request.headers) head.headers.add(name, value);
     if (request.method == "PUT") head.content_length = request.body.size();
     return head;
   }
@@ -44,10 +44,10 @@ class Version2 : public S3Fixture {
     }
     sigv4::V2Request canonical;
     canonical.method = request.method;
-    canonical.content_md5 = head.fields.get("content-md5");
-    canonical.content_type = head.fields.get("content-type");
-    if (head.fields.find("x-amz-date") == nullptr) canonical.date = date;
-    canonical.headers = head.fields.all();
+    canonical.content_md5 = head.headers.get("content-md5");
+    canonical.content_type = head.headers.get("content-type");
+    if (head.headers.find("x-amz-date") == nullptr) canonical.date = date;
+    canonical.headers = head.headers.all();
     if (request.host_style) canonical.bucket = "bucket";
     canonical.path = request.path;
     canonical.query = query;
@@ -57,9 +57,9 @@ class Version2 : public S3Fixture {
   http::RequestHead signed_head(const Request& request) {
     http::RequestHead head = head_of(request);
     const std::string date = codec::format_http_date(clock_.now + request.ahead);
-    head.fields.add("date", date);
-    head.fields.add("authorization",
-                    "AWS " + std::string(kKey) + ":" + signature(request, head, date));
+    head.headers.add("date", date);
+    head.headers.add("authorization",
+                     "AWS " + std::string(kKey) + ":" + signature(request, head, date));
     return head;
   }
 
@@ -111,11 +111,11 @@ TEST_F(Version2, what_it_covers_cannot_be_changed) {
   EXPECT_EQ(changed([](http::RequestHead& head) { head.method = "DELETE"; }),
             "SignatureDoesNotMatch");
   EXPECT_EQ(changed([](http::RequestHead& head) { head.query = "acl"; }), "SignatureDoesNotMatch");
-  EXPECT_EQ(changed([](http::RequestHead& head) { head.fields.set("x-amz-meta-a", "2"); }),
+  EXPECT_EQ(changed([](http::RequestHead& head) { head.headers.set("x-amz-meta-a", "2"); }),
             "SignatureDoesNotMatch");
-  EXPECT_EQ(changed([](http::RequestHead& head) { head.fields.add("x-amz-acl", "private"); }),
+  EXPECT_EQ(changed([](http::RequestHead& head) { head.headers.add("x-amz-acl", "private"); }),
             "SignatureDoesNotMatch");
-  EXPECT_EQ(changed([](http::RequestHead& head) { head.fields.set("content-type", "a/b"); }),
+  EXPECT_EQ(changed([](http::RequestHead& head) { head.headers.set("content-type", "a/b"); }),
             "SignatureDoesNotMatch");
   EXPECT_EQ(changed([](http::RequestHead& head) { head.query = "x-amz-acl=private"; }),
             "SignatureDoesNotMatch");
@@ -130,9 +130,9 @@ TEST_F(Version2, wrong_secrets_keys_and_times_are_refused) {
   request.secret = "another secret";
   EXPECT_EQ(send_signed(request).code(), "SignatureDoesNotMatch");
   http::RequestHead head = signed_head({});
-  head.fields.set("authorization", "AWS NOBODY:abcd");
+  head.headers.set("authorization", "AWS NOBODY:abcd");
   EXPECT_EQ(send_raw(head, "").code(), "InvalidAccessKeyId");
-  head.fields.set("authorization", "AWS nonsense");
+  head.headers.set("authorization", "AWS nonsense");
   EXPECT_EQ(send_raw(head, "").code(), "InvalidArgument");
   for (const int minutes : {-16, 16}) {
     Request late;
@@ -140,7 +140,7 @@ TEST_F(Version2, wrong_secrets_keys_and_times_are_refused) {
     EXPECT_EQ(send_signed(late).code(), "RequestTimeTooSkewed");
   }
   head = signed_head({});
-  head.fields.set("date", "yesterday");
+  head.headers.set("date", "yesterday");
   EXPECT_EQ(send_raw(head, "").code(), "AccessDenied");
 }
 
@@ -157,7 +157,7 @@ TEST_F(Version2, a_url_ends_when_it_says_and_says_everything) {
   head.query.replace(head.query.find("Expires=") + 8, 1, "9");
   EXPECT_EQ(send_raw(head, "").code(), "SignatureDoesNotMatch");
   head = presigned_head({}, std::chrono::seconds(60));
-  head.fields.add("authorization", "AWS a:b");
+  head.headers.add("authorization", "AWS a:b");
   EXPECT_EQ(send_raw(head, "").code(), "InvalidArgument");
 }
 

@@ -31,7 +31,7 @@ class VersionedWire : public S3Fixture {
                  .headers = std::move(headers)});
   }
   static std::string id_of(const Reply& reply) {
-    return std::string(reply.fields.get("x-amz-version-id"));
+    return std::string(reply.headers.get("x-amz-version-id"));
   }
   static std::string version(const std::string& id) {
     return "versionId=" + codec::uri_encode(id, true);
@@ -46,7 +46,7 @@ TEST_F(VersionedWire, a_condition_beside_a_version_is_on_that_version) {
   const Reply older = put("/bucket/k", "1");
   const Reply newer = put("/bucket/k", "2");
   const auto end = [&](const Reply& etag_of) {
-    return remove(version(id_of(older)), {{"if-match", std::string(etag_of.fields.get("etag"))}});
+    return remove(version(id_of(older)), {{"if-match", std::string(etag_of.headers.get("etag"))}});
   };
   EXPECT_EQ(end(newer).code(), "PreconditionFailed");
   EXPECT_EQ(end(older).status, 204);
@@ -86,8 +86,8 @@ TEST_F(VersionedWire, the_state_of_versioning_is_set_and_told) {
 }
 
 TEST_F(VersionedWire, an_id_is_told_only_where_there_are_versions) {
-  EXPECT_EQ(put("/bucket/k", "0").fields.find("x-amz-version-id"), nullptr);
-  EXPECT_EQ(get("/bucket/k").fields.find("x-amz-version-id"), nullptr);
+  EXPECT_EQ(put("/bucket/k", "0").headers.find("x-amz-version-id"), nullptr);
+  EXPECT_EQ(get("/bucket/k").headers.find("x-amz-version-id"), nullptr);
   EXPECT_EQ(get("/bucket/k", "versionId=null").body, "0");
   versioning("Enabled");
   EXPECT_EQ(id_of(get("/bucket/k")), "null");
@@ -106,7 +106,7 @@ TEST_F(VersionedWire, an_id_is_told_only_where_there_are_versions) {
 TEST_F(VersionedWire, in_a_suspended_bucket_only_a_copy_tells_its_id) {
   versioning("Enabled");
   versioning("Suspended");
-  EXPECT_EQ(put("/bucket/k", "0").fields.find("x-amz-version-id"), nullptr);
+  EXPECT_EQ(put("/bucket/k", "0").headers.find("x-amz-version-id"), nullptr);
   const Reply copied = put("/bucket/copy", "", {{"x-amz-copy-source", "/bucket/k"}});
   EXPECT_EQ(id_of(copied), "null");
   EXPECT_EQ(id_of(get("/bucket/k")), "null");
@@ -117,22 +117,22 @@ TEST_F(VersionedWire, a_delete_marker_is_told_of_in_every_answer) {
   ASSERT_EQ(put("/bucket/k", "1").status, 200);
   const Reply marked = remove();
   EXPECT_EQ(marked.status, 204);
-  EXPECT_EQ(marked.fields.get("x-amz-delete-marker"), "true");
+  EXPECT_EQ(marked.headers.get("x-amz-delete-marker"), "true");
   const std::string marker = id_of(marked);
   const Reply gone = get("/bucket/k");
   EXPECT_EQ(gone.code(), "NoSuchKey");
   EXPECT_EQ(gone.status, 404);
-  EXPECT_EQ(gone.fields.get("x-amz-delete-marker"), "true");
+  EXPECT_EQ(gone.headers.get("x-amz-delete-marker"), "true");
   EXPECT_EQ(id_of(gone), marker);
   const Reply by_id = get("/bucket/k", version(marker));
   EXPECT_EQ(by_id.code(), "MethodNotAllowed");
   EXPECT_EQ(by_id.status, 405);
-  EXPECT_EQ(by_id.fields.get("x-amz-delete-marker"), "true");
-  EXPECT_EQ(by_id.fields.get("allow"), "DELETE");
-  EXPECT_FALSE(by_id.fields.get("last-modified").empty());
+  EXPECT_EQ(by_id.headers.get("x-amz-delete-marker"), "true");
+  EXPECT_EQ(by_id.headers.get("allow"), "DELETE");
+  EXPECT_FALSE(by_id.headers.get("last-modified").empty());
   EXPECT_EQ(get("/bucket/k", version(marker) + "&tagging=").code(), "MethodNotAllowed");
   const Reply unmarked = remove(version(marker));
-  EXPECT_EQ(unmarked.fields.get("x-amz-delete-marker"), "true");
+  EXPECT_EQ(unmarked.headers.get("x-amz-delete-marker"), "true");
   EXPECT_EQ(id_of(unmarked), marker);
   EXPECT_EQ(get("/bucket/k").body, "1");
 }
@@ -188,18 +188,18 @@ TEST_F(VersionedWire, a_copy_reads_an_old_version_and_tells_both_ids) {
   ASSERT_EQ(put("/bucket/k", "2").status, 200);
   const Reply copy = put("/bucket/k", "", {{"x-amz-copy-source", "/bucket/k?versionId=" + first}});
   EXPECT_EQ(copy.status, 200) << copy.body;
-  EXPECT_EQ(copy.fields.get("x-amz-copy-source-version-id"), first);
+  EXPECT_EQ(copy.headers.get("x-amz-copy-source-version-id"), first);
   EXPECT_EQ(id_of(copy).size(), 32U);
   const Reply restored = get("/bucket/k");
   EXPECT_EQ(restored.body, "1");
-  EXPECT_EQ(restored.fields.get("x-amz-tagging-count"), "1");
+  EXPECT_EQ(restored.headers.get("x-amz-tagging-count"), "1");
   EXPECT_EQ(put("/bucket/k", "", {{"x-amz-copy-source", "/bucket/k?versionId="}}).code(),
             "InvalidArgument");
 }
 
 TEST_F(VersionedWire, tags_of_objects_are_set_read_and_removed) {
   ASSERT_EQ(put("/bucket/k", "1", {{"x-amz-tagging", "a=1&b=x%20y"}}).status, 200);
-  EXPECT_EQ(get("/bucket/k").fields.get("x-amz-tagging-count"), "2");
+  EXPECT_EQ(get("/bucket/k").headers.get("x-amz-tagging-count"), "2");
   auto tags = xml_of(get("/bucket/k", "tagging="));
   ASSERT_EQ(tags.child("TagSet")->children.size(), 2U);
   EXPECT_EQ(tags.child("TagSet")->children[1].child_text("Value"), "x y");
@@ -223,7 +223,7 @@ TEST_F(VersionedWire, tags_of_objects_are_set_read_and_removed) {
   EXPECT_EQ(set("<Tag><Key>k</Key></Tag>").code(), "MalformedXML");
   EXPECT_EQ(put("/bucket/k", "1", {{"x-amz-tagging", "a=1&a=2"}}).code(), "InvalidArgument");
   EXPECT_EQ(remove("tagging=").status, 204);
-  EXPECT_EQ(get("/bucket/k").fields.find("x-amz-tagging-count"), nullptr);
+  EXPECT_EQ(get("/bucket/k").headers.find("x-amz-tagging-count"), nullptr);
   EXPECT_EQ(get("/bucket/none", "tagging=").code(), "NoSuchKey");
 }
 
@@ -234,10 +234,10 @@ TEST_F(VersionedWire, a_copy_takes_the_tags_that_its_directive_says) {
     return put("/bucket/copy", "", std::move(headers));
   };
   EXPECT_EQ(copy({}).status, 200);
-  EXPECT_EQ(get("/bucket/copy").fields.get("x-amz-tagging-count"), "1");
+  EXPECT_EQ(get("/bucket/copy").headers.get("x-amz-tagging-count"), "1");
   EXPECT_EQ(copy({{"x-amz-tagging-directive", "REPLACE"}, {"x-amz-tagging", "a=1&b=2"}}).status,
             200);
-  EXPECT_EQ(get("/bucket/copy").fields.get("x-amz-tagging-count"), "2");
+  EXPECT_EQ(get("/bucket/copy").headers.get("x-amz-tagging-count"), "2");
   EXPECT_EQ(copy({{"x-amz-tagging-directive", "MERGE"}}).code(), "InvalidArgument");
 }
 
@@ -320,8 +320,8 @@ TEST_F(LockedWire, the_default_protects_new_versions_until_it_ends) {
   ASSERT_EQ(set_default(rule("COMPLIANCE", "<Days>1</Days>")).status, 200);
   const std::string id = id_of(put_checked("/locked/k", "1"));
   const Reply head = get("/locked/k");
-  EXPECT_EQ(head.fields.get("x-amz-object-lock-mode"), "COMPLIANCE");
-  EXPECT_EQ(head.fields.get("x-amz-object-lock-retain-until-date"), in_hours(24));
+  EXPECT_EQ(head.headers.get("x-amz-object-lock-mode"), "COMPLIANCE");
+  EXPECT_EQ(head.headers.get("x-amz-object-lock-retain-until-date"), in_hours(24));
   EXPECT_EQ(remove(version(id), {}, "/locked/k").code(), "AccessDenied");
   EXPECT_EQ(remove(version(id), kBypass, "/locked/k").code(), "AccessDenied");
   EXPECT_EQ(remove("", {}, "/locked/k").status, 204);  // a marker hides, and removes nothing
@@ -361,7 +361,7 @@ TEST_F(LockedWire, a_governed_version_goes_with_a_bypass) {
 TEST_F(LockedWire, a_legal_hold_holds_whatever_is_bypassed) {
   const std::string id =
       id_of(put_checked("/locked/k", "1", {{"x-amz-object-lock-legal-hold", "ON"}}));
-  EXPECT_EQ(get("/locked/k").fields.get("x-amz-object-lock-legal-hold"), "ON");
+  EXPECT_EQ(get("/locked/k").headers.get("x-amz-object-lock-legal-hold"), "ON");
   EXPECT_EQ(remove(version(id), kBypass, "/locked/k").code(), "AccessDenied");
   EXPECT_EQ(hold("OFF").status, 200);
   EXPECT_EQ(xml_of(get("/locked/k", "legal-hold=")).child_text("Status"), "OFF");
@@ -374,10 +374,10 @@ TEST_F(LockedWire, a_hold_that_was_never_set_is_no_hold_that_ended) {
   const Reply never = get("/locked/k", "legal-hold=");
   EXPECT_EQ(never.status, 404);
   EXPECT_EQ(never.code(), "NoSuchObjectLockConfiguration");
-  EXPECT_EQ(get("/locked/k").fields.find("x-amz-object-lock-legal-hold"), nullptr);
+  EXPECT_EQ(get("/locked/k").headers.find("x-amz-object-lock-legal-hold"), nullptr);
   ASSERT_EQ(hold("OFF").status, 200);
   EXPECT_EQ(xml_of(get("/locked/k", "legal-hold=")).child_text("Status"), "OFF");
-  EXPECT_EQ(get("/locked/k").fields.get("x-amz-object-lock-legal-hold"), "OFF");
+  EXPECT_EQ(get("/locked/k").headers.get("x-amz-object-lock-legal-hold"), "OFF");
   ASSERT_EQ(put_checked("/locked/k", "1", {{"x-amz-object-lock-legal-hold", "OFF"}}).status, 200);
   EXPECT_EQ(xml_of(get("/locked/k", "legal-hold=")).child_text("Status"), "OFF");
 }

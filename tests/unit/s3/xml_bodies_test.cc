@@ -10,7 +10,7 @@ namespace {
 
 template <typename T>
 std::string code_of(const Result<T>& result) {
-  return result.ok() ? "OK" : std::string(to_wire(result.error()).code);
+  return result.ok() ? "OK" : std::string(to_api_error(result.error()).code);
 }
 
 std::string delete_of(size_t keys) {

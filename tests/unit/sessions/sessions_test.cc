@@ -8,7 +8,7 @@
 
 #include "common/async/when_all.h"
 #include "objstore/sessions/job_list.h"
-#include "objstore/sessions/sign_in_tries.h"
+#include "objstore/sessions/sign_in_throttle.h"
 #include "tests/support/memory_store.h"
 
 namespace strata::sessions {
@@ -48,9 +48,10 @@ class Boards : public ::testing::TestWithParam<bool> {
   strata::testing::MemoryStore store;
   const std::unique_ptr<strata::testing::MemoryStore> other_store =
       GetParam() ? std::make_unique<strata::testing::MemoryStore>(&store) : nullptr;
-  const std::shared_ptr<Board> board = board_for(store, clock);
-  const std::shared_ptr<Board> other_board = other_store ? board_for(*other_store, clock) : board;
-  Sessions here{*board, random, "owner"};
+  const std::shared_ptr<KeyValueStore> kv_store = make_key_value_store(store, clock);
+  const std::shared_ptr<KeyValueStore> other_board =
+      other_store ? make_key_value_store(*other_store, clock) : kv_store;
+  Sessions here{*kv_store, random, "owner"};
   Sessions there{*other_board, random, "owner"};
 };
 INSTANTIATE_TEST_SUITE_P(Shared, Boards, ::testing::Bool());
@@ -64,15 +65,15 @@ TEST_P(Boards, a_token_stands_for_who_signed_in_until_it_is_closed) {
   done(there.close(ann));
   EXPECT_EQ(done(here.find(ann, true)), nullptr);
   EXPECT_EQ(done(here.find(bob, true))->user, "bob");
-  EXPECT_EQ(done(Sessions(*board, random, "another owner").find(bob, true)), nullptr);
+  EXPECT_EQ(done(Sessions(*kv_store, random, "another owner").find(bob, true)), nullptr);
   EXPECT_EQ(done(store.scan({})).size(), GetParam() ? 1U : 0U) << "local drives get nothing";
 }
 
 TEST_P(Boards, a_use_does_not_bring_back_what_is_closed_meanwhile) {
   const std::string token = done(here.open(somebody("ann")));
-  const Record seen = done(board->list("")).at(0);
+  const Record seen = done(kv_store->list("")).at(0);
   done(there.close(token));
-  EXPECT_FALSE(done(board->swap(seen.name, seen, seen.text)));
+  EXPECT_FALSE(done(kv_store->swap(seen.name, seen, seen.text)));
   EXPECT_EQ(done(here.find(token, true)), nullptr);
 }
 
@@ -98,41 +99,41 @@ TEST_P(Boards, there_is_a_most_and_the_longest_unused_session_goes) {
 }
 
 TEST_P(Boards, waits_get_longer_with_every_wrong_secret) {
-  SignInTries tries(*board);
-  SignInTries others(*other_board);
+  SignInThrottle tries(*kv_store);
+  SignInThrottle others(*other_board);
   const std::string address = "10.0.0.1";
-  for (int i = 0; i < SignInTries::kFree; ++i) {
-    EXPECT_EQ(done(tries.wait_of(address)), 0s);
+  for (int i = 0; i < SignInThrottle::kFree; ++i) {
+    EXPECT_EQ(done(tries.delay_for(address)), 0s);
     done(others.failed(address));
   }
-  EXPECT_EQ(done(tries.wait_of(address)), 1s);
-  EXPECT_EQ(done(tries.wait_of("10.0.0.2")), 0s);
+  EXPECT_EQ(done(tries.delay_for(address)), 1s);
+  EXPECT_EQ(done(tries.delay_for("10.0.0.2")), 0s);
   store.give_way = true;
   std::vector<async::Task<Status>> at_once;
   at_once.push_back(tries.failed(address));
   at_once.push_back(others.failed(address));
   for (const Status& one : loops->run(async::when_all(std::move(at_once)))) EXPECT_TRUE(one.ok());
-  EXPECT_EQ(done(tries.wait_of(address)), 4s);
+  EXPECT_EQ(done(tries.delay_for(address)), 4s);
   clock.move(3s);
-  EXPECT_EQ(done(tries.wait_of(address)), 1s);
+  EXPECT_EQ(done(tries.delay_for(address)), 1s);
   clock.move(1s);
-  EXPECT_EQ(done(tries.wait_of(address)), 0s);
+  EXPECT_EQ(done(tries.delay_for(address)), 0s);
   for (int i = 0; i < 100; ++i) done(tries.failed(address));
-  EXPECT_EQ(done(tries.wait_of(address)), SignInTries::kWaitMax);
+  EXPECT_EQ(done(tries.delay_for(address)), SignInThrottle::kWaitMax);
   done(others.succeeded(address));
-  EXPECT_EQ(done(tries.wait_of(address)), 0s);
+  EXPECT_EQ(done(tries.delay_for(address)), 0s);
 }
 
 TEST_P(Boards, many_addresses_take_no_more_room) {
-  SignInTries tries(*board);
-  for (int i = 0; i < SignInTries::kFree; ++i) done(tries.failed("first"));
+  SignInThrottle tries(*kv_store);
+  for (int i = 0; i < SignInThrottle::kFree; ++i) done(tries.failed("first"));
   clock.move(1ms);
-  for (size_t i = 1; i < SignInTries::kAddressesMax; ++i) {
-    done(board->set("tries/" + std::to_string(i), "1"));
+  for (size_t i = 1; i < SignInThrottle::kAddressesMax; ++i) {
+    done(kv_store->set("tries/" + std::to_string(i), "1"));
   }
-  EXPECT_GT(done(tries.wait_of("first")), 0s);
+  EXPECT_GT(done(tries.delay_for("first")), 0s);
   done(tries.failed("last"));
-  EXPECT_EQ(done(tries.wait_of("first")), 0s) << "forgotten for those that came after";
+  EXPECT_EQ(done(tries.delay_for("first")), 0s) << "forgotten for those that came after";
 }
 
 TEST_P(Boards, the_newest_jobs_are_listed_and_those_of_a_silent_server_are_lost) {
@@ -140,7 +141,7 @@ TEST_P(Boards, the_newest_jobs_are_listed_and_those_of_a_silent_server_are_lost)
   {
     // The first never ends.
     std::atomic<uint64_t> last = 0;
-    JobList list(*board, *loops, [&last] {
+    JobList list(*kv_store, *loops, [&last] {
       return std::vector<Job>{{1, JobState::kRunning, "first"}, {last, JobState::kEnded, "later"}};
     });
     const auto start = [&last](uint64_t number) {
@@ -153,7 +154,7 @@ TEST_P(Boards, the_newest_jobs_are_listed_and_those_of_a_silent_server_are_lost)
   ASSERT_EQ(jobs.size(), JobList::kKeptMax + 1);
   EXPECT_EQ(jobs.front().number, 30U);
   EXPECT_EQ(jobs.back().text, "first");
-  done(board->set("job/0000000000000031", "rnewest"));
+  done(kv_store->set("job/0000000000000031", "rnewest"));
   clock.move(JobList::kLostAfter + 1s);
   jobs = reader.list().value();
   EXPECT_EQ(jobs.size(), JobList::kKeptMax);

@@ -8,14 +8,14 @@ namespace {
 constexpr DayLength kDay = kRealDay;
 const Time kNow = Time(kDay * 1000);
 
-VersionFacts facts(std::string_view key = "logs/a.txt") {
-  VersionFacts version;
+VersionInfo facts(std::string_view key = "logs/a.txt") {
+  VersionInfo version;
   version.key = key;
   version.modified = kNow - kDay * 10;
   return version;
 }
 
-DueAction action(const ConditionRule& rule, const VersionFacts& version) {
+DueAction action(const ConditionRule& rule, const VersionInfo& version) {
   const ConditionLifecycle lifecycle{{rule}};
   // As it is after it was kept.
   const auto kept = parse_conditions(render_conditions(lifecycle));
@@ -39,7 +39,7 @@ TEST(LifecycleConditions, all_of_a_rule_must_hold) {
 }
 
 TEST(LifecycleConditions, of_older_versions) {
-  VersionFacts old = facts();
+  VersionInfo old = facts();
   old.current = false;
   old.noncurrent_since = kNow - kDay * 3;
   old.newer_objects = 2;
@@ -63,7 +63,7 @@ TEST(LifecycleConditions, of_older_versions) {
 TEST(LifecycleConditions, the_custom_time_counts_only_where_there_is_one) {
   ConditionRule rule;
   rule.custom_days = 5;
-  VersionFacts version = facts();
+  VersionInfo version = facts();
   EXPECT_EQ(action(rule, version), DueAction::kNothing);
   version.custom_time = kNow - kDay * 4;
   EXPECT_EQ(action(rule, version), DueAction::kNothing);
@@ -75,7 +75,7 @@ TEST(LifecycleConditions, objects_move_to_the_colder_and_never_back) {
   ConditionRule rule;
   rule.age_days = 1;
   rule.storage_class = "GLACIER_IR";
-  VersionFacts version = facts();
+  VersionInfo version = facts();
   EXPECT_EQ(action(rule, version), DueAction::kTransition) << "however small";
   version.storage_class = "DEEP_ARCHIVE";
   EXPECT_EQ(action(rule, version), DueAction::kNothing);
@@ -85,7 +85,7 @@ TEST(LifecycleConditions, objects_move_to_the_colder_and_never_back) {
 }
 
 TEST(LifecycleConditions, a_marker_that_hides_nothing_goes) {
-  VersionFacts marker = facts();
+  VersionInfo marker = facts();
   marker.delete_marker = true;
   ConditionRule rule;
   rule.age_days = 100;

@@ -142,8 +142,8 @@ TEST(LifecycleXml, holds_a_thousand_rules) {
   EXPECT_EQ(lifecycle_reason(of(kLifecycleRulesMax + 1)), reason::kMalformedXml);
 }
 
-VersionFacts object_of(std::string_view key, std::string_view modified) {
-  VersionFacts facts;
+VersionInfo object_of(std::string_view key, std::string_view modified) {
+  VersionInfo facts;
   facts.key = key;
   facts.size_bytes = kMiB;
   facts.modified = at(modified);
@@ -152,7 +152,7 @@ VersionFacts object_of(std::string_view key, std::string_view modified) {
 
 TEST(LifecycleDue, days_end_at_the_midnight_after_them) {
   const auto config = parse(lifecycle_rule(expire(3)));
-  const VersionFacts facts = object_of("a", "2026-01-15T10:30:00Z");
+  const VersionInfo facts = object_of("a", "2026-01-15T10:30:00Z");
   const auto expiry = expiry_of(config, facts, kRealDay);
   ASSERT_TRUE(expiry.has_value());
   EXPECT_EQ(expiry->when, at("2026-01-19T00:00:00Z"));
@@ -166,7 +166,7 @@ TEST(LifecycleDue, days_end_at_the_midnight_after_them) {
 
 TEST(LifecycleDue, days_can_be_seconds) {
   const auto config = parse(lifecycle_rule(expire(1)));
-  const VersionFacts facts = object_of("a", "2026-01-15T10:30:01Z");
+  const VersionInfo facts = object_of("a", "2026-01-15T10:30:01Z");
   EXPECT_EQ(expiry_of(config, facts, std::chrono::seconds(10))->when, at("2026-01-15T10:30:20Z"));
 }
 
@@ -177,7 +177,7 @@ TEST(LifecycleDue, a_filter_chooses_by_prefix_tag_and_size) {
                                            "</ObjectSizeGreaterThan><ObjectSizeLessThan>20"
                                            "</ObjectSizeLessThan></And></Filter>"));
   const std::vector<Tag> tags = {{"a", "b"}, {"k", "v"}};
-  VersionFacts facts = object_of("logs/1", "2026-01-01T00:00:00Z");
+  VersionInfo facts = object_of("logs/1", "2026-01-01T00:00:00Z");
   facts.size_bytes = 15;
   facts.tags = tags;
   const auto fits = [&] { return expiry_of(config, facts, kRealDay).has_value(); };
@@ -206,7 +206,7 @@ TEST(LifecycleDue, the_earlier_expiry_counts_and_deleting_wins_over_moving) {
                      "<Filter/>", "move") +
       lifecycle_rule(expire(5), "<Filter/>", "five") +
       lifecycle_rule(expire(3), "<Filter/>", "three"));
-  const VersionFacts facts = object_of("a", "2026-01-01T00:00:00Z");
+  const VersionInfo facts = object_of("a", "2026-01-01T00:00:00Z");
   EXPECT_EQ(expiry_of(config, facts, kRealDay)->rule_id, "three");
   EXPECT_EQ(due_now(config, facts, at("2026-01-02T00:00:00Z"), kRealDay).action,
             DueAction::kTransition);
@@ -218,7 +218,7 @@ TEST(LifecycleDue, objects_move_to_the_coldest_class_that_is_due_and_never_back)
   const auto config = parse(lifecycle_rule(
       "<Transition><Days>30</Days><StorageClass>STANDARD_IA</StorageClass></Transition>"
       "<Transition><Days>60</Days><StorageClass>GLACIER</StorageClass></Transition>"));
-  VersionFacts facts = object_of("a", "2026-01-01T00:00:00Z");
+  VersionInfo facts = object_of("a", "2026-01-01T00:00:00Z");
   const auto due = [&](std::string_view now) { return due_now(config, facts, at(now), kRealDay); };
   EXPECT_EQ(due("2026-02-01T00:00:00Z").storage_class, "STANDARD_IA");
   EXPECT_EQ(due("2026-04-01T00:00:00Z").storage_class, "GLACIER");
@@ -234,7 +234,7 @@ TEST(LifecycleDue, noncurrent_versions_are_counted_and_aged_from_their_successor
   const auto config = parse(lifecycle_rule(
       "<NoncurrentVersionExpiration><NoncurrentDays>2</NoncurrentDays>"
       "<NewerNoncurrentVersions>3</NewerNoncurrentVersions></NoncurrentVersionExpiration>"));
-  VersionFacts facts = object_of("a", "2020-01-01T00:00:00Z");
+  VersionInfo facts = object_of("a", "2020-01-01T00:00:00Z");
   facts.current = false;
   facts.noncurrent_since = at("2026-01-01T00:00:00Z");
   facts.newer_noncurrent_versions = 3;
@@ -250,7 +250,7 @@ TEST(LifecycleDue, noncurrent_versions_are_counted_and_aged_from_their_successor
 TEST(LifecycleDue, a_delete_marker_goes_when_nothing_is_behind_it) {
   const auto config = parse(lifecycle_rule(
       "<Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration>"));
-  VersionFacts facts = object_of("a", "2026-01-01T00:00:00Z");
+  VersionInfo facts = object_of("a", "2026-01-01T00:00:00Z");
   facts.delete_marker = true;
   const auto action = [&] {
     return due_now(config, facts, at("2026-01-01T00:00:01Z"), kRealDay).action;

@@ -80,7 +80,7 @@ TEST(SigningKeyCache, serves_many_threads) {
 
 TEST(ReadyKey, knows_its_signature_from_each_that_differs_in_one_digit) {
   const Scope scope = scope_of_day(24);
-  const ReadyKey ready(derive_signing_key("secret", scope));
+  const PreparedKey ready(derive_signing_key("secret", scope));
   const std::string date = "20130524T000000Z";
   const std::string right = sign(ready.key, string_to_sign(date, scope, "request"));
   EXPECT_TRUE(ready.has_signed(date, scope, "request", right));

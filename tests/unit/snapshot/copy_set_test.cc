@@ -48,7 +48,7 @@ class CopySetTest : public ::testing::Test {
   Keep overwrite(CopySet& copies, uint64_t offset, uint64_t length, uint8_t value) {
     const CopySet::Plan plan = copies.plan(offset, length);
     if (plan.run.count > 0) {
-      if (auto piece = copies.room_for(plan.run)) {
+      if (auto piece = copies.buffer_for(plan.run)) {
         finish_keeping(copies, start_keeping(copies, plan.run, std::move(piece)));
       } else {
         copies.keep_blocks({plan.run}, *image_);
@@ -66,9 +66,9 @@ class CopySetTest : public ::testing::Test {
   }
   struct Keeping {
     CopySet::BlockRun run;
-    KeptRoom::Piece piece;
+    SlabPool::Piece piece;
   };
-  Keeping start_keeping(CopySet& copies, const CopySet::BlockRun& run, KeptRoom::Piece piece) {
+  Keeping start_keeping(CopySet& copies, const CopySet::BlockRun& run, SlabPool::Piece piece) {
     EXPECT_EQ(io_.read(run.offset(), {piece.get(), copies.bytes_inside(run)}), 0);
     return {run, std::move(piece)};
   }
@@ -179,7 +179,7 @@ TEST_F(CopySetTest, leaves_out_what_is_zero_and_not_what_became_so_after_the_ins
   ASSERT_EQ(io.range(device::Op::kTrim, kChunkBytes, kBlock), 0);
   keep(2 * kChunkBytes, kBlock);
   ASSERT_EQ(io.write(2 * kChunkBytes, ones.bytes().first(kBlock)), 0);
-  for (std::optional<uint64_t> at = 0; at;) at = copies_.leave_out_zeroes(*at, *image);
+  for (std::optional<uint64_t> at = 0; at;) at = copies_.skip_zeroes(*at, *image);
 
   std::map<uint64_t, size_t> ones_in;
   for (auto chunk = copies_.next(*image, room_.bytes()).value(); chunk;
@@ -202,14 +202,14 @@ TEST_F(CopySetTest, when_nothing_can_be_kept_the_snapshot_fails_and_the_writers_
 TEST_F(CopySetTest, blocks_that_could_not_be_read_fail_the_snapshot_and_the_writers_go_on) {
   ASSERT_TRUE(copies_.begin(nullptr, kCopySize).ok());
   const CopySet::Plan plan = copies_.plan(0, kBlock);
-  copies_.kept(plan.run, copies_.room_for(plan.run), Error(Code::kIo, "unreadable"));
+  copies_.kept(plan.run, copies_.buffer_for(plan.run), Error(Code::kIo, "unreadable"));
   EXPECT_EQ(overwrite(kBlock, kBlock, 2), Keep::kNothing);
   EXPECT_EQ(copies_.next(*image_, room_.bytes()).error().code, Code::kIo);
 }
 
 TEST_F(CopySetTest, what_memory_has_no_room_for_goes_to_the_scratch_file_and_room_is_used_again) {
   // One slab: as many pieces of a block as it has.
-  constexpr size_t kPieces = KeptRoom::kSlabBytes / kBlock;
+  constexpr size_t kPieces = SlabPool::kSlabBytes / kBlock;
   constexpr size_t kChunks = kPieces / CopySet::kBlocksKeptMax + 1;
   device_ = device::MemoryDevice::create(kChunks * kChunkBytes).value();
   BlockIo io(*device_);
@@ -223,7 +223,7 @@ TEST_F(CopySetTest, what_memory_has_no_room_for_goes_to_the_scratch_file_and_roo
       const CopySet::Plan plan = small.plan(offset, kBlock);
       ASSERT_EQ(plan.keep, Keep::kBlocks);
       ASSERT_EQ(plan.run.count, 1U);
-      if (auto piece = small.room_for(plan.run)) {
+      if (auto piece = small.buffer_for(plan.run)) {
         ASSERT_EQ(io.read(offset, {piece.get(), kBlock}), 0);
         small.kept(plan.run, std::move(piece), {});
       } else {
@@ -239,7 +239,7 @@ TEST_F(CopySetTest, what_memory_has_no_room_for_goes_to_the_scratch_file_and_roo
   EXPECT_EQ(kept_by_office_, 0);
   EXPECT_EQ(files_.info("small").error().code, Code::kNotFound);
   // A piece of another size would need a slab of its own.
-  EXPECT_EQ(small.room_for({.chunk = kChunks - 1, .first = 0, .count = 2}), nullptr);
+  EXPECT_EQ(small.buffer_for({.chunk = kChunks - 1, .first = 0, .count = 2}), nullptr);
   overwrite_blocks(kPieces, kPieces + 8);
   EXPECT_EQ(kept_by_office_, 8);
   EXPECT_EQ(files_.info("small")->size_bytes, 8 * kBlock);
@@ -263,7 +263,7 @@ TEST_F(CopySetTest, what_memory_has_no_room_for_goes_to_the_scratch_file_and_roo
 TEST_F(CopySetTest, a_chunk_that_writers_wait_for_is_copied_before_those_in_the_scratch_file) {
   fill(0, kCopySize, 1);
   MemoryAccount none(0);
-  CopySet copies(files_, "scratch", KeptRoom::kSlabsMax, &none);
+  CopySet copies(files_, "scratch", SlabPool::kSlabsMax, &none);
   ASSERT_TRUE(copies.begin(nullptr, kCopySize).ok());
   EXPECT_EQ(overwrite(copies, kChunkBytes, kChunkBytes, 2), Keep::kChunk);
   EXPECT_EQ(overwrite(copies, 2 * kChunkBytes, kBlock, 2), Keep::kBlocks);
@@ -284,11 +284,11 @@ TEST_F(CopySetTest, of_two_who_keep_the_same_block_the_first_one_counts) {
   const CopySet::Plan second = copies_.plan(kBlock, 2 * kBlock);
   ASSERT_EQ(first.run.count, 2U);
   ASSERT_EQ(second.run.count, 2U);
-  Keeping mine = start_keeping(copies_, first.run, copies_.room_for(first.run));
+  Keeping mine = start_keeping(copies_, first.run, copies_.buffer_for(first.run));
   finish_keeping(copies_, std::move(mine));
   fill(0, 2 * kBlock, 2);
   // The second one reads what the first one wrote, where they meet.
-  Keeping other = start_keeping(copies_, second.run, copies_.room_for(second.run));
+  Keeping other = start_keeping(copies_, second.run, copies_.buffer_for(second.run));
   finish_keeping(copies_, std::move(other));
   fill(kBlock, 2 * kBlock, 3);
   expect_all(1);
@@ -297,7 +297,7 @@ TEST_F(CopySetTest, of_two_who_keep_the_same_block_the_first_one_counts) {
 TEST_F(CopySetTest, a_piece_that_is_read_into_outlives_the_end) {
   ASSERT_TRUE(copies_.begin(nullptr, kCopySize).ok());
   const CopySet::Plan plan = copies_.plan(0, kBlock);
-  KeptRoom::Piece piece = copies_.room_for(plan.run);
+  SlabPool::Piece piece = copies_.buffer_for(plan.run);
   copies_.end();
   std::memset(piece.get(), 1, kBlock);
   copies_.kept(plan.run, std::move(piece), {});

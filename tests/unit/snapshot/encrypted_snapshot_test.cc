@@ -171,7 +171,7 @@ TEST_F(EncryptedSnapshot, is_neither_read_nor_restored_without_its_key) {
 TEST_F(EncryptedSnapshot, is_written_by_a_client_and_survives_a_restart_meanwhile) {
   const auto start = [this] {
     auto uploads = std::make_unique<SnapshotUploads>(
-        SnapshotUploads::Ground{files_, clock_, path("uploads"), service()});
+        SnapshotUploads::Deps{files_, clock_, path("uploads"), service()});
     EXPECT_TRUE(uploads->start().ok());
     return uploads;
   };
@@ -198,7 +198,7 @@ TEST_F(EncryptedSnapshot, is_written_by_a_client_and_survives_a_restart_meanwhil
   EXPECT_EQ(uploads->complete("up", {.blocks = 3, .checksum = digest::sha256(as_bytes("no"))})
                 .error()
                 .reason,
-            kUploadDiffers);
+            kUploadMismatch);
   ASSERT_TRUE(
       uploads->complete("up", {.blocks = 3, .checksum = digest::sha256(as_bytes(hashes))}).ok());
   EXPECT_FALSE(stored_in_the_clear());

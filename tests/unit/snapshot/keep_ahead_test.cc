@@ -67,7 +67,7 @@ TEST(KeepAhead, keeps_all_of_a_chunk_that_is_written_to_again) {
 // Everything that is marked is read by the next snapshot, and only what changed is stored.
 TEST(KeepAhead, marks_neighbours_together_once_many_have_changed) {
   testing::SnapshotFixture ground;
-  constexpr uint64_t kChunks = kNeighbours + 2;
+  constexpr uint64_t kChunks = kRegionChunks + 2;
   ASSERT_TRUE(ground.catalog().create("db", kChunks * chunks::kChunkBytes).ok());
   const auto write_to = [&](uint64_t chunks_written, uint8_t value) {
     const auto lease = ground.catalog().lease("db").value();
@@ -85,12 +85,12 @@ TEST(KeepAhead, marks_neighbours_together_once_many_have_changed) {
   };
   write_to(kChunks, 1);
   EXPECT_EQ(bytes_read("s0"), kChunks * chunks::kChunkBytes);
-  write_to(kNeighboursMarked, 2);
-  EXPECT_EQ(bytes_read("s1"), kNeighboursMarked * chunks::kChunkBytes);
-  write_to(kNeighboursMarked + 1, 3);
-  EXPECT_EQ(bytes_read("s2"), kNeighbours * chunks::kChunkBytes);
+  write_to(kRegionMarkedMin, 2);
+  EXPECT_EQ(bytes_read("s1"), kRegionMarkedMin * chunks::kChunkBytes);
+  write_to(kRegionMarkedMin + 1, 3);
+  EXPECT_EQ(bytes_read("s2"), kRegionChunks * chunks::kChunkBytes);
   EXPECT_EQ(ground.service().diff("s1", "s2", "own")->front().length,
-            (kNeighboursMarked + 1) * chunks::kChunkBytes);
+            (kRegionMarkedMin + 1) * chunks::kChunkBytes);
   EXPECT_TRUE(ground.snapshot_bytes("s2") == ground.volume_bytes("db"));
 }
 

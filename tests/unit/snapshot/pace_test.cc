@@ -1,5 +1,5 @@
 // When a snapshot's copying pauses: against simulated clients, in simulated time.
-#include "blockdev/snapshot/pace.h"
+#include "blockdev/snapshot/pacer.h"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "blockdev/snapshot/copier_gate.h"
+#include "blockdev/snapshot/copier_throttle.h"
 
 namespace strata::snapshot {
 namespace {
@@ -31,19 +31,19 @@ class PaceTest : public ::testing::Test {
     double worked = 0;  // the share of the time without a pause
   };
   void begin(double speed) {
-    const ClientUse from = now_;
+    const ClientActivity from = now_;
     pass(milliseconds(100), speed, {});
-    pace_ = Pace(from, now_);
+    pace_ = Pacer(from, now_);
   }
   Outcome run(Duration length, const PacedLoad& load, Duration round = milliseconds(20)) {
-    const ClientUse from = now_;
+    const ClientActivity from = now_;
     Duration worked{};
     while (now_.at - from.at < length) {
       pass(round, load.in_work, load);
       worked += round;
       if (!pace_.pause_is_due(now_)) continue;
       const Duration pause = pace_.begin_pause(now_);
-      EXPECT_LE(pause, Pace::kPauseMax);
+      EXPECT_LE(pause, Pacer::kPauseMax);
       pass(pause, load.in_pause, load);
       pace_.end_pause(now_);
     }
@@ -51,7 +51,7 @@ class PaceTest : public ::testing::Test {
     return {static_cast<double>(now_.requests - from.requests) / all.count(), worked / all};
   }
 
-  ClientUse now_;
+  ClientActivity now_;
 
  private:
   void pass(Duration time, double speed, const PacedLoad& load) {
@@ -63,7 +63,7 @@ class PaceTest : public ::testing::Test {
     now_.writing = load.writing;
   }
 
-  Pace pace_{{}, {}};
+  Pacer pace_{{}, {}};
 };
 
 TEST_F(PaceTest, never_pauses_for_a_volume_that_nobody_uses) {
@@ -117,14 +117,14 @@ TEST_F(PaceTest, follows_clients_that_come_change_and_leave) {
 
 // Every look at the clients finds that they have done nothing, so the gate closes in every round.
 TEST(CopierGate, lets_copiers_pass_together_and_waits_for_none_that_has_left) {
-  ClientUse use{.at = {}, .requests = 1, .writing = true};
-  CopierGate gate(Pace({.at = use.at - seconds(1)}, use), [&use] {
+  ClientActivity use{.at = {}, .requests = 1, .writing = true};
+  CopierThrottle gate(Pacer({.at = use.at - seconds(1)}, use), [&use] {
     use.at += milliseconds(1);
     return use;
   });
   constexpr int kCount = 4;
-  std::vector<std::unique_ptr<CopierGate::Copier>> copiers(kCount);
-  for (auto& copier : copiers) copier = std::make_unique<CopierGate::Copier>(gate);
+  std::vector<std::unique_ptr<CopierThrottle::Copier>> copiers(kCount);
+  for (auto& copier : copiers) copier = std::make_unique<CopierThrottle::Copier>(gate);
   std::array<std::atomic<int>, kCount> arrived{};
   std::vector<std::jthread> threads;
   threads.reserve(kCount);

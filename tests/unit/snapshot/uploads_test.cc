@@ -42,7 +42,7 @@ class UploadTest : public ::testing::Test, protected testing::SnapshotFixture {
 
   void restart() {
     uploads_ = std::make_unique<SnapshotUploads>(
-        SnapshotUploads::Ground{files_, clock_, folder_ / "uploads", service()});
+        SnapshotUploads::Deps{files_, clock_, folder_ / "uploads", service()});
     EXPECT_TRUE(uploads_->start().ok());
   }
   Status begin(const std::string& name, const std::string& parent = "") {
@@ -94,7 +94,7 @@ TEST_F(UploadTest, refuses_a_claim_that_does_not_hold_and_goes_on) {
   ASSERT_TRUE(put("up1", 1, 1).ok());
   ASSERT_TRUE(put("up1", 0, 2).ok());
   EXPECT_EQ(uploads_->complete("up1", {.blocks = 1, .checksum = {}}).error().reason,
-            kUploadDiffers);
+            kUploadMismatch);
   std::string all;
   for (const int value : {2, 1}) {
     all += as_text(chunks::chunk_id(ByteVector(kChunkBytes, std::byte(value))).hash);
@@ -102,7 +102,7 @@ TEST_F(UploadTest, refuses_a_claim_that_does_not_hold_and_goes_on) {
   std::string wrong = digest::sha256(as_bytes(all));
   wrong[0] = static_cast<char>(wrong[0] ^ 1);
   EXPECT_EQ(uploads_->complete("up1", {.blocks = 2, .checksum = wrong}).error().reason,
-            kUploadDiffers);
+            kUploadMismatch);
   EXPECT_TRUE(uploads_->complete("up1", {2, digest::sha256(as_bytes(all))}).ok());
 }
 
@@ -286,7 +286,7 @@ TEST_F(UploadTest, snapshots_of_several_volumes_are_of_one_moment) {
   for (int round = 0; round < 5; ++round) {
     const uint32_t before = written.load();
     while (written.load() < before + 3) std::this_thread::yield();
-    const auto common = std::make_shared<CommonInstant>(2);
+    const auto common = std::make_shared<ConsistencyGroup>(2);
     const std::string suffix = std::to_string(round);
     const auto a = service().create("a", "a" + suffix, "own", 0, {.id = {}, .common = common});
     const auto b = service().create("b", "b" + suffix, "own", 0, {.id = {}, .common = common});
@@ -302,9 +302,9 @@ TEST_F(UploadTest, snapshots_of_several_volumes_are_of_one_moment) {
 
 TEST_F(UploadTest, a_volume_that_cannot_come_lets_the_others_go) {
   ASSERT_TRUE(catalog().create("a", kChunkBytes).ok());
-  const auto common = std::make_shared<CommonInstant>(2);
+  const auto common = std::make_shared<ConsistencyGroup>(2);
   const auto a = service().create("a", "a1", "own", 0, {.id = {}, .common = common});
-  common->call_off();
+  common->cancel();
   EXPECT_FALSE(finish(a).ok());
   EXPECT_TRUE(snapshot("a", "a2").ok()) << "the volume can have another";
 }

@@ -5,8 +5,8 @@
 namespace strata::roof {
 namespace {
 
-BannerFacts facts() {
-  BannerFacts out;
+BannerInfo facts() {
+  BannerInfo out;
   out.version = "1.2.3";
   out.data = "./strata-data";
   out.s3 = HostPort{"127.0.0.1", 9000};
@@ -32,13 +32,13 @@ bool shows(const std::string& text, std::string_view part) {
 }
 
 TEST(Banner, tells_where_websites_are_served) {
-  BannerFacts served = facts();
+  BannerInfo served = facts();
   served.website = HostPort{"0.0.0.0", 9002};
   EXPECT_TRUE(shows(banner(served), "Websites     http://127.0.0.1:9002/")) << banner(served);
 }
 
 TEST(Banner, names_the_web_console_where_it_is_served) {
-  BannerFacts served = facts();
+  BannerInfo served = facts();
   EXPECT_FALSE(shows(banner(served), "Console")) << banner(served);
   served.console = true;
   EXPECT_TRUE(shows(banner(served), "Console      http://127.0.0.1:9001/ ")) << banner(served);
@@ -66,13 +66,13 @@ TEST(Banner, tells_where_everything_is_and_what_to_paste) {
 }
 
 TEST(Banner, says_that_a_success_is_not_flushed_yet) {
-  BannerFacts relaxed = facts();
+  BannerInfo relaxed = facts();
   relaxed.store.relaxed = true;
   EXPECT_TRUE(shows(banner(relaxed), "Durability   relaxed: ")) << banner(relaxed);
 }
 
 TEST(Banner, a_folder_that_is_not_used_is_named_and_is_none_of_the_drives) {
-  BannerFacts more = facts();
+  BannerInfo more = facts();
   replica::DriveStatus& left_out = more.store.drives.emplace_back();
   left_out.path = "./strata-data/drive2";
   left_out.state = "not used: it has left the cluster";
@@ -96,7 +96,7 @@ replica::StoreStatus drives_on(std::initializer_list<uint64_t> filesystems) {
 }
 
 TEST(Banner, says_what_three_copies_on_one_disk_cost_and_how_to_keep_one) {
-  BannerFacts shared = facts();
+  BannerInfo shared = facts();
   shared.store = drives_on({7, 7, 7});
   const std::string text = banner(shared);
   EXPECT_TRUE(shows(text, "They share one disk: an object takes 3 times its size there")) << text;
@@ -106,7 +106,7 @@ TEST(Banner, says_what_three_copies_on_one_disk_cost_and_how_to_keep_one) {
 }
 
 TEST(Banner, says_that_some_drives_share_a_disk_only_where_copies_would_meet_there) {
-  BannerFacts partly = facts();
+  BannerInfo partly = facts();
   partly.store = drives_on({7, 7, 8});
   EXPECT_TRUE(shows(banner(partly), "Some drives share a disk")) << banner(partly);
   partly.store = drives_on({7, 8, 9});
@@ -114,7 +114,7 @@ TEST(Banner, says_that_some_drives_share_a_disk_only_where_copies_would_meet_the
 }
 
 TEST(Banner, never_shows_a_secret_that_somebody_set) {
-  BannerFacts own = facts();
+  BannerInfo own = facts();
   own.credentials = {"owner", "the-real-secret", false, "STRATA_ROOT_*"};
   const std::string text = banner(own);
   EXPECT_FALSE(shows(text, "the-real-secret")) << text;
@@ -122,7 +122,7 @@ TEST(Banner, never_shows_a_secret_that_somebody_set) {
 }
 
 TEST(Banner, every_address_is_reached_over_loopback_from_here) {
-  BannerFacts open = facts();
+  BannerInfo open = facts();
   open.s3->host = "0.0.0.0";
   open.nbd->host = "::";
   const std::string text = banner(open);
@@ -131,7 +131,7 @@ TEST(Banner, every_address_is_reached_over_loopback_from_here) {
 }
 
 TEST(Banner, says_what_is_off_and_offers_only_what_works) {
-  BannerFacts quiet = facts();
+  BannerInfo quiet = facts();
   quiet.s3.reset();
   quiet.nbd.reset();
   const std::string text = banner(quiet);
@@ -141,20 +141,20 @@ TEST(Banner, says_what_is_off_and_offers_only_what_works) {
 }
 
 TEST(Banner, a_folder_of_ones_own_is_named_in_what_to_paste) {
-  BannerFacts elsewhere = facts();
+  BannerInfo elsewhere = facts();
   elsewhere.data = "/srv/my data";
   EXPECT_TRUE(shows(banner(elsewhere), "strata volume create demo 1G --data '/srv/my data' && "));
 }
 
 TEST(Banner, lines_to_paste_call_the_program_as_it_was_called) {
-  BannerFacts checkout = facts();
+  BannerInfo checkout = facts();
   checkout.program = "build/release/strata";
   EXPECT_TRUE(shows(banner(checkout), "  build/release/strata compare --quick\n"));
   EXPECT_TRUE(shows(banner(checkout), "  build/release/strata volume create demo 1G"));
 }
 
 TEST(Banner, nbd_with_tls_required_is_shown_as_such_and_tried_over_the_unix_socket) {
-  BannerFacts told = facts();
+  BannerInfo told = facts();
   told.nbd_tls = nbd::TlsMode::kRequired;
   const std::string text = banner(told);
   EXPECT_TRUE(shows(text, "nbds://127.0.0.1:10809/NAME")) << text;

@@ -1,4 +1,4 @@
-#include "strata/serve/certificate_watch.h"
+#include "strata/serve/certificate_monitor.h"
 
 #include <gtest/gtest.h>
 
@@ -17,8 +17,8 @@ class Certificates : public ::testing::Test {
   void write(const std::string& path, const std::string& text) {
     ASSERT_TRUE(io::write_file_atomic(files_, path, as_bytes(text)).ok());
   }
-  Result<std::unique_ptr<CertificateWatch>> start() {
-    return CertificateWatch::start(files_, paths_, {}, std::chrono::milliseconds(0));
+  Result<std::unique_ptr<CertificateMonitor>> start() {
+    return CertificateMonitor::start(files_, paths_, {}, std::chrono::milliseconds(0));
   }
 
   io::PosixFileSystem files_;
@@ -46,21 +46,21 @@ TEST_F(Certificates, a_change_of_the_files_is_a_new_context) {
   write(key_, pair.key);
   const auto watch = start().value();
   const auto first = watch->current().get();
-  EXPECT_FALSE(watch->look());
+  EXPECT_FALSE(watch->poll());
   EXPECT_EQ(watch->current().get(), first);
 
   // A certificate whose key is not there yet changes nothing; the two together do.
   const PemPair renewed = self_signed();
   write(certificate_, renewed.certificate);
-  EXPECT_FALSE(watch->look());
+  EXPECT_FALSE(watch->poll());
   EXPECT_EQ(watch->current().get(), first);
   write(key_, renewed.key);
-  EXPECT_TRUE(watch->look());
+  EXPECT_TRUE(watch->poll());
   EXPECT_NE(watch->current().get(), first);
 
   const auto second = watch->current().get();
   ASSERT_TRUE(files_.remove_file(key_).ok());
-  EXPECT_FALSE(watch->look());
+  EXPECT_FALSE(watch->poll());
   EXPECT_EQ(watch->current().get(), second);
 }
 
@@ -75,10 +75,10 @@ TEST_F(Certificates, keys_alone_make_a_context_and_a_file_without_any_none) {
   const auto watch = start().value();
   const auto first = watch->current().get();
   write(psk, "alice:xyz\n");
-  EXPECT_FALSE(watch->look());
+  EXPECT_FALSE(watch->poll());
   EXPECT_EQ(watch->current().get(), first) << "what does not parse changes nothing";
   write(psk, "bob:" + std::string(64, 'b') + "\n");
-  EXPECT_TRUE(watch->look());
+  EXPECT_TRUE(watch->poll());
 }
 
 TEST_F(Certificates, a_client_authority_is_read_and_a_wrong_one_named) {

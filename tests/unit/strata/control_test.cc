@@ -9,7 +9,7 @@
 #include "common/io/posix_file_system.h"
 #include "strata/base/control_client.h"
 #include "strata/base/data_folder.h"
-#include "strata/control/admin_handler.h"
+#include "strata/control/admin_api.h"
 #include "strata/control/control_api.h"
 #include "strata/control/control_volumes.h"
 #include "tests/support/temp_folder.h"
@@ -25,8 +25,7 @@ class Control : public ::testing::Test {
   void SetUp() override {
     catalog_ = *volume::Catalog::open(files_, volumes_path(folder_.path()), clock_, random_);
     loops_ = *async::LoopThreads::start(2);
-    handler_ =
-        std::make_unique<ControlHandler>(pool_, [] { return nlohmann::json{{"version", "0"}}; });
+    handler_ = std::make_unique<ControlApi>(pool_, [] { return nlohmann::json{{"version", "0"}}; });
     handler_->mount(kVolumesPath, volumes_route(exports::VolumeService(*catalog_)));
     server_ = std::make_unique<front::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),
@@ -40,7 +39,7 @@ class Control : public ::testing::Test {
   }
   Result<nlohmann::json> ask(std::string_view method, std::string_view target,
                              std::string_view body = "") {
-    return ask_server(folder_.path(), method, target, body);
+    return call_server(folder_.path(), method, target, body);
   }
   Code code_of(std::string_view method, std::string_view target, std::string_view body = "") {
     const Result<nlohmann::json> answer = ask(method, target, body);
@@ -56,7 +55,7 @@ class Control : public ::testing::Test {
   async::BlockingPool pool_{"test", 2};
   std::unique_ptr<volume::Catalog> catalog_;
   std::unique_ptr<async::LoopThreads> loops_;
-  std::unique_ptr<ControlHandler> handler_;
+  std::unique_ptr<ControlApi> handler_;
   std::unique_ptr<front::WebServer> server_;
 };
 
@@ -117,7 +116,7 @@ TEST_F(Control, a_body_larger_than_any_request_is_refused) {
 
 TEST_F(Control, nobody_answering_says_how_to_start_a_server) {
   const Folder empty;
-  const Result<nlohmann::json> answer = ask_server(empty.path(), "GET", "/v1/status", "");
+  const Result<nlohmann::json> answer = call_server(empty.path(), "GET", "/v1/status", "");
   ASSERT_FALSE(answer.ok());
   EXPECT_NE(answer.error().message.find("strata serve --data " + empty.path()), std::string::npos)
       << answer.error().message;
@@ -159,9 +158,9 @@ class Admin : public ::testing::Test {
   Folder folder_;
   std::atomic<bool> ready_{true};
   metrics::Registry registry_;
-  AdminHandler handler_{registry_, [this] {
-                          return ready_ ? Readiness{true, "ready"} : Readiness{false, "no drives"};
-                        }};
+  AdminApi handler_{registry_, [this] {
+                      return ready_ ? Readiness{true, "ready"} : Readiness{false, "no drives"};
+                    }};
   std::unique_ptr<async::LoopThreads> loops_;
   std::unique_ptr<front::WebServer> server_;
 };

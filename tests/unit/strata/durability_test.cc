@@ -52,7 +52,7 @@ TEST(DurabilityDocument, every_output_in_it_is_what_the_command_prints) {
 }
 
 TEST(DurabilityArguments, the_defaults_are_the_models_own_but_for_sizes_in_powers_of_1024) {
-  const durability::DurabilityQuestion question = durability::parse_durability({}).value();
+  const durability::DurabilityInput question = durability::parse_durability({}).value();
   EXPECT_EQ(question.model.drives, durability::Model().drives);
   EXPECT_DOUBLE_EQ(question.model.afr, durability::Model().afr);
   EXPECT_DOUBLE_EQ(question.model.capacity_bytes, std::ldexp(4, 40));

@@ -157,7 +157,8 @@ std::unique_ptr<encryption::KeyRing> documented_keys(io::FileSystem& files, cons
   encryption::MasterKey key;
   key.name = "aws/ebs";
   key.generation = "0011223344556677";
-  for (size_t i = 0; i < crypto::kKeyBytes; ++i) key.secret.room()[i] = static_cast<std::byte>(i);
+  for (size_t i = 0; i < crypto::kKeyBytes; ++i)
+    key.secret.mutable_bytes()[i] = static_cast<std::byte>(i);
   CHECK(io::write_file_atomic(files, "keys", as_bytes(encryption::render_keys({key}))).ok());
   return encryption::KeyRing::open(files, "keys", clock, random).value();
 }

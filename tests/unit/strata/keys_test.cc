@@ -20,7 +20,7 @@ class Keys : public ::testing::Test {
   }
   nlohmann::json ask(const std::string& method, const std::string& path, const std::string& body,
                      int status) {
-    const ControlAnswer answer = route_(method, path, body);
+    const ControlResponse answer = route_(method, path, body);
     EXPECT_EQ(answer.status, status) << answer.body;
     return nlohmann::json::parse(answer.body);
   }

@@ -1,4 +1,4 @@
-#include "blockdev/outside/s3_place.h"
+#include "blockdev/outside/s3_backend.h"
 
 #include <gtest/gtest.h>
 

@@ -15,12 +15,14 @@ class SnapshotBucket : public strata::testing::ObjectFixture {
   [[nodiscard]] object::BucketInfo bucket(const std::string& name) {
     return run(objects.bucket(name)).value();
   }
-  [[nodiscard]] Status keep() { return run(keep_snapshot_bucket(objects, "us-east-1", kAccount)); }
+  [[nodiscard]] Status keep() {
+    return run(ensure_snapshot_bucket(objects, "us-east-1", kAccount));
+  }
 };
 
 TEST_F(SnapshotBucket, is_nobodys_from_the_first_start) {
   ASSERT_TRUE(keep().ok());
-  EXPECT_EQ(bucket(kSnapshotBucket).owner, kProgramAccount);
+  EXPECT_EQ(bucket(kSnapshotBucket).owner, kSystemAccount);
   ASSERT_TRUE(keep().ok()) << "and at the next";
 }
 
@@ -39,7 +41,7 @@ TEST_F(SnapshotBucket, of_an_older_data_folder_is_taken_over_with_what_is_in_it)
 
   ASSERT_TRUE(keep().ok());
   const object::BucketInfo now = bucket(kSnapshotBucket);
-  EXPECT_EQ(now.owner, kProgramAccount);
+  EXPECT_EQ(now.owner, kSystemAccount);
   EXPECT_NE(now.settings->find(object::BucketSetting::kVersioning), nullptr) << "settings stay";
   const object::VersionName name{kSnapshotBucket, "manifests/monday", {}};
   EXPECT_EQ(run(objects.describe(name))->size_bytes, 4U);

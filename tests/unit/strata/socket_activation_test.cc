@@ -36,10 +36,10 @@ TEST_F(SocketActivation, takes_the_sockets_that_are_meant_for_this_process) {
 }
 
 TEST_F(SocketActivation, says_where_a_socket_is_reached) {
-  EXPECT_EQ(async::place_of_socket(kFirst).path, folder_ / "0");
+  EXPECT_EQ(async::endpoint_of_socket(kFirst).path, folder_ / "0");
   uint16_t port = 0;
   const UniqueFd listener = testing::listen_tcp(port);
-  const async::SocketPlace place = async::place_of_socket(listener.get());
+  const async::SocketEndpoint place = async::endpoint_of_socket(listener.get());
   ASSERT_TRUE(place.tcp.has_value());
   EXPECT_EQ(place.tcp->to_string(), "127.0.0.1:" + std::to_string(port));
 }

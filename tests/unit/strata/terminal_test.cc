@@ -51,11 +51,11 @@ class Terminal : public ::testing::Test {
  protected:
   void SetUp() override {
     loops_ = *async::LoopThreads::start(1);
-    handler_ = std::make_unique<ControlHandler>(pool_, tricky_answer);
+    handler_ = std::make_unique<ControlApi>(pool_, tricky_answer);
     handler_->mount("/v1/scrub", [](const auto&, const auto&, const auto&) {
       nlohmann::json answer = tricky_answer();
       answer["findings"] = {{kTrick, 1}};
-      return ControlAnswer{200, answer.dump()};
+      return ControlResponse{200, answer.dump()};
     });
     handler_->mount("/v1/volumes/missing", [](const auto&, const auto&, const auto&) {
       return control_error(Error(Code::kNotFound, kTrick));
@@ -64,10 +64,10 @@ class Terminal : public ::testing::Test {
       nlohmann::json answer = tricky_answer();
       answer["device"] = {{"identity", kTrick}};
       answer["layers"] = {kTrick};
-      return ControlAnswer{200, answer.dump()};
+      return ControlResponse{200, answer.dump()};
     });
     handler_->mount("/v1", [](const auto&, const auto&, const auto&) {
-      return ControlAnswer{200, tricky_answer().dump()};
+      return ControlResponse{200, tricky_answer().dump()};
     });
     server_ = std::make_unique<front::WebServer>(
         "control", *loops_, *async::Listener::unix_socket(control_socket_path(folder_.path())),
@@ -92,7 +92,7 @@ class Terminal : public ::testing::Test {
   metrics::Registry registry_;
   async::BlockingPool pool_{"test", 1};
   std::unique_ptr<async::LoopThreads> loops_;
-  std::unique_ptr<ControlHandler> handler_;
+  std::unique_ptr<ControlApi> handler_;
   std::unique_ptr<front::WebServer> server_;
 };
 

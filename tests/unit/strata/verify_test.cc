@@ -48,7 +48,7 @@ class Verify : public ::testing::Test {
     ASSERT_TRUE(fixture_.run(objects_->put(std::move(request), body)).ok());
   }
   nlohmann::json ask(const nlohmann::json& request, int status = 200) {
-    const ControlAnswer answer = route_("POST", kVerifyPath, request.dump());
+    const ControlResponse answer = route_("POST", kVerifyPath, request.dump());
     EXPECT_EQ(answer.status, status) << answer.body;
     return nlohmann::json::parse(answer.body);
   }

@@ -30,14 +30,14 @@ class Workers : public ::testing::Test {
   Workers() { crew_.add(idler_, 1000); }
   nlohmann::json ask(const std::string& method, const std::string& path, const std::string& body,
                      int status) {
-    const ControlAnswer answer = route_(method, path, body);
+    const ControlResponse answer = route_(method, path, body);
     EXPECT_EQ(answer.status, status) << answer.body;
     return nlohmann::json::parse(answer.body);
   }
   io::MemoryFileSystem files_;
   io::ManualClock clock_;
   Idler idler_;
-  worker::Crew crew_{files_, "/workers", clock_};  // not started: nothing moves
+  worker::Scheduler crew_{files_, "/workers", clock_};  // not started: nothing moves
   ControlRoute route_ = workers_route(crew_);
 };
 

@@ -1,4 +1,4 @@
-#include "blockdev/transfer/volume_transfer.h"
+#include "blockdev/transfer/volume_migration.h"
 
 #include <cerrno>
 
@@ -15,7 +15,8 @@ class VolumeTransferTest : public ::testing::Test {
       copies = std::move(ids);
       return Status();
     };
-    volumes.emplace(VolumeTransfer::Ground{catalog, *place, Staying::kNone, copies, remember});
+    volumes.emplace(
+        VolumeMigration::Deps{catalog, *place, SkippedVolumes::kNone, copies, remember});
   }
   void copy_all() {
     for (int passes = 0; passes < 2; ++passes) {
@@ -47,9 +48,10 @@ class VolumeTransferTest : public ::testing::Test {
   testing::SnapshotFixture here;
   volume::Catalog& catalog = here.catalog();
   io::PosixFileSystem files;
-  std::unique_ptr<VolumePlace> place = place_in_folder(files, here.path("there"), false).value();
+  std::unique_ptr<VolumeDestination> place =
+      folder_destination(files, here.path("there"), false).value();
   std::string copies;
-  std::optional<VolumeTransfer> volumes;
+  std::optional<VolumeMigration> volumes;
 };
 
 TEST_F(VolumeTransferTest, copies_follow_what_happens_to_their_volumes) {
@@ -99,7 +101,7 @@ TEST_F(VolumeTransferTest, a_catalogue_that_is_closed_refuses_open_connections_t
   EXPECT_EQ(io.range(device::Op::kTrim, 0, 4096), -EPERM);
   EXPECT_EQ(io.flush(), 0);
   EXPECT_EQ(catalog.create("b", kMiB).error().code, Code::kBusy);
-  EXPECT_FALSE(catalog.changes_under_way());
+  EXPECT_FALSE(catalog.changes_in_flight());
   catalog.refuse_changes(false);
   EXPECT_EQ(io.write(0, as_bytes("again")), 0);
 }

@@ -127,14 +127,14 @@ TEST_F(Ublk, a_disk_that_has_grown_serves_its_new_end) {
 TEST(UblkDoor, whatever_a_descriptor_says_a_good_verdict_lies_inside_the_disk) {
   DiskLimits limits{.device_bytes = 1000 * kSectorBytes, .request_bytes_max = 8 * kSectorBytes};
   device::IoRequest request;
-  EXPECT_EQ(judge({0, 8, 992, 0}, limits, request).error, 0);
+  EXPECT_EQ(validate({0, 8, 992, 0}, limits, request).error, 0);
   EXPECT_EQ(request.offset + request.length, limits.device_bytes);
-  EXPECT_TRUE(judge({0, 8, 993, 0}, limits, request).past_end);
-  EXPECT_EQ(judge({0, 9, 0, 0}, limits, request).error, -EINVAL);
-  EXPECT_EQ(judge({2, 0, UINT64_MAX, 0}, limits, request).error, 0) << "a flush has no range";
+  EXPECT_TRUE(validate({0, 8, 993, 0}, limits, request).past_end);
+  EXPECT_EQ(validate({0, 9, 0, 0}, limits, request).error, -EINVAL);
+  EXPECT_EQ(validate({2, 0, UINT64_MAX, 0}, limits, request).error, 0) << "a flush has no range";
   EXPECT_EQ(request.length, 0U);
   limits.capabilities.trim = false;
-  EXPECT_EQ(judge({3, 8, 0, 0}, limits, request).error, -EOPNOTSUPP);
+  EXPECT_EQ(validate({3, 8, 0, 0}, limits, request).error, -EOPNOTSUPP);
 }
 
 TEST(UblkDoor, a_device_beyond_the_servers_bounds_is_refused) {

@@ -263,8 +263,8 @@ TEST_F(VhostUser, without_a_write_cache_every_write_is_stable_when_answered) {
   const uint64_t at = front.data_at();
   EXPECT_EQ(front.run(0, BlockType::kOut, 0, at, 512), kStatusOk);
   EXPECT_FALSE(disk.seen().front().fua);
-  ByteVector payload(sizeof(ConfigWire) + 1);
-  const ConfigWire wire{kConfigWceOffset, 1, kConfigFromDriver};
+  ByteVector payload(sizeof(ConfigRange) + 1);
+  const ConfigRange wire{kConfigWceOffset, 1, kConfigFromDriver};
   std::memcpy(payload.data(), &wire, sizeof wire);
   ASSERT_TRUE(front.send(Message::kSetConfig, Bytes(payload)));
   EXPECT_EQ(front.config()->writeback, 0);

@@ -185,7 +185,7 @@ TEST_F(VhostUser, a_log_of_requests_must_fit_its_rings) {
   const UniqueFd small(memfd_create("small", MFD_CLOEXEC));
   ASSERT_EQ(ftruncate(small.get(), 100), 0);
   const uint64_t bytes = InflightLog::region_bytes(128);
-  const auto set = [&](const InflightWire& wire, int fd) {
+  const auto set = [&](const InflightDescription& wire, int fd) {
     return front.acknowledged(Message::kSetInflightFd, wire, {fd});
   };
   EXPECT_EQ(set({bytes, 0, 1, 128}, small.get()), 1U);
@@ -281,8 +281,8 @@ class ChosenCache : public VhostUser {
     return disk_below_->stable.load();
   }
   static bool choose(FrontEnd& front, uint8_t writeback) {
-    ByteVector payload(sizeof(ConfigWire) + 1);
-    const ConfigWire wire{kConfigWceOffset, 1, kConfigFromDriver};
+    ByteVector payload(sizeof(ConfigRange) + 1);
+    const ConfigRange wire{kConfigWceOffset, 1, kConfigFromDriver};
     std::memcpy(payload.data(), &wire, sizeof wire);
     payload.back() = std::byte{writeback};
     // What comes after it is answered after it.

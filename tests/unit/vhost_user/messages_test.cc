@@ -27,7 +27,7 @@ TEST_F(VhostUser, a_message_of_a_wrong_form_ends_the_connection) {
     std::memcpy(out.data(), &value, sizeof value);
     return out;
   };
-  const RegionWire region{0, 4096, 0, 0};
+  const MemoryRegion region{0, 4096, 0, 0};
   const std::vector<ByteVector> wrong = {
       header(1, 0, 0),                            // no version
       header(1, 2, 0),                            // another version
@@ -54,11 +54,11 @@ TEST_F(VhostUser, a_message_of_a_wrong_form_ends_the_connection) {
       raw(Message::kSetVringCall, uint64_t{0xff}),
       raw(Message::kSetMemTable, region),  // no descriptors
       raw(Message::kAddMemRegion, region),
-      raw(Message::kSetInflightFd, InflightWire{64, 0, 1, 128}),
-      raw(Message::kGetInflightFd, InflightWire{0, 0, 0, 128}),
-      raw(Message::kGetInflightFd, InflightWire{0, 0, 1, 65535}),
-      raw(Message::kGetConfig, ConfigWire{~0U, 2, 0}),
-      raw(Message::kGetConfig, ConfigWire{0, 60, 0}),  // without room for it
+      raw(Message::kSetInflightFd, InflightDescription{64, 0, 1, 128}),
+      raw(Message::kGetInflightFd, InflightDescription{0, 0, 0, 128}),
+      raw(Message::kGetInflightFd, InflightDescription{0, 0, 1, 65535}),
+      raw(Message::kGetConfig, ConfigRange{~0U, 2, 0}),
+      raw(Message::kGetConfig, ConfigRange{0, 60, 0}),  // without room for it
       raw(Message::kSetBackendRequestFd, uint64_t{0}),
   };
   for (size_t i = 0; i < wrong.size(); ++i) {
@@ -123,7 +123,7 @@ TEST_F(VhostUser, memory_that_is_not_what_it_is_said_to_be_is_refused) {
   ASSERT_TRUE(front.open(path()));
   struct Padded {
     uint64_t padding = 0;
-    RegionWire region;
+    MemoryRegion region;
   };
   const UniqueFd small(memfd_create("small", MFD_CLOEXEC));
   ASSERT_EQ(ftruncate(small.get(), 8192), 0);
@@ -132,7 +132,7 @@ TEST_F(VhostUser, memory_that_is_not_what_it_is_said_to_be_is_refused) {
   ASSERT_EQ(fcntl(sealed.get(), F_ADD_SEALS, F_SEAL_WRITE), 0);
   const UniqueFd zero(open("/dev/zero", O_RDWR | O_CLOEXEC));
   const UniqueFd event(eventfd(0, EFD_CLOEXEC));
-  const auto add = [&](const RegionWire& region, int fd) {
+  const auto add = [&](const MemoryRegion& region, int fd) {
     return front.acknowledged(Message::kAddMemRegion, Padded{0, region}, {fd});
   };
   EXPECT_EQ(add({0, 8192, 0, 0}, small.get()), 0U);
@@ -147,7 +147,7 @@ TEST_F(VhostUser, memory_that_is_not_what_it_is_said_to_be_is_refused) {
   EXPECT_EQ(add({65536, 8192, 65536, 0}, sealed.get()), 1U);
   EXPECT_EQ(add({65536, 4096, 65536, 0}, zero.get()), 1U);
   EXPECT_EQ(add({65536, 4096, 65536, 0}, event.get()), 1U);
-  const auto remove = [&](const RegionWire& region) {
+  const auto remove = [&](const MemoryRegion& region) {
     return front.acknowledged(Message::kRemoveMemRegion, Padded{0, region});
   };
   EXPECT_EQ(remove({0, 4096, 0, 0}), 1U);
@@ -164,7 +164,7 @@ TEST_F(VhostUser, a_ring_waits_for_its_memory_while_regions_are_changed) {
   ASSERT_EQ(front.run(0, BlockType::kIn, 0, front.data_at(), 512), kStatusOk);
   struct Padded {
     uint64_t padding = 0;
-    RegionWire region;
+    MemoryRegion region;
   };
   const Padded whole{0, front.region()};
   ASSERT_EQ(front.acknowledged(Message::kRemoveMemRegion, whole), 0U);
@@ -182,8 +182,8 @@ TEST_F(VhostUser, the_configuration_is_read_in_any_parts_and_nothing_of_what_is_
   FrontEnd front({});
   ASSERT_TRUE(front.open(path()));
   const auto part = [&](uint32_t offset, uint32_t size) {
-    ByteVector payload(sizeof(ConfigWire) + size);
-    const ConfigWire wire{offset, size, 0};
+    ByteVector payload(sizeof(ConfigRange) + size);
+    const ConfigRange wire{offset, size, 0};
     std::memcpy(payload.data(), &wire, sizeof wire);
     EXPECT_TRUE(front.send(Message::kGetConfig, Bytes(payload)));
     return front.reply(Message::kGetConfig).value_or(ByteVector(1));
@@ -194,11 +194,11 @@ TEST_F(VhostUser, the_configuration_is_read_in_any_parts_and_nothing_of_what_is_
   for (const auto& [offset, size] : std::vector<std::pair<uint32_t, uint32_t>>{
            {0, 8}, {8, 4}, {20, 1}, {33, 7}, {59, 1}, {0, 60}}) {
     const ByteVector got = part(offset, size);
-    ASSERT_EQ(got.size(), sizeof(ConfigWire) + size) << offset;
-    EXPECT_EQ(std::memcmp(got.data() + sizeof(ConfigWire), bytes.data() + offset, size), 0)
+    ASSERT_EQ(got.size(), sizeof(ConfigRange) + size) << offset;
+    EXPECT_EQ(std::memcmp(got.data() + sizeof(ConfigRange), bytes.data() + offset, size), 0)
         << offset;
   }
-  EXPECT_EQ(part(200, 56).size(), sizeof(ConfigWire) + 56);
+  EXPECT_EQ(part(200, 56).size(), sizeof(ConfigRange) + 56);
   for (const auto& [offset, size] : std::vector<std::pair<uint32_t, uint32_t>>{
            {0, 0}, {256, 1}, {200, 57}, {~0U, 2}, {0, 257}}) {
     EXPECT_TRUE(part(offset, size).empty()) << offset << " " << size;

@@ -165,7 +165,7 @@ class CountingHooks final : public VolumeHooks {
     opened.push_back(volume);
     return image;
   }
-  void let_go(const std::string& volume_id) override {
+  void release_holds(const std::string& volume_id) override {
     asked.push_back(volume_id);
     background.reset();
   }

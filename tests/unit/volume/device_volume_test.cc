@@ -45,7 +45,7 @@ class DeviceVolumes : public ::testing::Test {
   static Result<VolumeInfo> create(Catalog& catalog, const char* name, const std::string& path,
                                    bool adopt = false) {
     CreateOptions options;
-    options.device = DeviceWish{path, adopt};
+    options.device = DeviceSpec{path, adopt};
     return catalog.create(name, 0, options);
   }
   ByteVector bytes_of(const std::string& file) {
@@ -149,7 +149,7 @@ TEST_F(DeviceVolumes, a_device_in_use_or_of_another_volume_is_refused) {
   EXPECT_EQ(create(*catalog, "more", "/dev/sdx").error().code, Code::kNotFound);
   EXPECT_EQ(create(*catalog, "third", "relative").error().code, Code::kInvalidArgument);
   CreateOptions sized;
-  sized.device = DeviceWish{"/dev/sdx", true};
+  sized.device = DeviceSpec{"/dev/sdx", true};
   EXPECT_EQ(catalog->create("third", kMiB, sized).error().code, Code::kInvalidArgument);
 }
 
@@ -307,7 +307,7 @@ TEST(RealDevice, is_claimed_while_a_client_has_the_volume) {
   auto catalog = Catalog::open(files, folder / "volumes", clock, random);
   ASSERT_TRUE(catalog.ok());
   CreateOptions options;
-  options.device = DeviceWish{path};
+  options.device = DeviceSpec{path};
   const auto made = (*catalog)->create("db", 0, options);
   ASSERT_TRUE(made.ok()) << made.error().message;
   EXPECT_EQ(made->size_bytes, 16 * kMiB);

@@ -1,5 +1,5 @@
 // Websites through the handler, as a visitor's browser meets them.
-#include "objstore/website/website_dialect.h"
+#include "objstore/website/website_protocol.h"
 
 #include "common/access/bucket_access.h"
 #include "objstore/object/records/bucket_settings.h"
@@ -46,22 +46,22 @@ class Website : public testing::ObjectFixture {
     http::RequestHead head;
     head.method = method;
     head.path = head.target = path;
-    head.fields.add("host", host);
-    for (auto& [name, value] : headers) head.fields.add(name, value);
+    head.headers.add("host", host);
+    for (auto& [name, value] : headers) head.headers.add(name, value);
     s3::FakeExchange exchange(std::move(head), "", 777);
     const Result<void> done = async::run_until_complete(*loop, handler_.handle(exchange));
     CHECK(done.ok() && exchange.responded());
-    return {exchange.answer->status, exchange.answer->fields, std::move(exchange.sent),
+    return {exchange.answer->status, exchange.answer->headers, std::move(exchange.sent),
             exchange.announced};
   }
   std::string location(const std::string& path, int status) {
     const Reply reply = visit(path);
     EXPECT_EQ(reply.status, status) << reply.body;
-    return std::string(reply.fields.get("location"));
+    return std::string(reply.headers.get("location"));
   }
 
   iam::Directory directory_{store, {access::kRootAccount, s3::kKey, s3::kSecret}};
-  WebsiteDialect dialect_{{objects, directory_, clock}, {"localhost"}, random};
+  WebsiteProtocol dialect_{{objects, directory_, clock}, {"localhost"}, random};
   front::Pipeline handler_{dialect_};
 };
 
@@ -76,12 +76,12 @@ TEST_F(Website, the_root_and_folders_show_their_index_documents) {
 TEST_F(Website, what_is_missing_is_told_only_to_who_may_list) {
   const Reply hidden = visit("/none");
   EXPECT_EQ(hidden.status, 403);
-  EXPECT_EQ(hidden.fields.get("x-amz-error-code"), "AccessDenied");
+  EXPECT_EQ(hidden.headers.get("x-amz-error-code"), "AccessDenied");
   open_to_everybody(R"(["s3:GetObject","s3:ListBucket"])", "*");
   const Reply missing = visit("/none");
   EXPECT_EQ(missing.status, 404);
-  EXPECT_EQ(missing.fields.get("x-amz-error-code"), "NoSuchKey");
-  EXPECT_EQ(missing.fields.get("content-type"), "text/html; charset=utf-8");
+  EXPECT_EQ(missing.headers.get("x-amz-error-code"), "NoSuchKey");
+  EXPECT_EQ(missing.headers.get("content-type"), "text/html; charset=utf-8");
 }
 
 TEST_F(Website, what_not_everybody_may_read_is_refused) {
@@ -129,7 +129,7 @@ TEST_F(Website, an_error_shows_the_error_document_with_the_status_of_the_error) 
   const Reply reply = visit("/none");
   EXPECT_EQ(reply.status, 403);
   EXPECT_EQ(reply.body, "sorry");
-  EXPECT_EQ(reply.fields.get("x-amz-error-code"), "AccessDenied");
+  EXPECT_EQ(reply.headers.get("x-amz-error-code"), "AccessDenied");
 }
 
 TEST_F(Website, redirects_come_from_the_configuration_and_from_objects) {
@@ -158,13 +158,13 @@ TEST_F(Website, ranges_conditions_and_head_work_as_on_any_web_server) {
   const Reply part = visit("/", {{"range", "bytes=1-2"}});
   EXPECT_EQ(part.status, 206);
   EXPECT_EQ(part.body, "om");
-  EXPECT_EQ(visit("/", {{"if-none-match", std::string(whole.fields.get("etag"))}}).status, 304);
+  EXPECT_EQ(visit("/", {{"if-none-match", std::string(whole.headers.get("etag"))}}).status, 304);
   const Reply head = visit("/", {}, "HEAD");
   EXPECT_EQ(head.status, 200);
   EXPECT_EQ(head.announced, 4U);
   const Reply post = visit("/", {}, "POST");
   EXPECT_EQ(post.status, 405);
-  EXPECT_EQ(post.fields.get("allow"), "GET, HEAD");
+  EXPECT_EQ(post.headers.get("allow"), "GET, HEAD");
 }
 
 TEST_F(Website, what_a_list_opens_is_not_modified_for_who_has_it) {
@@ -178,10 +178,10 @@ TEST_F(Website, what_a_list_opens_is_not_modified_for_who_has_it) {
       run(objects.set_acl({"bucket", "index.html", {}}, access::encode_acl(everybody))).ok());
   const Reply whole = visit("/");
   ASSERT_EQ(whole.status, 200);
-  const std::string etag(whole.fields.get("etag"));
+  const std::string etag(whole.headers.get("etag"));
   const Reply again = visit("/", {{"if-none-match", etag}});
   EXPECT_EQ(again.status, 304);
-  EXPECT_EQ(again.fields.get("etag"), etag);
+  EXPECT_EQ(again.headers.get("etag"), etag);
   EXPECT_EQ(visit("/", {{"if-match", "\"other\""}}).status, 412);
   EXPECT_EQ(visit("/docs/", {{"if-none-match", "*"}}).status, 403);
 }
@@ -191,8 +191,8 @@ TEST_F(Website, a_bucket_without_a_website_shows_nothing) {
       run(objects.set_bucket_setting("bucket", BucketSetting::kWebsite, std::nullopt)).ok());
   const Reply none = visit("/");
   EXPECT_EQ(none.status, 404);
-  EXPECT_EQ(none.fields.get("x-amz-error-code"), "NoSuchWebsiteConfiguration");
-  EXPECT_EQ(visit("/", {}, "GET", "nobody.localhost").fields.get("x-amz-error-code"),
+  EXPECT_EQ(none.headers.get("x-amz-error-code"), "NoSuchWebsiteConfiguration");
+  EXPECT_EQ(visit("/", {}, "GET", "nobody.localhost").headers.get("x-amz-error-code"),
             "NoSuchBucket");
 }
 

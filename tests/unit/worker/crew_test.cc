@@ -1,5 +1,5 @@
 // The crew's threads, with a clock that the test moves: no test waits for time.
-#include "common/worker/crew.h"
+#include "common/worker/scheduler.h"
 
 #include <gtest/gtest.h>
 
@@ -75,7 +75,7 @@ class Scripted final : public Worker {
 class CrewTest : public ::testing::Test {
  protected:
   void open(uint64_t rate = 0) {
-    crew_ = std::make_unique<Crew>(files_, "/workers", clock_);
+    crew_ = std::make_unique<Scheduler>(files_, "/workers", clock_);
     crew_->add(one_, rate);
     crew_->add(two_, rate);
   }
@@ -96,7 +96,7 @@ class CrewTest : public ::testing::Test {
   io::ManualClock clock_;
   Scripted one_{"one"};
   Scripted two_{"two"};
-  std::unique_ptr<Crew> crew_;
+  std::unique_ptr<Scheduler> crew_;
 };
 
 TEST_F(CrewTest, each_worker_steps_when_its_time_has_come) {

@@ -1,5 +1,5 @@
 // When a worker's next step is due: pure arithmetic on a time that the test tells.
-#include "common/worker/shift.h"
+#include "common/worker/schedule.h"
 
 #include <gtest/gtest.h>
 
@@ -70,7 +70,7 @@ TEST(TokenBucket, a_debt_is_paid_sooner_at_a_higher_rate_and_is_bounded) {
 }
 
 TEST(Shift, a_pass_goes_on_at_once_and_the_next_one_waits) {
-  Shift shift(0, false);
+  Schedule shift(0, false);
   EXPECT_LE(*shift.due(), kStart);
   EXPECT_EQ(shift.state(), State::kIdle);
   shift.step_begins();
@@ -89,7 +89,7 @@ TEST(Shift, a_pass_goes_on_at_once_and_the_next_one_waits) {
 }
 
 TEST(Shift, somebody_who_starts_it_during_its_last_step_is_not_forgotten) {
-  Shift shift(0, false);
+  Schedule shift(0, false);
   shift.step_begins();
   shift.wake(kStart);
   shift.step_ended(step(0, false), kStart + seconds(1));
@@ -97,7 +97,7 @@ TEST(Shift, somebody_who_starts_it_during_its_last_step_is_not_forgotten) {
 }
 
 TEST(Shift, the_rate_holds_back_what_was_started_by_hand_too) {
-  Shift shift(kMiB, false);
+  Schedule shift(kMiB, false);
   shift.step_begins();
   shift.step_ended(step(11 * kMiB, false), kStart);
   shift.wake(kStart);
@@ -105,7 +105,7 @@ TEST(Shift, the_rate_holds_back_what_was_started_by_hand_too) {
 }
 
 TEST(Shift, failures_back_off_to_a_bound_and_a_success_forgets_them) {
-  Shift shift(0, false);
+  Schedule shift(0, false);
   SteadyTime now = kStart;
   Duration last = Duration::zero();
   for (int i = 0; i < 40; ++i) {
@@ -128,7 +128,7 @@ TEST(Shift, failures_back_off_to_a_bound_and_a_success_forgets_them) {
 }
 
 TEST(Shift, paused_means_that_nothing_is_due) {
-  Shift shift(0, true);
+  Schedule shift(0, true);
   EXPECT_FALSE(shift.due());
   EXPECT_EQ(shift.state(), State::kPaused);
   shift.set_paused(false);
@@ -136,7 +136,7 @@ TEST(Shift, paused_means_that_nothing_is_due) {
 }
 
 TEST(Shift, an_endless_wait_is_cut) {
-  Shift shift(0, false);
+  Schedule shift(0, false);
   shift.step_begins();
   shift.step_ended(step(0, false, Duration::max()), kStart);
   EXPECT_EQ(*shift.due(), kStart + kWaitMax);

@@ -1,0 +1,71 @@
+// AsyncLeases: acquires and releases export leases that may block (ExportTable::may_wait) on worker
+// threads, so that they do not stall other clients' requests.
+//
+// Thread rule: from any thread. stop() and the destructor wait for all that is in progress.
+#pragma once
+
+#include <condition_variable>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "blockdev/device/export_table.h"
+#include "common/base/mutex.h"
+
+namespace strata::nbd {
+
+class AsyncLeases {
+ public:
+  using Lease = std::unique_ptr<device::ExportLease>;
+  // One lease that was asked for.
+  class PendingLease {
+   public:
+    // nullopt while pending; then the result of lease_for(), once.
+    [[nodiscard]] std::optional<Result<Lease>> take() {
+      const MutexLock lock(mutex_);
+      return std::exchange(lease_, std::nullopt);
+    }
+    [[nodiscard]] bool is_done() const {
+      const MutexLock lock(mutex_);
+      return lease_.has_value();
+    }
+
+   private:
+    friend class AsyncLeases;
+    mutable Mutex mutex_;
+    std::optional<Result<Lease>> lease_ GUARDED_BY(mutex_);
+  };
+
+  // The table outlives this.
+  explicit AsyncLeases(device::ExportTable& exports) : exports_(exports) {}
+  ~AsyncLeases() { stop(); }
+  AsyncLeases(const AsyncLeases&) = delete;
+  AsyncLeases& operator=(const AsyncLeases&) = delete;
+
+  [[nodiscard]] std::shared_ptr<PendingLease> ask(std::string name, std::string client);
+  // Releases a lease that is no longer needed, pending or not.
+  void give_back(std::shared_ptr<PendingLease> wanted);
+  void give_back(Lease lease);
+  // Call after the last ask(). Later calls of give_back() release synchronously.
+  void stop();
+
+ private:
+  // Threads start on demand. Further work is queued: a lease takes a few seconds at most.
+  static constexpr size_t kThreadsMax = 8;
+  void run(std::function<void()> work);
+  void work_on();
+
+  device::ExportTable& exports_;
+  Mutex mutex_;
+  std::condition_variable changed_;
+  std::deque<std::function<void()>> waiting_ GUARDED_BY(mutex_);
+  size_t idle_ GUARDED_BY(mutex_) = 0;  // threads
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::vector<std::thread> threads_ GUARDED_BY(mutex_);
+};
+
+}  // namespace strata::nbd

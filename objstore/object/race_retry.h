@@ -1,0 +1,28 @@
+// Retry loop for optimistic commits in a store that several servers share. If a peer changed the
+// rows that an operation read, the commit fails and the operation starts over.
+#pragma once
+
+#include "common/async/event_loop.h"
+#include "common/async/task.h"
+#include "common/base/result.h"
+#include "objstore/replica/store.h"
+
+namespace strata::object {
+
+// An attempt is lost only when a peer's commit succeeds, so every round makes progress somewhere.
+inline constexpr int kRaceAttemptsMax = 200;
+
+// Returns the first result of `attempt` that is not kReasonRaced. `attempt` takes no parameters,
+// returns a task, outlives this call and must be safe to repeat.
+template <typename Attempt>
+auto retry_on_race(const Attempt& attempt) -> decltype(attempt()) {
+  for (int left = kRaceAttemptsMax; left > 0; --left) {
+    auto outcome = co_await attempt();
+    if (outcome.ok() || outcome.error().reason != replica::kReasonRaced) {
+      co_return std::move(outcome);
+    }
+  }
+  co_return Error(Code::kBusy, "other servers keep changing the same key; try again");
+}
+
+}  // namespace strata::object

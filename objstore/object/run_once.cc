@@ -1,0 +1,38 @@
+// RunOnce: takes the lease, runs the job and records its edition.
+#include "objstore/object/run_once.h"
+
+#include "common/base/log.h"
+#include "objstore/object/outbox.h"
+#include "objstore/replica/lease_wait.h"
+
+namespace strata::object {
+namespace {
+
+void record_edition(const RunOnce& once, std::optional<std::string> before) {
+  const Status noted = once.loops.run(
+      once.objects.replace_metadata_record(once.name, std::move(before), once.edition));
+  if (noted.ok() || noted.error().reason == replica::kReasonRaced) return;
+  log::warning("store.not_noted", {{"note", once.name}, {"error", noted.error().to_string()}});
+}
+
+}  // namespace
+
+Status RunOnce::run(const std::function<Status(bool done_before)>& work) const {
+  replica::Coordinator* const others = objects.outbox().store().coordinator();
+  std::unique_ptr<replica::Lease> lease;
+  if (others != nullptr) {
+    TRY_ASSIGN(lease, loops.run(replica::wait_for_lease(*others, name)));
+  }
+  const Result<std::optional<std::string>> before = loops.run(objects.metadata_record(name));
+  if (others != nullptr && !before.ok()) return before.error();
+  TRY(work(others != nullptr && *before == edition));
+  // Also on drives: their rows may move to a store that is shared.
+  if (before.ok() && *before != edition) record_edition(*this, *before);
+  return {};
+}
+
+void RunOnce::record_if_missing() const {
+  record_edition(*this, std::nullopt);
+}
+
+}  // namespace strata::object

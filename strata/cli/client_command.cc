@@ -1,0 +1,48 @@
+// Resolves the data folder before a command runs, and prints the server's response.
+#include "strata/cli/client_command.h"
+
+#include <nlohmann/json.hpp>
+
+#include "common/codec/json.h"
+#include "strata/base/control_client.h"
+#include "strata/base/find_server.h"
+#include "strata/base/terminal.h"
+
+namespace strata::roof {
+
+void find_server_first(CLI::App& command, std::string& data, CommandAction& chosen,
+                       CommandAction run) {
+  command.add_option("--data", data, "Data folder of the server (or STRATA_DATA)")
+      ->type_name("DIR");
+  const auto config = std::make_shared<std::string>();
+  command.add_option("--config", *config, "Configuration file of the server (or STRATA_CONFIG)")
+      ->type_name("FILE");
+  const CommandAction found_and_run = [&data, config, run = std::move(run)] {
+    Result<std::string> found = find_data_folder(data, *config);
+    if (!found.ok()) {
+      print_error(found.error().message);
+      return ExitCode::kUsage;
+    }
+    data = std::move(*found);
+    return run();
+  };
+  command.callback([&chosen, found_and_run] { chosen = found_and_run; });
+}
+
+CLI::Validator one_of(std::vector<std::string> words) {
+  return CLI::IsMember(std::move(words), CLI::ignore_case);
+}
+
+ExitCode call_and_print(const std::string& data, std::string_view method, std::string_view target,
+                        std::string_view body, bool json,
+                        const std::function<std::string(const nlohmann::json&)>& text,
+                        std::chrono::seconds timeout) {
+  const Result<nlohmann::json> response = call_server(data, method, target, body, timeout);
+  if (!response.ok()) return report(response.error());
+  if (!json) return print_response(*response, Reader::kPerson, text);
+  return print_response(*response, Reader::kProgram, [](const nlohmann::json& value) {
+    return codec::dump_json(value, 2) + "\n";
+  });
+}
+
+}  // namespace strata::roof

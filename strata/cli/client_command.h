@@ -1,0 +1,54 @@
+// Shared code of the commands that call the running server: --data, and output as text or JSON.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <functional>
+#include <memory>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "strata/base/commands.h"
+#include "strata/base/control_client.h"
+#include "strata/base/exit_codes.h"
+
+namespace strata::roof {
+
+// Calls the data folder's server and prints the response, as JSON or formatted by `text`.
+[[nodiscard]] ExitCode call_and_print(const std::string& data, std::string_view method,
+                                      std::string_view target, std::string_view body, bool json,
+                                      const std::function<std::string(const nlohmann::json&)>& text,
+                                      std::chrono::seconds timeout = kResponseTimeout);
+
+// Adds --data and --config, and sets `run` as the command's action. `data`, which must live as long
+// as `run`, is resolved to the server's data folder first.
+void find_server_first(CLI::App& command, std::string& data, CommandAction& chosen,
+                       CommandAction run);
+
+// The same for Arguments with a string `data`.
+template <typename Arguments>
+void make_client_command(CLI::App& command, const std::shared_ptr<Arguments>& arguments,
+                         CommandAction& chosen, ExitCode (*run)(const Arguments&)) {
+  find_server_first(command, arguments->data, chosen, [arguments, run] { return run(*arguments); });
+}
+
+// Accepts one of the words, in any letter case.
+[[nodiscard]] CLI::Validator one_of(std::vector<std::string> words);
+
+// Adds a subcommand that calls the server.
+template <typename Arguments>
+CLI::App* add_action(CLI::App& command, const char* name, const char* help,
+                     const std::shared_ptr<Arguments>& arguments, CommandAction& chosen,
+                     ExitCode (*run)(const Arguments&)) {
+  CLI::App* action = command.add_subcommand(name, help);
+  make_client_command(*action, arguments, chosen, run);
+  return action;
+}
+
+template <typename Arguments>
+void add_json_flag(CLI::App& action, const std::shared_ptr<Arguments>& arguments) {
+  action.add_flag("--json", arguments->json, "Print JSON");
+}
+
+}  // namespace strata::roof

@@ -1,0 +1,245 @@
+// strata volume create: a volume of zeroes, of a snapshot, of an image, or on a block device.
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <nlohmann/json.hpp>
+
+#include "blockdev/host/attachment.h"
+#include "blockdev/host/image_source.h"
+#include "common/base/parse.h"
+#include "common/base/user_input.h"
+#include "common/codec/json.h"
+#include "strata/base/control_client.h"
+#include "strata/base/control_paths.h"
+#include "strata/base/terminal.h"
+#include "strata/cli/client_command.h"
+#include "strata/cli/volume_command.h"
+
+namespace strata::roof {
+namespace {
+
+// Creating a volume on Ceph returns only when all of the snapshot's data is copied.
+constexpr std::chrono::hours kFillTimeout{24};
+
+// The command that `strata move --finish` prints for scripts, of a volume that has arrived.
+bool names_moved_volume(const VolumeArguments& arguments) {
+  if (!arguments.from_snapshot.starts_with("move-")) return false;
+  const auto there = call_server(arguments.data, "GET", volume_target(arguments.name), "");
+  return there.ok() &&
+         arguments.from_snapshot == "move-" + arguments.name + "-" + there->value("id", "");
+}
+
+// Size and limits apply from the start: if they cannot, no volume is created.
+Status create_from_snapshot(const VolumeArguments& arguments, nlohmann::json request,
+                            std::optional<uint64_t> size) {
+  request["action"] = "restore";
+  request["name"] = arguments.from_snapshot;
+  request["volume"] = arguments.name;
+  if (!arguments.location.empty()) request["place"] = arguments.location;
+  if (size) request["size_bytes"] = *size;
+  TRY(call_server(arguments.data, "POST", kSnapshotsPath, codec::dump_json(request),
+                  arguments.on == "ceph" ? kFillTimeout : kResponseTimeout));
+  return {};
+}
+
+// Checking that a slow device is blank can take this long.
+constexpr std::chrono::minutes kDeviceTimeout{5};
+
+Status create_on_device(const VolumeArguments& arguments, nlohmann::json request) {
+  request["name"] = arguments.name;
+  request["device"] = arguments.device;
+  request["adopt"] = arguments.adopt;
+  TRY(call_server(arguments.data, "POST", "/v1/volumes", codec::dump_json(request),
+                  kDeviceTimeout));
+  return {};
+}
+
+Status create_blank(const VolumeArguments& arguments, nlohmann::json request, uint64_t size) {
+  request["name"] = arguments.name;
+  request["size_bytes"] = size;
+  TRY(call_server(arguments.data, "POST", "/v1/volumes", codec::dump_json(request)));
+  return {};
+}
+
+Status create_now(const VolumeArguments& arguments, const nlohmann::json& limits,
+                  std::optional<uint64_t> size) {
+  if (!arguments.from_snapshot.empty()) return create_from_snapshot(arguments, limits, size);
+  if (!arguments.from_image.empty()) return import_image(arguments, arguments.from_image, limits);
+  if (!arguments.image.empty()) return create_in_place(arguments, arguments.image, limits);
+  if (!arguments.device.empty()) return create_on_device(arguments, limits);
+  return create_blank(arguments, limits, *size);
+}
+
+bool store_is_ceph(const std::string& data) {
+  const Result<nlohmann::json> status = call_server(data, "GET", "/v1/status", "");
+  return status.ok() && status->contains("/store/cluster"_json_pointer);
+}
+
+ExitCode create_volume(const VolumeArguments& arguments) {
+  std::optional<uint64_t> size;
+  if (!arguments.size.empty()) {
+    const Result<uint64_t> parsed = parse_size(arguments.size);
+    if (!parsed.ok()) return report_usage(parsed.error());
+    size = *parsed;
+  } else if (arguments.from_snapshot.empty() && arguments.from_image.empty() &&
+             arguments.image.empty() && arguments.device.empty()) {
+    return report_usage(
+        Error(Code::kInvalidArgument,
+              "say how large the volume is to be, as in 10G, or what it is made from: "
+              "--from-snapshot, --from-image, --image, --device"));
+  }
+  Result<nlohmann::json> limits = volume_limits(arguments);
+  if (!limits.ok()) return report_usage(limits.error());
+  if (arguments.on == "ceph") (*limits)["on"] = arguments.on;
+  ask_for_encryption(arguments, *limits);
+  if (names_moved_volume(arguments)) {
+    print(lines("volume {} is ready: it came with the move\n", arguments.name));
+    return ExitCode::kOk;
+  }
+  const Status made = create_now(arguments, *limits, size);
+  if (!made.ok()) return report(made.error());
+  const Result<nlohmann::json> shown =
+      call_server(arguments.data, "GET", volume_target(arguments.name), "");
+  if (!shown.ok()) return report(shown.error());
+  std::string more;
+  if (arguments.on == "ceph") {
+    more = ", on all servers that use the pool";
+  } else if (!arguments.from_snapshot.empty()) {
+    more = "; its data is fetched when it is read, and in the background";
+  } else if (!arguments.image.empty()) {
+    more = fmt::format("; it is the file {}{}", shown->value("image_path", ""),
+                       arguments.read_only ? ", read-only" : "");
+  } else if (!arguments.device.empty()) {
+    more = fmt::format("; it is {}, from the first byte on", arguments.device);
+  }
+  print(lines("volume {} of {} is ready{}\n", arguments.name,
+              format_size(shown->value("size_bytes", uint64_t{0})), more));
+  if (arguments.on.empty() && store_is_ceph(arguments.data)) {
+    print_note("the volume is local: only this server has it; --on ceph makes one for all servers");
+  }
+  return ExitCode::kOk;
+}
+
+}  // namespace
+
+Status create_in_place(const VolumeArguments& arguments, const std::string& file,
+                       nlohmann::json limits) {
+  const std::string path = host::real_path(expand_home(file));
+  TRY(host::check_raw_image(path));
+  limits["name"] = arguments.name;
+  limits["path"] = path;
+  limits["read_only"] = arguments.read_only;
+  TRY(call_server(arguments.data, "POST", kImageFilesPath, codec::dump_json(limits)));
+  return {};
+}
+
+void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments) {
+  action.add_option("--profile", arguments->profile,
+                    "gp2, gp3, io1, io2, st1, sc1, standard or local");
+  action.add_option("--iops", arguments->iops,
+                    "I/O a second in units of 256 KiB; 0: the profile's");
+  action.add_option("--throughput", arguments->throughput,
+                    "Bytes a second, as in 125M; 0: the profile's");
+  action.add_option("--latency", arguments->latency,
+                    "As in 2ms, 500us/4ms (median/99th percentile), 0 or profile");
+  action.add_option("--layer", arguments->layers, "A layer, outermost first; none removes all")
+      ->allow_extra_args(false);
+}
+
+Result<nlohmann::json> volume_limits(const VolumeArguments& arguments) {
+  nlohmann::json request = nlohmann::json::object();
+  if (!arguments.profile.empty()) request["profile"] = ascii_lower(arguments.profile);
+  if (arguments.iops) request["iops"] = *arguments.iops;
+  if (!arguments.throughput.empty()) {
+    TRY_ASSIGN(const uint64_t bytes, parse_size(arguments.throughput));
+    request["throughput"] = bytes;
+  }
+  if (!arguments.latency.empty()) request["latency"] = arguments.latency;
+  if (!arguments.layers.empty()) {
+    request["layers"] = nlohmann::json::array();
+    // `none` is the empty list.
+    for (const std::string& layer : arguments.layers) {
+      if (layer != "none") request["layers"].push_back(layer);
+    }
+  }
+  return request;
+}
+
+CLI::Option* add_volume_location(CLI::App& action, const SharedVolumeArguments& arguments) {
+  return action
+      .add_option("--on", arguments->on,
+                  "Where the volume is to be: on this host, or on the Ceph cluster of --rbd-pool")
+      ->type_name("host|ceph")
+      ->transform(one_of({"host", "ceph"}));
+}
+
+void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& arguments) {
+  CLI::Option* encrypted = action.add_flag("--encrypted", arguments->encrypted,
+                                           "Encrypt the volume: its bytes on disk, and its "
+                                           "snapshots, are of use with the key file only");
+  action
+      .add_option("--key", arguments->key,
+                  "The master key, by its name in the key file; one that is not there is made")
+      ->type_name("NAME")
+      ->needs(encrypted);
+}
+
+void ask_for_encryption(const VolumeArguments& arguments, nlohmann::json& request) {
+  if (!arguments.encrypted) return;
+  request["encrypted"] = true;
+  if (!arguments.key.empty()) request["key"] = arguments.key;
+}
+
+ExitCode report_usage(const Error& error) {
+  print_error(error.message);
+  return ExitCode::kUsage;
+}
+
+void add_create_action(CLI::App& command, const SharedVolumeArguments& arguments,
+                       CommandAction& chosen) {
+  CLI::App* create = add_action(
+      command, "create", "Make a volume: full of zeroes, of a snapshot, of an image, on a disk",
+      arguments, chosen, create_volume);
+  add_volume_name(*create, arguments);
+  CLI::Option* size =
+      create->add_option("SIZE", arguments->size,
+                         "Size, as in 512M or 10G; of a snapshot or an image: if larger than that");
+  add_volume_limits(*create, arguments);
+  add_volume_encryption(*create, arguments);
+  CLI::Option* location = add_volume_location(*create, arguments);
+  CLI::Option* snapshot =
+      create->add_option("--from-snapshot", arguments->from_snapshot, "Name of a snapshot");
+  create
+      ->add_option("--from-place", arguments->location,
+                   "Where the snapshot is, if not in this server's own object half")
+      ->type_name("URL")
+      ->needs(snapshot);
+  CLI::Option* image =
+      create->add_option("--from-image", arguments->from_image,
+                         "A raw, qcow2, VHD or VMDK image: a file, or a URL (http, https)");
+  image->excludes(snapshot);
+  create
+      ->add_option("--format", arguments->format,
+                   "Of the image: raw, qcow2, vhd, vmdk, or auto: as it looks")
+      ->transform(one_of({"auto", "raw", "qcow2", "vhd", "vmdk"}))
+      ->needs(image);
+  CLI::Option* device =
+      create->add_option("--device", arguments->device,
+                         "A block device of the host that the volume is to be, all of it; it must "
+                         "be blank and nobody may use it");
+  device->type_name("PATH")->excludes(snapshot)->excludes(image)->excludes(size)->excludes(
+      location);
+  create
+      ->add_flag("--adopt", arguments->adopt,
+                 "What is on the device becomes the volume's: it need not be blank")
+      ->needs(device);
+  CLI::Option* file =
+      create->add_option("--image", arguments->image,
+                         "A raw image file that the volume is to be: it is served in place, and "
+                         "stays when the volume is deleted");
+  file->type_name("FILE");
+  for (CLI::Option* other : {snapshot, image, device, size, location}) file->excludes(other);
+  create->add_flag("--read-only", arguments->read_only, "Never write to that file")->needs(file);
+}
+
+}  // namespace strata::roof

@@ -1,0 +1,172 @@
+// strata fault and strata profile: manage fault injection rules and object profiles.
+#include <fmt/format.h>
+
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "common/codec/json.h"
+#include "common/codec/text.h"
+#include "common/emulation/routes.h"
+#include "strata/base/terminal.h"
+#include "strata/cli/client_command.h"
+
+namespace strata::roof {
+namespace {
+
+using emulation::kFaultsPath;
+using emulation::kProfilesPath;
+
+struct RuleArguments {
+  std::string data;
+  std::map<std::string, std::string> given;  // by the names of the control API
+  bool json = false;
+};
+
+// clang-format off
+constexpr std::array<std::array<const char*, 3>, 16> kRuleOptions = {{
+    {"api", "NAMES", "s3, gcs, azure, website, iam, sts, ec2, ebs or gce (default: all)"},
+    {"operation", "NAMES", "As in PutObject or 'Get*,Head*' (default: all)"},
+    {"bucket", "PATTERN", "Only buckets like this, with * and ?"},
+    {"key", "PATTERN", "Only keys like this"},
+    {"caller", "PATTERN", "Only this user, access key, account or ARN; or anonymous"},
+    {"region", "PATTERN", "Only requests that are signed for this region"},
+    {"error", "CODE", "A cloud's code (SlowDown), a status (503), or throttle, internal, timeout ..."},
+    {"status", "STATUS", "The status of an error that is not known"},
+    {"delay", "TIME", "Of a delay or stall, as in 250ms"},
+    {"p99", "TIME", "99 of 100 delays are shorter; --delay is then the median"},
+    {"bytes", "SIZE", "Where in the body it happens"},
+    {"entries", "N", "Of a short page (default: 1)"},
+    {"probability", "P", "For each request that matches: 0.01 or 1% (default: 1)"},
+    {"seed", "N", "The same seed hits the same requests (default: 1)"},
+    {"after", "N", "Spare the first N requests that match"},
+    {"times", "N", "Hit at most N requests"},
+}};
+// clang-format on
+
+std::string body_of(const RuleArguments& arguments) {
+  return codec::dump_json(arguments.given);
+}
+
+std::string rules_text(const nlohmann::json& response) {
+  const std::string text =
+      emulation::faults_text(response.value("faults", nlohmann::json::array({response})));
+  return text.empty() ? "no fault rules\n" : text;
+}
+
+ExitCode add_rule(const RuleArguments& arguments) {
+  return call_and_print(arguments.data, "POST", kFaultsPath, body_of(arguments), arguments.json,
+                        [](const nlohmann::json& rule) { return rule.value("id", "") + "\n"; });
+}
+
+ExitCode list_rules(const RuleArguments& arguments) {
+  return call_and_print(arguments.data, "GET", kFaultsPath, "", arguments.json, rules_text);
+}
+
+ExitCode remove_rules(const RuleArguments& arguments) {
+  const auto id = arguments.given.find("id");
+  if (id == arguments.given.end()) {
+    print_error("name the ID of a rule, or --all");
+    return ExitCode::kUsage;
+  }
+  const std::string below = id->second == "all" ? "" : "/" + codec::uri_encode(id->second, true);
+  return call_and_print(arguments.data, "DELETE", kFaultsPath + below, "", arguments.json,
+                        rules_text);
+}
+
+ExitCode list_operations(const RuleArguments& arguments) {
+  return call_and_print(arguments.data, "GET", std::string(kFaultsPath) + "/operations", "",
+                        arguments.json, [](const nlohmann::json& apis) {
+                          std::string out;
+                          for (const auto& api : apis.items()) {
+                            for (const std::string name : api.value()) {
+                              out += fmt::format("{:<8} {}\n", api.key(), name);
+                            }
+                          }
+                          return out;
+                        });
+}
+
+ExitCode choose_profile(const RuleArguments& arguments) {
+  const bool asks = arguments.given.empty();
+  return call_and_print(arguments.data, asks ? "GET" : "POST", kProfilesPath,
+                        asks ? "" : body_of(arguments), arguments.json,
+                        [](const nlohmann::json& response) {
+                          const std::string text = emulation::emulation_text(response);
+                          return text.empty() ? "no object profile: full speed\n" : text;
+                        });
+}
+
+ExitCode show_profiles(const RuleArguments& arguments) {
+  return call_and_print(
+      arguments.data, "GET", kProfilesPath, "", false, [](const nlohmann::json& all) {
+        return codec::dump_json(all.value("profiles", nlohmann::json()), 2) + "\n";
+      });
+}
+
+struct RuleAction {
+  std::shared_ptr<RuleArguments> arguments = std::make_shared<RuleArguments>();
+  CLI::App* app = nullptr;
+
+  [[nodiscard]] CLI::Option* takes(const std::string& option, const char* member,
+                                   const char* help) const {
+    auto keep = [into = arguments, member](const std::string& value) {
+      into->given[member] = value;
+    };
+    return app->add_option_function<std::string>(option, keep, help);
+  }
+};
+
+RuleAction rule_action(CLI::App& command, CommandAction& chosen, const char* name, const char* help,
+                       ExitCode (*run)(const RuleArguments&)) {
+  RuleAction action;
+  action.app = add_action(command, name, help, action.arguments, chosen, run);
+  add_json_flag(*action.app, action.arguments);
+  return action;
+}
+
+}  // namespace
+
+void add_fault_command(CLI::App& program, CommandAction& chosen) {
+  CLI::App& command = *program.add_subcommand("fault", "Make requests fail as a cloud's do");
+  command.require_subcommand(1)->footer(
+      "Rules last until the server stops. docs/reference/faults.md says more.\n"
+      "Examples:\n"
+      "  strata fault add error --error SlowDown --operation PutObject --probability 10%\n"
+      "  strata fault add lost-answer --bucket orders --times 1\n"
+      "  strata fault remove --all");
+  const RuleAction add =
+      rule_action(command, chosen, "add", "Add a rule and print its id", add_rule);
+  add.takes("EFFECT,--effect", "effect",
+            "error (default), delay, stall, reset, cut, corrupt, error-in-200, partial, "
+            "short-page, empty-page or lost-answer; for events: duplicate, reorder, or delay with "
+            "--api events")
+      ->type_name("NAME");
+  for (const auto& [name, type, help] : kRuleOptions) {
+    add.takes(std::string("--") + name, name, help)->type_name(type);
+  }
+  rule_action(command, chosen, "list", "The rules, and how often each has hit", list_rules);
+  rule_action(command, chosen, "operations", "The operations that rules can name", list_operations);
+  const RuleAction remove =
+      rule_action(command, chosen, "remove", "Remove a rule, or all", remove_rules);
+  auto all = [into = remove.arguments] { into->given["id"] = "all"; };
+  remove.app->add_flag_callback("--all", all, "Every rule")
+      ->excludes(remove.takes("ID", "id", "As `fault list` shows it")->type_name(""));
+}
+
+void add_profile_command(CLI::App& program, CommandAction& chosen) {
+  CLI::App& command = *program.add_subcommand("profile", "Make objects as slow as a cloud's");
+  command.require_subcommand(1)->footer(
+      "A choice lasts until the server stops. docs/reference/profiles.md says more.\n"
+      "Examples:\n"
+      "  strata profile set s3-standard\n"
+      "  strata profile set none --bucket scratch");
+  const RuleAction set = rule_action(
+      command, chosen, "set", "Choose the profile of all buckets, or of one", choose_profile);
+  set.takes("NAME", "profile", "s3-standard, s3-express, gcs, azure, one of your own, or none")
+      ->required();
+  set.takes("--bucket", "bucket", "Only this bucket")->type_name("NAME");
+  rule_action(command, chosen, "list", "Which bucket has which profile", choose_profile);
+  rule_action(command, chosen, "show", "All profiles, as --profile-file takes them", show_profiles);
+}
+
+}  // namespace strata::roof

@@ -1,0 +1,180 @@
+// strata volume import and export: whole images from and to files; import from URLs too. An import
+// fills a file that becomes the volume's image; for an export qemu-img reads the server's NBD.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <span>
+
+#include "blockdev/host/command.h"
+#include "blockdev/host/image_source.h"
+#include "blockdev/host/unnamed_file.h"
+#include "blockdev/volume/catalog.h"
+#include "blockdev/volume/volume_folder.h"
+#include "common/base/bytes.h"
+#include "common/base/parse.h"
+#include "common/base/random.h"
+#include "common/codec/json.h"
+#include "strata/attach/volume_writer.h"
+#include "strata/base/control_client.h"
+#include "strata/base/control_paths.h"
+#include "strata/base/data_folder.h"
+#include "strata/base/nbd_address.h"
+#include "strata/base/terminal.h"
+#include "strata/cli/client_command.h"
+#include "strata/cli/volume_command.h"
+#include "strata/control/control_volumes.h"
+
+namespace strata::roof {
+namespace {
+
+// The server only takes the finished image over, or encrypts it, or copies it to Ceph.
+constexpr std::chrono::minutes kTakeTime{10};
+constexpr std::chrono::hours kSendTime{24};
+
+Result<uint64_t> size_for(const host::ImageSource& image, const std::string& wanted) {
+  const uint64_t least = round_up(std::max<uint64_t>(image.disk_bytes(), 4096), 4096);
+  if (wanted.empty()) return least;
+  TRY_ASSIGN(const uint64_t size, parse_size(wanted));
+  TRY(volume::check_volume_size(size));
+  if (size >= least) return size;
+  return Error(Code::kInvalidArgument,
+               fmt::format("the image needs {}, more than --size says", format_size(least)));
+}
+
+uint64_t random_number() {
+  uint64_t out = 0;
+  SystemRandom().fill(std::as_writable_bytes(std::span(&out, 1)));
+  return out;
+}
+
+Status check_name_free(const std::string& data, const std::string& name) {
+  const auto there = call_server(data, "GET", volume_target(name), "");
+  if (there.ok()) {
+    return Error(Code::kAlreadyExists, fmt::format("the volume '{}' exists already", name));
+  }
+  return there.error().code == Code::kNotFound ? Status() : Status(there.error());
+}
+
+ExitCode import_volume(const VolumeArguments& arguments) {
+  nlohmann::json request = nlohmann::json::object();
+  ask_for_encryption(arguments, request);
+  const Status done = import_image(arguments, arguments.other, std::move(request));
+  if (!done.ok()) return report(done.error());
+  print(lines("volume {} is imported from {}\n", arguments.name, arguments.other));
+  return ExitCode::kOk;
+}
+
+Error in_use_error(const std::string& volume, const std::string& writer) {
+  return Error(Code::kConflict,
+               fmt::format("the volume '{}' is in use for writing by {}: the copy would be of no "
+                           "one moment. Disconnect it, or say --while-in-use",
+                           volume, writer));
+}
+
+Status export_to_file(const VolumeArguments& arguments) {
+  const std::string data = arguments.data;
+  TRY_ASSIGN(const nlohmann::json shown,
+             call_server(data, "GET", volume_target(arguments.name), ""));
+  // One that failed while clients have it open can still be read.
+  if (shown.value("clients", 0U) == 0) TRY(check_usable(shown));
+  if (!arguments.in_use) {
+    TRY_ASSIGN(const std::string writer, writer_of(data, arguments.name));
+    if (!writer.empty()) return in_use_error(arguments.name, writer);
+  }
+  const std::string target = std::filesystem::absolute(arguments.other).string();
+  if (std::filesystem::exists(target)) {
+    return Error(Code::kAlreadyExists, fmt::format("{} exists already", arguments.other));
+  }
+  TRY_ASSIGN(const NbdAddress server, NbdAddress::find(data));
+  constexpr mode_t kMode = 0644;
+  const std::string name = std::filesystem::path(target).filename().string();
+  TRY_ASSIGN(host::UnnamedFile file,
+             host::UnnamedFile::create(io::parent_path(target), name + ".part", kMode));
+  TRY(host::run_or_fail({"qemu-img", "convert", "-f", "raw", "-O",
+                         arguments.format == "auto" ? "raw" : arguments.format,
+                         server.uri(arguments.name + ":ro"), file.path()},
+                        host::kCopyTime));
+  return file.give_name(target);
+}
+
+ExitCode export_volume(const VolumeArguments& arguments) {
+  if (arguments.other.empty() == arguments.vhost_user.empty()) {
+    return report(Error(Code::kInvalidArgument,
+                        "say where to: a FILE to make, or --vhost-user PATH for a machine's disk"));
+  }
+  if (!arguments.vhost_user.empty()) return export_vhost_user(arguments);
+  const Status done = export_to_file(arguments);
+  if (!done.ok()) return report(done.error());
+  print(lines("volume {} is exported to {}\n", arguments.name, arguments.other));
+  return ExitCode::kOk;
+}
+
+}  // namespace
+
+Status import_image(const VolumeArguments& arguments, const std::string& source,
+                    nlohmann::json request) {
+  const std::string data = arguments.data;
+  // What the server would refuse in the end is refused before the copy.
+  TRY_ASSIGN(const volume::ProvisionChange limits, limits_change(request));
+  TRY(volume::apply_change({}, limits));
+  TRY(check_name_free(data, arguments.name));
+  TRY_ASSIGN(const host::ImageSource image,
+             host::ImageSource::open(source, arguments.format, data));
+  TRY_ASSIGN(const uint64_t size, size_for(image, arguments.size));
+  // Created beside the volumes, so that it can become a volume's image without a copy. Until it is
+  // complete no server knows of it, and it needs no cleanup.
+  const std::string volumes = volumes_path(data);
+  const std::string incoming = fmt::format("{}{:x}", volume::kIncomingImage, random_number());
+  constexpr mode_t kOwnerOnly = 0600;
+  TRY_ASSIGN(host::UnnamedFile file,
+             host::UnnamedFile::create(volumes, incoming + ".part", kOwnerOnly));
+  TRY(file.set_size(size));
+  file.set_owner_of(volumes);
+  TRY(image.copy_to(file, volumes));
+  const std::string path = io::join_path(volumes, incoming);
+  TRY(file.give_name(path));
+  request["image"] = incoming;
+  request["size_bytes"] = size;
+  if (arguments.on == "ceph") request["on"] = arguments.on;
+  const auto made = call_server(
+      data, "POST", volume_target(arguments.name) + "/import", codec::dump_json(request),
+      arguments.on == "ceph" || arguments.encrypted ? std::chrono::seconds(kSendTime) : kTakeTime);
+  if (made.ok()) return {};
+  // The server has taken it away, or never will.
+  (void)unlink(path.c_str());
+  return made.error();
+}
+
+void add_image_actions(CLI::App& command, const SharedVolumeArguments& arguments,
+                       CommandAction& chosen) {
+  arguments->format = "auto";
+  CLI::App* import = add_action(command, "import", "Make a volume from an image", arguments, chosen,
+                                import_volume);
+  add_volume_name(*import, arguments);
+  import->add_option("SOURCE", arguments->other, "A file, or a URL (http, https)")->required();
+  import->add_option("--format", arguments->format, "raw, qcow2, vhd, vmdk, or auto: as it looks")
+      ->transform(one_of({"auto", "raw", "qcow2", "vhd", "vmdk"}));
+  import->add_option("--size", arguments->size, "Size of the volume, if larger than the image's");
+  add_volume_encryption(*import, arguments);
+  add_volume_location(*import, arguments);
+  CLI::App* out = add_action(command, "export",
+                             "Copy a volume to a new image file, or make it a machine's disk",
+                             arguments, chosen, export_volume);
+  add_volume_name(*out, arguments);
+  out->add_option("FILE", arguments->other, "The file to make");
+  out->add_option("--format", arguments->format, "raw (as auto) or qcow2")
+      ->transform(one_of({"auto", "raw", "qcow2"}));
+  out->add_flag("--while-in-use", arguments->in_use, "Also while the volume is written to");
+  out->add_option("--vhost-user", arguments->vhost_user,
+                  "Instead of a file: serve it to a virtual machine at this socket")
+      ->type_name("PATH");
+  out->add_option("--queues", arguments->queues,
+                  "vhost-user: at most so many queues, 1 to 16 (16)");
+  out->add_flag("--read-only", arguments->read_only, "vhost-user: for reading; many may");
+}
+
+}  // namespace strata::roof

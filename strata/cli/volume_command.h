@@ -1,0 +1,101 @@
+// The arguments and helpers shared by the subcommands of `strata volume`.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <cstdint>
+#include <memory>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "blockdev/vhost_user/server.h"
+#include "common/base/result.h"
+#include "strata/base/commands.h"
+
+namespace strata::roof {
+
+struct VolumeArguments {
+  std::string data;
+  std::string name;
+  std::string other;  // a second name, a file or a folder
+  std::string size;
+  std::string profile;
+  std::optional<uint64_t> iops;
+  std::string throughput;
+  std::string latency;
+  std::vector<std::string> layers;
+  std::string format;
+  std::string from_snapshot;
+  std::string location;  // of the snapshot; empty: the server's own
+  std::string from_image;
+  std::string image;   // a raw file that the volume is to be
+  std::string device;  // of the host, that the volume is to be on
+  bool adopt = false;  // with what is on the device
+  std::string on;      // where a new volume is to be: host or ceph; empty: host
+  bool encrypted = false;
+  std::string key;     // the master key of an encrypted one; empty: the usual one
+  std::string action;  // on RBD's snapshots
+  std::string method = "auto";
+  std::string mkfs;
+  std::string mount;
+  std::string vhost_user;  // a socket's path
+  uint32_t queues = vhost_user::kServerQueuesMax;
+  uint32_t attach_queues = 0;
+  bool attach_copy = false;
+  bool json = false;
+  bool repair = false;
+  bool read = false;
+  bool read_only = false;
+  bool in_use = false;
+};
+using SharedVolumeArguments = std::shared_ptr<VolumeArguments>;
+
+// The volume's path in the control API.
+[[nodiscard]] std::string volume_target(const std::string& name);
+void add_volume_name(CLI::App& action, const SharedVolumeArguments& arguments);
+
+// Add the options for a volume's limits, and convert their values to the control API's JSON.
+// kInvalidArgument for a malformed size.
+void add_volume_limits(CLI::App& action, const SharedVolumeArguments& arguments);
+[[nodiscard]] Result<nlohmann::json> volume_limits(const VolumeArguments& arguments);
+
+// Says what is wrong with the arguments.
+[[nodiscard]] ExitCode report_usage(const Error& error);
+
+// Creates a volume with these limits from the image at `source`, a file or URL. Atomic: the volume
+// never holds a partial image, and an interrupted copy leaves nothing.
+[[nodiscard]] Status import_image(const VolumeArguments& arguments, const std::string& source,
+                                  nlohmann::json limits);
+
+// Makes a volume that is the raw image `file` itself, with the limits.
+[[nodiscard]] Status create_in_place(const VolumeArguments& arguments, const std::string& file,
+                                     nlohmann::json limits);
+
+// Add --encrypted and --key to a subcommand, and their values to a request.
+void add_volume_encryption(CLI::App& action, const SharedVolumeArguments& arguments);
+void ask_for_encryption(const VolumeArguments& arguments, nlohmann::json& request);
+
+// Adds --on host|ceph to a subcommand that creates a volume.
+CLI::Option* add_volume_location(CLI::App& action, const SharedVolumeArguments& arguments);
+
+// create
+void add_create_action(CLI::App& command, const SharedVolumeArguments& arguments,
+                       CommandAction& chosen);
+// import and export
+void add_image_actions(CLI::App& command, const SharedVolumeArguments& arguments,
+                       CommandAction& chosen);
+// vhost-user: a volume as a virtual machine's disk
+void add_export_actions(CLI::App& command, const SharedVolumeArguments& arguments,
+                        CommandAction& chosen);
+[[nodiscard]] ExitCode export_vhost_user(const VolumeArguments& arguments);
+// rbd-snapshot: snapshots that Ceph keeps
+void add_rbd_snapshot_action(CLI::App& command, const SharedVolumeArguments& arguments,
+                             CommandAction& chosen);
+// power-cut
+void add_power_cut_action(CLI::App& command, CommandAction& chosen);
+// attach and detach
+void add_attach_actions(CLI::App& command, const SharedVolumeArguments& arguments,
+                        CommandAction& chosen);
+
+}  // namespace strata::roof

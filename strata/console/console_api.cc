@@ -1,0 +1,243 @@
+// Routes console requests, after checking their origin, session and administrator rights.
+#include "strata/console/console_api.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <nlohmann/json.hpp>
+
+#include "common/codec/json.h"
+#include "common/front/parameters.h"
+#include "strata/base/control_paths.h"
+#include "strata/console/comparison_calls.h"
+#include "strata/console/console_response.h"
+#include "strata/console/presign.h"
+#include "strata/console/volume_images.h"
+#include "strata/console/web_origin.h"
+#include "strata/console/zip_download.h"
+
+namespace strata::roof {
+namespace {
+
+constexpr std::string_view kControlPrefix = "/console/control";
+constexpr uint64_t kRequestsShown = 512;  // the newest of the journal
+
+bool is_below(std::string_view path, std::string_view folder) {
+  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
+}
+
+// The calls have no dot in the first part of their names; files of the page have.
+bool is_page_file(std::string_view path) {
+  constexpr std::string_view kFiles = "/console/";
+  if (path == "/") return true;
+  if (!path.starts_with(kFiles)) return false;
+  path.remove_prefix(kFiles.size());
+  return path.find('/') == std::string_view::npos && path.find('.') != std::string_view::npos;
+}
+
+nlohmann::json requests_after(const front::Journal& requests, std::string_view query) {
+  const Result<front::Parameters> asked = front::Parameters::parse(query);
+  const uint64_t seen = asked.ok() ? parse_u64(asked->get("after")).value_or(0) : 0;
+  const uint64_t older = std::max(requests.last_id(), kRequestsShown) - kRequestsShown;
+  const front::JournalPage page = requests.after(std::max(seen, older), kRequestsShown);
+  nlohmann::json list = nlohmann::json::array();
+  for (const front::JournalRecord& one : page.records) {
+    list.push_back({{"id", one.id},
+                    {"time_ms", one.time_ms},
+                    {"api", one.api},
+                    {"method", one.method},
+                    {"path", one.path},
+                    {"operation", one.operation},
+                    {"status", one.status},
+                    {"error", one.error},
+                    {"duration_us", one.elapsed_us},
+                    {"bytes_in", one.bytes_in},
+                    {"bytes_out", one.bytes_out},
+                    {"access_key", one.access_key},
+                    {"caller", one.caller}});
+  }
+  return {{"requests", std::move(list)}, {"last", page.last_id}};
+}
+
+front::ResponseTask at_once(Result<front::Response> response) {
+  co_return std::move(response);
+}
+
+}  // namespace
+
+class ConsoleApi::Handler final : public ControlApiHandler {
+ public:
+  Handler(front::Request& request, ConsoleApi& console)
+      : ControlApiHandler(request, "console"),
+        console_(console),
+        info_(console.info_),
+        head_(request.head),
+        path_(head_.path) {}
+
+  async::Task<Status> identify() override {
+    const bool is_page = is_page_file(path_);
+    const bool is_info = path_ == "/console/info";
+    request_.summary.operation = is_page ? "ConsolePage" : is_info ? "ConsoleInfo" : "ConsoleCall";
+    request_.is_public = is_page || is_info || path_ == "/console/session";
+    if (is_page || is_info) co_return Status();
+    if (!is_safe_enough()) {
+      co_return Error(Code::kPermissionDenied, kInsecureReason,
+                      "over a network the console needs TLS: start the server with --tls-cert and "
+                      "--tls-key, name the proxy that ends TLS with --trusted-proxy, forward the "
+                      "port to your own machine, or allow it with --console insecure");
+    }
+    if (!is_from_own_page(head_, path_ == "/console/zip" ? SentBy::kForm : SentBy::kScript)) {
+      co_return Error(Code::kPermissionDenied, kForeignOriginReason,
+                      "only the console's own page may ask for this");
+    }
+    if (request_.is_public) co_return Status();
+    CO_TRY_ASSIGN(who_, co_await console_.sign_in_.who(head_));
+    co_return Status();
+  }
+
+  Status authenticate() override {
+    if (!who_) return Error(Code::kUnauthenticated, kSignedOutReason, "sign in first");
+    // Only a name for the record: what the session may do is decided by its key, call by call.
+    auto named = std::make_shared<access::Principal>();
+    named->arn = who_->arn;
+    request_.caller.principal = std::move(named);
+    return {};
+  }
+
+  async::Task<Status> authorize() override {
+    const bool with_own_key = path_ == "/console/s3" || path_ == "/console/iam" ||
+                              path_ == "/console/zip" || path_ == "/console/presign";
+    if (!with_own_key && !console_.sign_in_.is_administrator(*who_, head_)) {
+      co_return Error(Code::kPermissionDenied,
+                      "this is for administrators: the server's own key, or one whose policies "
+                      "allow strata:Administer");
+    }
+    if (is_below(path_, std::string(kControlPrefix) + kImageFilesPath)) {
+      co_return Error(Code::kPermissionDenied,
+                      "files of the server's machine become volumes by its command line only");
+    }
+    co_return Status();
+  }
+
+  front::ResponseTask run() override {
+    const ConsoleDeps& deps = console_.deps_;
+    if (is_page_file(path_)) return at_once(show_page());
+    if (path_ == "/console/info") return at_once(info_response());
+    if (path_ == "/console/session") return console_.sign_in_.handle(request_);
+    if (path_ == "/console/s3") return console_.calls_.pass(request_, who_->keys);
+    if (path_ == "/console/iam") return console_.calls_.pass_form(request_, who_->keys);
+    if (path_ == "/console/zip") return handle_zip(request_, console_.calls_, who_->keys);
+    if (path_ == "/console/presign") return presign();
+    if (is_below(path_, kControlPrefix)) {
+      request_.summary.operation = "Control";
+      return deps.control.call(head_.method, path_.substr(kControlPrefix.size()), request_.body);
+    }
+    if (path_ == "/console/requests") {
+      return at_once(json_response(200, requests_after(deps.requests, head_.query)));
+    }
+    if (is_below(path_, kComparePath)) {
+      return handle_comparison(request_, deps.comparison, deps.pool);
+    }
+    if (path_ == kImagesPath) return handle_image_jobs(request_, console_.images_);
+    if (is_below(path_, kVolumeImagesPath)) return handle_volume_image(request_, console_.images_);
+    return at_once(Error(Code::kNotFound, "the console has no " + path_));
+  }
+
+  [[nodiscard]] front::ApiError map_error(const Error& error) const override {
+    constexpr auto kOwn =
+        std::to_array<std::pair<std::string_view, int>>({{kInvalidRequestReason, 400},
+                                                         {kSignedOutReason, 401},
+                                                         {kInsecureReason, 403},
+                                                         {kForeignOriginReason, 403},
+                                                         {kTooManyTriesReason, 429}});
+    for (const auto& [reason, status] : kOwn) {
+      if (error.reason == reason) return {status, reason, error.message};
+    }
+    return ControlApiHandler::map_error(error);
+  }
+
+  void add_common_headers(http::Headers& headers) const override {
+    headers.set("x-content-type-options", "nosniff");
+    if (!request_.summary.error.empty() || is_below(path_, kControlPrefix)) {
+      headers.set("cache-control", "no-store");
+    }
+  }
+
+ private:
+  [[nodiscard]] bool is_safe_enough() const { return info_.insecure || is_safe(head_); }
+
+  [[nodiscard]] front::Response show_page() const {
+    const std::string_view host = head_.headers.get("host");
+    front::Response response;
+    if (path_ == "/" && info_.tls && !host.empty() && !is_safe_enough()) {
+      response.head.status = 307;
+      response.head.headers.add("location", fmt::format("https://{}/", host));
+    } else if (head_.method != "GET" && head_.method != "HEAD") {
+      response.head.status = 405;
+      response.head.headers.add("allow", "GET, HEAD");
+    } else {
+      response = console_.page_.handle(path_);
+    }
+    return response;
+  }
+
+  // "http://HOST:PORT", as the browser's machine can reach it; empty without S3.
+  [[nodiscard]] std::string s3_url() const {
+    if (!info_.s3) return {};
+    if (!info_.s3_public_url.empty()) return info_.s3_public_url;
+    HostPort address = *info_.s3;
+    if (address.host.empty() || address.host == "0.0.0.0" || address.host == "::") {
+      // Every address: the one that the browser has found this port at is as good for S3's.
+      const Result<HostPort> found = parse_host_port(head_.headers.get("host"));
+      address.host = found.ok() && !found->host.empty() ? found->host : "127.0.0.1";
+    }
+    return (info_.s3_tls ? "https://" : "http://") + address.to_string();
+  }
+
+  [[nodiscard]] front::Response info_response() const {
+    return json_response(200, {{"version", info_.version},
+                               {"secure", is_safe_enough()},
+                               {"region", info_.region},
+                               {"ceph", console_.deps_.kv_store->is_shared()},
+                               {"s3_url", s3_url()}});
+  }
+
+  [[nodiscard]] front::ResponseTask presign() const {
+    CO_TRY_ASSIGN(const std::string body,
+                  co_await http::read_all(request_.body, codec::kJsonRequestBytesMax));
+    const std::string base = s3_url();
+    if (base.empty()) co_return Error(Code::kUnsupported, "this server has no S3 port (--s3 off)");
+    CO_TRY_ASSIGN(const PresignSpec spec, parse_presign_spec(body));
+    const auto now = std::chrono::floor<std::chrono::seconds>(console_.deps_.clock.wall_now());
+    nlohmann::json told;
+    CO_TRY_ASSIGN(told["url"], presigned_link(spec, base, who_->keys, info_.region, now));
+    co_return json_response(200, told);
+  }
+
+  ConsoleApi& console_;
+  const ConsoleInfo& info_;
+  const http::RequestHead& head_;
+  const std::string& path_;
+  std::shared_ptr<const SignedIn> who_;
+};
+
+ConsoleApi::ConsoleApi(ConsoleDeps deps, ConsoleInfo info)
+    : deps_(std::move(deps)),
+      info_(std::move(info)),
+      jobs_(*deps_.kv_store, deps_.loops, [this] { return deps_.images.list(); }),
+      images_{deps_.control, deps_.files, deps_.pool,       deps_.images,
+              jobs_,         deps_.data,  deps_.open_volume},
+      calls_(deps_.s3, deps_.clock, info_.region),
+      sign_in_(calls_, *deps_.kv_store, deps_.random, deps_.secret, deps_.administers) {}
+
+async::Task<front::Protocol*> ConsoleApi::choose(const http::RequestHead& head) {
+  co_return head.path == "/" || is_below(head.path, "/console") ? this : &deps_.others;
+}
+
+std::unique_ptr<front::Handler> ConsoleApi::begin(front::Request& request) {
+  // A request that the HTTP layer rejected has no path; it fails as it would without the console.
+  if (request.head.path.empty()) return deps_.others.begin(request);
+  return std::make_unique<Handler>(request, *this);
+}
+
+}  // namespace strata::roof

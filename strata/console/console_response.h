@@ -1,0 +1,26 @@
+// The console's JSON responses, and the error reasons that it adds to the control API's.
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string_view>
+
+#include "common/codec/json.h"
+#include "common/front/response.h"
+
+namespace strata::roof {
+
+// Reasons of errors that the page tells apart: each is sent as the error's code.
+inline constexpr std::string_view kInsecureReason = "insecure_connection";
+inline constexpr std::string_view kForeignOriginReason = "foreign_origin";
+inline constexpr std::string_view kSignedOutReason = "signed_out";
+inline constexpr std::string_view kTooManyTriesReason = "too_many_tries";
+inline constexpr std::string_view kInvalidRequestReason = "invalid_request";
+
+[[nodiscard]] inline front::Response json_response(int status, const nlohmann::json& value) {
+  front::Response response =
+      front::text_response(status, "application/json", codec::dump_json(value));
+  response.head.headers.add("cache-control", "no-store");
+  return response;
+}
+
+}  // namespace strata::roof

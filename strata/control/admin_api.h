@@ -1,0 +1,43 @@
+// The admin port: health for load balancers and orchestrators, metrics for Prometheus.
+//
+//   GET /health/live    200 while the process responds
+//   GET /health/ready   200 while requests can succeed, else 503 with the reason
+//   GET /metrics        Prometheus text
+// and the same for tools that know MinIO's names: /minio/health/live, /minio/health/ready,
+// /minio/health/cluster, /minio/health/cluster/read (while all can be read) and
+// /minio/v2/metrics/...
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "common/front/protocol.h"
+#include "common/metrics/metrics.h"
+
+namespace strata::roof {
+
+struct Readiness {
+  bool ready = false;
+  std::string why;                               // for people
+  bool readable = ready;                         // whether reads can succeed
+  std::vector<std::string> drives_away = {};     // a line for each that is not in use, and why
+  std::vector<std::string> volumes_failed = {};  // a line for each that is not ok, and why
+};
+
+// Thread rule: as front::Protocol; `readiness` is called on the loops and must not block.
+class AdminApi final : public front::Protocol {
+ public:
+  AdminApi(const metrics::Registry& registry, std::function<Readiness()> readiness)
+      : registry_(registry), readiness_(std::move(readiness)) {}
+
+  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+
+ private:
+  class Handler;
+
+  const metrics::Registry& registry_;
+  const std::function<Readiness()> readiness_;
+};
+
+}  // namespace strata::roof

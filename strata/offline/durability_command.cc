@@ -1,0 +1,95 @@
+// strata durability: estimate the probability of data loss.
+#include <CLI/CLI.hpp>
+#include <memory>
+#include <nlohmann/json.hpp>
+
+#include "common/codec/json.h"
+#include "objstore/durability/report.h"
+#include "strata/base/commands.h"
+#include "strata/base/terminal.h"
+
+namespace strata::roof {
+namespace {
+
+struct Question {
+  durability::DurabilityArguments question;
+  bool json = false;
+  bool table = false;
+};
+
+ExitCode run_durability(const Question& arguments) {
+  const Result<durability::DurabilityInput> question =
+      durability::parse_durability(arguments.question);
+  if (!question.ok()) {
+    print_error(question.error().message);
+    return ExitCode::kUsage;
+  }
+  if (arguments.table) {
+    print(durability::durability_table(question->model));
+    return ExitCode::kOk;
+  }
+  const durability::DurabilityReport response = durability::compute_durability(*question);
+  if (arguments.json) {
+    print_exact(codec::dump_json(durability::durability_json(response), 2) + "\n");
+  } else {
+    print(durability::durability_text(response));
+  }
+  return ExitCode::kOk;
+}
+
+void add_model_options(CLI::App& command, durability::DurabilityArguments& into) {
+  const auto option = [&](const char* name, std::string& value, const char* type,
+                          const char* help) {
+    command.add_option(name, value, help)->type_name(type)->capture_default_str();
+  };
+  option("--drives", into.drives, "N", "Drives in the machine (1 to 64)");
+  option("--replicas", into.replicas, "R", "Copies of each object (1 to 8)");
+  option("--afr", into.afr, "SHARE", "Failures of a drive a year, as in 1.5% or 0.015");
+  option("--capacity", into.capacity, "SIZE", "Bytes on a drive");
+  option("--rebuild-rate", into.rebuild_rate, "SIZE/s", "Speed of one drive in a repair");
+  option("--detection-time", into.detection_time, "TIME",
+         "From the failure to the begin of the repair, as in 1h: a spare must be fetched too");
+  option("--repair", into.repair, "HOW",
+         "replace: one new drive is filled; spread: the drives that are left take shares");
+  option("--scrub-period", into.scrub_period, "TIME",
+         "Time in which a scrub reads everything once");
+  option("--latent-error-rate", into.latent_error_rate, "RATE",
+         "Bits that become unreadable, a bit stored and year");
+  option("--objects", into.objects, "N", "Objects of equal size that fill the drives");
+  option("--machine-afr", into.machine_afr, "SHARE",
+         "Events a year that take all drives at once: fire, theft, a power supply");
+}
+
+}  // namespace
+
+void add_durability_command(CLI::App& program, CommandAction& chosen) {
+  CLI::App* command = program.add_subcommand(
+      "durability", "Reckon how likely it is to lose an object within a year");
+  command->footer(
+      "Examples:\n"
+      "  strata durability --drives 6 --replicas 3 --afr 1.5% --capacity 4TB\n"
+      "  strata durability --table\n"
+      "What the numbers mean: docs/reference/durability.md");
+  const auto arguments = std::make_shared<Question>();
+  durability::DurabilityArguments& question = arguments->question;
+  add_model_options(*command, question);
+  const auto option = [&](const char* name, std::string& value, const char* type,
+                          const char* help) {
+    command->add_option(name, value, help)->type_name(type)->capture_default_str();
+  };
+  option("--weibull-shape", question.weibull_shape, "K",
+         "Monte Carlo: how the failure rate changes with age; 1: not, 2: it grows with age");
+  option(
+      "--repair-time", question.repair_time, "HOW",
+      "Monte Carlo: repairs and scrubs 'fixed' in length, or 'exponential' as in the closed form");
+  option("--trials", question.trials, "N", "Monte Carlo: simulated years (100 to 10000000)");
+  option("--seed", question.seed, "N", "Monte Carlo: the same seed gives the same numbers");
+  command->add_flag(
+      "--table", arguments->table,
+      "Print nines (a given object / any) for 1 to 4 copies and several repair times");
+  command->add_flag("--json", arguments->json, "Print JSON");
+  command->callback(
+      [&chosen, arguments] { chosen = [arguments] { return run_durability(*arguments); }; });
+}
+
+}  // namespace strata::roof

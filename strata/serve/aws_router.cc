@@ -1,0 +1,109 @@
+// Routes by signed service and path, and emulates MinIO's and LocalStack's status routes.
+#include "strata/serve/aws_router.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "objstore/s3/s3_protocol.h"
+#include "strata/base/version.h"
+#include "strata/control/control_api.h"
+#include "strata/serve/minio_admin.h"
+
+namespace strata::roof {
+namespace {
+
+constexpr std::string_view kMinioBucket = "minio";
+constexpr std::string_view kMinioHealth = "/minio/health/";
+constexpr std::string_view kMinioMetrics = "/minio/v2/metrics/";
+constexpr std::string_view kLocalStackPaths = "/_localstack/";
+
+bool is_get_or_head(const http::RequestHead& request) {
+  return request.method == "GET" || request.method == "HEAD";
+}
+
+bool is_signed(const http::RequestHead& request) {
+  return request.headers.find("authorization") != nullptr ||
+         request.query.find("Signature=") != std::string::npos;
+}
+
+// Serves the special paths of LocalStack and MinIO.
+class CompatibilityHandler final : public ControlApiHandler {
+ public:
+  explicit CompatibilityHandler(front::Request& request) : ControlApiHandler(request, "s3") {}
+
+  async::Task<Status> identify() override {
+    request_.summary.operation = of_localstack() ? "LocalStackInfo" : "MinioAdmin";
+    request_.is_public = true;
+    co_return Status();
+  }
+  front::ResponseTask run() override {
+    const std::string& path = request_.head.path;
+    if (of_localstack())
+      co_return front::text_response(200, "application/json", localstack_response(path));
+    co_return front::text_response(501, "application/json", minio_admin_refusal(path));
+  }
+
+ private:
+  [[nodiscard]] bool of_localstack() const {
+    return request_.head.path.starts_with(kLocalStackPaths);
+  }
+};
+
+}  // namespace
+
+std::string localstack_response(std::string_view path) {
+  path.remove_prefix(std::min(path.size(), kLocalStackPaths.size()));
+  if (path == "health") {
+    return fmt::format(
+        R"({{"services": {{"ec2": "available", "iam": "available", "s3": "available", )"
+        R"("sns": "available", "sqs": "available", "sts": "available"}}, )"
+        R"("edition": "strata", "version": "{}"}})",
+        kVersion);
+  }
+  if (path == "info") return fmt::format(R"({{"version": "{}", "edition": "strata"}})", kVersion);
+  if (path == "init" || path == "init/ready") return R"({"completed": true, "scripts": []})";
+  return {};
+}
+
+async::Task<front::Protocol*> AwsRouter::choose(const http::RequestHead& head) {
+  // No coroutine of its own: nearly every request is S3's.
+  if (head.path.starts_with("/minio/") || head.path.starts_with(kLocalStackPaths)) {
+    return choose_by_path(head);
+  }
+  const std::string_view service = s3::named_service(head);
+  front::Protocol* other = disks_.protocol_for(head, service);
+  if (other == nullptr) other = queues_.protocol_for(head, service);
+  return (other != nullptr ? *other : s3_).choose(head);
+}
+
+async::Task<front::Protocol*> AwsRouter::choose_by_path(const http::RequestHead& head) {
+  const std::string_view path = head.path;
+  // No bucket's name has an underscore.
+  if (path.starts_with(kLocalStackPaths) && is_get_or_head(head) &&
+      !localstack_response(path).empty()) {
+    co_return this;
+  }
+  if (path.starts_with(kMinioAdminPaths)) {
+    std::string bucket(kMinioBucket);
+    const Result<object::BucketInfo> there = co_await objects_.bucket(std::move(bucket));
+    if (!there.ok() && there.error().code == Code::kNotFound) co_return this;
+  }
+  const bool for_admin =
+      path.starts_with(kMinioHealth) || (public_metrics_ && path.starts_with(kMinioMetrics));
+  if (for_admin && is_get_or_head(head) && !is_signed(head)) {
+    object::VersionName name{
+        std::string(kMinioBucket), std::string(path.substr(kMinioBucket.size() + 2)), {}};
+    const Result<object::ObjectInfo> there = co_await objects_.describe(std::move(name));
+    if (!there.ok()) co_return &admin_;
+  }
+  co_return &s3_;
+}
+
+std::unique_ptr<front::Handler> AwsRouter::begin(front::Request& request) {
+  // A request that the HTTP layer rejected has no path, and gets an S3 error.
+  if (request.head.path.empty()) return s3_.begin(request);
+  return std::make_unique<CompatibilityHandler>(request);
+}
+
+}  // namespace strata::roof

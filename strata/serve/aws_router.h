@@ -1,0 +1,50 @@
+// AwsRouter: routes each request on the S3 port to its API. Beside S3 with IAM and STS there are
+// EC2, EBS, SQS and SNS, and the unsigned routes of MinIO and LocalStack:
+//
+//   GET /minio/health/live, /ready, /cluster, /cluster/read      as on the admin port
+//   GET /minio/v2/metrics/cluster and related paths               if the options say so
+//   GET /_localstack/health, /_localstack/info, /_localstack/init
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "common/front/protocol.h"
+#include "objstore/object/object_store.h"
+#include "objstore/queues/aws/service.h"
+#include "strata/serve/disk_apis.h"
+
+namespace strata::roof {
+
+// Thread rule: as front::Protocol.
+class AwsRouter final : public front::Protocol {
+ public:
+  // All outlive this. admin: serves health and metrics.
+  AwsRouter(front::Protocol& s3, const DiskApis& disks, queues::Service& queues,
+            front::Protocol& admin, object::ObjectStore& objects, bool public_metrics)
+      : s3_(s3),
+        disks_(disks),
+        queues_(queues),
+        admin_(admin),
+        objects_(objects),
+        public_metrics_(public_metrics) {}
+
+  [[nodiscard]] async::Task<front::Protocol*> choose(const http::RequestHead& head) override;
+  [[nodiscard]] std::unique_ptr<front::Handler> begin(front::Request& request) override;
+
+ private:
+  // Routes MinIO's and LocalStack's special paths, unless a bucket of that name exists.
+  [[nodiscard]] async::Task<front::Protocol*> choose_by_path(const http::RequestHead& head);
+
+  front::Protocol& s3_;
+  const DiskApis& disks_;
+  queues::Service& queues_;
+  front::Protocol& admin_;
+  object::ObjectStore& objects_;
+  const bool public_metrics_;
+};
+
+// LocalStack's JSON response for this path; empty if the path is not one of its own.
+[[nodiscard]] std::string localstack_response(std::string_view path);
+
+}  // namespace strata::roof

@@ -1,0 +1,59 @@
+// Connects the disk APIs to authentication, master keys, buckets and host attachment.
+#include "strata/serve/disk_apis.h"
+
+#include "objstore/encryption/volume_keys.h"
+#include "objstore/rules/encryption_choice.h"
+#include "objstore/s3/s3_protocol.h"
+#include "strata/attach/host_attach.h"
+#include "strata/serve/bucket_files.h"
+
+namespace strata::roof {
+
+static_assert(cloud::kDefaultMasterKey == encryption::kVolumeKeyName);
+
+cloud::ServerCallbacks server_callbacks(const rules::KeyContext& keys, const std::string& data) {
+  cloud::ServerCallbacks out;
+  out.master_key = [keys](const std::string& key) { return rules::master_key_name(keys, key); };
+  out.attach = [data](const std::string& volume, const std::string& link, bool read_only) {
+    return attach_to_host({data, volume, link, read_only});
+  };
+  out.detach = [data](const std::string& volume, const std::string& link) {
+    return detach_from_host({data, volume, link});
+  };
+  return out;
+}
+
+Result<std::unique_ptr<DiskApis>> DiskApis::open(const cloud::CloudDeps& deps,
+                                                 ObjectServer& objects, async::LoopThreads& loops,
+                                                 async::BlockingPool& pool,
+                                                 const std::string& region) {
+  std::unique_ptr<DiskApis> self(new DiskApis(deps, pool, region));
+  self->files_ = bucket_files(objects.service(), loops, pool);
+  TRY_ASSIGN(self->tasks_, cloud::ImageTasks::open(self->snapshots_, *self->files_));
+  const auto api_deps = [&](std::string_view service, bool unsigned_bodies) {
+    return cloud::ApiDeps{objects.s3().authenticate_for(service, unsigned_bodies), pool,
+                          objects.clock(), objects.service().memory};
+  };
+  self->ec2_ = std::make_unique<cloud::Ec2Protocol>(self->volumes_, self->snapshots_, self->images_,
+                                                    *self->tasks_,
+                                                    api_deps(cloud::Ec2Protocol::kService, false));
+  self->ebs_ = std::make_unique<cloud::EbsProtocol>(self->snapshots_,
+                                                    api_deps(cloud::EbsProtocol::kService, true));
+  return self;
+}
+
+std::unique_ptr<front::Protocol> DiskApis::compute_engine(front::Authenticate authenticate,
+                                                          MemoryAccount* memory) {
+  auto made = std::make_unique<cloud::GceProtocol>(
+      volumes_, snapshots_, images_, region_,
+      cloud::ApiDeps{std::move(authenticate), pool_, snapshots_.deps().clock, memory});
+  gce_ = made.get();
+  return made;
+}
+
+void DiskApis::forget() {
+  snapshots_.forget_all();
+  if (gce_ != nullptr) gce_->forget_operations();
+}
+
+}  // namespace strata::roof

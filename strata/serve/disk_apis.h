@@ -1,0 +1,75 @@
+// DiskApis: owns the cloud APIs for volumes and snapshots: EC2 and EBS direct on the S3 port, and
+// Compute Engine.
+#pragma once
+
+#include <memory>
+
+#include "blockdev/cloud/ebs/ebs_protocol.h"
+#include "blockdev/cloud/ec2/ec2_protocol.h"
+#include "blockdev/cloud/gce/gce_protocol.h"
+#include "strata/serve/object_server.h"
+
+namespace strata::roof {
+
+// The keys outlive the result. data: the server's folder.
+[[nodiscard]] cloud::ServerCallbacks server_callbacks(const rules::KeyContext& keys,
+                                                      const std::string& data);
+
+// Thread rule: made before the S3 port serves, started and stopped with it, destroyed after.
+class DiskApis {
+ public:
+  // The arguments outlive this.
+  [[nodiscard]] static Result<std::unique_ptr<DiskApis>> open(const cloud::CloudDeps& deps,
+                                                              ObjectServer& objects,
+                                                              async::LoopThreads& loops,
+                                                              async::BlockingPool& pool,
+                                                              const std::string& region);
+
+  void start() {
+    tasks_->start();
+    volumes_.start();
+  }
+  void stop() {
+    tasks_->stop();
+    volumes_.stop();
+  }
+  // For a reset: two steps before volumes and snapshots are removed, and one after.
+  [[nodiscard]] Status detach_from_host() { return volumes_.detach_all_local(); }
+  [[nodiscard]] Status end_tasks() {
+    volumes_.cancel_deferred_work();
+    return tasks_->clear();
+  }
+  void forget();
+
+  // The API for a request on the S3 port; null if it is neither EC2 nor EBS. Only the signature's
+  // service can tell, since any path could be a bucket's. Callable on any loop.
+  [[nodiscard]] front::Protocol* protocol_for(const http::RequestHead& /*head*/,
+                                              std::string_view signed_service) const noexcept {
+    if (signed_service == cloud::Ec2Protocol::kService) return ec2_.get();
+    return signed_service == cloud::EbsProtocol::kService ? ebs_.get() : nullptr;
+  }
+  // This outlives the result. memory: null for no limit.
+  [[nodiscard]] std::unique_ptr<front::Protocol> compute_engine(front::Authenticate authenticate,
+                                                                MemoryAccount* memory);
+
+ private:
+  DiskApis(const cloud::CloudDeps& deps, async::BlockingPool& pool, std::string region)
+      : pool_(pool),
+        region_(std::move(region)),
+        snapshots_(deps),
+        volumes_(deps, snapshots_),
+        images_(deps, snapshots_) {}
+
+  async::BlockingPool& pool_;
+  const std::string region_;
+  cloud::CloudSnapshots snapshots_;
+  cloud::CloudVolumes volumes_;
+  cloud::CloudImages images_;
+  std::unique_ptr<cloud::BucketFiles> files_;
+  std::unique_ptr<cloud::ImageTasks> tasks_;
+  std::unique_ptr<cloud::Ec2Protocol> ec2_;
+  std::unique_ptr<cloud::EbsProtocol> ebs_;
+  cloud::GceProtocol* gce_ = nullptr;  // null: not served
+};
+
+}  // namespace strata::roof

@@ -1,0 +1,76 @@
+// strata azurite and strata fake-gcs-server: the server, started by those programs' command lines.
+#include <CLI/CLI.hpp>
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+
+#include "strata/base/commands.h"
+#include "strata/base/terminal.h"
+#include "strata/serve/emulator_arguments.h"
+
+namespace strata::roof {
+namespace {
+
+using Translate = Result<EmulatorCommand> (*)(const std::vector<std::string>&, const GetVariable&);
+
+ExitCode serve_as_emulator(Translate translate_words, const std::vector<std::string>& words) {
+  Result<EmulatorCommand> command =
+      translate_words(words, [](const char* name) -> const char* { return std::getenv(name); });
+  if (!command.ok()) {
+    print_error(command.error().message);
+    return ExitCode::kUsage;
+  }
+  if (!command->in_memory) return serve(command->arguments);
+  std::error_code ignored;
+  std::string folder = std::filesystem::temp_directory_path(ignored) / "strata-XXXXXX";
+  if (mkdtemp(folder.data()) == nullptr) {
+    print_error(errno_error(errno, "making the temporary folder " + folder).message);
+    return ExitCode::kFailed;
+  }
+  command->arguments.values.at(find_option_by_key("data").value()) = {folder};
+  command->arguments.defaults["replicas"] = "1";
+  const ExitCode status = serve(command->arguments);
+  std::filesystem::remove_all(folder, ignored);
+  return status;
+}
+
+// The flags are the emulator's own, which the parser could not read: some have a single dash.
+CLI::App* add_emulator(CLI::App& program, CommandAction& chosen, const std::string& name,
+                       const std::string& help, Translate translate_words) {
+  CLI::App* command = program.add_subcommand(name, help);
+  command->set_help_flag("--help", "Print this help message and exit");
+  command->prefix_command();
+  command->callback([&chosen, command, translate_words] {
+    chosen = [words = command->remaining(), translate_words] {
+      return serve_as_emulator(translate_words, words);
+    };
+  });
+  return command;
+}
+
+}  // namespace
+
+void add_azurite_command(CLI::App& program, CommandAction& chosen) {
+  add_emulator(program, chosen, "azurite", "Serve Azure's blobs with the arguments of Azurite",
+               translate_azurite)
+      ->alias("azurite-blob")
+      ->footer(
+          "Takes --blobHost, --blobPort, --location, --inMemoryPersistence, --cert, --key,\n"
+          "--silent, --debug and AZURITE_ACCOUNTS; docs/guides/coming-from.md has the rest.\n"
+          "Queues and tables are not served.\n"
+          "Examples:\n"
+          "  strata azurite --blobPort 10000 --location /srv/blobs");
+}
+
+void add_fake_gcs_command(CLI::App& program, CommandAction& chosen) {
+  add_emulator(program, chosen, "fake-gcs-server",
+               "Serve Google Cloud Storage with the arguments of fake-gcs-server",
+               translate_fake_gcs)
+      ->footer(
+          "Takes -scheme, -host, -port, -port-http, -backend, -filesystem-root, -data, -log-level\n"
+          "and their FAKE_GCS_ variables; docs/guides/coming-from.md has the rest.\n"
+          "Examples:\n"
+          "  strata fake-gcs-server -scheme http -port 4443 -data ./seed");
+}
+
+}  // namespace strata::roof

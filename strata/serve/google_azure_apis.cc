@@ -1,0 +1,58 @@
+// Creates the Cloud Storage, Azure Blob and Compute Engine protocols with their authenticators.
+#include "strata/serve/google_azure_apis.h"
+
+#include "common/io/text_file.h"
+#include "objstore/azure/azure_protocol.h"
+#include "objstore/gcs/gcs_protocol.h"
+#include "strata/serve/google_clients.h"
+
+namespace strata::roof {
+namespace {
+
+constexpr std::string_view kTokenKeyFile = "azure-token-key.pem";
+
+Result<azure::Config> azure_config(const ServeOptions& options, const Credentials& credentials,
+                                   io::FileSystem& files) {
+  azure::Config config;
+  // Everybody knows the key of the development account, as everybody knows the built-in
+  // credentials.
+  if (credentials.trusts(options.azure_clients)) config.clients.local.key = credentials.user;
+  config.clients.local.anywhere = options.weak_credentials_anywhere;
+  config.clients.local.domains = options.domains;
+  // The key that signs tokens; there need not be one, unless it is named.
+  const bool named = !options.azure_token_key.empty();
+  const std::string path =
+      named ? options.azure_token_key : io::join_path(options.data, kTokenKeyFile);
+  const Result<std::string> pem = io::read_text_file(files, path, crypto::kPemBytesMax);
+  if (!named && !pem.ok() && pem.error().code == Code::kNotFound) return config;
+  if (!pem.ok()) return pem.error();
+  Result<crypto::RsaKey> key = crypto::RsaKey::parse(*pem);
+  if (!key.ok()) return std::move(key).error().with_context(path);
+  config.clients.tokens = std::make_shared<const azure::TokenVerifier>(std::move(*key));
+  return config;
+}
+
+}  // namespace
+
+Result<GoogleAzureApis> GoogleAzureApis::open(const ServeOptions& options,
+                                              const Credentials& credentials, Deps deps) {
+  GoogleAzureApis self;
+  if (options.azure) {
+    TRY_ASSIGN(azure::Config config, azure_config(options, credentials, deps.files));
+    self.azure =
+        std::make_unique<azure::AzureProtocol>(deps.objects, std::move(config), deps.random);
+  }
+  if (!options.gcs && !options.gce) return self;
+  gcs::Config config;
+  TRY_ASSIGN(config.clients, google_clients(options, credentials, deps.files));
+  if (options.gce) {
+    self.gce = deps.disks.compute_engine(gcs::authenticate_for(deps.objects, config.clients),
+                                         deps.objects.memory);
+  }
+  config.session_secret = "sessions of uploads " + credentials.password;
+  config.secrets = &deps.random;
+  if (options.gcs) self.gcs = std::make_unique<gcs::GcsProtocol>(deps.objects, std::move(config));
+  return self;
+}
+
+}  // namespace strata::roof

@@ -1,0 +1,32 @@
+// Google's and Azure's APIs, set up from the server's options.
+#pragma once
+
+#include <memory>
+
+#include "common/base/random.h"
+#include "common/front/protocol.h"
+#include "common/io/file_system.h"
+#include "objstore/wire/service.h"
+#include "strata/options/credentials.h"
+#include "strata/serve/disk_apis.h"
+
+namespace strata::roof {
+
+// Each is null where the options want no port for it.
+struct GoogleAzureApis {
+  std::unique_ptr<front::Protocol> gcs;
+  std::unique_ptr<front::Protocol> azure;
+  std::unique_ptr<front::Protocol> gce;
+
+  // The referenced services outlive the APIs.
+  struct Deps {
+    const wire::Service& objects;
+    DiskApis& disks;
+    io::FileSystem& files;
+    RandomSource& random;
+  };
+  [[nodiscard]] static Result<GoogleAzureApis> open(const ServeOptions& options,
+                                                    const Credentials& credentials, Deps deps);
+};
+
+}  // namespace strata::roof

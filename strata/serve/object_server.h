@@ -1,0 +1,110 @@
+// ObjectServer: owns the drives or the Ceph store, the object store on top, and the S3 API.
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "common/async/blocking_pool.h"
+#include "common/async/loop_threads.h"
+#include "common/base/memory_account.h"
+#include "common/base/random.h"
+#include "common/front/protocol.h"
+#include "common/io/clock.h"
+#include "common/io/file_system.h"
+#include "common/io/space_ledger.h"
+#include "common/metrics/metrics.h"
+#include "common/worker/peers.h"
+#include "common/worker/worker.h"
+#include "objstore/lifecycle/clock_advance.h"
+#include "objstore/replica/members/replica_set.h"
+#include "objstore/wire/service.h"
+#include "strata/base/drive_list.h"
+#include "strata/options/credentials.h"
+#include "strata/options/options.h"
+
+namespace strata::encryption {
+class KeyRing;
+}  // namespace strata::encryption
+
+namespace strata::object {
+class ObjectStore;
+class StoreKeys;
+}  // namespace strata::object
+
+namespace strata::iam {
+class Directory;
+}
+
+namespace strata::s3 {
+class S3Protocol;
+}
+
+namespace strata::roof {
+
+// The name of TestingMark's record in the store, and of its file in the data folder.
+inline constexpr const char* kTestingMark = "testing";
+
+// Thread rule: opened and destroyed by one thread while the loops run.
+class ObjectServer {
+ public:
+  // The referenced services outlive this.
+  struct Deps {
+    io::FileSystem& files;
+    const io::Clock& clock;
+    RandomSource& random;
+    async::BlockingPool& pool;
+    async::LoopThreads& loops;
+    metrics::Registry& registry;
+    DriveList& drive_list;  // without drives where a cluster has the objects
+    std::shared_ptr<io::SpaceLedger> ledger;
+    MemoryAccount& memory;
+    // Whether the bucket is under an object profile now. Quick, and from any thread.
+    std::function<bool(std::string_view bucket)> has_profile;
+  };
+
+  // Opens (and recovers) the drives, and makes the buckets of the options that are missing.
+  [[nodiscard]] static Result<std::unique_ptr<ObjectServer>> open(const ServeOptions& options,
+                                                                  const Credentials& credentials,
+                                                                  Deps deps);
+  // The S3 server is stopped before.
+  ~ObjectServer();
+  ObjectServer(const ObjectServer&) = delete;
+  ObjectServer& operator=(const ObjectServer&) = delete;
+
+  // For a reset, on drives: removes what requests made, with_keys the master keys too; makes the
+  // buckets of the options.
+  [[nodiscard]] Status wipe(async::LoopThreads& loops, bool with_keys);
+  [[nodiscard]] Status make_buckets(const ServeOptions& options, async::LoopThreads& loops);
+
+  // The services that all object APIs use.
+  [[nodiscard]] const wire::Service& service() const noexcept;
+  [[nodiscard]] s3::S3Protocol& s3() noexcept;
+  // Buckets as websites.
+  [[nodiscard]] front::Protocol& website() noexcept;
+  // Null: a cluster has the objects.
+  [[nodiscard]] replica::ReplicaSet* drives() noexcept;
+  [[nodiscard]] replica::Store& store() noexcept;
+  [[nodiscard]] worker::Peers& peers() noexcept;
+  [[nodiscard]] bool commits_in_flight() const noexcept;
+  [[nodiscard]] object::ObjectStore& objects() noexcept;
+  [[nodiscard]] events::Hub& events() noexcept;
+  // The master keys of encrypted objects.
+  [[nodiscard]] encryption::KeyRing& keys() noexcept;
+  [[nodiscard]] object::StoreKeys& store_keys() noexcept;
+  [[nodiscard]] replica::StoreStatus status() const;
+  [[nodiscard]] std::function<async::Task<Status>()> admission() const;  // a front::Admit
+  // The background jobs; valid while this lives.
+  [[nodiscard]] std::vector<worker::Job> workers();
+  // The clock for objects and accounts; Deps::clock is the real one.
+  [[nodiscard]] io::MovableClock& clock() noexcept;
+  [[nodiscard]] const lifecycle::AdvanceDeps& advance_deps() const noexcept;
+  // Accounts, users and their keys.
+  [[nodiscard]] iam::Directory& directory() noexcept;
+
+ private:
+  struct Impl;
+  explicit ObjectServer(std::unique_ptr<Impl> impl);
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace strata::roof
